@@ -1,6 +1,16 @@
 # Tests that start a Slurm say RESOURCE_GROUPS slurm:1. The file says how many of them run at a time.
 set(CTEST_RESOURCE_SPEC_FILE ${CMAKE_SOURCE_DIR}/tests/resources.json)
 
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
+# hansa_add_test(name program [argument…]): a ctest that also reports its CPU time. The program may be a target.
+function(hansa_add_test name program)
+  if(TARGET ${program})
+    set(program $<TARGET_FILE:${program}>)
+  endif()
+  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -IS ${CMAKE_SOURCE_DIR}/tests/lint/timed.py ${program} ${ARGN})
+endfunction()
+
 # hansa_test_program(name LINKS … SOURCES …): a GoogleTest program in tests/ of the build folder.
 function(hansa_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
@@ -19,10 +29,10 @@ function(hansa_test name)
   endif()
   list(JOIN ARG_SCALE ":" scale)
   hansa_test_program(${name} SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS})
-  add_test(NAME ${name} COMMAND ${name} --gtest_filter=-${scale})
+  hansa_add_test(${name} ${name} --gtest_filter=-${scale})
   set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT ${ARG_TIMEOUT})
   if(ARG_SCALE AND HANSA_OPTIMISED)
-    add_test(NAME ${name}_scale COMMAND ${name} --gtest_filter=${scale})
+    hansa_add_test(${name}_scale ${name} --gtest_filter=${scale})
     set_tests_properties(${name}_scale PROPERTIES LABELS scale TIMEOUT ${ARG_TIMEOUT}
       FAIL_REGULAR_EXPRESSION "Running 0 tests")
   endif()

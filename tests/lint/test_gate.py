@@ -1,58 +1,16 @@
 #!/usr/bin/env python3
 """The checks of ./dev test find what they are there for. Each test has a small repository of its own."""
 import json
-import os
 import re
 import shutil
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
+from repository import LINT, ROOT, Repository
 from versions import VERSIONS, version_of
 
-LINT = Path(__file__).resolve().parent
-ROOT = LINT.parents[1]
 FAULTY = "int twice(int a) {\n  if (a > 0);\n  {\n    return a;\n  }\n}\n"
 needs_linters = unittest.skipUnless(all(version_of(name) == version for name, version in VERSIONS.items()),
                                     "needs the linters of Debian 12")
-
-
-class Repository(unittest.TestCase):
-    def setUp(self):
-        self.root = Path(tempfile.mkdtemp(prefix="hansa-gate-")).resolve()
-        self.addCleanup(shutil.rmtree, self.root)
-        self.run_here("git", "init", "-q")
-        shutil.copy(ROOT / ".clang-tidy", self.root)
-        self.write({".gitignore": "/build/\n", ".clang-format": "DisableFormat: true\n", "tests/lint/exempt.txt": ""})
-
-    def write(self, files):
-        for name, text in files.items():
-            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.root / name).write_text(text, encoding="utf-8")
-
-    def write_programs(self, **scripts):
-        """The PATH in which these lines of shell stand in for programs."""
-        for name, script in scripts.items():
-            self.write({f"bin/{name}": f"#!/bin/sh\n{script}\n"})
-            (self.root / "bin" / name).chmod(0o755)
-        return f"{self.root}/bin:{os.environ['PATH']}"
-
-    def run_here(self, *words, **variables):
-        return subprocess.run(words, cwd=self.root, env=dict(os.environ, **variables), text=True, check=False,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-
-    def record_as_passed(self):
-        self.run_here("git", "add", ".")
-        self.run_here("git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-qm", "passed")
-        self.write({"tests/lint/passed.txt": self.run_here("git", "rev-parse", "HEAD").stdout})
-
-    def passes(self, done):
-        self.assertEqual(done.returncode, 0, done.stdout)
-
-    def fails(self, done, naming):
-        self.assertNotEqual(done.returncode, 0, done.stdout)
-        self.assertIn(naming, done.stdout)
 
 
 @needs_linters
@@ -152,6 +110,44 @@ class SkippedTests(Repository):
         self.write({"build/output": "[  SKIPPED ] All/Disk.FillsUp/fake (0 ms)\n[  PASSED  ] 0 tests.\n"})
         self.fails(self.skips("cat output"), "suite All/Disk.FillsUp/fake")
 
+    def test_outside_ci_each_skip_has_its_reason_and_the_command_that_runs_it(self):
+        self.write({"build/suite.py": self.SUITE + "unittest.main(verbosity=2)\n",
+                    "build/output": "a.cpp:3: Skipped\nno tmux\n[  SKIPPED ] Top.Draws (0 ms)\n"})
+        for command in ("python3 suite.py", "cat output", f'{LINT}/timed.py sh -c "echo no tmux && exit 77"'):
+            self.assertRegex(self.skips(command, ci="").stdout, r"(?s)^skipped: no tmux\n +suite .*dev test --as-root suite\n$")
+
+
+class Times(Repository):
+    def test_the_cpu_time_of_a_test_includes_that_of_a_daemon_that_it_left(self):
+        self.write({"build/busy.py": "import time\nwhile time.process_time() < 0.5: pass\n",
+                    "build/suite": "pid=$(python3 busy.py & echo $!); while kill -0 $pid; do sleep 0.05; done\n",
+                    "build/CTestTestfile.cmake": f"add_test(suite {LINT}/timed.py sh suite)\n"})
+        self.passes(self.run_here("ctest", "--test-dir", "build", "--output-junit", "report.xml"))
+        row = re.search(r"[\d.]+ +([\d.]+) +suite", self.run_here(LINT / "times.py", "build/report.xml").stdout)
+        self.assertGreaterEqual(float(row[1]), 0.5)
+
+    def test_a_timed_test_that_fails_or_is_killed_still_fails(self):
+        self.assertEqual(self.run_here(LINT / "timed.py", "sh", "-c", "exit 3").returncode, 3)
+        self.fails(self.run_here(LINT / "timed.py", "sh", "-c", "kill -9 $$"), "signal 9")
+
+
+class Registered(Repository):
+    def check(self, files):
+        self.write({"tests/long/parts.sh": "python3 tests/b/test_slow.py", "tests/long/outside_ci.txt": "day\n",
+                    "build/tests/CTestTestfile.cmake": 'add_test([=[day]=] "/x/tests/a/test_day.py")',
+                    "build/compile_commands.json": "[]", "tests/a/test_day.py": "unittest.main()",
+                    "tests/b/test_slow.py": "unittest.main()", **files})
+        return self.run_here(LINT / "registered.py", "build")
+
+    def test_a_file_of_tests_that_nothing_runs_is_named(self):
+        self.passes(self.check({}))
+        self.fails(self.check({"tests/a/test_day.py": ""}), "nothing runs tests/a/test_day.py")
+        self.fails(self.check({"tests/b/test_day.py": "unittest.main()"}), "nothing runs tests/b/test_day.py")
+        self.fails(self.check({"tests/b/day_test.cpp": ""}), "nothing compiles tests/b/day_test.cpp")
+
+    def test_the_list_of_tests_outside_ci_names_none_that_is_gone(self):
+        self.fails(self.check({"tests/long/outside_ci.txt": "night\n"}), "night")
+
 
 class Packages(Repository):
     def installed_by(self, *words):
@@ -179,7 +175,7 @@ class Packages(Repository):
 
     def test_without_apt_the_packages_are_listed(self):
         shutil.copy(ROOT / "dev", self.root)
-        for program in ("bash", "dirname", "readlink", "realpath", "grep"):
+        for program in ("bash", "dirname", "readlink", "realpath", "grep", "nproc"):
             (self.root / program).symlink_to(shutil.which(program))
         done = self.run_here("./dev", "demo", PATH=str(self.root), HANSA_SKIP_PACKAGES="")
         self.fails(done, "HANSA_SKIP_PACKAGES=1")

@@ -1,48 +1,26 @@
 # shellcheck shell=bash disable=SC2154
-# ---- What CI has no time for: a function long_PART and a line for each part. Each says how to repeat a failure.
+# What CI has no time for. ./dev reads this file, and run.py chooses the parts and records them.
+#
+# A part is a function long_NAME below one line that describes it. It says how to repeat a failure.
 
-long_parts="\
-lint        clang-tidy and the check of headers on all files
-sanitizers  unit, contract and three integration suites under sanitizers, and each parser fuzzed for 20 s
-demo        the first ./dev demo in a clone of the last commit
-apptainer   jobs in images with the Apptainer in PATH, in place of bubblewrap
-years       sites come back from backups and absences, after transport keys were rotated
-machines    the manual's page on five GPU machines, as written, with Slurm in namespaces
-software    real conda, micromamba and Lmod in jobs that travel
-address     more integration tests, and a long simulation, under the address sanitizer
-thread      integration tests with hansad under the thread sanitizer
-bench       every benchmark, briefly
-volumes     a data set of a million files, with flat memory
-uploads     a folder of 3 GiB through the page and nginx, interrupted three times, with flat memory
-links       logs on a full link, bandwidth caps, a fast link and idle traffic, beside the last release
-reach       shells and forwarded ports beside OpenSSH, and the start of jobs beside the last release
-charges     the start of a journal with a million charges, and its queries
-release     an upgrade from the programs of the last release, beside a site that keeps them
-stops       500 orderly stops while jobs end
-packages    the packages in a clean Debian 12, and under the systemd of an emulated machine
-archive     the archive in clean roots of Debian 11, 12 and 13, also with LDAP and the system calls of Linux 3.10 and 4.19
-clone       the packages from a clone of the last commit, outside this checkout
-arm64       the archive for arm64 in an emulated machine, with a site of this machine as its peer
-monitoring  the alert rules for Prometheus
-seeds       20,000 new seeds of the simulation, 3,000 with restored sites, 1,000 with a copied site
-money       20,000 seeds of the simulation with budgets, bills and restored sites; 3,000 with margins and months' ends
-rentals     5,000 seeds of the simulation with rented nodes and restored sites
-lending     5,000 seeds of the simulation in which owners take machines back, with restored sites
-wishes      1,000 seeds with prices and wishes: none passes its --max-cost, and cheapest takes the cheapest
-disks       results on 1,000 pairs of failing disks, and written to 1,000 folders by a process that is killed
-merge       1,000 drawn programs, each in its folder and at a host that does not see it
-day         conda and PyTorch on two nodes, after one hansa prepare, at hosts with and without Slurm
-model       every order of events in small worlds, and two faults in each story
-chaos       real daemons under faults for 30 minutes
-slurm       1,000 jobs on a real Slurm whose daemons are killed
-notebook    real Jupyter runs a cell in Chromium, and finds its file at another site
-drill       a platform and a Slurm site lose their daemons in a day's work, and are restored from automatic backups
-versions    the Slurm adapter, steps and mpirun with Slurm 22.05, and with 20.11 and 24.11 in roots of Debian 11 and 13
-kubernetes  slow failures of a real Kubernetes, 300 jobs under faults, and speed beside bare pods
-fuzz        every parser for 10 minutes"
+cannot_run() { echo "skipped: $*" >&2; exit 77; }
 
+needs_micromamba() { command -v micromamba >/dev/null || cannot_run "micromamba is not in PATH"; }
+
+# on_minimal SUITE COMMAND…
+on_minimal() { setup mmdebstrap; fetch_package_lists; as_root tests/long/minimal-system "$@"; }
+
+# the ctests that ./dev test leaves out, but for those of Kubernetes
+long_rest() {
+  setup_tests
+  build_optimised all
+  run_ctest "$build_dir" "$test_jobs" -R "$(outside_ci)" -LE kubernetes
+}
+
+# clang-tidy and the check of headers on all files
 long_lint() { slow_linters --all; }
 
+# unit, contract and three integration suites under sanitizers, and each parser fuzzed for 20 s
 long_sanitizers() {
   setup_tests
   build_sanitized all fuzzers
@@ -50,39 +28,49 @@ long_sanitizers() {
   tests/fuzz/run "$sanitized_dir" 20
 }
 
-# in_clone FOLDER COMMAND…: runs ./dev in a new clone of the last commit.
-in_clone() { git clone --quiet "file://$PWD" "$1"; env -u HANSA_BUILD_DIR -u CCACHE_BASEDIR "$1/dev" "${@:2}"; }
+# ./dev test --fast, which builds with clang
+long_fast() { ./dev test --fast; }
 
-long_demo() (
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT
-  chmod 755 "$work"
-  in_clone "$work/hansa" demo --plain
-)
+# the demos on a minimal Debian 12: as root, as a user with sudo, without a network for guests, and in a container
+long_demo() { on_minimal bookworm tests/long/newcomer demos; }
 
-long_address() { build_sanitized all; run_ctest "$sanitized_dir" "$(nproc)" -L more; }
+# the first ./dev demo on a minimal Debian 13
+long_debian13() { on_minimal trixie ./dev demo; }
 
+# ./dev test on a minimal Debian 12, as root
+long_minimal() { on_minimal bookworm ./dev test; }
+
+# ./dev test on a minimal Debian 12, as a user with sudo who can't open /dev/net/tun
+long_user() { on_minimal bookworm tests/long/newcomer tests; }
+
+# more integration tests, and a long simulation, under the address sanitizer
+long_address() { setup_tests; build_sanitized all; run_ctest "$sanitized_dir" "$(nproc)" -L more; }
+
+# integration tests with hansad under the thread sanitizer
 long_thread() {
-  setup "${for_tests[@]}" "${clang[@]}"
-  configure "$build_dir-thread" -DHANSA_SANITIZE=thread $with_clang
+  setup_tests
+  configure "$build_dir-thread" -DHANSA_SANITIZE=thread "$with_clang"
   compile "$build_dir-thread" programs
   run_ctest "$build_dir-thread" "$(nproc)" -L integration -LE more
 }
 
+# sites come back from backups and absences, after transport keys were rotated
 long_years() {
   setup_tests
   build_optimised programs
   python3 tests/integration/federation/test_years.py KeysAndRestores
 }
 
+# the manual's page on five GPU machines, as written, with Slurm in namespaces
 long_machines() {
   setup_tests
   build_optimised programs
   as_root tests/integration/slurm/five_machines/run "$build_dir/bin"
 }
 
+# real conda, micromamba and Lmod in jobs that travel
 long_software() (
-  command -v micromamba >/dev/null || { echo "this needs micromamba, which installs conda and Lmod" >&2; exit 1; }
+  needs_micromamba
   setup_tests; build
   lmod=$(mktemp -d); trap 'rm -rf "$lmod"' EXIT; chmod 755 "$lmod"
   micromamba create -qy -p "$lmod/prefix" -c conda-forge lmod
@@ -90,23 +78,29 @@ long_software() (
   python3 tests/integration/federation/real_conda.py
 )
 
+# every benchmark, briefly
 long_bench() { bench --brief; }
 
+# a data set of a million files, with flat memory
 long_volumes() { build; python3 tests/integration/federation/million_files.py; }
 
+# a folder of 3 GiB through the page and nginx, interrupted three times, with flat memory
 long_uploads() { setup_tests; build; HANSA_UPLOAD_MIB=3072 python3 tests/integration/federation/test_tasks_page.py; }
 
+# the start of a journal with a million charges, and its queries
 long_charges() {
   build_optimised store_test
   HANSA_CHARGES=1000000 "$build_dir/tests/store_test" --gtest_filter='StoredCharges.Many*'
 }
 
+# an upgrade from the programs of the last release, beside a site that keeps them
 long_release() {
   build_commit "$last_release"
   build
   HANSA_RELEASED_PROGRAMS=$other_programs python3 tests/integration/federation/test_versions.py
 }
 
+# logs on a full link, bandwidth caps, a fast link and idle traffic, beside the last release
 long_links() {
   setup_tests
   build_commit "$last_release"
@@ -114,6 +108,7 @@ long_links() {
   as_root env HANSA_PROGRAMS="$HANSA_PROGRAMS" HANSA_RELEASED_PROGRAMS="$other_programs" python3 -B tests/bench/links.py
 }
 
+# shells and forwarded ports beside OpenSSH, and the start of jobs beside the last release
 long_reach() {
   setup_tests
   build_commit "$last_release"
@@ -121,8 +116,10 @@ long_reach() {
   as_root env HANSA_PROGRAMS="$HANSA_PROGRAMS" HANSA_RELEASED_PROGRAMS="$other_programs" python3 -B tests/bench/reach.py
 }
 
+# 500 orderly stops while jobs end
 long_stops() { stops 500; }
 
+# the packages in a clean Debian 12, and under the systemd of an emulated machine
 long_packages() {
   setup "${clean_system[@]}"
   package ""
@@ -136,29 +133,34 @@ long_packages() {
 try_archive() {
   setup mmdebstrap iproute2
   as_root env HANSA_PROGRAMS="$HANSA_PROGRAMS" HANSA_ARCHIVE="$1/packages/hansa-$(source_version)-$2.tar.gz" \
-    python3 -B "tests/integration/packages/$3" "${@:4}"
+    python3 -B "tests/integration/$3" "${@:4}"
 }
 
+# the archive in clean roots of Debian 11, 12 and 13, also with LDAP and the system calls of Linux 3.10 and 4.19
 long_archive() {
   local script
   package
-  for script in test_distributions.py test_ldap.py; do try_archive "$build_dir" "$(uname -m)" $script; done
+  for script in packages/test_distributions.py packages/test_ldap.py; do try_archive "$build_dir" "$(uname -m)" $script; done
 }
 
-# Only the packages are left of the clone when they are tried.
+# the packages from a clone of the last commit, which is removed before they are tried
 long_clone() (
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
-  in_clone "$work/hansa" package
+  git clone --quiet "file://$PWD" "$work/hansa"
+  env -u HANSA_BUILD_DIR -u CCACHE_BASEDIR "$work/hansa/dev" package
   mv "$work/hansa/build/packages" "$work"
   rm -rf "$work/hansa"
-  try_archive "$work" "$(uname -m)" test_distributions.py Debian11
+  try_archive "$work" "$(uname -m)" packages/test_distributions.py Debian11
 )
 
-long_arm64() { setup qemu-system-arm qemu-user; package --arm64; try_archive "$arm64_dir" aarch64 test_arm64.py; }
+# the archive for arm64 in an emulated machine, with a site of this machine as its peer
+long_arm64() { setup qemu-system-arm qemu-user; package --arm64; try_archive "$arm64_dir" aarch64 packages/test_arm64.py; }
 
+# the alert rules for Prometheus
 long_monitoring() { monitoring; }
 
+# 20,000 new seeds of the simulation, 3,000 with restored sites, 1,000 with a copied site
 long_seeds() {
   build_optimised all
   "$build_dir/tests/sim_seeds" --seeds 20000 --fresh
@@ -167,18 +169,21 @@ long_seeds() {
   HANSA_CLONE_SEEDS=200 "$build_dir/tests/fenced_site_test"
 }
 
+# 20,000 seeds of the simulation with budgets, bills and restored sites; 3,000 with margins and months' ends
 long_money() {
   build_optimised sim_seeds sales_test
   HANSA_SALES_SEEDS=3000 "$build_dir/tests/sales_test"
   seq 1 2500 20000 | xargs -P "$(nproc)" -n 1 "$build_dir/tests/sim_seeds" --money --restores --check-every 100 --seeds 2500 --from
 }
 
+# 5,000 seeds of the simulation with rented nodes and restored sites
 long_rentals() {
   build_optimised sim_seeds
   "$build_dir/tests/sim_seeds" --rentals --restores --money --check-every 100 --seeds 2500 --from 1
   "$build_dir/tests/sim_seeds" --rentals --restores --money --lending --check-every 100 --seeds 2500 --from 2501
 }
 
+# 5,000 seeds of the simulation in which owners take machines back, with restored sites
 long_lending() {
   build_optimised lending_test
   HANSA_LENDING_SEEDS=500 "$build_dir/tests/lending_test" --gtest_filter='LendingSeeds.*'
@@ -187,11 +192,13 @@ long_lending() {
   "$build_dir/tests/sim_seeds" --lending --restores --money --check-every 100 --seeds 2500 --from 2501
 }
 
+# 1,000 seeds with prices and wishes: none passes its --max-cost, and cheapest takes the cheapest
 long_wishes() {
   build_optimised wishes_test
   HANSA_WISH_SEEDS=1000 "$build_dir/tests/wishes_test" --gtest_filter='WishSeeds.*'
 }
 
+# results on 1,000 pairs of failing disks, and written to 1,000 folders by a process that is killed
 long_disks() {
   build_optimised staging_faults_test
   HANSA_STAGING_SEEDS=1000 "$build_dir/tests/staging_faults_test"
@@ -199,31 +206,39 @@ long_disks() {
   HANSA_FOLDER_SEEDS=1000 "$build_dir/tests/bundle_test" --gtest_filter='WriteBack.*'
 }
 
+# 1,000 drawn programs, each in its folder and at a host that does not see it
 long_merge() {
   build
   HANSA_PROGRAMS="$build_dir/bin" HANSA_MERGE_SEEDS=1000 python3 -B tests/integration/federation/test_merge_property.py
 }
 
+# conda and PyTorch on two nodes, after one hansa prepare, at hosts with and without Slurm
 long_day() {
-  command -v micromamba >/dev/null || { echo "skipped: micromamba is not in PATH"; return; }
+  needs_micromamba
   setup_tests; build
   as_root env PATH="$PATH" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=900 python3 -B tests/integration/slurm/real_day.py
 }
 
+# every order of events in small worlds, and two faults in each story
 long_model() {
-  build_optimised all
+  build_optimised model_explore model_whole
   "$build_dir/tests/model_explore" --long
   "$build_dir/tests/model_whole" --twists 2
 }
 
+# real daemons under faults for 30 minutes
 long_chaos() { build; python3 tests/integration/chaos/chaos.py --minutes 30; }
 
+# 1,000 jobs on a real Slurm whose daemons are killed
 long_slurm() { setup_tests; build; python3 tests/integration/slurm/soak.py --jobs 1000 --kills 5; }
 
+# real Jupyter runs a cell in Chromium, and finds its file at another site
 long_notebook() { setup_tests; setup "${notebooks[@]}"; build; python3 -B tests/integration/sessions/test_notebook.py; }
 
+# a platform and a Slurm site lose their daemons in a day's work, and are restored from automatic backups
 long_drill() { setup_tests; build; python3 -B tests/integration/slurm/drill.py; }
 
+# the Slurm adapter, steps and mpirun with Slurm 22.05, and with 20.11 and 24.11 in roots of Debian 11 and 13
 long_versions() {
   local version
   setup_tests
@@ -234,31 +249,28 @@ long_versions() {
   for version in 20.11 24.11; do deploy/slurm-testbed/with-version $version "$build_dir" tests/integration/slurm/all; done
 }
 
+# all ctests with a real Kubernetes, its slow failures, 300 jobs under faults, and speed beside bare pods
 long_kubernetes() {
-  setup_kubernetes; build
-  local tests=tests/integration/kubernetes link=$build_dir/kubernetes-cluster script status=0
-  $tests/cluster "$link" up
-  for script in speed soak test_slowly test_training; do $tests/cluster "$link" run python3 "$tests/$script.py" || status=$?; done
-  HANSA_MIX_DRAWS=60 $tests/cluster "$link" run python3 $tests/test_plans.py -k drawn_mix || status=$?
-  $tests/cluster "$link" down
+  local cluster=(tests/integration/kubernetes/cluster "$build_dir/kubernetes-cluster") script status=0
+  setup_tests; setup_kubernetes
+  build_optimised programs kubernetes_contract_test
+  "${cluster[@]}" up
+  for script in kubernetes/speed.py kubernetes/soak.py kubernetes/test_slowly.py kubernetes/test_training.py; do
+    "${cluster[@]}" run python3 "tests/integration/$script" || status=1
+  done
+  HANSA_MIX_DRAWS=60 "${cluster[@]}" run python3 tests/integration/kubernetes/test_plans.py -k drawn_mix || status=1
+  "${cluster[@]}" down
+  run_ctest "$build_dir" 1 -L kubernetes
   return $status
 }
 
+# jobs in images with the Apptainer in PATH, in place of bubblewrap
 long_apptainer() {
-  setup_tests; build
-  HANSA_IMAGE_RUNTIME=$(command -v apptainer) || { echo "skipped: apptainer is not in PATH"; return; }
+  HANSA_IMAGE_RUNTIME=$(command -v apptainer) || cannot_run "apptainer is not in PATH"
+  setup_tests; build_optimised programs
   HANSA_IMAGE_RUNTIME=$HANSA_IMAGE_RUNTIME run_ctest "$build_dir" 1 -R '^(federation|slurm)[.]mounts$'
   HANSA_IMAGE_RUNTIME=$HANSA_IMAGE_RUNTIME HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/federation/nested_apptainer.py
 }
 
+# every parser for 10 minutes
 long_fuzz() { fuzz --seconds 600; }
-
-long() {
-  local parts=("$@") part
-  if [ "${1:-}" = list ]; then echo "$long_parts"; return; fi
-  [ $# != 0 ] || mapfile -t parts < <(cut -d' ' -f1 <<<"$long_parts")
-  for part in "${parts[@]}"; do
-    declare -F "long_$part" >/dev/null || { printf 'no part is called "%s"; these are:\n%s\n' "$part" "$long_parts" >&2; exit 2; }
-  done
-  for part in "${parts[@]}"; do phase "$(grep "^$part " <<<"$long_parts")" "long_$part"; done
-}

@@ -1,7 +1,6 @@
 # What is released keeps working: README.md. Each recording is a test of its own, on sites of its own.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(hansa_released_test name)
-  add_test(NAME released.${name} COMMAND ${Python3_EXECUTABLE} ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  hansa_add_test(released.${name} ${Python3_EXECUTABLE} ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(released.${name} PROPERTIES LABELS "integration;released" TIMEOUT 400 COST 20
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
@@ -17,4 +16,4 @@ foreach(release IN LISTS releases)
   hansa_released_test(${release}.golden golden.py ${CMAKE_SOURCE_DIR}/tests/golden ${release}/golden.sha256)
   hansa_released_test(${release}.order order.py ${CMAKE_SOURCE_DIR} ${release}/order.txt)
 endforeach()
-hansa_released_test(comparison test_answers.py)
+hansa_released_test(comparison ${CMAKE_CURRENT_SOURCE_DIR}/test_answers.py)

@@ -1,9 +1,8 @@
 # Integration tests with the programs of this build, hansad among them. The label `more` is for ./dev long address.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(sanitized_tests labels)
   foreach(subject IN LISTS ARGN)
-    add_test(NAME sanitized.${subject} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_reports
-      ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/tests/integration/federation/test_${subject}.py)
+    hansa_add_test(sanitized.${subject} ${CMAKE_CURRENT_SOURCE_DIR}/no_reports
+      ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/tests/integration/federation/test_${subject}.py -v)
     set_tests_properties(sanitized.${subject} PROPERTIES LABELS "${labels}" TIMEOUT 1800 COST 50
       ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
   endforeach()

@@ -31,14 +31,14 @@ target_compile_definitions(slurm_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET
 add_dependencies(slurm_contract_test hansa-shim)
 
 # The process backend once more, on a machine that lets it make no namespaces.
-add_test(NAME backend.without_namespaces COMMAND without_namespaces $<TARGET_FILE:backend_contract_test>
+hansa_add_test(backend.without_namespaces without_namespaces $<TARGET_FILE:backend_contract_test>
   --gtest_filter=*process*:Process*)
 set_tests_properties(backend.without_namespaces PROPERTIES LABELS contract TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 set(in_shards ${CMAKE_CURRENT_SOURCE_DIR}/in_shards 3 $<TARGET_FILE:slurm_contract_test>)
-add_test(NAME slurm.backend_contract COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
-add_test(NAME slurm.accounting COMMAND ${in_shards} --gtest_filter=-SlurmLossTest.*)
-add_test(NAME slurm.loss COMMAND ${in_shards} --gtest_filter=SlurmLossTest.*)
+hansa_add_test(slurm.backend_contract ${in_shards} --gtest_filter=-SlurmLossTest.*)
+hansa_add_test(slurm.accounting ${in_shards} --gtest_filter=-SlurmLossTest.*)
+hansa_add_test(slurm.loss ${in_shards} --gtest_filter=SlurmLossTest.*)
 set_tests_properties(slurm.backend_contract slurm.accounting slurm.loss PROPERTIES
   LABELS "slurm;long" TIMEOUT 900 RESOURCE_GROUPS slurm:1 COST 100)
 set_tests_properties(slurm.accounting PROPERTIES ENVIRONMENT HANSA_SLURM_ACCOUNTING=1)

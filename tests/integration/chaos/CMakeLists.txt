@@ -1,10 +1,9 @@
 # Real daemons under faults. The short form's seeds are fixed: each strikes with every kind of fault that this machine lets us.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(environment "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 function(chaos_test name timeout)
-  add_test(NAME chaos.${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN})
+  hansa_add_test(chaos.${name} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN})
   set_tests_properties(chaos.${name} PROPERTIES LABELS integration TIMEOUT ${timeout} COST 50 ENVIRONMENT "${environment}")
 endfunction()
 chaos_test(short 900 chaos.py --short --seed 7)
 chaos_test(kill_after_submit 900 kill_after_submit.py --jobs 500 --rounds 25)
-chaos_test(judge 300 test_judge.py)
+chaos_test(judge 300 test_judge.py -v)

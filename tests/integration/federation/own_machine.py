@@ -18,6 +18,7 @@ def enter():
     unshare = ["unshare", "--mount", "--net", "--ipc"]
     if os.environ.pop("HANSA_OWN_MACHINE", "") != str(os.getpid()):
         if subprocess.run([*unshare, "true"], check=False).returncode != 0:
+            print("skipped: needs root, to make a machine of its own from namespaces")
             sys.exit(77)
         os.execvpe("unshare", [*unshare, sys.executable, *sys.argv], dict(os.environ, HANSA_OWN_MACHINE=str(os.getpid())))
     subprocess.run(["sh", "-ec", f"""

@@ -1,9 +1,8 @@
 # Real daemons against one real Kubernetes, which the first of these tests starts and the last one ends.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(cluster ${CMAKE_CURRENT_SOURCE_DIR}/cluster ${CMAKE_BINARY_DIR}/kubernetes-cluster)
 
 function(kubernetes_test name fixture)
-  add_test(NAME kubernetes.${name} COMMAND ${ARGN})
+  hansa_add_test(kubernetes.${name} ${ARGN})
   set_tests_properties(kubernetes.${name} PROPERTIES ${fixture} kubernetes LABELS "kubernetes;integration;long"
     RESOURCE_LOCK kubernetes TIMEOUT 1200 COST 200 SKIP_RETURN_CODE 77
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -1,9 +1,8 @@
 # Ten times what a site can do, asked of real daemons: nothing is lost, no site is taken for failed, and who floods is told so.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(flood_peer flood_peer.cpp)
 target_link_libraries(flood_peer PRIVATE hansa_config hansa_identity hansa_transport hansa_wire)
 hansa_compile(light flood_peer)
 set_target_properties(flood_peer PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-add_test(NAME overload COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
+hansa_add_test(overload ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py -v)
 set_tests_properties(overload PROPERTIES LABELS "integration;long" TIMEOUT 900 COST 100
   ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;HANSA_FLOOD_PEER=$<TARGET_FILE:flood_peer>;PYTHONDONTWRITEBYTECODE=1")

@@ -1,5 +1,4 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME packages.install COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_install.py)
+hansa_add_test(packages.install ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_install.py -v)
 set_tests_properties(packages.install PROPERTIES LABELS integration TIMEOUT 120)
-add_test(NAME packages.archive COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_archive.py)
+hansa_add_test(packages.archive ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_archive.py -v)
 set_tests_properties(packages.archive PROPERTIES LABELS integration TIMEOUT 600 ENVIRONMENT HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin)

@@ -1,7 +1,6 @@
 # The same stories on each backend. Those on Kubernetes are registered with the tests that share its cluster.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(backend IN ITEMS process slurm)
-  add_test(NAME stories.${backend} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${backend}.py -v)
+  hansa_add_test(stories.${backend} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${backend}.py -v)
   set_tests_properties(stories.${backend} PROPERTIES LABELS "integration;long" TIMEOUT 900 COST 100
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

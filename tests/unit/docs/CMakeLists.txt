@@ -1,3 +1,2 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME docs COMMAND ${Python3_EXECUTABLE} -B -m unittest discover -s ${CMAKE_CURRENT_SOURCE_DIR})
+hansa_add_test(docs ${Python3_EXECUTABLE} -B -m unittest discover -s ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(docs PROPERTIES LABELS unit TIMEOUT 120)
