@@ -45,11 +45,13 @@ class Platform(unittest.TestCase):
         job, result = self.run_template(company, "train", "data=parts", "epochs=3")
         self.assertIn(job["host"], ("huqiu", "sjtu"))
         self.assertGreater(json.loads(result("model.json"))["accuracy"], 0.9)
+        _, result = self.run_template(company, "render")
+        self.assertEqual(result("picture.png")[1:4], b"PNG")
+        if subprocess.run(["bwrap", "--bind", "/", "/", "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("the template in an image needs namespaces; the others have passed")
         _, result = self.run_template(company, "search", "data=parts", "text=scrap", "--sites", "kunshan")
         self.assertIn(b"archive/tool.tar@sha256:", result(".hansa/stdout"))
         self.assertEqual(result("matches.txt").count(b"\n"), sum(f.read_text().count("scrap") for f in sample.rglob("*.csv")))
-        _, result = self.run_template(company, "render")
-        self.assertEqual(result("picture.png")[1:4], b"PNG")
 
 
 class Training(unittest.TestCase):
