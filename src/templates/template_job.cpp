@@ -106,7 +106,8 @@ Result<std::string> job_of(const Template& chosen, const json& request, bool is_
   // From this variable the page fills in the form again. The daemon's own variables stay here.
   const auto origin =
       "HANSA_TEMPLATE=" + gateway::to_text({{"name", chosen.name}, {"values", *values}, {"options", typed.options}});
-  const char* const variables[] = {origin.c_str(), nullptr};
+  // Without PYTHONUNBUFFERED, the page would show an empty log while a Python program runs.
+  const char* const variables[] = {origin.c_str(), "PYTHONUNBUFFERED=1", nullptr};
   auto work = fill_command(chosen.command, *values);
   work.environment = variables;
   auto job = client::job_json(work, *form, *shape);

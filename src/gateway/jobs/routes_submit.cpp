@@ -121,6 +121,8 @@ void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::ve
   auto& request = form.request;
   form.needs.home = false;
   form.needs.paths.clear();
+  // Python buffers what it prints to a file, so the log would stay empty and lose its end when the job is stopped.
+  form.payload.environment.emplace("PYTHONUNBUFFERED", "1");
   if (access.separate_networks_only) request.wishes.host_labels.emplace_back(separate_network_label);
   if (access.isolating_hosts_only) request.wishes.host_labels.emplace_back(isolates_label);
   if (access.sandboxing_hosts_only) request.wishes.host_labels.emplace_back(sandbox_label);

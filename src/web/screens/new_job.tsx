@@ -66,7 +66,8 @@ function useBeginning(): boolean {
 
 async function submit(draft: Draft, key: string, original: OriginalJob, limit?: string): Promise<void> {
   const { job } = await readScript(forAnyShell(draft.script), draft.originalBase64 ? originalOf(draft.originalBase64) : undefined);
-  const environment = { ...draft.fields.environment, ...job.environment };
+  // Without PYTHONUNBUFFERED, the log stays empty while a Python program runs.
+  const environment = { PYTHONUNBUFFERED: "1", ...draft.fields.environment, ...job.environment };
   const results = { outputs: ["*"], changes_only: !job.outputs };
   const body = { ...results, ...draft.fields, ...withArchive(job, draft.archive), environment, max_run_cost: limit };
   await submitJob("jobs", body, key, original);

@@ -27,7 +27,7 @@ await run({
     await follow("New job");
     await fill(
       "What to run",
-      `echo '${markup}'\n${until("go")}\ntr a-z A-Z < data.txt > result.txt; echo all-done\n`,
+      `echo '${markup}' unbuffered=$PYTHONUNBUFFERED\n${until("go")}\ntr a-z A-Z < data.txt > result.txt; echo all-done\n`,
     );
     await page
       .getByLabel("Add files")
@@ -46,6 +46,7 @@ await run({
     await sees("Running", ".phases .current");
     await sees("Cost so far");
     await sees(markup, ".log");
+    await sees("unbuffered=1", ".log");
     await inspect("running");
   },
   async "log and results come before the bids"() {

@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from companies import PlatformSite, refusal
+from companies import Member, PlatformSite, refusal
 from sites import PROGRAMS, wait_until
 
 SHOW = '#!/bin/sh\nprintf "%s\\n" "$@"\n'
@@ -81,6 +81,16 @@ class Templates(PlatformSite):
         log = self.ana.log_of(self.submit("variables"))
         self.assertIn("HANSA_SITE=taihu", log)
         self.assertNotIn("OF_THE_DAEMON", log)
+
+    def test_python_is_unbuffered_in_a_template_of_any_user(self):
+        bo = Member(self.port, self.local("bo").token)
+        self.assertIn("PYTHONUNBUFFERED=1\n", bo.log_of(bo.json("/v1/templates/variables/jobs", {})["id"]))
+
+    def test_python_is_unbuffered_in_a_companys_job_that_does_not_say_otherwise(self):
+        local = Member(self.port, self.local("li").token)
+        for user, variables, value in (self.ana, {}, "1"), (self.ana, {"PYTHONUNBUFFERED": ""}, ""), (local, {}, ""):
+            job = user.json("/v1/jobs", {"script": "#!/bin/sh\necho is:$PYTHONUNBUFFERED", "environment": variables})["id"]
+            self.assertIn(f"is:{value}\n", user.log_of(job))
 
     def test_a_wrong_value_is_refused_by_its_field(self):
         for name, value, why in (("count", "", "must be given"), ("count", 10, "from 1 to 9"), ("count", 1.5, "whole"),
