@@ -151,7 +151,7 @@ function withTitle({ fields }: Template, message: string): string {
   return field ? translated(field.title) + message.slice(field.name.length) : message;
 }
 
-// The job goes to the site whose price is shown.
+// The job carries the user's preference and the shown price. It names no site or model, so it can take another offer.
 function Form(choices: Choices) {
   const { template } = choices;
   const filled = filledIn(choices);
@@ -164,20 +164,12 @@ function Form(choices: Choices) {
   const bid = best(offers.value, measures[wish]) ?? best(offers.value);
   const price = usePrice(bid, offers.value?.quotes);
   const original = useOriginal(place().query.get("original"));
-  const askAgain = async () =>
-    (await offersOf(template.name, JSON.parse(question))).quotes.filter(
-      ({ site, pool }) => site === bid!.site && pool === bid!.pool,
-    );
+  const askAgain = async () => (await offersOf(template.name, JSON.parse(question))).quotes;
   const send = (event: Event) => {
     event.preventDefault();
     const { name, time, account } = filled.options;
-    const where = {
-      sites: bid!.site,
-      gpu: bid!.model,
-      pool: bid!.pool,
-      prefer: wish === "nearest" ? "cheapest" : wish,
-    };
-    const options = { ...where, account, name: name || translated(template.title), time: asTime(time) };
+    const prefer = wish === "nearest" ? "local" : wish;
+    const options = { prefer, account, name: name || translated(template.title), time: asTime(time) };
     const body = { values: filled.values, options, max_run_cost: price.limit };
     setSending(true);
     price

@@ -74,4 +74,13 @@ await run({
     await submit("0.00");
     assert.equal(await stateOf(first), "CANCELLED");
   },
+  async "a template's job keeps the preference and the price, and is tied to no site"() {
+    for (const [wish, prefer] of Object.entries({ Cheapest: "cheapest", Nearest: "local" })) {
+      await go("#/platform/nothing");
+      await page.getByRole("button", { name: wish }).click();
+      await shows("limited to 0.00 CNY");
+      const [sent] = await Promise.all([page.waitForRequest(/nothing.jobs$/), submit("0.00")]);
+      assert.deepEqual(sent.postDataJSON().options, { prefer, name: "Nothing", account: "", time: "" });
+    }
+  },
 });
