@@ -32,8 +32,8 @@ static sigset_t watched_signals() {
   return signals;
 }
 
-RunGuard::RunGuard(int control_folder, const RunSpec& spec)
-    : control_(control_folder), spec_(spec), boot_(read_boot_id()) {
+RunGuard::RunGuard(int control_folder, const RunSpec& spec, MemoryKills& kills)
+    : control_(control_folder), spec_(spec), doors_(control_folder, spec, kills), boot_(read_boot_id()) {
   const auto signals = watched_signals();
   signals_ = Fd(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
   timer_ = make_boot_timer();
@@ -265,6 +265,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     awake_at_ = std::max(awake_at_, now);
     if (now >= next_deadline()) on_time(now, status);
   }
+  doors_.job_ended();
   // A batch system, or systemd at the end of the machine's run, signals the job and its wrapper one after the other:
   // the job may have died of it first.
   if (spec_.pulse_us > 0 || leader_died_of(SIGTERM)) on_signals(status);

@@ -34,7 +34,7 @@ namespace hansa {
 class RunGuard {
  public:
   // The signals it waits for must be blocked already.
-  RunGuard(int control_folder, const RunSpec& spec);
+  RunGuard(int control_folder, const RunSpec& spec, MemoryKills& kills);
 
   // Whether the lease leaves no time to run, or the daemon has asked for the end already.
   bool must_not_start(RunStatus& status);
@@ -72,7 +72,7 @@ class RunGuard {
 
   int control_;
   const RunSpec& spec_;
-  Doors doors_{control_, spec_};
+  Doors doors_;
   Fd signals_;
   Fd timer_;
   pid_t leader_ = 0;

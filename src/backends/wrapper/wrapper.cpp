@@ -23,6 +23,7 @@
 #include "src/backends/wrapper/door/door_port.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
+#include "src/backends/wrapper/memory_kills.hpp"
 #include "src/backends/wrapper/remains.hpp"
 #include "src/backends/wrapper/root/cdi_devices.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
@@ -124,8 +125,8 @@ bool is_deadly(const RunStatus& status, int signal) {
 }
 
 // Whatever the script then made of it, as with Slurm: a program that was killed leaves results that look whole.
-void read_memory_kills(const RunSpec& spec, RunStatus& status) {
-  const auto why = why_killed_for_memory(spec.scope, spec.cgroups, is_deadly(status, SIGKILL));
+void read_memory_kills(const MemoryKills& kills, RunStatus& status) {
+  const auto why = kills.of_job(is_deadly(status, SIGKILL));
   if (why.empty()) return;
   status.ending = RunEnding::out_of_memory;
   status.reason = why;
@@ -175,8 +176,8 @@ Reason add_devices(RunSpec& spec) {
 
 // From here on the claim is ours: whatever happens ends in a status.
 void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, GuestDisk& disk,
-             RunStatus& status) {
-  RunGuard guard(control_folder, spec);
+             MemoryKills& kills, RunStatus& status) {
+  RunGuard guard(control_folder, spec, kills);
   Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (guard.must_not_start(status)) return;
@@ -223,13 +224,14 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   remove_named_ports(spec);
   read_usage(status);
   settle_setup(spec, status);
-  if (status.ending == RunEnding::exited) read_memory_kills(spec, status);
+  if (status.ending == RunEnding::exited) read_memory_kills(kills, status);
   if (status.ending == RunEnding::exited) limits.blame(status);
 }
 
-void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, RunStatus& status) {
+void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, MemoryKills& kills,
+                 RunStatus& status) {
   GuestDisk disk(spec);
-  run_job(control_folder, spec, refused, notify, disk, status);
+  run_job(control_folder, spec, refused, notify, disk, kills, status);
   if (disk.leave() || status.ending != RunEnding::exited) return;
   status.ending = RunEnding::machine_restarted;
   status.reason = ReasonCode::disk_full;
@@ -237,7 +239,7 @@ void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, 
 
 }  // namespace
 
-int run_wrapper(const char* control_path, int notify_fd, bool waits) {
+int run_wrapper(const char* control_path, int notify_fd, bool waits, const std::vector<CgroupPlan>& of_container) {
   block_signals();
   Fd notify(notify_fd);
   auto refused = std::make_optional<std::string>();
@@ -267,7 +269,8 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits) {
     status.nodes = number_in_environment("SLURM_JOB_NUM_NODES");
   }
   if (spec->mounts.empty()) drop_missing_folders(spec->search_paths, spec->environment);
-  run_on_disk(control.get(), *spec, *refused, notify, status);
+  MemoryKills kills(spec->scope, of_container.empty() ? spec->cgroups : of_container);
+  run_on_disk(control.get(), *spec, *refused, notify, kills, status);
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);
     status.unsettled = is_unsettled(*spec, status);

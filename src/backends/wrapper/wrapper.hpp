@@ -1,6 +1,10 @@
 // The wrapper of one run: claims its start, runs its job, guards it, and keeps how it ended.
 #pragma once
 
+#include <vector>
+
+#include "src/backends/shared/run/run_view.hpp"
+
 namespace hansa {
 
 // Exit codes of the wrapper, for the daemon that started it.
@@ -10,6 +14,7 @@ inline constexpr int wrapper_unusable = 4;    // the run's folder can't be read 
 
 // `notify` is a socket on which the wrapper writes the start's wall time (8 bytes) once the job runs; -1 for none. If
 // it `waits`, it first reads a line there: what keeps the job from starting, or nothing.
-int run_wrapper(const char* control_folder, int notify, bool waits);
+// In a pod the run has no cgroups of its own, so `of_container` names those that count its kills for memory.
+int run_wrapper(const char* control_folder, int notify, bool waits, const std::vector<CgroupPlan>& of_container = {});
 
 }  // namespace hansa

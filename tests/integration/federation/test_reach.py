@@ -89,6 +89,25 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
         own, jobs = map(int, self.inside(job, "cat /proc/$$/oom_score_adj /proc/$(cat $TMPDIR/first)/oom_score_adj").split())
         self.assertEqual((own, jobs), (1000, int(Path("/proc/self/oom_score_adj").read_text())))
 
+    def with_little_memory(self, last_line):
+        """A running job that goes on to its last line when $TMPDIR/go exists."""
+        if "memory" not in json.loads(self.away.hansa("status", "--json").stdout)["limits"].split(";")[0]:
+            self.skipTest("needs a cgroup that limits memory")
+        return self.running(f"echo ready; until [ -e $TMPDIR/go ]; do sleep 0.1; done; {last_line}", "--mem 64M")
+
+    def test_a_command_that_is_killed_for_memory_does_not_change_how_its_job_ends(self):
+        for last_line, state in ("exit 0", "COMPLETED"), ("exit 3", "FAILED"), ("tail /dev/zero; exit 0", "OUT_OF_MEMORY"):
+            job = self.with_little_memory(last_line)
+            self.assertEqual(self.me.run(f"hansa shell {job} tail /dev/zero").returncode, 137)
+            self.me.run(f"hansa shell {job} 'touch $TMPDIR/go; sleep 290'; hansa wait {job}")
+            self.assertEqual(self.home.state(job), state)
+
+    @unittest.skipIf(int(Path("/proc/self/oom_score_adj").read_text()) > 0, "needs an oom_score_adj of at most 0")
+    def test_a_job_completes_beside_an_open_shell_whose_programs_were_killed_for_memory(self):
+        job = self.with_little_memory("exit 0")
+        self.me.run(f"hansa shell {job} 'tail /dev/zero; tail /dev/zero; touch $TMPDIR/go; sleep 290'; hansa wait {job}")
+        self.assertEqual(self.home.state(job), "COMPLETED")
+
     @needs_image_tools
     def test_a_shell_is_root_in_an_image_only_as_far_as_its_job(self):
         image = Image({}).archive(self.me.home / "image.tar")

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "hansa/types/ids.hpp"
+#include "src/backends/wrapper/memory_kills.hpp"
 #include "src/backends/wrapper/run_cgroups.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -126,6 +127,21 @@ TEST_F(MemoryKill, IsAKillAtTheLimitWhereTheKernelCountsNone) {
   write("memory.max_usage_in_bytes", "943718400\n");
   EXPECT_EQ(why_killed_for_memory("", plans, false).code, ReasonCode::none);
   EXPECT_EQ(why_killed_for_memory("", plans, true).code, ReasonCode::out_of_memory);
+}
+
+TEST_F(MemoryKill, OfAShellsCommandAccountsForOneKillWhileItsDoorWasOpen) {
+  constexpr pid_t door = -1;  // no process, so it does not outrank the job's programs
+  MemoryKills kills(folder.path(), {});
+  const auto shell_ends = [&](const std::string& count, bool was_killed) {
+    kills.door_opened(door, kills.count());
+    write("memory.events", "oom_kill " + count + "\n");
+    kills.door_survived(door, was_killed);
+    return kills.of_job(false).code;
+  };
+  EXPECT_EQ(shell_ends("1", true), ReasonCode::none);
+  EXPECT_EQ(kills.of_job(true).code, ReasonCode::memory_shortage) << "the script itself was killed";
+  EXPECT_EQ(shell_ends("3", true), ReasonCode::memory_shortage);
+  EXPECT_EQ(shell_ends("3", true), ReasonCode::memory_shortage) << "those kills came before this shell";
 }
 
 TEST_F(MemoryKill, OfAJobWithoutALimitIsAShortage) {

@@ -14,7 +14,6 @@
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/shared/channel/tcp.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
-#include "src/backends/wrapper/run_cgroups.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
 #include "src/os/find_program.hpp"
@@ -71,7 +70,6 @@ class JobInit {
     }
     ::kill(-1, SIGKILL);
     while (::wait(nullptr) > 0) continue;
-    note_memory_kills();
     leave_for_agent(read_step_log(step_log()));
     if (has_status_) send_exactly(agent_.get(), &status_is_written, sizeof status_is_written);
     return 0;
@@ -131,7 +129,9 @@ class JobInit {
     if (wrapper_ < 0) has_ended_ = true;
     if (wrapper_ != 0) return;
     ::setsid();
-    ::_exit(run_wrapper(in_pod::control, agent_.release(), false));
+    ::_exit(run_wrapper(in_pod::control, agent_.release(), false,
+                        {{.folder = "/sys/fs/cgroup", .oom_file = "memory.events"},
+                         {.folder = "/sys/fs/cgroup/memory", .oom_file = "memory.oom_control"}}));
   }
 
   void note_steps() const {
@@ -144,18 +144,6 @@ class JobInit {
   std::string step_log() const { return step_log_beside(spec_.variable("HANSA_STEPS")); }
   void leave_for_agent(const RunSteps& steps) const {
     write_file_at(control_.get(), "steps", steps_as_text(steps), 0600);
-  }
-
-  void note_memory_kills() const {
-    auto status = RunStatus::from_text(read_file_at(control_.get(), "status").value_or(""));
-    const auto why = why_killed_for_memory("",
-                                           {{.folder = "/sys/fs/cgroup", .oom_file = "memory.events"},
-                                            {.folder = "/sys/fs/cgroup/memory", .oom_file = "memory.oom_control"}},
-                                           status && status->code == 128 + SIGKILL);
-    if (!status || status->ending != RunEnding::exited || why.empty()) return;
-    status->ending = RunEnding::out_of_memory;
-    status->reason = why;
-    write_file_at(control_.get(), "status", status->to_text(), 0600);
   }
 
   const Fd control_ = open_folder(in_pod::control);

@@ -86,22 +86,22 @@ bool DoorStream::move(DoorTarget& target) {
 }
 
 // The daemon closes first. A close from here, with input under way, could overtake the last frames.
-void DoorStream::linger() {
+void DoorStream::linger(int exit_code) {
   for (; flush(); received_.clear()) {
     pollfd wait{.fd = connection_, .events = static_cast<short>(POLLIN | (unsent_.empty() ? 0 : POLLOUT))};
     if (::poll(&wait, 1, -1) > 0 && wait.revents != POLLOUT && !receive()) break;
   }
-  ::_exit(0);
+  ::_exit(exit_code);
 }
 
 void DoorStream::exit(int code) {
   send(FrameKind::exit, std::string(1, static_cast<char>(code)));
-  linger();
+  linger(code);
 }
 
 void DoorStream::fail(ReasonId why, std::string_view detail) {
   send(FrameKind::failed, streams::failure_text(why, detail));
-  linger();
+  linger(0);
 }
 
 void DoorStream::fail_at(const char* step) {

@@ -36,7 +36,7 @@ class DoorStream {
   bool receive();
   bool flush();
   void deliver(DoorTarget& target);
-  [[noreturn]] void linger();
+  [[noreturn]] void linger(int exit_code);
 
   int connection_;
   std::string received_, input_, unsent_;

@@ -27,10 +27,12 @@ pid_t fork_for_door(int connection) {
   return 0;
 }
 
+// Passes on the exit code of the last child, which for a door is that of its command.
 [[noreturn]] void await_children() {
   ::closefrom(0);
-  while (::wait(nullptr) > 0) continue;
-  ::_exit(0);
+  int how = 0;
+  while (::wait(&how) > 0) continue;
+  ::_exit(WIFEXITED(how) ? WEXITSTATUS(how) : 0);
 }
 
 // Only a new process enters a PID namespace, so the job sees none that still has the wrapper's rights.
@@ -75,7 +77,8 @@ pid_t fork_for_door(int connection) {
 
 }  // namespace
 
-Doors::Doors(int control_folder, const RunSpec& spec) : control_(control_folder), spec_(spec) {
+Doors::Doors(int control_folder, const RunSpec& spec, MemoryKills& kills)
+    : control_(control_folder), spec_(spec), kills_(kills) {
   if (spec.pulse_us > 0) return;
   const auto mask = ::umask(077);
   listener_ = unix_socket_at("/proc/self/fd/" + std::to_string(control_) + "/" + door_file, ::bind);
@@ -88,17 +91,40 @@ Doors::~Doors() {
   if (listener_.valid()) ::unlinkat(control_, door_file, 0);
 }
 
+// Returns false while the child runs.
+bool Doors::reap(pid_t child) {
+  siginfo_t end{};
+  if (::waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | WNOHANG | WNOWAIT) == 0 && end.si_pid == 0)
+    return false;
+  if (end.si_code == CLD_EXITED) {
+    kills_.door_survived(child, end.si_status == 128 + SIGKILL);
+  } else {
+    kills_.door_killed(child);
+  }
+  ::waitpid(child, nullptr, WNOHANG);
+  return true;
+}
+
+void Doors::job_ended() {
+  for (const pid_t child : std::exchange(children_, {})) {
+    if (!reap(child)) kills_.door_survived(child, false);
+  }
+}
+
 int Doors::listener() {
   constexpr std::size_t doors_max = 256;
-  std::erase_if(children_, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
+  std::erase_if(children_, [this](pid_t child) { return reap(child); });
   return children_.size() < doors_max ? listener_.get() : -1;
 }
 
 void Doors::accept(pid_t leader) {
   const Fd connection(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  const auto kills_before = kills_.count();
   const pid_t wrapper = ::getpid(), child = connection.valid() ? fork_for_door(connection.get()) : -1;
   if (child == 0) become_door(spec_, wrapper, leader);
-  if (child > 0) children_.push_back(child);
+  if (child < 0) return;
+  children_.push_back(child);
+  kills_.door_opened(child, kills_before);
 }
 
 void Doors::answer_call(pid_t leader) {

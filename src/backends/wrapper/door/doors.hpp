@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "src/backends/shared/run/run_spec.hpp"
+#include "src/backends/wrapper/memory_kills.hpp"
 
 namespace hansa {
 
@@ -15,7 +16,7 @@ inline constexpr const char* door_file = "door";
 
 class Doors {
  public:
-  Doors(int control_folder, const RunSpec& spec);
+  Doors(int control_folder, const RunSpec& spec, MemoryKills& kills);
   ~Doors();
 
   // To wait at; -1 while there is no room for another door.
@@ -23,10 +24,15 @@ class Doors {
   void accept(pid_t leader);
   // Under a batch system: dials the daemon if that has asked anew.
   void answer_call(pid_t leader);
+  // Call this when the job has ended, before its remaining processes are killed.
+  void job_ended();
 
  private:
+  bool reap(pid_t child);
+
   int control_;
   const RunSpec& spec_;
+  MemoryKills& kills_;
   Fd listener_;
   std::string last_call_;
   std::vector<pid_t> children_;
