@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <string_view>
 #include <utility>
 
-#include "hansa/types/mount_path.hpp"
 #include "src/bundle/home_caches.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/collect.hpp"
@@ -15,9 +15,12 @@
 namespace hansa::staging {
 namespace {
 
-bool is_link_of_host(int home, const std::string& path) {
-  std::array<char, home_link_mark.size()> begin{};
-  return ::readlinkat(home, path.c_str(), begin.data(), begin.size()) > 0 && std::ranges::equal(begin, home_link_mark);
+// The origin accepts only links that descend. Others hold no data: the host makes them for mounts, and libraries such
+// as PulseAudio for their folders in /tmp.
+bool is_link_that_stays(int home, const std::string& path, const BundleLimits& limits) {
+  std::array<char, PATH_MAX> target{};
+  const auto size = ::readlinkat(home, path.c_str(), target.data(), target.size());
+  return size > 0 && !check_path({target.data(), static_cast<std::size_t>(size)}, limits.path_bytes_max).ok();
 }
 
 BundleLimits room_beside(const Manifest& results, BundleLimits limits) {
@@ -44,10 +47,10 @@ Status collect_home(const std::string& home, const BundleLimits& limits, ChunkSi
   const Fd root(::open(home.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!root.valid()) return success();
   const auto room = room_beside(results, limits);
-  const auto is_cache = [&](const std::string& path, bool is_folder) {
-    return is_cache_in(root.get(), path, is_folder) || is_link_of_host(root.get(), path);
+  const auto is_no_result = [&](const std::string& path, bool is_folder) {
+    return is_cache_in(root.get(), path, is_folder) || is_link_that_stays(root.get(), path, limits);
   };
-  auto tree = walk_tree(root.get(), {}, room, {.below = "", .ignores = is_cache});
+  auto tree = walk_tree(root.get(), {}, room, {.below = "", .ignores = is_no_result});
   auto packed = pack_found(root.get(), std::move(tree), room, sink, true);
   if (!packed.ok()) return packed.error();
   for (const auto& refused : packed->refused) {

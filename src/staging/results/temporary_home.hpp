@@ -1,4 +1,5 @@
-// What a run left in its temporary home, as results below ".hansa/home/". Caches and empty folders are left out.
+// What a run left in its temporary home, as results below ".hansa/home/". Caches, empty folders and links that
+// are absolute or contain ".." are left out.
 #pragma once
 
 #include <string>

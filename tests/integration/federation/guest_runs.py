@@ -27,6 +27,12 @@ class GuestRuns:
         self.me.sbatch(TRAINING.format(then="exec sleep 600"), f"-W {self.away} --open-mode=append -o log")
         self.assertEqual(self.me.shell("cat log state; ls").split(), ["before", "0/0", "1/1", "2/2", "3", "log", "state"])
 
+    def test_links_that_cannot_leave_the_temporary_home_hold_up_no_later_job(self):
+        job = self.me.sbatch("mkdir -p ~/.config/pulse; cd ~/.config/pulse; ln -s /tmp/pulse-1 runtime; ln -s runtime again; "
+                             "ln -s ../pulse up", self.away)
+        self.me.shell(f"hansa wait {job}")
+        self.assertEqual(self.me.output("echo next", f"{self.away} -d afterok:{job}"), "next")
+
     def test_files_of_the_temporary_home_lie_beside_the_log_without_caches(self):
         job = self.me.sbatch("cd; mkdir .cache models; touch .cache/x; echo 42 > models/7; ln -s 7 models/last; "
                              "echo x > .bashrc; mkfifo pipe", f"-W {self.away} -o logs/out")

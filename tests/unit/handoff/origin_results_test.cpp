@@ -208,5 +208,17 @@ TEST_F(OriginResults, OneTaskInConflictHoldsUpThoseThatNeedIt) {
   EXPECT_TRUE(origin.is_placeable(task(each, 1)));
 }
 
+TEST_F(OriginResults, ALinkThatAnOlderHostLeftInTheTemporaryHomeHoldsUpNoJob) {
+  for (const std::string path : {"~/.config/pulse/runtime", "latest"}) {
+    const auto first = submit({.request = request});
+    const auto next = behind({.job = first});
+    start(first);
+    Outcome outcome{.state = FinalState::completed};
+    outcome.missing.add({path, ReasonCode::link_leaves_folder});
+    hear(taihu, Finished{.run = run(first), .outcome = outcome});
+    EXPECT_EQ(origin.is_placeable(next), path.starts_with("~/")) << path;
+  }
+}
+
 }  // namespace
 }  // namespace hansa::test
