@@ -19,7 +19,7 @@ Origin::Origin(SiteName self, StoreId store, OriginOptions options)
 
 bool Origin::operator==(const Origin& other) const {
   return jobs_ == other.jobs_ && last_number_ == other.last_number_ && timers_ == other.timers_ &&
-         arrivals_ == other.arrivals_ && begins_ == other.begins_;
+         arrivals_ == other.arrivals_ && begins_ == other.begins_ && folder_retries_ == other.folder_retries_;
 }
 
 void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out) {
@@ -143,6 +143,7 @@ void Origin::tick(Now now, Effects& out) {
     arm(now, *job);
     check_repeats(now, *job);
   }
+  end_folder_pauses(now);
   split_arrays(now, out);
   announce_blocked(now, out);
   choose_versions(now, out);
@@ -152,7 +153,10 @@ void Origin::tick(Now now, Effects& out) {
 std::optional<Instant> Origin::deadline() const {
   if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
     return Instant{};
-  return timers_.next();
+  const auto timer = timers_.next();
+  const auto retry = folder_retries_.next();
+  if (timer && retry) return std::min(*timer, *retry);
+  return timer ? timer : retry;
 }
 
 // When this job must be looked at again.
@@ -266,6 +270,8 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   timers_.clear(id);
   dependents_.erase(id);
   array_active_.erase(id);
+  folder_failures_.erase(id);
+  folder_retries_.clear(id);
   jobs_.erase(id);
   touch(id);
 }

@@ -44,6 +44,8 @@ struct OriginOptions {
   std::size_t array_window = 256;
   // How long a final job can be asked for.
   Duration history = std::chrono::hours(24 * 7);
+  // How long a job waits only for its own site after its folder could not be copied. Each new try may read all files.
+  Backoff folder_retry{.first = std::chrono::seconds(2), .last = std::chrono::minutes(10)};
   // Jobs are numbered from behind this one.
   std::uint64_t numbers_from = 0;
 };
@@ -162,6 +164,11 @@ class Origin {
   // The job is reported as changed when that is over.
   void read_folder(const JobId& id, Effects& out);
   bool awaits_folder(const JobId& id) const;
+  // True in the pause after a failed copy, in which the job can start only in the folder itself. The job is reported as
+  // changed when the pause ends. Nothing of this is stored, so a restart ends the pause.
+  bool awaits_folder_retry(const JobId& id) const;
+  // Why the last try to copy the job's folder failed. Empty if it did not fail.
+  Reason folder_problem(const JobId& id) const;
   void step(Now now, const FolderRead& event, Effects& out);
   void step(Now now, const WorkspaceOpened& event, Effects& out);
   // The other job that has the workspace which this one waits for.
@@ -286,6 +293,12 @@ class Origin {
   std::map<JobId, ReasonId> withheld_;
   std::map<JobId, std::set<JobId>> folder_waits_;  // by the job whose payload gets the files
   std::set<JobId> stale_reads_;                    // of those, the ones that began before a run changed the folder
+  struct FolderFailure {
+    Reason why;
+    std::uint32_t count = 0;
+  };
+  std::map<JobId, FolderFailure> folder_failures_;  // by the job whose payload gets the files
+  Timers<JobId> folder_retries_;                    // when those may be read again
 
   Job* find_own(const JobId& id);
   Job* find_of(const RunKey& run);
@@ -388,6 +401,8 @@ class Origin {
   const Job& folder_owner(const Job& job) const;
   void go_without_folder(Now now, Job& job, const Reason& why, Effects& out);
   bool waits_with_copy(const Job& job) const;
+  bool can_run_in_folder(const JobRequest& request) const;
+  void end_folder_pauses(Now now);
   void check_folder(const Job& job, Effects& out) const;
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);

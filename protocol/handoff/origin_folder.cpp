@@ -2,13 +2,13 @@
 //
 // A job that runs in the folder itself needs no copy. So the folder is read only when the job is about to be placed
 // otherwise. By then the jobs that it waited for have written their results there.
+// If the folder can't be read, such a job waits for its own site, and may try again after a pause that doubles.
 //
 // Invariant: a payload gets the folder's files only between runs. Results are compared with them, and hosts fetch them.
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/sessions/workspace.hpp"
-#include "hansa/types/translation.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -84,7 +84,30 @@ bool Origin::awaits_folder(const JobId& id) const {
   return job != nullptr && folder_waits_.contains(folder_owner(*job).record.id);
 }
 
+bool Origin::awaits_folder_retry(const JobId& id) const {
+  const auto* job = folder_retries_.next() ? find(id) : nullptr;
+  return job != nullptr && folder_retries_.all().contains(folder_owner(*job).record.id) &&
+         can_run_in_folder(*job->record.request);
+}
+
+Reason Origin::folder_problem(const JobId& id) const {
+  const auto* job = folder_failures_.empty() ? nullptr : find(id);
+  if (job == nullptr) return {};
+  const auto failure = folder_failures_.find(folder_owner(*job).record.id);
+  return failure == folder_failures_.end() ? Reason() : failure->second.why;
+}
+
+void Origin::end_folder_pauses(Now now) {
+  for (const auto& owner : folder_retries_.take_due(now.instant)) {
+    for (auto each = jobs_.lower_bound(owner); each != jobs_.end() && each->first.number == owner.number; ++each) {
+      if (!has_begun(each->second.record)) touch(each->first);
+      if (owner.task != JobId::no_task) break;
+    }
+  }
+}
+
 void Origin::read_folder(const JobId& id, Effects& out) {
+  if (awaits_folder_retry(id)) return touch(id);
   if (awaited_host(find(id)->record)) return;
   const auto& owner = folder_owner(*find(id)).record;
   auto& waiting = folder_waits_[owner.id];
@@ -127,6 +150,11 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
     out.persist.emplace_back(PutJobPayload{event.job, event.payload});
     save(*owner, out);
     if (!event.volumes.empty()) take_mount_volumes(*owner, event.volumes, out);
+    folder_failures_.erase(event.job);
+  } else {
+    auto& failure = folder_failures_[event.job];
+    failure.why = event.problem;
+    folder_retries_.set(event.job, now.instant + options_.folder_retry.after(failure.count++));
   }
   for (const auto& id : waiting.mapped()) {
     if (auto* job = find_own(id); job != nullptr && !event.problem.empty())
@@ -152,23 +180,18 @@ void Origin::take_mount_volumes(const Job& owner, const std::vector<Volume>& vol
   }
 }
 
-// It stays at home if it can run there without a copy.
+bool Origin::can_run_in_folder(const JobRequest& request) const {
+  const auto& wishes = request.wishes;
+  return request.home->sees_users_files() && std::ranges::count(wishes.excluded, self_) == 0 &&
+         (wishes.sites.empty() || std::ranges::count(wishes.sites, self_) > 0);
+}
+
+// A job that is in no queue fails, unless it can run at this site without a copy.
 void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& out) {
-  auto& record = job.record;
-  if (std::holds_alternative<Ended>(record.state)) return;
-  const bool fails_now = why.code == ReasonCode::folder_gone && std::holds_alternative<Pending>(record.state);
-  const auto& wishes = record.request->wishes;
-  const bool may_stay = std::ranges::count(wishes.excluded, self_) == 0 &&
-                        (wishes.sites.empty() || std::ranges::count(wishes.sites, self_) > 0);
-  if (record.request->home->sees_users_files() && may_stay && !fails_now) {
-    if (record.request->home->mounts_files())
-      record.request.edit().home.edit().options.edit().need = tr("has files that can't travel: {}", to_text(why));
-    record.request.edit().wishes.sites = {self_};
-    save(job, out);
-  } else if (std::holds_alternative<Pending>(record.state)) {
-    const auto reason = quoting(ReasonCode::folder_not_read, "why", why);
-    to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);
-  }
+  if (!std::holds_alternative<Pending>(job.record.state)) return;
+  if (why.code != ReasonCode::folder_gone && can_run_in_folder(*job.record.request)) return;
+  const auto reason = quoting(ReasonCode::folder_not_read, "why", why);
+  to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);
 }
 
 }  // namespace hansa

@@ -38,6 +38,8 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     explain_missing_link(now, view);
   }
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
+  if (auto why = origin_.folder_problem(job.record.id); !why.empty() && view.state == "PENDING")
+    view.next.add({ReasonCode::next_copy_again, {{"why", std::move(why)}}});
   const auto* awaited = awaited_host(job.record);
   explain_files(awaited ? *awaited : view.host, view);
   for (const auto& duty : job.record.duties) {  // earlier runs that were given up though they may be alive

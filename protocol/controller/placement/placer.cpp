@@ -53,6 +53,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
 void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out) {
   const auto& id = job.record.id;
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
+  if (run != nullptr && origin_.awaits_folder_retry(id)) return market_.remove(id);
   if (delegated.wish == Wish::move || waits_for_rental(now, job, delegated, out)) return;
   if (!delegated.started && delegated.wish == Wish::none && billing_.funding.is_too_late_to_sell(now, job.record)) {
     promises_.moved(id, job.since);
@@ -98,7 +99,8 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   drop_move(id, out);  // the bid is too old by now
   if (deadlines_.is_deferred(now, *origin_.find(id)) || !billing_.funding.may_ask(now, id)) return market_.remove(id);
   if (place_in_rental(now, origin_.find(id)->record)) return;
-  const auto request = origin_.find(id)->record.request;
+  auto request = origin_.find(id)->record.request;
+  if (origin_.awaits_folder_retry(id)) request.edit().wishes.sites = {options_.site};  // for this choice only
   auto offers = home_.is_passed_over(now, id) ? std::vector<HomeOffer>() : home_.offers(now, *request);
   if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
   std::erase_if(offers, [&](const HomeOffer& offer) { return !billing_.funding.covers(now, id, offer); });
@@ -288,6 +290,8 @@ void Placer::drop_move(const JobId& id, Effects& out) {
 
 void Placer::note(const Verdict& verdict, Effects& out) {
   if (!verdict.explanation || !origin_.find(verdict.job)) return;
+  // The note would say that the job names only this site, which its user never did.
+  if (origin_.awaits_folder_retry(verdict.job)) return;
   if (noted_ != verdict.explanation) {
     noted_ = verdict.explanation;
     noted_text_ = to_json(*verdict.explanation);

@@ -6,6 +6,10 @@ namespace hansa {
 
 // False when the job is to be placed like any other.
 bool Placer::place_in_rental(Now now, const JobRecord& job) {
+  if (origin_.awaits_folder_retry(job.id)) {  // rented nodes need a copy of the folder
+    market_.remove(job.id);
+    return !job.request->home->rental.empty();
+  }
   const auto [rental, obstacle] = rentals_.choose(now, job.id, job.request);
   if (!obstacle.empty()) {
     market_.remove(job.id);

@@ -31,6 +31,7 @@ constexpr Translation chinese[] = {
     N_("{} on each of {} nodes"),
     N_("{}, exclusively"),
     N_("the draft"),
+    N_("has files that can't travel: {}"),  // in jobs that release 0.4.0 stored
     N_("does not ask to travel, which the operator requires"),
     N_(", and does not ask to travel, which the operator requires"),
     N_("does not ask to travel, which the operator requires (to ask, add the line #HANSA --travel always)"),

@@ -88,6 +88,39 @@ class Folder(AtHome):
         self.assertRegex(self.me.run("truncate -s 2M model.bin; hansa-sbatch --wrap true").stderr, "stays at home.*'model.bin'")
         self.assertEqual(self.me.output("ls; echo ran", AWAY), "ran")
 
+    def with_unreadable_file(self, options, task=""):
+        """Submits a job, and waits until its folder could not be copied."""
+        job = self.me.sbatch("echo $HANSA_SITE", f"-H {options}")
+        self.me.shell(f"echo > half.tmp; chmod 0 half.tmp; hansa release {job}")
+        wait_until(lambda: "half.tmp" in self.me.run(f"hansa why {job}{task}").stdout, "hansa why names the file")
+        self.assertNotIn("sites that the job names", self.me.shell(f"hansa why {job}{task}"))
+        return job
+
+    def fill_home(self):
+        job = self.me.sbatch("exec sleep 600", "--sites home --gpus 4 -t 600 -o /dev/null")
+        self.addCleanup(self.me.run, f"hansa cancel {job}; hansa wait {job}")
+        self.home.wait_for(job, "RUNNING")
+        return job
+
+    def test_tasks_leave_when_their_folder_can_be_copied_again(self):
+        self.fill_home()
+        job = self.with_unreadable_file("--gpus 1 -a 1-2", "_2")
+        self.assertEqual(self.me.shell(f"rm -f half.tmp; hansa wait {job} >&2; cat slurm-*").split(), ["away", "away"])
+
+    def test_a_failed_copy_does_not_keep_a_job_at_home_after_a_restart(self):
+        self.fill_home()
+        job = self.with_unreadable_file("--gpus 1")
+        self.home.kill()
+        self.me.shell("rm -f half.tmp")
+        self.home.start().sees(self.sites.away)
+        self.assertEqual(self.me.log(job), "away")
+
+    def test_a_job_whose_folder_cannot_be_copied_starts_at_home(self):
+        first = self.fill_home()
+        job = self.with_unreadable_file("--gpus 1")
+        self.me.shell(f"hansa cancel {first}")
+        self.assertEqual(self.me.log(job), "home")
+
     def test_a_script_with_absolute_paths_runs_where_they_are(self):
         self.home.hansa("drain")
         self.addCleanup(self.home.hansa, "resume")

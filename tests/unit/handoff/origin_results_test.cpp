@@ -44,6 +44,21 @@ struct OriginResults : testing::Test, OriginKit {
   static JobId task(const JobId& array, std::int32_t index) { return {array.store, array.number, index}; }
 };
 
+TEST_F(OriginResults, ThePauseAfterAFailedCopyOfTheFolderDoubles) {
+  const auto id = submit({.request = request});
+  const auto reads = [&] { return all_of_type<ReadFolder>(did([&] { origin.read_folder(id, out); }).staging).size(); };
+  for (const int pause_s : {2, 4, 8}) {
+    EXPECT_EQ(reads(), 1U);
+    did([&] { origin.step(now, FolderRead{.job = id, .problem = ReasonCode::folder_too_full}, out); });
+    pass(seconds(pause_s - 1));
+    EXPECT_EQ(reads(), 0U);
+    pass(seconds(1));
+  }
+  EXPECT_TRUE(origin.find(id)->record.request->wishes.sites.empty());
+  start(id);
+  EXPECT_TRUE(origin.folder_problem(id).empty());
+}
+
 TEST_F(OriginResults, APreemptedJobWaitsForItsFilesAcrossARestartAndThenReadsItsFolderAnew) {
   const auto id = ran(submit(), FinalState::preempted);
   EXPECT_TRUE(durable<OutputsAck>(out, taihu).empty());
