@@ -4,7 +4,7 @@ add_subdirectory(http)
 
 # The command. No HTTP library, no configuration, threads for large uploads alone: it must start fast.
 hansa_library(hansa_client LIGHT
-  SOURCES command/help.cpp command/helper.cpp command/local_users.cpp
+  SOURCES command/actions.cpp command/help.cpp command/helper.cpp command/local_users.cpp
     billing/bill.cpp billing/bill_page.cpp billing/bill_tables.cpp billing/billing_words.cpp billing/budget.cpp
     billing/lending.cpp billing/org_pay.cpp billing/paper_page.cpp billing/statement_page.cpp
     billing/charges.cpp billing/export_text.cpp billing/focus.cpp billing/usage_records.cpp billing/org_money.cpp billing/voucher.cpp

@@ -7,11 +7,14 @@
 #include <cstring>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/command/actions.hpp"
 #include "src/client/http/logins.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/slurm/commands.hpp"
+#include "src/client/slurm/steps/srun_options.hpp"
 #include "src/client/text/language.hpp"
 #include "src/client/verbs/verbs.hpp"
+#include "src/job_description/sbatch_options.hpp"
 #include "src/os/standard_output.hpp"
 
 namespace hansa::client {
@@ -33,11 +36,29 @@ int fail(const Error& error, const Verb* verb = nullptr) {
   return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
 }
 
+// These commands read Slurm's options themselves. A -h after the script or the program is one of its arguments.
+bool raw_words_ask_for_help(const Verb& verb, const std::vector<std::string>& arguments) {
+  if (!arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h")) return true;
+  if (verb.name != "srun" && verb.name != "salloc") return sbatch_words_ask_for_help(arguments);
+  const auto args = parse_srun(arguments);
+  return args && args->has("help");
+}
+
+// People type -h to learn what a command does, so it means --noheader only where the command changes nothing.
+Result<Args> parse_options_of(const Verb& verb, const std::vector<std::string>& arguments) {
+  const auto own = options_of(verb);
+  std::vector<Option> with_short_help{{.name = "help", .letter = 'h'}};
+  with_short_help.insert(with_short_help.end(), own.begin(), own.end());
+  auto args = parse_args(with_short_help, arguments, verb.words, verb.is_alias);
+  if (args && args->has("help") && is_listing(verb, *args))
+    return parse_args(own, arguments, verb.words, verb.is_alias);
+  return args;
+}
+
 Result<Args> args_of(const Verb& verb, const std::vector<std::string>& arguments) {
-  if (verb.words != Words::raw) return parse_args(options_of(verb), arguments, verb.words, verb.is_alias);
+  if (verb.words != Words::raw) return parse_options_of(verb, arguments);
   Args args{.given = {}, .words = arguments};
-  const bool asks_help = !arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h");
-  if (asks_help) args.given.emplace_back("help", "");
+  if (raw_words_ask_for_help(verb, arguments)) args.given.emplace_back("help", "");
   if (verb.is_alias && arguments == std::vector<std::string>{"--usage"}) args.given.emplace_back("usage", "");
   return args;
 }
@@ -56,7 +77,7 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
   }
   if (args->has("json")) set_language(Language::en);
   if (args->has("help")) {
-    print(help_of(verb));
+    print(help_of(verb, action_in(verb, args->words)));
     return 0;
   }
   auto address = chosen_daemon();
@@ -79,6 +100,12 @@ const Verb* find_verb(std::string_view name) {
   return nullptr;
 }
 
+Error unknown_verb(const std::string& typed) {
+  const auto similar = similar_verbs(typed, verb_groups());
+  if (similar.empty()) return usage_error(tr("unknown verb '{}'; hansa --help lists all verbs", typed));
+  return usage_error(tr("unknown verb '{}' (did you mean {}?); hansa --help lists all verbs", typed, similar));
+}
+
 int run_named(std::string_view program, const std::vector<std::string>& arguments) {
   if (const auto* alias = find_alias(program)) {
     const bool has_slurms_name = !program.ends_with(command_of(*alias));
@@ -92,14 +119,14 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
   }
   set_language(language_of_terminal());
   const auto first = arguments.empty() ? std::string("--help") : arguments.front();
-  if (first == "--help" || first == "help") {
+  if (first == "--help" || first == "-h" || first == "help") {
     const auto* about = arguments.size() > 1 ? find_verb(arguments[1]) : nullptr;
-    print(about ? help_of(*about) : help_of_all(verb_groups()));
+    print(about ? help_of(*about, action_in(*about, std::span(arguments).subspan(2))) : help_of_all(verb_groups()));
     return arguments.empty() ? exit_usage : 0;
   }
   if (first == "--version") return print("hansa " HANSA_VERSION "\n"), 0;
   const auto* verb = find_verb(first);
-  if (!verb) return fail(usage_error(tr("unknown verb '{}'; hansa --help lists all verbs", first)));
+  if (!verb) return fail(unknown_verb(first));
   return run_verb(*verb, {arguments.begin() + 1, arguments.end()});
 }
 

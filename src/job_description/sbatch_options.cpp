@@ -195,6 +195,13 @@ Status apply_sbatch_variables(const char* const* environment, SubmitForm& form) 
   return success();
 }
 
+bool sbatch_words_ask_for_help(std::span<const std::string> words) {
+  for (OptionReader reader(words); reader.at_option();) {
+    if (const auto taken = reader.take(); taken && taken->name == "help") return true;
+  }
+  return false;
+}
+
 Status apply_sbatch_words(std::span<const std::string>& words, SubmitForm& form) {
   OptionReader reader(words);
   while (reader.at_option()) {

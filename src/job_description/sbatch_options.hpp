@@ -21,5 +21,7 @@ Status apply_sbatch_variables(const char* const* environment, SubmitForm& form);
 // Takes the options off the front of `words`, up to the script or "--". Options that only hansa submit has are taken
 // as well; others are an error.
 Status apply_sbatch_words(std::span<const std::string>& words, SubmitForm& form);
+// Whether -h or --help is among those options.
+bool sbatch_words_ask_for_help(std::span<const std::string> words);
 
 }  // namespace hansa::client

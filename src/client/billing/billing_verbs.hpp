@@ -66,7 +66,7 @@ inline constexpr Option bill_options[] = {
 inline constexpr Verb budget_verb{
     "budget",
     N_("show budgets; create, top up, change and close them (operators)"),
-    "show [NAME]\n"
+    "[show [NAME]] | list\n"
     "       hansa budget create NAME --members USER[,USER…] [options]\n"
     "       hansa budget add NAME AMOUNT --reference TEXT\n"
     "       hansa budget change NAME [options]\n"
@@ -79,7 +79,8 @@ inline constexpr Verb budget_verb{
     run_budget,
     Words::amounts,
     N_("add with a negative AMOUNT takes money out.\n"
-       "write-off frees what is set aside for runs that were given up, and whose host does not answer.\n")};
+       "write-off frees what is set aside for runs that were given up, and whose host does not answer.\n"),
+    "list show"};
 
 inline constexpr Verb charges_verb{"charges",
                                    N_("list what each run has cost"),
@@ -119,6 +120,7 @@ inline constexpr Verb bill_verb{
     Words::amounts,
     N_("The host closes a bill, corrects charges and records payments. The origin may object before it signs.\n"
        "CHARGE is a number in hansa bill show. A correction adds AMOUNT to it, as a line of the next bill.\n"
-       "verify needs no daemon. It exits with 1 if the file was changed, or the owner of a KEY has not signed.\n")};
+       "verify needs no daemon. It exits with 1 if the file was changed, or the owner of a KEY has not signed.\n"),
+    "list show"};
 
 }  // namespace hansa::client

@@ -26,7 +26,7 @@ inline constexpr Option rental_options[] = {
 inline constexpr Verb rental_verb{
     "rental",
     N_("list rentals of whole nodes; offer, accept and end them (operators)"),
-    "list\n"
+    "[list]\n"
     "       hansa rental offer --to SITE --pool POOL --nodes COUNT\n"
     "                          --from DAY --days COUNT --price AMOUNT\n"
     "       hansa rental accept RENTAL [-A BUDGET] [--org NAME]\n"
@@ -38,6 +38,7 @@ inline constexpr Verb rental_verb{
     run_rental,
     Words::amounts,
     N_("Each day is charged, used or not. The budget's jobs go there by themselves, at no further cost.\n"
-       "end withdraws or declines an offer. A rental ends early once both operators have ended it.\n")};
+       "end withdraws or declines an offer. A rental ends early once both operators have ended it.\n"),
+    "list"};
 
 }  // namespace hansa::client

@@ -51,6 +51,7 @@ inline constexpr Verb voucher_verb{
     Words::anywhere,
     N_("key, sign and verify are for the city, and need no daemon. key makes FILE if it is new, and prints its public "
        "key.\n"
-       "Verify all claims of a year together: no run may count twice, and no cap may be passed.\n")};
+       "Verify all claims of a year together: no run may count twice, and no cap may be passed.\n"),
+    "list"};
 
 }  // namespace hansa::client

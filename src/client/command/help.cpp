@@ -1,9 +1,12 @@
 // What --help prints, from the table of verbs.
 #include <algorithm>
+#include <sstream>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/command/actions.hpp"
 #include "src/client/command/verb.hpp"
 #include "src/client/text/text_width.hpp"
+#include "src/job_description/formats.hpp"
 #include "src/job_description/submit_form.hpp"
 
 namespace hansa::client {
@@ -23,6 +26,62 @@ std::string wrapped(std::string_view help) {
   return line + "\n" + std::string(help_column, ' ') + wrapped(help.substr(line.size() + (at_space ? 1 : 0)));
 }
 
+std::string help_of_option(const Option& option) {
+  std::string left = option.letter != 0 ? "  -" + std::string(1, option.letter) + ", " : "      ";
+  left += "--" + std::string(option.name) + (option.value.empty() || option.joins_value() ? "" : " ") +
+          std::string(option.value);
+  const auto width = shown_width(left);
+  return left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' ')) +
+         wrapped(tr(option.help)) + "\n";
+}
+
+std::string usage_of_action(const Verb& verb, std::string_view action) {
+  std::string usage;
+  for (const auto& form : forms_of(verb)) {
+    if (form.action == action) usage.append(usage.empty() ? "" : " | ").append(form.text);
+  }
+  return usage;
+}
+
+// Either the action's usage names the option, or the option's help names the action, as in "object, correct: why".
+bool is_option_of_action(const Option& option, const Verb& verb, std::string_view action) {
+  if (option.name == "help" || option.name == "json") return true;
+  if (option.name == "noheader") return is_listing(verb, {.words = {std::string(action)}});
+  const auto usage = usage_of_action(verb, action) + " ";
+  const auto name = "--" + std::string(option.name);
+  if (usage.find(name + " ") != std::string::npos || usage.find(name + "]") != std::string::npos) return true;
+  std::string label(option.help.substr(0, option.help.find(':')));
+  std::erase(label, ' ');
+  const auto named = split(label, ',');
+  if (!action_in(verb, named).empty()) return std::ranges::count(named, action) > 0;
+  return usage.find("[options]") != std::string::npos;
+}
+
+std::string examples_of_command(const Verb& verb, const std::string& command) {
+  std::istringstream lines{std::string(verb.examples)};
+  std::string examples;
+  for (std::string line; std::getline(lines, line);) {
+    if ((line + " ").starts_with("  " + command + " ")) examples += line + "\n";
+  }
+  return examples;
+}
+
+// Counts the letters that are missing, added, replaced, or swapped with the next one.
+std::size_t typing_mistakes(std::string_view typed, std::string_view meant) {
+  std::vector counts(typed.size() + 1, std::vector<std::size_t>(meant.size() + 1));
+  for (std::size_t i = 0; i <= typed.size(); ++i) {
+    for (std::size_t k = 0; k <= meant.size(); ++k) {
+      auto& count = counts[i][k] = i + k;
+      if (i == 0 || k == 0) continue;
+      const std::size_t replaced = typed[i - 1] == meant[k - 1] ? 0 : 1;
+      count = std::min({counts[i - 1][k] + 1, counts[i][k - 1] + 1, counts[i - 1][k - 1] + replaced});
+      if (i > 1 && k > 1 && typed[i - 1] == meant[k - 2] && typed[i - 2] == meant[k - 1])
+        count = std::min(count, counts[i - 2][k - 2] + 1);
+    }
+  }
+  return counts.back().back();
+}
+
 }  // namespace
 
 std::span<const Option> options_of(const Verb& verb) {
@@ -33,21 +92,37 @@ std::string command_of(const Verb& verb) {
   return (verb.is_alias ? "hansa-" : "hansa ") + std::string(verb.name);
 }
 
-std::string help_of(const Verb& verb) {
+std::string help_of(const Verb& verb, std::string_view action) {
   const auto command = command_of(verb);
-  std::string text = command + ": " + tr(verb.summary) + "\n\n" + tr("usage: ") + command +
-                     (verb.usage.empty() ? "" : " ") + std::string(verb.usage) + "\n" +
-                     (options_of(verb).empty() ? "" : tr("\noptions:\n"));
+  const auto usage = action.empty() ? std::string(verb.usage) : usage_of_action(verb, action);
+  std::string text = command + ": " + tr(verb.summary) + "\n\n" + tr("usage: ") + command + (usage.empty() ? "" : " ") +
+                     usage + "\n" + (options_of(verb).empty() ? "" : tr("\noptions:\n"));
   for (const auto& option : options_of(verb)) {
-    std::string left = option.letter ? "  -" + std::string(1, option.letter) + ", " : "      ";
-    left += "--" + std::string(option.name) + (option.value.empty() || option.joins_value() ? "" : " ") +
-            std::string(option.value);
-    const auto width = shown_width(left);
-    text += left + (width < help_column ? std::string(help_column - width, ' ') : "\n" + std::string(help_column, ' '));
-    text += wrapped(tr(option.help)) + "\n";
+    if (action.empty() || is_option_of_action(option, verb, action)) text += help_of_option(option);
   }
   if (!verb.further.empty()) text += "\n" + tr(verb.further);
-  return text + tr("\nexamples:\n") + std::string(verb.examples);
+  const auto examples =
+      action.empty() ? std::string(verb.examples) : examples_of_command(verb, command + " " + std::string(action));
+  return examples.empty() ? text : text + tr("\nexamples:\n") + examples;
+}
+
+std::string similar_verbs(std::string_view typed, std::span<const VerbGroup> groups) {
+  constexpr std::size_t letters_max = 32;
+  std::string word(typed.substr(0, letters_max));
+  std::ranges::transform(word, word.begin(), [](unsigned char letter) { return std::tolower(letter); });
+  std::size_t fewest = word.size() > 4 ? 2 : 1;
+  std::string names;
+  for (const auto& group : groups) {
+    for (const auto& verb : group.verbs) {
+      auto mistakes = typing_mistakes(word, verb.name);
+      if (word.size() > 2 && verb.name.starts_with(word)) mistakes = std::min<std::size_t>(mistakes, 1);
+      if (mistakes > fewest) continue;
+      if (mistakes < fewest) names.clear();
+      fewest = mistakes;
+      names.append(names.empty() ? "" : ", ").append(verb.name);
+    }
+  }
+  return names;
 }
 
 std::string help_of_all(std::span<const VerbGroup> groups) {

@@ -31,13 +31,15 @@ struct Verb {
   std::span<const Option> options;
   Outcome (*run)(Context& context, const Args& args);
   Words words = Words::anywhere;
-  std::string_view further = {};  // more help
-  bool is_alias = false;          // one of Slurm's commands, hansa-NAME
+  std::string_view further = {};   // more help
+  std::string_view listings = {};  // the actions for which -h means --noheader, such as "list show"
+  bool is_alias = false;           // one of Slurm's commands, hansa-NAME
 };
 
 std::span<const Option> options_of(const Verb& verb);
 std::string command_of(const Verb& verb);  // "hansa queue", "hansa-squeue"
-std::string help_of(const Verb& verb);
+// With an action, such as "list" of hansa bill, the help has only that action's usage, options and examples.
+std::string help_of(const Verb& verb, std::string_view action = {});
 
 struct VerbGroup {
   std::string_view heading;  // says who needs these verbs
@@ -45,5 +47,7 @@ struct VerbGroup {
 };
 
 std::string help_of_all(std::span<const VerbGroup> groups);
+// The verbs that are closest to a mistyped one, separated by commas. It is empty if no verb is close.
+std::string similar_verbs(std::string_view typed, std::span<const VerbGroup> groups);
 
 }  // namespace hansa::client

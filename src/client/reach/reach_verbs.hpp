@@ -14,7 +14,7 @@ inline constexpr Option shell_options[] = {
     {"tty", 't', "", N_("always give the command a terminal")},
     {"no-tty", 'T', "", N_("never give the command a terminal")},
     {"no-input", 'n', "", N_("do not read standard input")},
-    {"help", 0, "", N_("print this help")},
+    {"help", 'h', "", N_("print this help")},
 };
 inline constexpr Verb shell_verb{
     "shell",

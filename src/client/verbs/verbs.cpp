@@ -318,10 +318,10 @@ const Verb job_verbs[] = {
      "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
      "  hansa dataset add scans s3://lab/scans\n  hansa dataset remove scans@1\n",
      dataset_options, run_dataset, Words::anywhere,
-     N_("Adding a name again makes a new version. NAME@2 names one version.\n")},
+     N_("Adding a name again makes a new version. NAME@2 names one version.\n"), "list"},
     {"workspace", N_("list, get or remove the homes that your jobs keep"), "list | get NAME [FOLDER] | remove NAME",
      "  hansa workspace get lab\n  hansa workspace remove lab@7\n", workspace_options, run_workspace, Words::anywhere,
-     N_("A job with --workspace NAME makes one. NAME@2 names one version.\n")},
+     N_("A job with --workspace NAME makes one. NAME@2 names one version.\n"), "list"},
 };
 
 const Verb money_verbs[] = {
@@ -374,12 +374,17 @@ const Verb platform_verbs[] = {
         "HANSA_SOCKET, HANSA_URL or HANSA_TOKEN is set. The sign-in is stored in ~/.config/hansa/logins.\n")},
     {"logout", N_("end the sign-in of hansa login"), "[ADDRESS]", "  hansa logout\n", plain_options, run_logout},
     {"org", N_("register and manage an organisation at a platform"),
-     "list | show [ORG] | register NAME --contact TEXT | leave\n"
-     "       hansa org members | invite [NAME] | invitations | withdraw ID\n"
-     "       hansa org role MEMBER ROLE | link MEMBER | remove MEMBER\n"
-     "       hansa org balance | usage | statement [--month MONTH] [--close] [--csv | --print]\n"
-     "       hansa org budget NAME --members NAME[,NAME…] | move AMOUNT --to BUDGET\n"
-     "       hansa org pay [AMOUNT] | requests | dismiss REFERENCE --org ORG\n"
+     "[list] | show [ORG] | register NAME --contact TEXT | leave\n"
+     "       hansa org members [--org ORG] | invite [NAME] [--org ORG]\n"
+     "       hansa org invitations [--org ORG] | withdraw ID [--org ORG]\n"
+     "       hansa org role MEMBER ROLE [--org ORG] | link MEMBER [--org ORG]\n"
+     "       hansa org remove MEMBER [--org ORG]\n"
+     "       hansa org balance [--org ORG] | usage [--org ORG]\n"
+     "       hansa org statement [--month MONTH] [--close] [--org ORG]\n"
+     "                           [--csv | --excel | --print [--language en|zh]]\n"
+     "       hansa org budget NAME --members NAME[,NAME…] [--org ORG]\n"
+     "       hansa org move AMOUNT --to BUDGET [--org ORG]\n"
+     "       hansa org pay [AMOUNT] [--org ORG] | requests | dismiss REFERENCE --org ORG\n"
      "       hansa org top-up AMOUNT --org ORG --reference TEXT\n"
      "       hansa org correct ORG --registry-number TEXT\n"
      "       hansa org approve ORG | reject ORG | suspend ORG | sign-ins --org ORG",
@@ -387,14 +392,16 @@ const Verb platform_verbs[] = {
      "  hansa org approve 'Lakeside Robotics'\n  hansa org invite Mei\n",
      org_options, run_org, Words::amounts,
      N_("An operator's invite without --org is for a newcomer. link signs in a member who has no identity "
-        "provider.\n")},
+        "provider.\n"),
+     "list members invitations sign-ins balance requests"},
     {"token", N_("create, list or revoke tokens for the API over TCP"),
      "create [--user NAME] [options] | list | revoke ID",
      "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
      "  hansa token create --name nightly\n  hansa token revoke 3f2a90b1\n",
      token_options, run_token, Words::anywhere,
      N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
-        "jobs and act on their own jobs.\n")},
+        "jobs and act on their own jobs.\n"),
+     "list"},
 };
 
 const Verb site_verbs[] = {
@@ -420,7 +427,7 @@ const Verb site_verbs[] = {
      policy_options, run_policy, Words::anywhere,
      N_("After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in "
         "force.\n")},
-    {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--key KEY]",
+    {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--site NAME] [--key KEY]",
      "  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu --key 1f9c…\n", audit_options,
      run_audit, Words::anywhere,
      N_("DIR is a site's folder (default: that of $HANSA_SOCKET). With --site and --key, DIR is a copy of the\n"
