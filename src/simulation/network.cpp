@@ -96,8 +96,8 @@ void Network::heal_all() {
 
 // Each end notices in its own time, and only if it is still so.
 void Network::tell_link(const SiteName& a, const SiteName& b, bool up) {
-  for (const auto& [at, peer] : {std::pair{a, b}, std::pair{b, a}}) {
-    timeline_.after(travel_time() * 10, [this, at = at, peer = peer, up] {
+  for (const auto& ends : {std::pair{a, b}, std::pair{b, a}}) {
+    timeline_.after(travel_time() * 10, [this, at = ends.first, peer = ends.second, up] {
       if (is_cut(at, peer) != up) link_changed_(at, peer, up);
     });
   }

@@ -242,9 +242,9 @@ int main(int argc, char** argv) try {
   for (const auto& [name, section] : sections) {
     if (!wanted.empty() && !wanted.contains(name)) continue;
     int round = 0;
-    bench.beside_syncs(name, [&, name = name, run = &section] {
+    bench.beside_syncs(name, [&, title = name, run = &section] {
       const auto scratch = bench.scratch;
-      bench.scratch = scratch / (std::string(name) + std::to_string(round++));
+      bench.scratch = scratch / (std::string(title) + std::to_string(round++));
       std::filesystem::create_directories(bench.scratch);
       (*run)();
       bench.scratch = scratch;

@@ -85,12 +85,13 @@ void SlurmSupervisor::ask_next_outlook(std::vector<std::pair<std::size_t, int>> 
     outlook_at_ = now() + outlook_interval;
     return;
   }
-  const auto [pool, size] = questions.back();
+  const auto pool = questions.back().first;
+  const auto size = questions.back().second;
   questions.pop_back();
   if (pool >= pools_.pools.size()) return ask_next_outlook(std::move(questions));
   runner_.run(commands_.when(pools_.partitions[pool], shape_of(pools_.pools[pool], size), settings_.site,
                              std::chrono::hours(1)),
-              [this, pool = pool, size = size, rest = std::move(questions)](const CommandResult& result) {
+              [this, pool, size, rest = std::move(questions)](const CommandResult& result) {
                 if (pool >= outlooks_.size()) return ask_next_outlook({});  // the pools have changed
                 const auto start = slurm::parse_test_only(result.err + result.out);
                 auto& outlook = outlooks_.at(pool);
