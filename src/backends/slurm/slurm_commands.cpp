@@ -195,8 +195,13 @@ Command SlurmCommands::preemption_of_qos() const {
       {"sacctmgr", "--noheader", "--parsable2", "show", "qos", "format=name,gracetime,preemptexempttime,preempt"});
 }
 
-Command SlurmCommands::jobs() const {
-  return command({"squeue", "--all", "--local", "--noheader", "--states=all", "-O", slurm::job_columns()});
+Command SlurmCommands::squeue_version() const {
+  return command({"squeue", "--version"});
+}
+
+Command SlurmCommands::jobs(bool with_exclusive) const {
+  return command(
+      {"squeue", "--all", "--local", "--noheader", "--states=all", "-O", slurm::job_columns(with_exclusive)});
 }
 
 // Slurm 22.05 has no such column for -O.

@@ -35,7 +35,8 @@ class SlurmCommands {
  public:
   SlurmCommands(SlurmSettings settings, std::string state_folder, SiteName site);
 
-  Command jobs() const;
+  Command jobs(bool with_exclusive = false) const;
+  Command squeue_version() const;
   Command excluded_nodes() const;
   Command nodes(bool with_hidden = true) const;
   Command node_details() const;

@@ -126,13 +126,33 @@ void SlurmSupervisor::poll() {
   ask_in_round("sinfo", commands_.nodes(), [this](const std::string& nodes) {
     state_.nodes = slurm::parse_nodes(nodes);
     survey_if_changed();
-    ask_in_round("squeue", commands_.jobs(), [this](const std::string& jobs) {
-      state_.jobs = slurm::parse_jobs(jobs);
-      if (runs_.empty() || !needs_excluded_nodes(state_)) return;
-      ask_in_round("squeue", commands_.excluded_nodes(),
-                   [this](const std::string& text) { read_excluded_nodes(text, state_); });
-    });
+    ask_jobs();
   });
+}
+
+void SlurmSupervisor::ask_jobs() {
+  ask_in_round("squeue", commands_.jobs(has_exclusive_column_), [this](const std::string& jobs) {
+    state_.jobs = slurm::parse_jobs(jobs);
+    const bool is_in_doubt = !has_exclusive_column_ && std::ranges::any_of(state_.jobs, &slurm::Job::is_exclusive);
+    is_in_doubt ? ask_squeue_version() : ask_excluded_nodes();
+  });
+}
+
+// Without the column Exclusive, ordinary jobs of Slurm 26.05 look exclusive. An older version is not remembered,
+// because Slurm may be upgraded while this daemon runs. The question does not reach Slurm's controller.
+void SlurmSupervisor::ask_squeue_version() {
+  ++round_.open;
+  runner_.run(commands_.squeue_version(), [this](const CommandResult& result) {
+    has_exclusive_column_ = result.ok() && slurm::has_exclusive_column(result.out);
+    has_exclusive_column_ ? ask_jobs() : ask_excluded_nodes();
+    if (--round_.open == 0) polled();
+  });
+}
+
+void SlurmSupervisor::ask_excluded_nodes() {
+  if (runs_.empty() || !needs_excluded_nodes(state_)) return;
+  ask_in_round("squeue", commands_.excluded_nodes(),
+               [this](const std::string& text) { read_excluded_nodes(text, state_); });
 }
 
 void SlurmSupervisor::ask_in_round(const char* name, Command command, std::function<void(const std::string&)> read) {

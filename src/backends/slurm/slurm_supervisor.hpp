@@ -110,6 +110,9 @@ class SlurmSupervisor final : public ShimBackend {
 
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();
+  void ask_jobs();
+  void ask_squeue_version();
+  void ask_excluded_nodes();
   void poll_soon() { poll_within(own_.poll_min); }  // something waits for the answer
   void poll_after_change();
   void poll_within(Duration interval);
@@ -164,6 +167,7 @@ class SlurmSupervisor final : public ShimBackend {
   std::optional<Instant> trouble_since_;
   WallOffset clock_;
   LoadReported load_;
+  bool has_exclusive_column_ = false;
   bool load_told_ = false;
   std::vector<LoadReported::Outlook> outlooks_;
   bool asking_outlook_ = false;

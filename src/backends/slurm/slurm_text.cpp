@@ -140,11 +140,19 @@ std::optional<std::int64_t> parse_up_since(std::string_view text) {
 // --- squeue ---------------------------------------------------------------------------------------------------------
 
 // Width 0: neither padded nor cut. Columns that belong together share a cell.
-std::string job_columns() {
+std::string job_columns(bool with_exclusive) {
   return "JobID:0|,State:0|,Partition:0|,NumNodes:0|,NumCPUs:0|,StartTime:0|,EndTime:0;,PreemptTime:0;,TimeUsed:0|,"
          "MinMemory:0;,OverSubscribe:0;,ReqNodes:0;,Reservation:0;,"
-         "ArrayTaskID:0;,NumTasks:0;,cpus-per-tres:0;,tres-per-task:0|,"
+         "ArrayTaskID:0;,NumTasks:0;,cpus-per-tres:0;,tres-per-task:0" +
+         std::string(with_exclusive ? ";,Exclusive:0|," : "|,") +
          "tres-alloc:0|,tres-per-node:0|,tres-per-job:0|,NodeList:0|,Reason:0|,Name:0|,Feature:0|";
+}
+
+// The text is "slurm 26.05.3", or "slurm-wlm 22.05.8" on Debian. A login over ssh may print other lines first.
+bool has_exclusive_column(std::string_view version) {
+  return std::ranges::any_of(lines_of(version), [](std::string_view line) {
+    return line.starts_with("slurm") && number<int>(line.substr(line.find(' ') + 1)) >= 26;
+  });
 }
 
 JobPhase Job::phase() const {
@@ -176,8 +184,9 @@ static std::uint32_t count_array_tasks(std::string_view text) {
 // While a job waits, its sums lack what it asks for by the task or by the GPU.
 static void read_job_wishes(const std::vector<std::string_view>& in, Job& job) {
   auto wishes = split(in[7], ';');
-  wishes.resize(8);
-  job.is_exclusive = wishes[1] == "NO";
+  wishes.resize(9);
+  // Before Slurm 26.05, OverSubscribe=NO marks an exclusive job. Later versions print NO for ordinary jobs too.
+  job.is_exclusive = wishes[8].empty() ? wishes[1] == "NO" : is_one_of(wishes[8], {"NODE", "TOPO"});
   if (!wishes[2].empty()) job.wanted_nodes = hosts_in(wishes[2]);
   job.has_reservation = !is_one_of(wishes[3], {"", "(null)"});
   job.array_tasks = count_array_tasks(wishes[4]);

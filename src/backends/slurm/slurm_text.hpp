@@ -50,7 +50,9 @@ struct Job {
 };
 
 // The columns of squeue that parse_jobs() reads.
-std::string job_columns();
+std::string job_columns(bool with_exclusive);
+// Whether the squeue that printed this for --version has the column Exclusive, which came with Slurm 26.05.
+bool has_exclusive_column(std::string_view version);
 std::vector<Job> parse_jobs(std::string_view text);
 
 // A node in a partition, in sinfo's answer.

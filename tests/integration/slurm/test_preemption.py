@@ -1,8 +1,10 @@
 """A cluster's own users submit straight to Slurm, and get the machines that guests hold."""
+import os
 import subprocess
 import unittest
 from decimal import Decimal
 from pathlib import Path
+from unittest import mock
 
 from cluster import TESTBED, ClusterTest, sites
 from paying_sites import charge_of, charges
@@ -12,6 +14,12 @@ LEND = '[[lend]]\npools = ["cpu"]\nnotice = "5m"\nleast_run = "0s"\n'
 GOES_ON = '[ ! -s state/saved ] || exec echo "went on at $HANSA_SITE"\n'
 # It saves a second after the signal, when a script without a trap is long dead.
 TRAINER = """sh -c 'trap "sleep 1; date >state/saved; exit 0" TERM; echo training; while :; do sleep 0.2; done'"""
+# Makes an older squeue answer as that of Slurm 26.05 does: ordinary jobs have OverSubscribe=NO and Exclusive=NO.
+NEWER_SQUEUE = """#!/bin/bash
+set -o pipefail
+[ "$1" != --version ] || exec echo slurm 26.05.3
+/usr/bin/squeue "${@/Exclusive:0/OverSubscribe:0@}" | sed 's/;NO@/;NODE/; s/;OK@/;NO/; s/;OK;/;NO;/'
+"""
 
 
 class Lender(ClusterTest):
@@ -142,6 +150,21 @@ class HansaVacates(Lender):
             self.shell(f"/usr/bin/scancel {in_vain}")
         self.in_slurm(self.owner_comes("--exclusive"), "COMPLETED")
         self.assertGreater(self.preempted_charge(job), 0)
+
+    def test_an_ordinary_job_of_slurm_26_05_does_not_need_whole_nodes(self):
+        if self.year_of_slurm() < 26:
+            (self.folder / "newer").mkdir()
+            self.write("newer/squeue", NEWER_SQUEUE)
+            (self.folder / "newer/squeue").chmod(0o755)
+        self.site.stop()
+        self.addCleanup(self.site.start)
+        with mock.patch.dict(os.environ, PATH=f"{self.folder}/newer:{os.environ['PATH']}"):
+            self.site.start()
+        self.addCleanup(self.site.stop)
+        half_of_each_node = "-p a100 -N2 --gpus-per-node 4"
+        self.in_slurm(self.owner_comes(half_of_each_node, "sleep 600"), "RUNNING")
+        self.train(f"{GOES_ON}{TRAINER}; true", "--reclaimable --checkpoint state --gpus a100:4 --mem 1G")
+        self.in_slurm(self.owner_comes(half_of_each_node), "COMPLETED")
 
     def test_guests_get_notice_together_for_a_line_of_jobs_but_not_for_those_behind_one_that_does_not_fit(self):
         def noticed():

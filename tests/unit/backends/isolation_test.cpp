@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-class Logind : public ::testing::Test {
+class SystemFiles : public ::testing::Test {
  protected:
   void write(const std::string& name, const std::string& text) {
     std::filesystem::create_directories((root / name).parent_path());
@@ -19,6 +19,8 @@ class Logind : public ::testing::Test {
   test::TemporaryFolder folder;
   const std::filesystem::path root = folder.path();
 };
+
+using Logind = SystemFiles;
 
 TEST_F(Logind, RemovesTheMemoryOfPeopleByDefaultWhereSystemdRuns) {
   EXPECT_FALSE(logind_removes_ipc(root, 0));
@@ -59,6 +61,30 @@ TEST(ProcessOrigin, ANumberThatSlurmGivesAgainBelongsToTheLaterRun) {
   std::filesystem::remove(runs + "/later");
   remove_stale_guest_marks(runs);
   EXPECT_TRUE(std::filesystem::is_empty(runs));
+}
+
+using CgroupWithoutJobNumber = SystemFiles;
+
+TEST_F(CgroupWithoutJobNumber, BelongsToTheJobOfRootsStepDaemonInIt) {
+  const std::string step = "/system.slice/n1_slurmstepd.scope/s5K1KKYAYG5D00/step_batch";
+  const auto job_in = [&](const char* below) { return slurm_job_in_cgroups("0::" + step + below, root); };
+  EXPECT_EQ(job_in("/user/task_0\n"), unknown_slurm_job);
+  write("sys/fs/cgroup" + step + "/slurm/cgroup.procs", "500\n501\n");
+  write("proc/501/cmdline", "slurmstepd: [42.batch]");
+  write("proc/501/status", "Name:\tslurmstepd\nUid:\t1000\t1000\n");
+  EXPECT_EQ(job_in("/user/task_0\n"), unknown_slurm_job);
+  write("proc/501/status", "Name:\tslurmstepd\nUid:\t0\t0\n");
+  EXPECT_EQ(job_in("/user/task_0\n"), 42u);
+  EXPECT_EQ(job_in("/user/task_0/job_7\n"), 42u);
+}
+
+TEST_F(CgroupWithoutJobNumber, CountsAsAGuestsWhileAnyGuestRuns) {
+  const auto job = slurm_job_in_cgroups("0::/system.slice/slurmstepd.scope/another/layout\n", root);
+  write("run/spec", "");
+  EXPECT_FALSE(is_slurm_guest(root, job));
+  mark_slurm_guest(root, 7, "run");
+  EXPECT_TRUE(is_slurm_guest(root, job));
+  EXPECT_FALSE(is_slurm_guest(root, slurm_job_in_cgroups("0::/system.slice/slurmd.service\n", root)));
 }
 
 }  // namespace

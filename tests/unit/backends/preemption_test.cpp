@@ -102,6 +102,22 @@ class WaitingOwners : public testing::Test {
   LoadReported report;
 };
 
+TEST_F(WaitingOwners, TheColumnExclusiveDecidesWhereSlurmHasIt) {
+  const std::map<std::string, std::uint32_t> cores{{"NO", 2},   {"USER", 2}, {"MCS", 2},
+                                                   {"NODE", 8}, {"TOPO", 8}, {"", 8}};
+  for (const auto& [exclusive, wanted] : cores) {
+    ASSERT_FALSE(nodes_for("NO;;(null);N/A;1;N/A;N/A;" + exclusive, plain).empty());
+    EXPECT_EQ(report.owners_wait[0].shape.per_node.cores, wanted) << exclusive;
+  }
+}
+
+TEST(SlurmVersion, SqueueHasTheColumnExclusiveFrom2605On) {
+  for (const auto* newer : {"slurm 26.05.3\n", "slurm-wlm 26.11.0-0rc1\n", "Welcome\nslurm 27.05.0\n"})
+    EXPECT_TRUE(slurm::has_exclusive_column(newer)) << newer;
+  for (const auto* older : {"slurm 25.11.4\n", "Rack 42\nslurm-wlm 22.05.8\n", "slurm", ""})
+    EXPECT_FALSE(slurm::has_exclusive_column(older)) << older;
+}
+
 TEST_F(WaitingOwners, AJobAsksForItsSizeOnTheNodesThatItMayUse) {
   ASSERT_EQ(nodes_for("OK;;(null)", plain), (std::vector{1u, 2u}));
   EXPECT_EQ(report.owners_wait[0].shape.per_node, (NodeResources{.accelerators = 1, .cores = 2, .memory_mib = 200}));

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
+#include <sstream>
 
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -21,12 +22,41 @@ std::optional<std::uint64_t> number_after(std::string_view mark, std::string_vie
   return read.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
+std::string read_kernel_file(const std::string& path) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  char text[4096];
+  const auto size = ::read(file.get(), text, sizeof text);
+  return {text, static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+}
+
 // Its title is "slurmstepd: [1042.0]". Any process can take that title, so only root's counts.
-std::uint64_t job_of_step_daemon(pid_t pid) {
+std::uint64_t job_of_step_daemon(pid_t pid, const std::string& root = "") {
   constexpr std::string_view title = "slurmstepd: [";
-  const auto words = read_process_file(pid, "cmdline");
-  if (!words.starts_with(title) || number_after("\nUid:\t", read_process_file(pid, "status")) != 0u) return 0;
-  return number_after(title, words).value_or(0);
+  const auto folder = root + "/proc/" + std::to_string(pid);
+  const auto words = read_kernel_file(folder + "/cmdline");
+  if (!words.starts_with(title) || number_after("\nUid:\t", read_kernel_file(folder + "/status")) != 0u) return 0;
+  return number_after(title, words).value_or(unknown_slurm_job);
+}
+
+// Since Slurm 26.05 a job's cgroup is named by an id that does not hold the job's number, as in
+// "0::/system.slice/slurmstepd.scope/s5K1KKYAYG5D00/step_0/user/task_0". The step's daemon is in "step_0/slurm".
+std::uint64_t job_of_step_cgroup(std::string_view line, const std::string& root) {
+  const auto step = line.find("/step_");
+  if (step == std::string_view::npos) return unknown_slurm_job;
+  const std::string group(line.substr(0, line.find('/', step + 1)).substr(line.find('/')));
+  std::istringstream members(read_kernel_file(root + "/sys/fs/cgroup" + group + "/slurm/cgroup.procs"));
+  for (pid_t member = 0; members >> member;) {
+    if (const auto job = job_of_step_daemon(member, root)) return job;
+  }
+  return unknown_slurm_job;
+}
+
+bool has_guest_marks(const std::string& runs) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(runs, error), end; !error && entry != end; entry.increment(error)) {
+    if (entry->path().filename().string().starts_with(".guest-")) return true;
+  }
+  return error && error != std::errc::no_such_file_or_directory;
 }
 
 std::string guest_mark(const std::string& runs, std::uint64_t job) {
@@ -36,11 +66,7 @@ std::string guest_mark(const std::string& runs, std::uint64_t job) {
 }  // namespace
 
 std::string read_process_file(pid_t pid, const char* name) {
-  const auto path = "/proc/" + std::to_string(pid) + "/" + name;
-  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  char text[4096];
-  const auto size = ::read(file.get(), text, sizeof text);
-  return {text, static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+  return read_kernel_file("/proc/" + std::to_string(pid) + "/" + name);
 }
 
 // Where an ancestor ends during the walk, the process has new ones.
@@ -62,12 +88,14 @@ std::optional<std::vector<pid_t>> ancestors_of(pid_t pid) {
 }
 
 // Users name the groups below their own systemd as they like.
-std::uint64_t slurm_job_in_cgroups(std::string_view cgroups) {
+std::uint64_t slurm_job_in_cgroups(std::string_view cgroups, const std::string& root) {
   while (!cgroups.empty()) {
     const auto line = cgroups.substr(0, cgroups.find('\n'));
     cgroups.remove_prefix(std::min(line.size() + 1, cgroups.size()));
     if (line.find("slurm") == line.npos || line.find("/user@") != line.npos) continue;
-    if (const auto job = number_after("/job_", line)) return *job;
+    const auto above_steps = line.substr(0, line.find("/step_"));
+    if (const auto job = number_after("/job_", above_steps)) return *job;
+    if (above_steps.find("slurmstepd.scope/") != std::string_view::npos) return job_of_step_cgroup(line, root);
   }
   return 0;
 }
@@ -101,6 +129,7 @@ void remove_stale_guest_marks(const std::string& runs) {
 }
 
 bool is_slurm_guest(const std::string& runs, std::uint64_t job) {
+  if (job == unknown_slurm_job) return has_guest_marks(runs);
   return job != 0 && ::access(guest_mark(runs, job).c_str(), F_OK) == 0;
 }
 
