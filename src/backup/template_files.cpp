@@ -1,23 +1,19 @@
 #include "src/backup/template_files.hpp"
 
-#include <toml++/toml.h>
-
 #include <filesystem>
 
-#include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
+#include "src/config/toml/parse_toml.hpp"
 #include "src/images/reference.hpp"
 
 namespace hansa {
 namespace {
 
 // A catalogue that is being edited must not hold up the backup of the journal.
-toml::table catalogue_or_empty(const std::string& path) try {
+toml::table catalogue_or_empty(const std::string& path) {
   const auto bytes = staging::read_file(path, 1u << 20);
-  const auto text = bytes ? text_of_file(*bytes) : std::string();
-  return is_utf8(text) ? toml::parse(text) : toml::table();
-} catch (const toml::parse_error&) {
-  return {};
+  auto root = bytes ? parse_toml(*bytes, path) : bytes.error();
+  return root ? std::move(*root) : toml::table();
 }
 
 }  // namespace

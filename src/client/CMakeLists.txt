@@ -33,7 +33,5 @@ hansa_library(hansa_client LIGHT
     reach/forward.cpp reach/job_stream.cpp reach/run_in_job.cpp reach/shell.cpp reach/ssh_config.cpp
     dispatch.cpp
   LINKS hansa_client_http
-  PRIVATE_LINKS hansa_stream_frames hansa_api_json hansa_bundle hansa_images hansa_step_log)
-# A static program can't use the shared toml++, so this one file holds its parser.
-set_source_files_properties(submit/project_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  PRIVATE_LINKS hansa_stream_frames hansa_api_json hansa_bundle hansa_images hansa_step_log hansa_toml)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

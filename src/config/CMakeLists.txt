@@ -1,9 +1,7 @@
-pkg_check_modules(TOMLPLUSPLUS REQUIRED IMPORTED_TARGET tomlplusplus)
+add_subdirectory(toml)
 hansa_library(hansa_config LIGHT
   SOURCES addresses.cpp units.cpp peers.cpp pools.cpp datasets.cpp setting.cpp settings.cpp settings_backends.cpp settings_images.cpp settings_tuning.cpp
     settings_limits.cpp load.cpp check.cpp sample.cpp init.cpp policy_file.cpp policy_images.cpp policy_keys.cpp policy_sample.cpp advice.cpp
     policy_money.cpp policy_weights.cpp settings_billing.cpp settings_backup.cpp settings_platform.cpp
   LINKS hansa_types hansa_backends hansa_identity hansa_policy hansa_proxy
-  PRIVATE_LINKS PkgConfig::TOMLPLUSPLUS hansa_placement)
-# The compiled library, whose parser is not built again in every file that includes it.
-target_compile_definitions(hansa_config PRIVATE TOML_HEADER_ONLY=0)
+  PRIVATE_LINKS hansa_toml hansa_placement)

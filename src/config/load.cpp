@@ -10,6 +10,7 @@
 #include "src/config/check.hpp"
 #include "src/config/setting.hpp"
 #include "src/config/tables.hpp"
+#include "src/config/toml/parse_toml.hpp"
 
 namespace hansa {
 namespace {
@@ -136,18 +137,10 @@ SiteConfig default_config(std::string folder) {
 }
 
 Result<SiteConfig> parse_config(std::string_view text, const std::string& path) {
-  if (const auto good = utf8_length(text); good < text.size()) {
-    const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(good), '\n');
-    return usage_error({ReasonCode::line_not_unicode, {{"path", path}, {"line", line}}});
-  }
   try {
-    return Reader(path).read(toml::parse(text));
-  } catch (const toml::parse_error& problem) {
-    const auto what = problem.description();
-    const bool is_twice = what.find("redefine existing table") != std::string::npos;
-    const auto why = is_twice ? Reason(ReasonCode::table_twice, {{"error", what}}) : said(what);
-    return usage_error(
-        {ReasonCode::in_file_line, {{"path", path}, {"line", problem.source().begin.line}, {"why", why}}});
+    const auto root = parse_toml(text, path);
+    if (!root) return root.error();
+    return Reader(path).read(*root);
   } catch (const std::exception& problem) {
     return internal_error({ReasonCode::site_file_not_read, {{"path", path}, {"error", problem.what()}}});
   }

@@ -22,6 +22,7 @@
 #include "src/config/policy_sandbox.hpp"
 #include "src/config/policy_volumes.hpp"
 #include "src/config/policy_weights.hpp"
+#include "src/config/toml/parse_toml.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
 
@@ -253,10 +254,9 @@ Status check_account(const std::string& name, bool started_as_root) {
 Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes) {
   if (text.size() > policy_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", name}}});
   try {
-    return PolicyReader(name, utc_offset_minutes).read(toml::parse(text));
-  } catch (const toml::parse_error& problem) {
-    return usage_error({ReasonCode::in_file_line,
-                        {{"path", name}, {"line", problem.source().begin.line}, {"why", said(problem.description())}}});
+    const auto root = parse_toml(text, name);
+    if (!root) return root.error();
+    return PolicyReader(name, utc_offset_minutes).read(*root);
   } catch (const std::exception& problem) {
     return internal_error({ReasonCode::site_file_not_read, {{"path", name}, {"error", problem.what()}}});
   }

@@ -4,6 +4,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/config/tables.hpp"
+#include "src/config/toml/parse_toml.hpp"
 #include "src/replay/readers.hpp"
 
 namespace hansa::replay {
@@ -69,11 +70,9 @@ class ScenarioSite {
 };
 
 toml::table scenario_table(const TextFile& file) {
-  try {
-    return toml::parse(file.text, file.name);
-  } catch (const toml::parse_error& error) {
-    fail_at(file, error.source().begin, error.description());
-  }
+  auto root = parse_toml(file.text, file.name);
+  if (!root) throw BadInput(to_local_text(reason_of(root.error())));
+  return std::move(*root);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/glob.hpp"
 #include "src/config/policy_keys.hpp"
+#include "src/config/toml/parse_toml.hpp"
 #include "src/images/reference.hpp"
 
 namespace hansa::templates {
@@ -243,12 +244,9 @@ class CatalogueReader {
 }  // namespace
 
 Result<std::vector<Template>> parse_templates(std::string_view text, const std::string& path) {
-  try {
-    return CatalogueReader(path).read(toml::parse(text));
-  } catch (const toml::parse_error& problem) {
-    return usage_error({ReasonCode::in_file_line,
-                        {{"path", path}, {"line", problem.source().begin.line}, {"why", said(problem.description())}}});
-  }
+  const auto root = parse_toml(text, path);
+  if (!root) return root.error();
+  return CatalogueReader(path).read(*root);
 }
 
 Result<std::vector<Template>> load_templates(const std::string& path) {

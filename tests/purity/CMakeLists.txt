@@ -6,4 +6,5 @@ hansa_add_test(includes.faults ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_D
 hansa_add_test(layout ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_layout.py)
 hansa_add_test(starters ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_starters.py)
 hansa_add_test(messages ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_messages.py)
-set_tests_properties(messages includes includes.faults layout starters PROPERTIES LABELS unit TIMEOUT 60)
+hansa_add_test(toml_readers ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_toml_readers.py)
+set_tests_properties(toml_readers messages includes includes.faults layout starters PROPERTIES LABELS unit TIMEOUT 60)

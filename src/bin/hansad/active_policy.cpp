@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "hansa/types/utf8.hpp"
 #include "messages/billing.hpp"
 #include "messages/policy.hpp"
 #include "src/config/policy_file.hpp"
@@ -60,7 +61,7 @@ Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
   }
   std::ifstream file(config.policy, std::ios::binary);
   loaded.has_file = true;
-  loaded.shown.text = std::string{std::istreambuf_iterator<char>(file), {}};
+  loaded.shown.text = text_of_file({std::istreambuf_iterator<char>(file), {}});
   if (!file) return internal_error({ReasonCode::policy_forbidden, {{"path", config.policy}}});
   auto rules = read_for(loaded.shown.text, config.policy, config);
   if (!rules) return rules.error();

@@ -1,13 +1,5 @@
 #include "src/client/submit/project_file.hpp"
 
-// The library asserts on some wrong texts, for which it then reports an error.
-#pragma push_macro("NDEBUG")
-#undef NDEBUG
-#define TOML_ASSERT(condition) static_cast<void>(0)
-#define TOML_ENABLE_FORMATTERS 0
-#include <toml++/toml.h>
-#pragma pop_macro("NDEBUG")
-
 #include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -18,6 +10,8 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/client/text/output.hpp"
+#include "src/client/text/text_width.hpp"
+#include "src/config/toml/parse_toml.hpp"
 #include "src/images/reference.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
 #include "src/job_description/needs/job_needs.hpp"
@@ -28,14 +22,13 @@ namespace hansa::client {
 namespace {
 
 constexpr std::size_t project_bytes_max = 64u << 10;
-constexpr std::ptrdiff_t project_dots_max = 2'000;  // each may nest a table, and the library recurses into them
 
 Error wrong_in_project(const ProjectFile& project, const toml::source_region& where, const std::string& what) {
   return usage_error(staging::shown_path(project.path()) + ":" + std::to_string(where.begin.line) + ": " + what);
 }
 
 Error project_too_large(const std::string& path) {
-  return usage_error(tr("{} is too large: it may have 64 KiB, and 2,000 dots", staging::in_quotes(path)));
+  return usage_error(tr("{} is too large: it may have 64 KiB", staging::in_quotes(path)));
 }
 
 std::string in_users_language(const Error& error) {
@@ -105,21 +98,17 @@ std::string portable_mount_text(MountForm mount, const std::string& folder) {
 
 Result<ProjectFile> parse_project_file(const std::string& folder, const std::string& bytes) {
   ProjectFile project{.folder = folder};
-  if (bytes.size() > project_bytes_max || std::ranges::count(bytes, '.') > project_dots_max)
-    return project_too_large(project.path());
+  if (bytes.size() > project_bytes_max) return project_too_large(project.path());
   const auto saved = text_of_file(bytes);
   if (!is_utf8(saved) || saved.find('\0') != saved.npos)
     return usage_error(tr("{} is not UTF-8: save it as UTF-8", staging::in_quotes(project.path())));
   for (std::size_t at = 0; at < saved.size(); ++at) {
     if (saved.compare(at, 2, "\r\n") != 0) project.text += saved[at] == '\r' ? '\n' : saved[at];
   }
-  try {
-    for (const auto table = toml::parse(project.text); const auto& [key, value] : table) {
-      if (auto read = read_project_key(std::string(key.str()), value, project); !read) return read.error();
-    }
-  } catch (const toml::parse_error& problem) {
-    return wrong_in_project(project, problem.source(),
-                            tr("this is not TOML ({})", staging::shown_path(problem.description())));
+  const auto table = parse_toml(project.text, staging::shown_path(project.path()));
+  if (!table) return usage_error(tr("this is not TOML ({})", harmless(in_users_language(table.error()))));
+  for (const auto& [key, value] : *table) {
+    if (auto read = read_project_key(std::string(key.str()), value, project); !read) return read.error();
   }
   return project;
 }

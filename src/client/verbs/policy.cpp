@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -21,7 +22,7 @@ using Json = nlohmann::ordered_json;
 Result<std::string> read_file(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return usage_error(tr("the policy '{}' can't be read: {}", path, std::strerror(errno)));
-  return std::string{std::istreambuf_iterator<char>(file), {}};
+  return text_of_file({std::istreambuf_iterator<char>(file), {}});
 }
 
 // "2026-11-23T22:00", in UTC.

@@ -80,7 +80,7 @@ class Projects(Leaving):
 
     def test_a_wrong_file_is_refused_by_its_line_and_another_users_is_ignored(self):
         for text, cause in (("\nmount = []", ":2: unknown key 'mount'"), ("mounts = 'a'", "list of texts"),
-                            ("travel = 'maybe'", ":1: "), ("[=", "not TOML"), ("a." * 30000 + "a = 1", "too large")):
+                            ("travel = 'maybe'", ":1: "), ("[=", "not TOML"), ("a." * 30000 + "a = 1", "too deeply")):
             self.put("hansa.toml", text)
             self.assertIn(cause, self.me.run("sbatch --wrap true").stderr)
         os.chown(self.me.folder / "hansa.toml", 0, 0)
