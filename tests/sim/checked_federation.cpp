@@ -77,6 +77,7 @@ void CheckedFederation::crash(SimSite& site, void (SimSite::*how)()) {
   count_site(struck, Fault::crash, sites(), site);
   const auto store = site.disk().id();
   Federation::crash(site, how);
+  checker_.crashed(site.name());
   count_crash(site, how, struck);
   if (money_ && how == &SimSite::lose_disk) money_->disk_lost(site.name(), DiskLoss::wiped);
   if (how == &SimSite::lose_disk) rentals_->wiped(site.name());

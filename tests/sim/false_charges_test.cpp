@@ -39,6 +39,7 @@ struct FalseCharges : Small {
   void add(const std::string& name, std::uint32_t cores) {
     ControllerOptions options{.site = SiteName{name}};
     options.billing.currency = "CNY";
+    options.labels.emplace_back(rentals_label);
     const Pool pool{.name = "cpu", .nodes = 1, .per_node = {.cores = cores}, .price_per_unit_hour = 36};
     federation.add({.controller = options, .pools = {pool}, .seed = cores});
   }
@@ -133,6 +134,60 @@ TEST_F(FalseCharges, ANumberUsedTwiceIsReportedAtBothSitesAndTheHostGoesOnInANew
   EXPECT_NE(books(0).lists.of_job(list.origin, later).at(0).charge.value.id.list, first.id.list);
   EXPECT_EQ(charged(), "0.50");
   EXPECT_TRUE(books(0).reservations.all().empty());
+}
+
+// Site a has rented the node of b for today.
+struct RentedDay : FalseCharges {
+  void SetUp() override {
+    FalseCharges::SetUp();
+    pass(std::chrono::minutes(1));
+    operate(1, billing_call(OfferRental{site(0).name(), "cpu", 1, "today", 1, Amount{100}}));
+    operate(0, billing_call(AcceptRental{"b-r1", "lab"}));
+  }
+  void operate(std::size_t at, const ApiCall& call) {
+    site(at).call({.user = "root", .is_operator = true}, call, [](const ApiReply& reply) { EXPECT_TRUE(reply); });
+    pass(std::chrono::seconds(10));
+  }
+  void end_the_day() {
+    for (const auto& each : federation.sites()) each->clock().skip(std::chrono::days(1));
+    pass(std::chrono::minutes(10));
+  }
+  void restore(const std::map<std::size_t, DiskImage>& backups) {
+    for (const auto& [at, backup] : backups) federation.restore(site(at), backup);
+    for (const auto& [at, backup] : backups) federation.start(site(at));
+    pass(std::chrono::minutes(30));
+  }
+  std::vector<ChargeRow> lines_at_host() {
+    std::vector<ChargeRow> lines;
+    for (const auto& [id, rows] : site(1).disk().charges().lists()) {
+      for (const auto& row : rows) {
+        if (!row->charge.value.agreement.terms.rental.empty()) lines.push_back(*row);
+      }
+    }
+    return lines;
+  }
+  std::vector<std::string> findings() { return RentalChecker(federation, federation.checker()).unrest(); }
+};
+
+TEST_F(RentedDay, TheCheckerNoticesASecondChargeThatTheHostKeeps) {
+  end_the_day();
+  ASSERT_EQ(findings(), std::vector<std::string>());
+  auto second = lines_at_host().at(0);
+  ++second.charge.value.id.number;
+  auto disk = site(1).disk().load();
+  disk.charges.put(std::make_shared<const ChargeRow>(second));
+  federation.roll_back(site(1), disk);
+  EXPECT_EQ(findings(), std::vector<std::string>{"money 13: a day of b-r1 has 2 charges at b"});
+}
+
+TEST_F(RentedDay, AHostWithdrawsItsSecondChargeWhenABackupBringsTheFirstBack) {
+  const std::map<std::size_t, DiskImage> before{{0, site(0).back_up()}, {1, site(1).back_up()}};
+  end_the_day();
+  const auto with_first_charge = site(1).back_up();
+  restore(before);
+  restore({{1, with_first_charge}});
+  EXPECT_EQ(lines_at_host().size(), 3u) << "two charges and a withdrawal";
+  EXPECT_EQ(findings(), std::vector<std::string>());
 }
 
 }  // namespace

@@ -148,8 +148,14 @@ void InvariantChecker::put(const SiteName& site, const PutRun& put) {
   const auto is_over = [](RunState state) {
     return state == RunState::revoked || state == RunState::returned || state == RunState::finished;
   };
-  // A crash can leave the note of a run that was dropped. It is then spared, as after a restore.
-  if (facts.last == RunState::finished && put.record.unconfirmed) facts.last = put.record.state;
+  // A crash can lose the command that removes the backend's note of a dropped run. The next daemon finds the note and
+  // spares the run, as after a restore. Nothing else may reopen a finished run.
+  const bool crashed_since_drop = facts.crashes_before_drop && *facts.crashes_before_drop < crashes_[site];
+  facts.crashes_before_drop.reset();
+  if (facts.last == RunState::finished && crashed_since_drop && put.record.spared && put.record.unconfirmed) {
+    saw("dropped runs spared");
+    facts.last = put.record.state;
+  }
   if (!facts.states.empty() && is_over(facts.last) && put.record.state != facts.last) {
     broken("the end of run " + brief(put.record.key) + " at " + site.value + " changed");
   }
@@ -161,6 +167,7 @@ void InvariantChecker::drop(const SiteName& site, const DropRun& drop) {
   const auto run = runs_.find({site, drop.run});
   if (run == runs_.end()) return;
   saw("runs dropped");
+  run->second.crashes_before_drop = crashes_[site];
   run->second.states.insert(RunState::revoked);  // what a host says to a late Revoke of a run that it no longer knows
   const auto last = run->second.last;
   if (last == RunState::accepted || last == RunState::confirmed || last == RunState::started) {

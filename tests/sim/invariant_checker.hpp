@@ -28,6 +28,7 @@ class InvariantChecker {
   }
 
   // --- What happened to sites.
+  void crashed(const SiteName& site) { ++crashes_[site]; }
   void disk_lost(const SiteName& site, const StoreId& old);
   // The site lost its disk, and was restored from a backup of this or of an earlier store. A job that ran before may
   // not run again under its new name.
@@ -62,6 +63,7 @@ class InvariantChecker {
   struct RunFacts {
     RunState last = RunState::accepted;
     std::set<RunState> states;
+    std::optional<std::uint64_t> crashes_before_drop;  // of its host; set while the record is dropped
   };
   struct JobFacts {
     Epoch epoch;
@@ -102,6 +104,7 @@ class InvariantChecker {
   std::map<std::string, JobId> keys_;
   std::set<JobId> promised_;
   std::set<JobId> reran_;
+  std::map<SiteName, std::uint64_t> crashes_;
   std::set<StoreId> lost_stores_;
   std::set<JobId> blurred_;  // ran at a host that then lost its disk: nobody can know how often
   std::map<std::pair<StoreId, std::uint64_t>, StoreId> first_stores_;  // of restored jobs, by their store and number

@@ -217,5 +217,40 @@ TEST_F(InvariantCheckerTest, APromiseIsKeptForEachTaskOfAnArray) {
   EXPECT_EQ(checker.unfinished(), std::vector{job_of(1, 2)});
 }
 
+struct FinishedRun : InvariantCheckerTest {
+  void SetUp() override {
+    prepare(taihu);
+    start(taihu, run);
+    write_run(taihu, RunState::finished);
+  }
+  void reopen() {
+    checker.durable(taihu, PutRun{{.key = run, .state = RunState::started, .spared = true, .unconfirmed = true}});
+  }
+};
+
+TEST_F(FinishedRun, MayNotReopenUnlessItsHostCrashedAfterDroppingIt) {
+  checker.crashed(taihu);
+  checker.durable(taihu, DropRun{run});
+  checker.crashed(wujiang);
+  reopen();
+  expect_broken("the end of run");
+}
+
+TEST_F(FinishedRun, MayNotReopenWhileItIsOnRecord) {
+  checker.crashed(taihu);
+  reopen();
+  expect_broken("the end of run");
+}
+
+TEST_F(FinishedRun, MayReopenOnceAfterADropAndACrash) {
+  checker.durable(taihu, DropRun{run});
+  checker.crashed(taihu);
+  reopen();
+  write_run(taihu, RunState::finished);
+  EXPECT_FALSE(checker.violation());
+  reopen();
+  expect_broken("the end of run");
+}
+
 }  // namespace
 }  // namespace hansa::sim

@@ -22,6 +22,20 @@ bool share_a_node_and_day(const RentalContract& one, const RentalContract& other
          std::max(a.from, b.from) < std::min(billing::end_of(one), billing::end_of(other));
 }
 
+// A later backup may bring back a charge that both sites had lost, and that the host has written again. The host must
+// then correct the later of the two to zero (B25a).
+bool is_withdrawn_double(const Charge& charge, const std::vector<ChargeRow>& rows) {
+  auto left = charge.amount;
+  bool is_later = false;
+  for (const auto& row : rows) {
+    const auto& line = row.charge.value;
+    if (line.run != charge.run) continue;
+    if (line.corrects == charge.id) left += line.amount;
+    is_later |= line.is_of_a_run() && std::tie(line.written, line.id) < std::tie(charge.written, charge.id);
+  }
+  return is_later && left.is_zero();
+}
+
 }  // namespace
 
 std::vector<billing::Rental> RentalChecker::rentals_at(const SiteName& site) {
@@ -131,11 +145,11 @@ void RentalChecker::count_days(const SiteName& at, const RentalContract& contrac
   for (std::uint32_t day = 1; day <= offer.days; ++day) {
     const RunKey key{{job.store, job.number, static_cast<std::int32_t>(day)}, {}};
     int count = 0;
-    for (const auto& row : federation_.site(at).disk().charges().of_job({offer.renter, job.number, key.job.task})) {
+    const auto rows = federation_.site(at).disk().charges().of_job({offer.renter, job.number, key.job.task});
+    for (const auto& row : rows) {
       if (row.charge.value.run != key || !row.charge.value.is_of_a_run()) continue;
-      // A later backup may bring back a charge that both sites had lost. The renter books only one.
-      if (at == offer.host ? count > 0 : row.fault == ChargeFault::charged_twice && row.booked.amount.is_zero())
-        continue;
+      const bool is_refused = row.fault == ChargeFault::charged_twice && row.booked.amount.is_zero();
+      if (at == offer.host ? is_withdrawn_double(row.charge.value, rows) : is_refused) continue;
       ++count;
       if (row.booked.amount != row.charge.value.amount || row.booked.amount > offer.day.most())
         found.push_back("money 13: a day of " + offer.day.rental + " is booked wrongly at " + at.value);
