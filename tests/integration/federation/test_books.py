@@ -1,5 +1,4 @@
 """A month ends while jobs run; a site without a currency meets two."""
-import glob
 import os
 import re
 import shutil
@@ -12,6 +11,7 @@ from datetime import datetime, timezone
 from decimal import Decimal
 from pathlib import Path
 
+from clocks import with_clock_ahead
 from companies import PlatformSite
 from paying_sites import ME, answer, charge_of, charges, must, total
 from sites import PROGRAMS, Federation, wait_until
@@ -25,8 +25,7 @@ class MonthsEnd(PlatformSite):
     def set_clocks(cls, *day_and_time):
         ahead = int(datetime(cls.year, *day_and_time, tzinfo=timezone.utc).timestamp() - time.time())
         for site in cls.sites.sites.values():
-            site.inside = ["env", "LD_PRELOAD=" + glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0], f"FAKETIME=+{ahead}",
-                           "FAKETIME_DONT_FAKE_MONOTONIC=1", "NO_FAKE_STAT=1", "FAKETIME_DISABLE_SHM=1"]
+            site.inside = with_clock_ahead(ahead)
 
     @classmethod
     def configure(cls):

@@ -1,21 +1,19 @@
 """Real daemons come back after a month, and from a backup whose transport key was retired."""
-import glob
 import re
 import shutil
 import unittest
 from pathlib import Path
 
+from clocks import with_clock_ahead
 from sites import wait_until
 from strangers import Strangers, all_connected, line_of, must, standing, trust
 
 
 def on_day(day, *sites):
-    library = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0]
     for site in sites:
         site.stop()
     for site in sites:
-        site.inside = ["env", f"LD_PRELOAD={library}", f"FAKETIME=+{day}d", "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                       "NO_FAKE_STAT=1", "FAKETIME_DISABLE_SHM=1"]
+        site.inside = with_clock_ahead(day * 86400)
         site.start()
 
 
