@@ -76,8 +76,7 @@ def caps(args):
             fill_link(machines, sites[0], sites[1:], 5 * args.seconds + 80)
             time.sleep(2)
             mbit = rate_into(machines, sites[:1], args.seconds) / 125_000
-        burst = 32 * 8 / args.seconds if what == "in, from an older peer" else 0  # it sends a whole window at once
-        yield abs(mbit - 40) <= 4 + burst, f"a cap of 40 Mbit/s, {what}: {mbit:.1f}"
+        yield abs(mbit - 40) <= 4, f"a cap of 40 Mbit/s, {what}: {mbit:.1f}"
 
 
 def fat(args):

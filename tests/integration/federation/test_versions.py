@@ -24,8 +24,10 @@ class Versions(unittest.TestCase):
         self.federation = Federation(released=["old"], old=POOL, new=POOL, other=POOL)
         self.addCleanup(self.federation.close)
         self.old, self.new, self.other = (self.federation.sites[name] for name in ("old", "new", "other"))
-        if RELEASED_PROGRAMS != PROGRAMS:  # 0.2.0 has no backend.guest_folders
+        if IS_BEFORE_0_3:  # 0.2.0 has no backend.guest_folders
             self.old.set("datasets", f'witness = "{self.federation.witness}"')
+        elif RELEASED_PROGRAMS != PROGRAMS:  # a guest in a sandbox can't write to a data set
+            self.old.set("backend", f"guest_folders = ['{self.federation.witness}']")
         self.old.set("link", "protocol_max = 1")
         self.new.set("billing", 'currency = "CNY"')
         self.federation.start()
@@ -132,7 +134,7 @@ class Versions(unittest.TestCase):
         self.moves(self.new, self.other, "new-to-new")
 
         self.upgrade(2, RELEASED_PROGRAMS)  # as release 0.1.0 speaks
-        self.upgrade(3, RELEASED_PROGRAMS)  # as releases 0.2.0 and 0.3.0 speak
+        self.upgrade(3, RELEASED_PROGRAMS)  # as releases 0.2.0 to 0.4.0 speak
         if RELEASED_PROGRAMS != PROGRAMS:
             self.upgrade(3, PROGRAMS)
 
