@@ -97,7 +97,7 @@ def pack(folder):
         folders.sort()
         for name in sorted(folders + files):
             path = os.path.join(at, name)
-            if LEFT_OUT.fullmatch(name):
+            if LEFT_OUT.fullmatch(name) or stat.S_ISSOCK(os.lstat(path).st_mode):
                 continue
             mode = os.lstat(path).st_mode
             begin = f"=== {os.path.relpath(path, folder)} {stat.S_IMODE(mode):04o}"

@@ -11,7 +11,17 @@ from pathlib import Path
 from make_state import run, write_folders
 from play import World
 
-SETTINGS = ["billing.carbon_g_per_kwh = 580", "limits.run_files_free_percent = 0"]
+SETTINGS = ["billing.carbon_g_per_kwh = 580", "limits.run_files_free_percent = 0", "billing.tax_percent = 6",
+            'billing.tax_number = "91320500"', 'billing.bank = "Lake Bank"', 'billing.bank_account = "6222 0001"']
+HOST_POLICY = """
+[[prices.rule]]
+hours = ["22:00-06:00"]
+price_factor = 0.5
+
+[[lend]]
+price_factor = 0.4
+least_run = "0s"
+"""
 YEAR_9999_MS = 253_370_764_800_000
 
 PEOPLE = r"""
@@ -22,6 +32,8 @@ as_member ana org register 湖畔机器人 --contact office@example.org --purpos
 hansa org approve 湖畔机器人
 as_member ana org invite Mei --json | sign_in > mei
 as_member ana org invite Li --json | field secret > invitation
+curl -fsS -X PUT $TCP/v1/me/password -H "Authorization: Bearer $(cat mei)" \
+  --json '{"email": "mei@example.org", "password": "seven reeds by the lake"}'
 as_member mei token create --name screen --role reader > screen
 hansa org invite Bo --json | sign_in > bo
 as_member bo org register Loom --contact loom@example.org
@@ -34,11 +46,16 @@ as_member ana org move 2000 --to vision --reference m1
 hansa budget create staff --members zhu
 hansa budget add staff 120.50 --reference PO-1
 curl -fsS --unix-socket $HANSA_SOCKET -X PUT localhost/v1/prices/cpu --json '{"price": 1700}'
+hansa selling margin 15
+hansa selling price cpu 5000
+hansa selling reclaimable 40
+hansa selling discount 湖畔机器人 5
+as_member ana org pay 300
 city=$(hansa voucher key ../city.key)
 hansa voucher trust Suzhou $city
 hansa voucher sign --key ../city.key --city Suzhou --origin $(hansa voucher --json | field origin_key) \\
   --org $(as_member ana org show --json | field id | head -1) --percent 30 --cap 80000 --currency CNY \\
-  --from 2020-01 --until 9999-12 --reference GRANT-1 > ../vouchers.json
+  --from 2020-01 --until 9999-12 --covers-margin --reference GRANT-1 > ../vouchers.json
 as_member ana voucher add ../vouchers.json
 """
 WORK = """
@@ -48,7 +65,11 @@ submit() { as_member company/mei submit --time 1m --export NONE --wrap 'sleep 1;
 submit --name trains --sites changshu --dataset scans --wait
 submit --name tests --sites kunshan --dataset scans --wait
 submit --name waits --sites changshu --dataset scans@1 --max-cost 100 --prefer cheapest --hold
-until test $(hansa charges --json | field job | wc -l) = 2; do sleep 0.1; done
+in_lab() { as_member company/mei submit --workspace lab --sites changshu --export NONE --wait "$@"; }
+in_lab --name installs --time 1m --reclaimable --wrap 'cd; echo first > note; echo echo ran > tool; chmod +x tool'
+in_lab --name edits --time 1m --wrap 'cd; echo second > note; ln -s note link'
+hansa submit --name overnight --sites changshu --time 24h --export NONE --wait --wrap true  # with prices by hour
+until test $(hansa charges --json | field job | wc -l) = 5; do sleep 0.1; done
 """
 BILLS = """
 host() { HANSA_SOCKET=changshu/hansa.sock hansa "$@"; }
@@ -79,17 +100,26 @@ def never_expire(path):
             database.execute(f"UPDATE {table} SET expires = ?", [YEAR_9999_MS])
 
 
+def start_as_platform(world, name, host_policy=""):
+    """Restarts all sites: the named one as a platform, and the others with this addition to their policy."""
+    for site in world.sites.values():
+        site.stop()
+        if site.name == name:
+            site.set("platform", "enabled = true\nisolating_hosts_only = false")
+        else:
+            with open(f"{site.folder}/policy.toml", "a", encoding="utf-8") as file:
+                file.write(host_policy)
+    world.start("sites")
+
+
 def main(release):
     with World(release, ["kunshan", "changshu"], settings=SETTINGS) as world:
-        platform = world.sites["kunshan"]
-        platform.stop()
-        platform.set("platform", "enabled = true\nisolating_hosts_only = false")
-        platform.start().sees(*world.sites.values())
+        start_as_platform(world, "kunshan", HOST_POLICY)
         for commands in (PEOPLE, MONEY, WORK, BILLS):
             run(world, commands)
         for site in world.sites.values():
             site.kill()
-        never_expire(f"{platform.folder}/state/platform.db")
+        never_expire(f"{world.folder}/kunshan/state/platform.db")
         write_folders(world, [*world.sites, "company"])
         for kind in ("bills", "claims", "vouchers"):
             folder = Path(world.environment["GOLDEN"], kind)

@@ -89,6 +89,35 @@ hansa backup backup lone
 kill $!
 gzip --no-name < backup > users/backup.gz
 """
+# A platform without peers, whose daemon makes a backup at its second start. The files belong to a member of an
+# organisation, so that any local user can restore the backup and sign in as their owner.
+AUTOMATIC_BACKUP = r"""
+hansa init kept --site kept --pool name=cpu,nodes=1,cpus=1,memory_gb=1 --http ${NOBODY#http://}
+sed -i '/^#/d; /^$/d; /^.limits.$/a history_s = 315360000\nretention_s = 315360000' kept/*.toml
+sed -i '/^.platform.$/a enabled = true\napplications = true\nisolating_hosts_only = false' kept/hansad.toml
+printf '[network]\notherwise = "host"\n' >> kept/policy.toml  # which every machine can give
+export HANSA_SOCKET=kept/hansa.sock
+start() {
+  hansad --config $PWD/kept/hansad.toml 2> kept/log &
+  until hansa status; do kill -0 $!; sleep 0.1; done
+}
+member() { HANSA_SOCKET= hansa "$@"; }
+start
+echo 'seven reeds by the lake' | member login $NOBODY --apply Reeds --name Jin --email jin@example.org
+hansa org approve Reeds
+hansa org top-up 100 --org Reeds --reference BANK-1
+mkdir scans; echo scanned > scans/part
+member dataset add scans scans
+member submit --wait --workspace lab --export NONE --wrap 'echo noted > ~/note'
+member submit --hold --workspace lab --dataset scans --input input --export NONE \
+  --wrap 'cat input ~/note $HANSA_DATASET_SCANS/part'
+kill $!; wait
+sed -i '/^.backup.$/a folder = "../backups"\ndatasets = true\ninputs = true' kept/hansad.toml
+start
+until grep -q event=backup_made kept/log; do sleep 0.1; done
+kill $!
+tar c backups | gzip --no-name > users/backups.tar.gz
+"""
 
 
 def boot_id():
@@ -105,6 +134,7 @@ def work(world):
     for site in world.sites.values():  # whose records are not old before the test is
         site.set("limits", "history_s = 315360000\nretention_s = 315360000\noutputs_kept_s = 315360000")
         site.set("limits", "checkpoint_every_s = 1")
+        site.set("backend", "guest_disks = false")  # a running guest's loop file is too large to record
     for life in (FIRST, SECOND):
         for site in world.sites.values():
             if not site.process:
@@ -114,6 +144,7 @@ def work(world):
         for site in world.sites.values():
             site.stop(signal.SIGTERM if life is FIRST else signal.SIGKILL)
     run(world, BACKUP)
+    run(world, AUTOMATIC_BACKUP)
 
 
 def write_folders(world, names):

@@ -7,7 +7,8 @@ WIDTH = 110
 
 # Figures of the machine and of the moment.
 VARYING = re.compile(r"oldest|newest|age_s|elapsed_s|cpu_s|wait_\w+_s|start_s|clock_\w+|memory_peak_bytes|disk_free_bytes|"
-                     r"unit_hours|promises_\w+|expected_delay_s|modified_ns|changed_ns|inode")
+                     r"unit_hours|promises_\w+|expected_delay_s|modified_ns|changed_ns|inode|"
+                     r"estimated_\w+|billed_unit_hours")
 # Null or a value, as the moment has it.
 PASSING = re.compile(r"expected_start|next(_code|_values)?|rtt_s|copy_at")
 
@@ -52,7 +53,7 @@ def mask_value(value, world, name=""):
         return [mask_value(item, world, name) for item in value]
     if isinstance(value, (int, float)) and not isinstance(value, bool) and VARYING.fullmatch(name):
         return "<number>"
-    if name in ("version", "client", "token", "line"):
+    if name in ("version", "client", "token", "line") and isinstance(value, str):
         return "<id>"
     if isinstance(value, str):
         return "<text>" if is_sentence(value, name) else mask_text(value, world)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import golden
 import make_platform
+import make_rental
 import make_state
 import order
 from play import PROGRAMS
@@ -18,6 +19,7 @@ from play import PROGRAMS
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 KEPT_KINDS = ("bills", "claims", "conversation", "journal", "vouchers", "wire")
+USED_ALONE = {("hansa prepare", "--forget")}  # refused beside other options, so a recording must use them
 OPTION = re.compile(r"^  (?:(-\w), |    )(--[\w-]+)( \S)?", re.MULTILINE)
 
 
@@ -27,7 +29,7 @@ def help_of(command):
 
 
 def commands():
-    verbs = re.findall(r"^  ([a-z]+)  ", help_of("hansa"), re.MULTILINE)
+    verbs = re.findall(r"^  ([a-z][a-z-]*)  ", help_of("hansa"), re.MULTILINE)
     of_slurm = sorted(path.name for path in Path(PROGRAMS, "slurm").iterdir())
     return [*(f"hansa {verb}" for verb in verbs), *(f"hansa-{name}" for name in of_slurm)]
 
@@ -38,6 +40,8 @@ def options():
     for command in commands():
         words = [command]
         for letter, name, value in OPTION.findall(help_of(command)):
+            if (command, name) in USED_ALONE:
+                continue
             words += [f"{name}=x" if value else name] + ([f"{letter} x" if value else letter] if letter else [])
         lines.append(" ".join(words) + "\n")
     return "".join(lines)
@@ -55,6 +59,7 @@ def main(version):
         (release / name).mkdir(parents=True, exist_ok=True)
     make_state.main(release)
     make_platform.main(release)
+    make_rental.main(release)
     shutil.copy(Path(PROGRAMS).parent / "generated" / "openapi.json", release)
     (release / "order.txt").write_text(order.listing(ROOT), encoding="utf-8")
     (release / "golden.sha256").write_text(checksums(), encoding="utf-8")

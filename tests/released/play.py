@@ -13,9 +13,11 @@ import subprocess
 import sys
 import tempfile
 import time
+from datetime import datetime
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "integration", "federation"))
+from clocks import with_clock_ahead  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Site, UnixConnection, free_port_pair, wait_until  # noqa: E402
 import archive  # noqa: E402
 from recording import REQUEST  # noqa: E402
@@ -31,6 +33,8 @@ SITES = {
     "kunshan": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=1800", "--currency", "CNY", "--legal-name", "昆山算力"],
     "changshu": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=3600,watts=20", "--currency", "CNY",
                  "--legal-name", "Changshu Silk & Sons"],
+    "taicang": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=3", "--currency", "CNY"],
+    "wuxi": ["--pool", "name=cpu,nodes=2,cpus=2,memory_gb=8,price=3", "--currency", "CNY"],
 }
 
 
@@ -56,6 +60,7 @@ def end_all(folder):
             os.kill(process, signal.SIGKILL)
         except ProcessLookupError:
             pass
+    subprocess.run(["chmod", "-fR", "u+w", folder], check=False)  # cached volumes are read-only
     for _ in range(50):
         shutil.rmtree(folder, ignore_errors=True)
         if not os.path.exists(folder):
@@ -69,9 +74,10 @@ class World:
     Their kind: `sites` are freshly made and know each other; `strangers` have no [[peer]] tables of each other; `failing`
     ones notice soon when one is killed; `stored` ones have the folders that the release left behind.
     `release` is the folder of that release's recordings. `settings` are lines such as `limits.history_s = 60`, for all sites.
+    `clock` is a time such as 2026-03-31T12:00Z at which the daemons' clocks start; by default they have the real time.
     """
 
-    def __init__(self, release, names, kind="sites", settings=()):
+    def __init__(self, release, names, kind="sites", settings=(), clock=None):
         self.release = os.path.abspath(release)
         self.folder = tempfile.mkdtemp(prefix="hansa-released-")
         os.chmod(self.folder, 0o755)
@@ -92,6 +98,8 @@ class World:
             self.prepare(kind)
             for setting in settings:
                 self.set(setting)
+            if clock:
+                self.set_clocks(clock)
             self.start(kind)
         except BaseException:
             self.close()
@@ -112,6 +120,12 @@ class World:
         section, _, key = name.rpartition(".")
         for site in self.sites.values():
             site.set(section, f"{key} = {value}")
+
+    def set_clocks(self, moment):
+        """This takes effect when the daemons start next."""
+        words = with_clock_ahead(datetime.fromisoformat(moment).timestamp() - time.time())
+        for site in self.sites.values():
+            site.inside = words
 
     def start(self, kind):
         for site in self.sites.values():

@@ -12,12 +12,15 @@ from play import World, ask
 
 
 def world_of(path, steps):
-    """As the first line has it: "# sites: taihu huqiu". Otherwise there is one. "# set KEY = VALUE" may follow."""
+    """As the first line has it: "# sites: taihu huqiu". Otherwise there is one.
+
+    "# set KEY = VALUE" and "# clock TIME" may follow."""
     head = re.fullmatch(r"# (sites|strangers|failing|stored): ([a-z ]+)", (steps[0].remarks or [""])[0])
     release = os.path.dirname(os.path.dirname(os.path.abspath(path)))
     kind, names = head.groups() if head else ("sites", "taihu")
     settings = [line.removeprefix("# set ") for line in steps[0].remarks if line.startswith("# set ")]
-    return World(release, names.split(), kind, settings)
+    clock = next((line.removeprefix("# clock ") for line in steps[0].remarks if line.startswith("# clock ")), None)
+    return World(release, names.split(), kind, settings, clock)
 
 
 def check(step, result, text, errors):
