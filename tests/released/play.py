@@ -68,6 +68,13 @@ def end_all(folder):
         time.sleep(0.1)
 
 
+class RecordedSite(Site):
+    def spare_network_notice(self):
+        """Recordings ask what the policy decides, so it must stay as it is. Without a sandbox, guests get the host's
+        network by default."""
+        self.drop_keys("sandbox_guests")
+
+
 class World:
     """A few sites; the first is asked unless a command names another's socket.
 
@@ -137,7 +144,7 @@ class World:
 
     def make(self, name, is_asked):
         options = SITES[name] + (["--http", f"127.0.0.1:{self.http_port}"] if is_asked else [])
-        site = Site(self.folder, name, [], options, programs=PROGRAMS if is_asked else RELEASED_PROGRAMS)
+        site = RecordedSite(self.folder, name, [], options, programs=PROGRAMS if is_asked else RELEASED_PROGRAMS)
         site.show_all_jobs()
         site.enrol_port = free_port_pair()
         site.set("datasets", f'imagenet = "{self.folder}"')
