@@ -44,13 +44,12 @@ bool raw_words_ask_for_help(const Verb& verb, const std::vector<std::string>& ar
   return args && args->has("help");
 }
 
-// People type -h to learn what a command does, so it means --noheader only where the command changes nothing.
 Result<Args> parse_options_of(const Verb& verb, const std::vector<std::string>& arguments) {
   const auto own = options_of(verb);
   std::vector<Option> with_short_help{{.name = "help", .letter = 'h'}};
   with_short_help.insert(with_short_help.end(), own.begin(), own.end());
   auto args = parse_args(with_short_help, arguments, verb.words, verb.is_alias);
-  if (args && args->has("help") && is_listing(verb, *args))
+  if (args && args->has("help") && h_means_noheader(verb, *args))
     return parse_args(own, arguments, verb.words, verb.is_alias);
   return args;
 }

@@ -44,11 +44,13 @@ std::string action_in(const Verb& verb, std::span<const std::string> words) {
   return is_action ? words.front() : "";
 }
 
-bool is_listing(const Verb& verb, const Args& args) {
+bool h_means_noheader(const Verb& verb, const Args& args) {
   const auto is_short_noheader = [](const Option& option) { return option.name == "noheader" && option.letter == 'h'; };
   if (std::ranges::none_of(verb.options, is_short_noheader)) return false;
   if (std::ranges::count(verb.options, "list", &Option::name) > 0) return args.has("list");
   const auto action = action_in(verb, args.words);
+  const auto is_other_option = [](const auto& given) { return given.first != "help"; };
+  if (args.words.size() > (action.empty() ? 0 : 1) || std::ranges::any_of(args.given, is_other_option)) return true;
   return std::ranges::any_of(forms_of(verb), [&](const UsageForm& form) {
     const bool is_meant = form.action == action || (args.words.empty() && form.text.starts_with('['));
     return is_meant && (form.action.empty() || std::ranges::count(split(verb.listings, ' '), form.action) > 0);

@@ -46,7 +46,7 @@ std::string usage_of_action(const Verb& verb, std::string_view action) {
 // Either the action's usage names the option, or the option's help names the action, as in "object, correct: why".
 bool is_option_of_action(const Option& option, const Verb& verb, std::string_view action) {
   if (option.name == "help" || option.name == "json") return true;
-  if (option.name == "noheader") return is_listing(verb, {.words = {std::string(action)}});
+  if (option.name == "noheader") return h_means_noheader(verb, {.words = {std::string(action)}});
   const auto usage = usage_of_action(verb, action) + " ";
   const auto name = "--" + std::string(option.name);
   if (usage.find(name + " ") != std::string::npos || usage.find(name + "]") != std::string::npos) return true;

@@ -49,11 +49,18 @@ TEST_F(CommandHelp, ShortHelpWorksForEveryVerbAndActionExceptTheListings) {
 }
 
 TEST_F(CommandHelp, ACompleteCommandWithShortHelpDoesNothing) {
-  for (const auto* line : {"-h", "bill -h close hub", "bill --month 2026-03 -h", "token revoke 3f2a -h",
-                           "charges refund 7 5 --reason x -h", "init new --site taihu -h", "voucher key new -h",
-                           "simulate --jobs x -h", "fetch 7 -h", "shell 7 -h", "logs -fh 7", "prepare --yes -h"})
+  for (const auto* line : {"-h", "bill -h close", "cancel 7 -h", "init new --site taihu -h", "simulate --jobs x -h",
+                           "fetch 7 -h", "shell 7 -h", "logs -fh 7", "prepare --yes -h"})
     EXPECT_TRUE(is_help(typed(line))) << line;
   EXPECT_FALSE(std::filesystem::exists(path("new")));
+}
+
+TEST_F(CommandHelp, ScriptsThatActAndReadATableWithoutItsHeaderKeepWorking) {
+  for (const std::string line : {"bill close hub", "bill --month 2026-03", "budget add lab 5 --reference r"}) {
+    const auto ran = typed(line + " -h");
+    EXPECT_FALSE(is_help(ran)) << line;
+    EXPECT_EQ(ran.err, typed(line + " --noheader").err);
+  }
 }
 
 TEST_F(CommandHelp, ValuesArgumentsOfJobsAndNoheaderDoNotAskForHelp) {
