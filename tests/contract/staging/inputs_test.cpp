@@ -208,7 +208,9 @@ TEST_F(Inputs, ThatWentBadOnTheOriginsDiskAreThrownAwayThere) {
   files.write("f", "content");
   const auto payload = origin.submit(job, files);
   const auto name = to_hex(chunk_hash("content"));
-  origin.state.write("chunks/" + name.substr(0, 2) + '/' + name + ".zst", seal_chunk("rotten"));
+  const auto chunk = "chunks/" + name.substr(0, 2) + '/' + name + ".zst";
+  ASSERT_TRUE(std::filesystem::remove(origin.state.path(chunk)));  // it is read-only
+  origin.state.write(chunk, seal_chunk("rotten"));
   host.service->perform(FetchInputs{run, origin.self, payload});
   ASSERT_TRUE(host.next<InputsFailed>());
   origin.service->missing_chunks(uploader(), {chunk_hash("content")},

@@ -1,4 +1,5 @@
 """What an operator's rules do: guests declined with the rule's name, prices, own users' limits, and a reload."""
+import getpass
 import json
 import os
 import shutil
@@ -112,14 +113,15 @@ class Policy(unittest.TestCase):
         self.assertEqual(self.home.wait_for(kept, "COMPLETED")["host"], "home")
 
     def test_question_tells_which_rule_decides_and_how(self):
+        account = "nobody" if os.geteuid() == 0 else getpass.getuser()  # only root can run jobs as another user
         self.rule(self.host, "[guests]\notherwise = 'decline'\n"
                              "[[guests.rule]]\nname = 'ana'\ndecide = 'accept'\nusers = 'ana@home'\nnodes_max = 1\n"
-                             "[accounts]\notherwise = 'nobody'\n")
+                             f"[accounts]\notherwise = '{account}'\n")
         yes = self.host.hansa("policy", "test", "--from", "home", "--user", "ana", "--json")
         self.assertEqual(yes.returncode, 0, yes.stderr)
         answer = json.loads(yes.stdout)
         self.assertTrue(answer["accepted"])
-        self.assertEqual((answer["lines"][0]["rule"], answer["account"]), ("ana", "nobody"))
+        self.assertEqual((answer["lines"][0]["rule"], answer["account"]), ("ana", account))
         no = self.host.hansa("policy", "test", "--from", "home", "--user", "ana", "--nodes", "2")
         self.assertIn("at most 1 nodes, and this one asks for 2", no.stdout)
         other = self.host.hansa("policy", "test", "--from", "home", "--user", "bo")

@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <sstream>
 
 #include "protocol/wire/codec.hpp"
@@ -203,8 +204,9 @@ TEST_F(Command, TheQueueIsATable) {
   hansa({"submit", "-J", "two", "--hold", "--wrap=x"});
   const auto ran = hansa({"queue"});
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_EQ(ran.out.substr(0, ran.out.find('\n')),
-            "JOBID         NAME  USER  STATE    REASON     SITE  TIME    LIMIT  RESOURCES");
+  // The column USER is as wide as the name of the account that runs this test.
+  EXPECT_THAT(ran.out.substr(0, ran.out.find('\n')),
+              testing::MatchesRegex("JOBID         NAME  USER  +STATE    REASON     SITE  TIME    LIMIT  RESOURCES"));
   EXPECT_NE(ran.out.find("wujiang-1042  one"), std::string::npos);
   EXPECT_NE(ran.out.find("Held"), std::string::npos);
   const auto bare = hansa({"queue", "-h", "--name", "two"});
