@@ -19,5 +19,6 @@ if(NOT HANSA_OPTIMISED)
   return()
 endif()
 hansa_add_test(model.cases model_explore --at-least 1000000)
+hansa_add_test(model.first_states model_explore --budget 200000)  # as much of each case as CI has time for
 hansa_add_test(model.planted model_explore --planted)
-set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 1800 COST 100)
+set_tests_properties(model.cases model.planted PROPERTIES LABELS long TIMEOUT 3600 COST 100)

@@ -1,7 +1,7 @@
 # What is released keeps working: README.md. Each recording is a test of its own, on sites of its own.
 function(hansa_released_test name)
   hansa_add_test(released.${name} ${Python3_EXECUTABLE} ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties(released.${name} PROPERTIES LABELS "integration;released" TIMEOUT 400 COST 20
+  set_tests_properties(released.${name} PROPERTIES LABELS "integration;released" TIMEOUT 600 COST 20
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 

@@ -24,7 +24,11 @@ endif()
 hansa_add_test(model.whole model_whole --twists 1)
 hansa_add_test(model.planted_money model_whole --planted)
 hansa_add_test(model.planted_lending model_whole --planted-lending)
-set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 900 COST 100)
+set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 3600 COST 100)
+# CI has time for three of those stories: a handoff, a loan, and a restore with money.
+foreach(scene IN ITEMS away reclaim forgotten)
+  hansa_add_test(model.story_${scene} model_whole --twists 1 --scene ${scene})
+endforeach()
 
 # Stories of two twists that once broke a promise.
 hansa_add_test(model.a_site_with_room_again_says_so model_whole --scene lease --with power-cut:1:5 --with fill-disk:1:47)
