@@ -66,7 +66,7 @@ void perform(Effects effects, DurableQueue& queue, World& world) {
     if (!effects.audit.empty()) world.audit(std::move(effects.audit));
   }
   for (const auto& peer : effects.cut_off) world.cut_off(peer);
-  if constexpr (requires { world.admit(std::move(*effects.roster)); }) {  // a world without a door has none to keep
+  if constexpr (requires { world.admit(std::move(*effects.roster)); }) {  // a world without a transport keeps no roster
     if (effects.roster) world.admit(std::move(*effects.roster));
   }
   if (!effects.persist.empty()) world.commit(queue.issue(), std::move(effects.persist));

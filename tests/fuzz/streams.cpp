@@ -1,4 +1,4 @@
-// What a client, a job's door and another site send on a stream.
+// What a client, a job's exec and another site send on a stream.
 #include "src/streams/frames/port_names.hpp"
 #include "src/streams/frames/websocket.hpp"
 #include "src/streams/relay/stream_table.hpp"
@@ -13,7 +13,7 @@ struct WillingHost final : StreamWorld {
   bool send(const SiteName&, std::string message) override { return LaneMessage::decode(message).has_value(); }
   void want_lane(const SiteName&) override {}
   void watch(int, Handle, std::uint32_t) override {}
-  void open_door(const StreamRoute&, Handle) override {}
+  void open_exec(const StreamRoute&, Handle) override {}
   bool is_current(const StreamRoute&) override { return true; }
   ReasonId objection_to(const StreamRoute&) override { return ReasonCode::none; }
   void audit(AuditNote note) override { fuzz::promise(note.text.size() < 100, "no content is audited"); }

@@ -9,7 +9,7 @@ PROCESS = r"\b(v?fork|fork_with|forkpty|posix_spawnp?|popen)\(|(std| )::(system|
 
 # Each name stands for a source and its header.
 START_THREADS = """
-    src/backends/slurm/node_doors src/client/reach/forward src/client/reach/job_stream
+    src/backends/slurm/node_execs src/client/reach/forward src/client/reach/job_stream
     src/audit/audit_log src/backends/fake/fake_backend src/backends/kubernetes/cluster/cluster_view
     src/backends/shared/channel/channel src/backends/kubernetes/pod/agent src/backends/kubernetes/pod/agent_files
     src/backends/kubernetes/pod_link src/backends/kubernetes/pod_server src/backends/shared/disk/sweeper
@@ -21,7 +21,7 @@ START_THREADS = """
 """
 # Beside the runner: a job's wrapper, its pod and srun, whose children go on with their code or get a job's state.
 START_PROCESSES = """
-    src/backends/wrapper/door/door_command src/backends/wrapper/door/doors
+    src/backends/wrapper/exec/exec_command src/backends/wrapper/exec/exec_server
     src/backends/kubernetes/pod/job_init src/backends/kubernetes/pod/task_server src/backends/wrapper/guest_init
     src/backends/wrapper/image/image_layer src/backends/wrapper/image/setup_step
     src/backends/wrapper/job_launch src/backends/wrapper/root/mount_trial src/backends/wrapper/mounted_steps

@@ -336,8 +336,8 @@ class Backend {
   // Of a run that runs, also its steps that have ended. Any thread; both may wait some seconds for a batch system.
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }
-  // Starts a door in a running job, for one stream. The caller owns the socket that leads there. Any thread; may wait.
-  virtual Result<int> open_door(const RunKey&) { return refusal(ReasonCode::reach_not_allowed); }
+  // Starts an exec in a running job, for one stream. The caller owns the socket that leads there. Any thread; may wait.
+  virtual Result<int> open_exec(const RunKey&) { return refusal(ReasonCode::reach_not_allowed); }
 };
 
 }  // namespace hansa

@@ -65,7 +65,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::unchanged) take_confirmation(channel);
   if (hello.purpose == Purpose::results && given.wants_results) listener_.on_results(take_results(channel));
   if (hello.purpose == Purpose::call) take_call(channel);
-  if (hello.purpose == Purpose::door) take_door(channel);
+  if (hello.purpose == Purpose::exec) take_exec(channel);
 }
 
 void PodLink::exchange(Channel& channel, const std::string& instance) {
@@ -101,7 +101,7 @@ Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_u
   if (is_first()) given.signals = read_file_at(control.get(), "signals", Channel::piece_bytes).value_or("");
   given.notice = read_file_at(control.get(), notice_file).value_or("");
   if (place_.shards) given.checkpoint_round = place_.shards->round_due(boottime_us());
-  given.doors = waiting_doors();
+  given.execs = waiting_execs();
   return given;
 }
 
@@ -176,30 +176,30 @@ Status PodLink::take_results(Channel& channel) const {
   return pulled;
 }
 
-void PodLink::ask_for_door(Fd stream) {
+void PodLink::ask_for_exec(Fd stream) {
   const std::lock_guard lock(mutex_);
-  doors_.emplace_back(random_name(), std::move(stream));
+  execs_.emplace_back(random_name(), std::move(stream));
   wake();
 }
 
 // Without those whose users have given up.
-std::vector<std::string> PodLink::waiting_doors() {
+std::vector<std::string> PodLink::waiting_execs() {
   const std::lock_guard lock(mutex_);
-  std::erase_if(doors_, [](const auto& door) {
-    pollfd hangup{door.second.get(), 0};
+  std::erase_if(execs_, [](const auto& exec) {
+    pollfd hangup{exec.second.get(), 0};
     return ::poll(&hangup, 1, 0) > 0;
   });
   std::vector<std::string> names;
-  names.reserve(doors_.size());
-  for (const auto& door : doors_) names.push_back(door.first);
+  names.reserve(execs_.size());
+  for (const auto& exec : execs_) names.push_back(exec.first);
   return names;
 }
 
-void PodLink::take_door(Channel& channel) {
+void PodLink::take_exec(Channel& channel) {
   std::unique_lock lock(mutex_);
-  if (doors_.empty()) return;
-  const Fd stream = std::move(doors_.front().second);
-  doors_.erase(doors_.begin());
+  if (execs_.empty()) return;
+  const Fd stream = std::move(execs_.front().second);
+  execs_.erase(execs_.begin());
   lock.unlock();
   carry_stream(stream.get(), channel);
 }

@@ -40,8 +40,8 @@ class PodLink {
   void wake() const { ::eventfd_write(wake_.get(), 1); }
   // The pod has heard of no later end, by this machine's boot time. The run's own lease is renewed without the pod.
   std::optional<std::int64_t> longest_lease_us() const;
-  // The pod's agent joins this socket to a door in the job.
-  void ask_for_door(Fd stream);
+  // The pod's agent joins this socket to an exec in the job.
+  void ask_for_exec(Fd stream);
   // Until the connection ends.
   void serve(Channel& channel, const Hello& hello);
   // Once its connections are shut down. Nothing writes to the run's folder afterwards.
@@ -59,8 +59,8 @@ class PodLink {
   void take_confirmation(Channel& channel) const;
   Status take_results(Channel& channel) const;
   void take_call(Channel& channel) const;
-  std::vector<std::string> waiting_doors();
-  void take_door(Channel& channel);
+  std::vector<std::string> waiting_execs();
+  void take_exec(Channel& channel);
   bool is_first() const { return place_.index == 0; }
   std::string folder(const char* part) const { return place_.run_folder + "/" + part; }
 
@@ -69,7 +69,7 @@ class PodLink {
   const Fd wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   mutable std::mutex mutex_;
   Orders orders_;
-  std::vector<std::pair<std::string, Fd>> doors_;  // that wait, the oldest first
+  std::vector<std::pair<std::string, Fd>> execs_;  // that wait, the oldest first
   std::optional<std::int64_t> longest_lease_us_;
   std::mutex writes_logs_, writes_files_;
 };

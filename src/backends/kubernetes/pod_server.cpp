@@ -95,13 +95,13 @@ void PodServer::send_program(int socket) const {
   }
 }
 
-// An agent has one connection for each purpose but calls and doors, so an older one is dead.
+// An agent has one connection for each purpose but calls and execs, so an older one is dead.
 bool PodServer::note_genuine(Connection& connection, const std::string& pod, Purpose purpose) {
   const std::lock_guard lock(mutex_);
   std::ptrdiff_t count = 0;
   for (const auto& other : connections_) {
     if (other.pod != pod || other.is_done || other.purpose != purpose) continue;
-    if (purpose != Purpose::call && purpose != Purpose::door) ::shutdown(other.socket, SHUT_RDWR);
+    if (purpose != Purpose::call && purpose != Purpose::exec) ::shutdown(other.socket, SHUT_RDWR);
     ++count;
   }
   connection.pod = pod;

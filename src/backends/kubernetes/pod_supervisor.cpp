@@ -60,14 +60,14 @@ Status PodSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   return left;
 }
 
-Result<int> PodSupervisor::open_door(const RunKey& run) {
+Result<int> PodSupervisor::open_exec(const RunKey& run) {
   const auto claim = read_claim(control_of(run).get());
   if (!claim || claim->by_host) return refusal(ReasonCode::stream_job_not_running);
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return overloaded({ReasonCode::stream_too_many, {{"detail", settings_.site.value}}});
   loop_.post([this, run, far = std::make_shared<Fd>(ends[1])] {
-    if (runs_.contains(run)) known_.at(runs_.at(run).pods.front().name).link->ask_for_door(std::move(*far));
+    if (runs_.contains(run)) known_.at(runs_.at(run).pods.front().name).link->ask_for_exec(std::move(*far));
   });
   return ends[0];
 }

@@ -62,7 +62,7 @@ class PodSupervisor final : public ShimBackend {
   std::string machines_of(const RunKey& run) const override;
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
-  Result<int> open_door(const RunKey& run) override;
+  Result<int> open_exec(const RunKey& run) override;
 
  private:
   struct KnownPod {

@@ -9,7 +9,7 @@
 #include "messages/streams.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/wrapper/door/doors.hpp"
+#include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
@@ -50,9 +50,9 @@ Status RunSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   return left;
 }
 
-Result<int> RunSupervisor::open_door(const RunKey& run) {
-  if (Fd door = unix_socket_at(folders_.control_of(run) + "/" + door_file, ::connect); door.valid())
-    return door.release();
+Result<int> RunSupervisor::open_exec(const RunKey& run) {
+  if (Fd exec = unix_socket_at(folders_.control_of(run) + "/" + exec_file, ::connect); exec.valid())
+    return exec.release();
   const bool is_running = see_run(control_of(run).get()).standing == Standing::running;
   return refusal(is_running ? ReasonCode::stream_wrapper_unable : ReasonCode::stream_job_not_running);
 }

@@ -41,7 +41,7 @@ class RunSupervisor final : public ShimBackend {
   std::string machines_of(const RunKey&) const override { return machine_name(); }
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
-  Result<int> open_door(const RunKey& run) override;
+  Result<int> open_exec(const RunKey& run) override;
 
  private:
   // A wrapper that is alive, ours or an earlier daemon's.

@@ -2,7 +2,7 @@
 
 #include "messages/allowed.hpp"
 #include "messages/streams.hpp"
-#include "src/backends/slurm/node_doors.hpp"
+#include "src/backends/slurm/node_execs.hpp"
 
 namespace hansa {
 namespace {

@@ -65,8 +65,8 @@ Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   return success();
 }
 
-Result<int> SlurmSupervisor::open_door(const RunKey& run) {
-  return doors_.open(control_of(run).get(), [&] {
+Result<int> SlurmSupervisor::open_exec(const RunKey& run) {
+  return execs_.open(control_of(run).get(), [&] {
     static_cast<void>(signal_in_slurm(run, {.number = wake_signal, .target = SignalTarget::script, .step = {}}));
   });
 }

@@ -24,7 +24,7 @@
 #include "src/backends/slurm/alarms.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/fence.hpp"
-#include "src/backends/slurm/node_doors.hpp"
+#include "src/backends/slurm/node_execs.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 #include "src/backends/slurm/slurm_load.hpp"
 #include "src/backends/slurm/slurm_run.hpp"
@@ -41,7 +41,7 @@ class SlurmSupervisor final : public ShimBackend {
   std::string machines_of(const RunKey& run) const override;
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
-  Result<int> open_door(const RunKey& run) override;
+  Result<int> open_exec(const RunKey& run) override;
 
  private:
   using Lines = std::vector<const slurm::Job*>;  // Slurm's jobs of one run
@@ -135,7 +135,7 @@ class SlurmSupervisor final : public ShimBackend {
   Instant now() const { return Instant{Duration(boottime_us())}; }
 
   const SlurmSettings& own_ = settings_.own.of<SlurmSettings>();
-  NodeDoors doors_{own_.reach_address};
+  NodeExecs execs_{own_.reach_address};
   SlurmCommands commands_;
   SlurmPools pools_;
   Fence fence_{folders_.root(), layout_.boot()};

@@ -8,7 +8,7 @@ hansa_library(hansa_shim_core
     idle/activity.cpp idle/idle_watch.cpp
     image/image_layer.cpp image/root_inside.cpp image/setup_step.cpp
     sandbox/call_filter.cpp sandbox/guest_devices.cpp sandbox/guest_routes.cpp sandbox/sandbox_trial.cpp
-    door/door_command.cpp door/door_port.cpp door/door_stream.cpp door/doors.cpp door/job_entry.cpp
+    exec/exec_command.cpp exec/exec_port.cpp exec/exec_stream.cpp exec/exec_server.cpp exec/job_entry.cpp
   LINKS hansa_channel hansa_stream_frames hansa_run_files
   PRIVATE_LINKS seccomp yaml)
 

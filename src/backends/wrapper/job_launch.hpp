@@ -26,7 +26,7 @@ void take_limits_of_jobs(std::uint64_t open_files);
 Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files);
 Reason open_streams(int control_folder, const RunSpec& spec, JobFiles& files);  // its last step
 
-// Two steps of a job's start that a door repeats: cgroups, niceness and usual limits; and its user. False with errno.
+// Two steps of a job's start that an exec repeats: cgroups, niceness and usual limits; and its user. False with errno.
 bool take_share_of_job(const RunSpec& spec);
 bool become_user_of_job(const RunSpec& spec);
 

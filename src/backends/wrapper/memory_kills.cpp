@@ -7,10 +7,10 @@
 namespace hansa {
 namespace {
 
-// The job inherits the wrapper's adjustment. If that is positive, a large program of the job can outrank a door.
-bool is_killed_before_job(pid_t door) {
+// The job inherits the wrapper's adjustment. If that is positive, a large program of the job can outrank an exec.
+bool is_killed_before_job(pid_t exec) {
   constexpr std::int64_t highest_adjustment = 1000;
-  return cgroup_number("/proc/" + std::to_string(door) + "/oom_score_adj") == highest_adjustment &&
+  return cgroup_number("/proc/" + std::to_string(exec) + "/oom_score_adj") == highest_adjustment &&
          cgroup_number("/proc/self/oom_score_adj") <= 0;
 }
 
@@ -25,10 +25,10 @@ std::int64_t MemoryKills::count() const {
   return kills;
 }
 
-void MemoryKills::door_survived(pid_t door, bool command_was_killed) {
-  const auto before = kills_before_.extract(door);
+void MemoryKills::exec_survived(pid_t exec, bool command_was_killed) {
+  const auto before = kills_before_.extract(exec);
   if (!before) return;
-  const bool accounts_for_all = is_killed_before_job(door);
+  const bool accounts_for_all = is_killed_before_job(exec);
   if (!accounts_for_all && !command_was_killed) return;
   for (auto serial = count(); serial > before.mapped(); --serial) {
     if (kills_of_shells_.insert(serial).second && !accounts_for_all) break;

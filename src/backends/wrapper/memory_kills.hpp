@@ -1,9 +1,9 @@
 // MemoryKills: tells whether the kernel killed one of the job's own programs for memory, or only a user's shell.
 //
 // A shell shares the job's cgroup, and the kernel counts kills without naming the victims. A kill is attributed to a
-// shell if it happened while the shell's door (door/doors.hpp) was open, and one of these holds:
-// - The door survived, although the kernel would have killed it before any program of the job.
-// - The door's command ended by SIGKILL. This accounts for one kill.
+// shell if it happened while the shell's exec (exec/exec_server.hpp) was open, and one of these holds:
+// - The exec survived, although the kernel would have killed it before any program of the job.
+// - The exec's command ended by SIGKILL. This accounts for one kill.
 #pragma once
 
 #include <sys/types.h>
@@ -28,10 +28,10 @@ class MemoryKills {
   // All kills so far, of shells and of the job.
   std::int64_t count() const;
 
-  void door_opened(pid_t door, std::int64_t kills_before) { kills_before_[door] = kills_before; }
-  // Call this when the door has exited and is not reaped yet, or when the job ends while the door is open.
-  void door_survived(pid_t door, bool command_was_killed);
-  void door_killed(pid_t door) { kills_before_.erase(door); }
+  void exec_opened(pid_t exec, std::int64_t kills_before) { kills_before_[exec] = kills_before; }
+  // Call this when the exec has exited and is not reaped yet, or when the job ends while the exec is open.
+  void exec_survived(pid_t exec, bool command_was_killed);
+  void exec_killed(pid_t exec) { kills_before_.erase(exec); }
 
   // Empty if no program of the job was killed for memory. Pass whether the job's script ended by SIGKILL.
   Reason of_job(bool was_killed) const;
@@ -39,8 +39,8 @@ class MemoryKills {
  private:
   std::string scope_;
   std::vector<CgroupPlan> cgroups_;
-  std::map<pid_t, std::int64_t> kills_before_;  // by open door
-  std::set<std::int64_t> kills_of_shells_;      // their serial numbers, since two doors may see the same kill
+  std::map<pid_t, std::int64_t> kills_before_;  // by open exec
+  std::set<std::int64_t> kills_of_shells_;      // their serial numbers, since two execs may see the same kill
 };
 
 }  // namespace hansa

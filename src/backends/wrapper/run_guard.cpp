@@ -33,7 +33,7 @@ static sigset_t watched_signals() {
 }
 
 RunGuard::RunGuard(int control_folder, const RunSpec& spec, MemoryKills& kills)
-    : control_(control_folder), spec_(spec), doors_(control_folder, spec, kills), boot_(read_boot_id()) {
+    : control_(control_folder), spec_(spec), execs_(control_folder, spec, kills), boot_(read_boot_id()) {
   const auto signals = watched_signals();
   signals_ = Fd(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
   timer_ = make_boot_timer();
@@ -162,7 +162,7 @@ void RunGuard::warn() {
 // Those that came before the job began wait for it.
 void RunGuard::pass_signals_on() {
   if (leader_ == 0) return;
-  doors_.answer_call(leader_);
+  execs_.answer_call(leader_);
   for (const auto& signal : read_signals(control_, signal_bytes_read_)) {
     if (signal.target != SignalTarget::steps) ::kill(leader_, signal.number);
     if (signal.target == SignalTarget::script) continue;
@@ -244,7 +244,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     std::array<pollfd, 4> waits{{{.fd = signals_.get(), .events = POLLIN},
                                  {.fd = timer_.get(), .events = POLLIN},
                                  {.fd = socket.listener(), .events = POLLIN},
-                                 {.fd = doors_.listener(), .events = POLLIN}}};
+                                 {.fd = execs_.listener(), .events = POLLIN}}};
     constexpr int copy_every_ms = 250;
     ::poll(waits.data(), waits.size(),
            streams.empty()       ? sign_of_life_every_ms
@@ -255,7 +255,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     if (spec_.pulse_us == 0) look_for_notice(status);
     keep_tmp_link(spec_);
     if (waits[2].revents != 0) socket.accept();
-    if (waits[3].revents != 0) doors_.accept(leader_);
+    if (waits[3].revents != 0) execs_.accept(leader_);
     on_signals(status);
     if (!ending_ && idle.is_over()) begin_ending(RunEnding::exited, status);
     if (!ending_ && limits.must_end(leader_)) {
@@ -265,7 +265,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     awake_at_ = std::max(awake_at_, now);
     if (now >= next_deadline()) on_time(now, status);
   }
-  doors_.job_ended();
+  execs_.job_ended();
   // A batch system, or systemd at the end of the machine's run, signals the job and its wrapper one after the other:
   // the job may have died of it first.
   if (spec_.pulse_us > 0 || leader_died_of(SIGTERM)) on_signals(status);

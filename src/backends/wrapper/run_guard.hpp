@@ -22,7 +22,7 @@
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/wrapper/door/doors.hpp"
+#include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/backends/wrapper/folder_streams.hpp"
 #include "src/backends/wrapper/idle/idle_watch.hpp"
 #include "src/backends/wrapper/job_notice.hpp"
@@ -72,7 +72,7 @@ class RunGuard {
 
   int control_;
   const RunSpec& spec_;
-  Doors doors_;
+  ExecServer execs_;
   Fd signals_;
   Fd timer_;
   pid_t leader_ = 0;

@@ -20,7 +20,7 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/door/door_port.hpp"
+#include "src/backends/wrapper/exec/exec_port.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/job_launch.hpp"
 #include "src/backends/wrapper/memory_kills.hpp"

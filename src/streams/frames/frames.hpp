@@ -1,4 +1,4 @@
-// What a client and a job's door say to each other on a stream (docs/contributors/protocol/streams.md). Daemons pass it
+// What a client and a job's exec say to each other on a stream (docs/contributors/protocol/streams.md). Daemons pass it
 // on.
 //
 // On a socket a frame is its kind, the size of its payload in 4 bytes with the highest first, and the payload.
@@ -17,7 +17,7 @@ namespace hansa::streams {
 // Numbers are sent: append only. A reader skips a kind that it does not know.
 enum class FrameKind : std::uint8_t {
   open = 1,    // the client's first: a StreamRequest
-  opened = 2,  // the door's first
+  opened = 2,  // the exec's first
   data = 3,
   error_data = 4,  // a command's standard error
   end = 5,         // no more data in this direction

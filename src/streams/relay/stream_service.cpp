@@ -31,7 +31,7 @@ StreamService::StreamService(Parts parts)
                                                                           Handle{std::random_device{}()} << 31);
                                    },
                                .tick_every = std::chrono::seconds(1)}),
-      doors_(parts_.adapters, {.name = "doors", .at_once = {.total = 32, .per_user = 4}, .waiting_per_user_max = 256}),
+      execs_(parts_.adapters, {.name = "execs", .at_once = {.total = 32, .per_user = 4}, .waiting_per_user_max = 256}),
       sockets_(::epoll_create1(EPOLL_CLOEXEC)) {
   watcher_.start([this](std::uint64_t) { tell_ready(); });
   watcher_.post([this] { watcher_.watch(sockets_, 1); });
@@ -146,17 +146,17 @@ void StreamService::tell_ready() {
   });
 }
 
-void StreamService::open_door(const StreamRoute& route, Handle stream) {
-  doors_.ask_for<Fd>(
+void StreamService::open_exec(const StreamRoute& route, Handle stream) {
+  execs_.ask_for<Fd>(
       patience_with(parts_.site, std::chrono::seconds(25)),
       [this, run = route.run]() -> Result<Fd> {
-        const auto socket = parts_.backend.open_door(run);
+        const auto socket = parts_.backend.open_exec(run);
         if (!socket) return socket.error();
         return Fd(*socket);
       },
       [this, stream](Result<Fd> opened) {
-        const auto door = std::make_shared<Result<Fd>>(std::move(opened));
-        table_.tell([stream, door](StreamTable& table) { table.on_door(stream, std::move(*door)); });
+        const auto exec = std::make_shared<Result<Fd>>(std::move(opened));
+        table_.tell([stream, exec](StreamTable& table) { table.on_exec(stream, std::move(*exec)); });
       },
       {route.user + "@" + route.peer.value});
 }

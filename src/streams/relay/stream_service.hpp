@@ -49,14 +49,14 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   bool send(const SiteName& to, std::string message) override;
   void want_lane(const SiteName& host) override;
   void watch(int socket, Handle stream, std::uint32_t events) override;
-  void open_door(const streams::StreamRoute& route, Handle stream) override;
+  void open_exec(const streams::StreamRoute& route, Handle stream) override;
   bool is_current(const streams::StreamRoute& route) override;
   ReasonId objection_to(const streams::StreamRoute& route) override;
   void audit(AuditNote note) override { parts_.audit(std::move(note)); }
 
   const Parts parts_;
   Adapter<streams::StreamTable> table_;
-  Adapter<> doors_;
+  Adapter<> execs_;
   Shares of_users_{streams::stream_shares};
   Shares unread_{shared_by_users(512u << 20)};  // bytes in the actor's mailbox, by peer
   const Fd sockets_;                            // an epoll: an actor can't wait for descriptors

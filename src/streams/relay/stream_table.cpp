@@ -37,7 +37,7 @@ void StreamTable::send_frames(Stream& stream, std::string_view frames) {
   if (!send(stream, LaneMessage::Kind::frames, stream.end.sent(), frames))
     return fail(stream, failure_text(ReasonCode::stream_broken));
   stream.end.count_sent(frames);
-  if (stream.is_hosted) follow_door(stream, frames);
+  if (stream.is_hosted) follow_exec(stream, frames);
 }
 
 void StreamTable::on_message(const SiteName& from, std::string_view bytes) {
@@ -65,10 +65,10 @@ void StreamTable::hear(Stream& stream, const LaneMessage& message) {
       (message.kind == Kind::credit && !stream.end.take_credit(message.offset, std::chrono::steady_clock::now())) ||
       (message.kind == Kind::ping && message.offset != stream.end.received()))
     return fail(stream, failure_text(ReasonCode::stream_broken));
-  if (message.kind == Kind::frames && !stream.is_hosted) follow_door(stream, message.body);
+  if (message.kind == Kind::frames && !stream.is_hosted) follow_exec(stream, message.body);
 }
 
-void StreamTable::follow_door(Stream& stream, std::string_view frames) {
+void StreamTable::follow_exec(Stream& stream, std::string_view frames) {
   while (const auto frame = take_frame(frames)) {
     if (frame->kind == FrameKind::failed) return finish(stream, failure_in(frame->payload));
     if (stream.phase == Phase::opening) {
@@ -115,7 +115,7 @@ bool StreamTable::is_reading(const Stream& stream) const {
   return stream.phase != Phase::awaits_lane && stream.phase != Phase::draining && stream.end.may_read();
 }
 
-// What a door wrote before it ended waits for credit. A client that has left waits for nothing.
+// What an exec wrote before it ended waits for credit. A client that has left waits for nothing.
 void StreamTable::on_ready(Handle handle, std::uint32_t events) {
   auto* stream = find(handle);
   if (stream == nullptr) return;

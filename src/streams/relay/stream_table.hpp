@@ -35,8 +35,8 @@ class StreamWorld {
   virtual void want_lane(const SiteName& host) = 0;
   // Answered once by on_ready(), also when the socket is closed at its other side. Events are those of epoll.
   virtual void watch(int socket, Handle stream, std::uint32_t events) = 0;
-  // Answered by on_door().
-  virtual void open_door(const StreamRoute& route, Handle stream) = 0;
+  // Answered by on_exec().
+  virtual void open_exec(const StreamRoute& route, Handle stream) = 0;
   // As origin: whether the run is still at that host.
   virtual bool is_current(const StreamRoute& route) = 0;
   // As host: why that site may not enter the run for that user; ReasonCode::none if it may.
@@ -60,7 +60,7 @@ class StreamTable final : public AdapterState {
   void on_lane(const SiteName& peer, bool up);
   void on_unable(const SiteName& host);
   void on_ready(Handle handle, std::uint32_t events);
-  void on_door(Handle handle, Result<Fd> door);
+  void on_exec(Handle handle, Result<Fd> exec);
   bool tick() override;  // once a second
 
  private:
@@ -86,7 +86,7 @@ class StreamTable final : public AdapterState {
   bool send(const Stream& stream, LaneMessage::Kind kind, std::uint64_t offset, std::string_view body = {});
   void send_frames(Stream& stream, std::string_view frames);
   void hear(Stream& stream, const LaneMessage& message);
-  void follow_door(Stream& stream, std::string_view frames);
+  void follow_exec(Stream& stream, std::string_view frames);
   void fail(Stream& stream, const std::string& failure);
   void finish(Stream& stream, const Status& how);
   void note(const Stream& stream, bool allowed, const std::string& text);

@@ -1,4 +1,4 @@
-// From an origin's question to a door in its job.
+// From an origin's question to an exec in its job.
 #include "messages/streams.hpp"
 #include "src/streams/relay/stream_table.hpp"
 
@@ -20,22 +20,22 @@ void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
   if (objection == ReasonCode::none) {
     stream.share = std::make_shared<std::pair<Share, Share>>(shares);
     stream.end.add(frame_of(FrameKind::open, rest));
-    world_.open_door(route, handle);
+    world_.open_exec(route, handle);
   } else {
     fail(stream, failure_text(objection, self_.value));
   }
   settle(stream);
 }
 
-void StreamTable::on_door(Handle handle, Result<Fd> door) {
+void StreamTable::on_exec(Handle handle, Result<Fd> exec) {
   auto* stream = find(handle);
   if (stream == nullptr) return;
-  if (door) {
-    stream->end.attach(std::move(*door));
-  } else if (const auto why = reason_of(door.error()); to_word(why.code).starts_with("stream_")) {
+  if (exec) {
+    stream->end.attach(std::move(*exec));
+  } else if (const auto why = reason_of(exec.error()); to_word(why.code).starts_with("stream_")) {
     fail(*stream, failure_text(why.code, why.text("detail")));
   } else {
-    fail(*stream, failure_text(ReasonCode::stream_not_entered, door.error().text));
+    fail(*stream, failure_text(ReasonCode::stream_not_entered, exec.error().text));
   }
   settle(*stream);
 }

@@ -74,9 +74,9 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
         laptop.environment.update(HANSA_URL=f"http://127.0.0.1:{self.port}", HANSA_TOKEN=token)
         return laptop
 
-    def test_no_door_exists_before_the_first_use_and_commands_end_as_in_a_shell(self):
+    def test_no_exec_exists_before_the_first_use_and_commands_end_as_in_a_shell(self):
         job = self.running("cat /proc/[0-9]*/comm >$TMPDIR/before")
-        self.assertEqual(self.inside(job, "grep -c door $TMPDIR/before; cat /proc/$PPID/comm"), "0\nhansa-door")
+        self.assertEqual(self.inside(job, "grep -c hansa-exec $TMPDIR/before; cat /proc/$PPID/comm"), "0\nhansa-exec")
         for words, code in ("exit 9", 9), ("no-such-program x", 127), ("'kill -9 $$'", 137), ("-- test 'a b' = 'a b'", 0):
             self.assertEqual(self.me.run(f"hansa shell {job} {words}").returncode, code, words)
         self.assertEqual(self.me.shell(f"hansa shell {job}", input="echo 你好"), "你好")

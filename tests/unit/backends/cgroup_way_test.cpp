@@ -129,13 +129,13 @@ TEST_F(MemoryKill, IsAKillAtTheLimitWhereTheKernelCountsNone) {
   EXPECT_EQ(why_killed_for_memory("", plans, true).code, ReasonCode::out_of_memory);
 }
 
-TEST_F(MemoryKill, OfAShellsCommandAccountsForOneKillWhileItsDoorWasOpen) {
-  constexpr pid_t door = -1;  // no process, so it does not outrank the job's programs
+TEST_F(MemoryKill, OfAShellsCommandAccountsForOneKillWhileItsExecWasOpen) {
+  constexpr pid_t exec = -1;  // no process, so it does not outrank the job's programs
   MemoryKills kills(folder.path(), {});
   const auto shell_ends = [&](const std::string& count, bool was_killed) {
-    kills.door_opened(door, kills.count());
+    kills.exec_opened(exec, kills.count());
     write("memory.events", "oom_kill " + count + "\n");
-    kills.door_survived(door, was_killed);
+    kills.exec_survived(exec, was_killed);
     return kills.of_job(false).code;
   };
   EXPECT_EQ(shell_ends("1", true), ReasonCode::none);

@@ -31,7 +31,7 @@ struct PlayedSite final : StreamWorld {
   void watch(int socket, Handle stream, std::uint32_t events) override {
     watched[stream] = {socket, static_cast<short>(events), 0};
   }
-  void open_door(const StreamRoute&, Handle stream) override { doors.push_back(stream); }
+  void open_exec(const StreamRoute&, Handle stream) override { execs.push_back(stream); }
   bool is_current(const StreamRoute&) override { return job_runs; }
   ReasonId objection_to(const StreamRoute&) override { return objection; }
   void audit(AuditNote) override {}
@@ -46,14 +46,14 @@ struct PlayedSite final : StreamWorld {
   SiteName name;
   std::vector<std::string> sent;
   std::map<Handle, pollfd> watched;
-  std::vector<Handle> doors;
+  std::vector<Handle> execs;
   bool job_runs = true;
   ReasonId objection = ReasonCode::none;
   StreamTable table{name, *this, 1};
 };
 
 struct Streams : testing::Test {
-  void SetUp() override { std::tie(client, door) = opened(); }
+  void SetUp() override { std::tie(client, exec) = opened(); }
 
   void carry() {
     for (auto [from, to] : {std::pair{&origin, &host}, {&host, &origin}, {&origin, &host}}) {
@@ -74,14 +74,14 @@ struct Streams : testing::Test {
   std::pair<Fd, Fd> opened() {
     Fd user = asked();
     auto [near, far] = joined_sockets();
-    host.table.on_door(host.doors.at(host.doors.size() - 1), std::move(far));
+    host.table.on_exec(host.execs.at(host.execs.size() - 1), std::move(far));
     write_all(near.get(), frame_of(FrameKind::opened));
     carry();
     EXPECT_EQ(waiting_in(near) + waiting_in(user), frame_of(FrameKind::open) + frame_of(FrameKind::opened));
     return {std::move(user), std::move(near)};
   }
   void lose_output() {
-    write_all(door.get(), data);
+    write_all(exec.get(), data);
     host.look();
     host.sent.clear();
   }
@@ -90,13 +90,13 @@ struct Streams : testing::Test {
   }
 
   PlayedSite origin{"home"}, host{"away"};
-  Fd client, door;
+  Fd client, exec;
   const std::string data = frame_of(FrameKind::data, std::string(8'000, 'x')), last = frame_of(FrameKind::exit, "\7");
 };
 
 TEST_F(Streams, AGapGivesAnErrorInsteadOfTheExitCode) {
   lose_output();
-  write_all(door.get(), last);
+  write_all(exec.get(), last);
   carry();
   EXPECT_EQ(waiting_in(client), failed(ReasonCode::stream_broken));
 }
@@ -108,7 +108,7 @@ TEST_F(Streams, ALostLastMessageShowsAtTheNextPing) {
 }
 
 TEST_F(Streams, ARepeatedMessageIsNotDeliveredTwice) {
-  write_all(door.get(), data);
+  write_all(exec.get(), data);
   host.look();
   host.sent.push_back(host.sent.back());
   carry();
@@ -117,13 +117,13 @@ TEST_F(Streams, ARepeatedMessageIsNotDeliveredTwice) {
 
 TEST_F(Streams, AStalledReaderCostsAWindowStallsNoOtherAndLosesNothing) {
   std::string written, read;
-  for (; written.size() < 2 * window_max && write_all(door.get(), data); carry()) written += data;
+  for (; written.size() < 2 * window_max && write_all(exec.get(), data); carry()) written += data;
   EXPECT_LT(written.size(), window_max);
-  const auto [other_client, other_door] = opened();
-  write_all(other_door.get(), data);
+  const auto [other_client, other_exec] = opened();
+  write_all(other_exec.get(), data);
   pass_seconds(100);
   EXPECT_EQ(waiting_in(other_client), data);
-  door.reset();
+  exec.reset();
   for (int turn = 0; turn < 50; ++turn, carry()) read += waiting_in(client);
   EXPECT_TRUE(read == written + failed(ReasonCode::stream_job_ended));
 }
@@ -140,13 +140,13 @@ TEST_F(Streams, AThirdSiteCanNeitherWriteToAStreamNorCloseIt) {
     origin.table.on_message({"third"}, LaneMessage{kind, false, 1, cost_of(""), data}.encode());
     host.table.on_message({"third"}, LaneMessage{kind, true, 1, 0, data}.encode());
   }
-  EXPECT_EQ(waiting_in(client) + waiting_in(door), "");
+  EXPECT_EQ(waiting_in(client) + waiting_in(exec), "");
 }
 
-TEST_F(Streams, ASiteThatIsNotARunsOriginGetsNoDoor) {
+TEST_F(Streams, ASiteThatIsNotARunsOriginGetsNoExec) {
   host.objection = ReasonCode::stream_job_not_running;
   EXPECT_EQ(waiting_in(asked()), failed(host.objection, "away"));
-  EXPECT_EQ(host.doors.size(), 1u);
+  EXPECT_EQ(host.execs.size(), 1u);
 }
 
 TEST_F(Streams, AHostCannotKeepAStreamBeyondItsJob) {
@@ -165,7 +165,7 @@ TEST_F(Streams, AGreedyGuestLeavesRoomForAnother) {
   for (auto& each : held) each = asked();
   EXPECT_EQ(waiting_in(held.back()), failed(ReasonCode::stream_too_many, "away"));
   EXPECT_EQ(waiting_in(asked("bo")), "");
-  EXPECT_EQ(host.doors.size(), stream_shares.per_user + 1);
+  EXPECT_EQ(host.execs.size(), stream_shares.per_user + 1);
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ std::string Hello::to_text() const {
 
 std::optional<Hello> Hello::from(const FieldText& in) {
   const auto purpose = in.number("purpose");
-  if (purpose < 0 || purpose > static_cast<int>(Purpose::door) || in.find("instance").empty()) return std::nullopt;
+  if (purpose < 0 || purpose > static_cast<int>(Purpose::exec) || in.find("instance").empty()) return std::nullopt;
   return Hello{static_cast<Purpose>(purpose), short_text(in.find("instance"))};
 }
 
@@ -67,7 +67,7 @@ std::string Orders::to_text() const {
   out.add("signals", signals);
   out.add("wants_results", wants_results);
   out.add("dismissed", dismissed);
-  for (const auto& door : doors) out.add("door", door);
+  for (const auto& exec : execs) out.add("door", exec);  // the key that pods of release 0.4.0 read
   out.add("notice", notice);
   out.add("checkpoint_round", checkpoint_round);
   return out.text();
@@ -83,7 +83,7 @@ Orders Orders::from(const FieldText& in) {
                 .checkpoint_round = in.number("checkpoint_round")};
   orders.notice = in.find("notice");
   if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
-  orders.doors = in.all("door");
+  orders.execs = in.all("door");
   return orders;
 }
 

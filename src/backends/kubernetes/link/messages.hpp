@@ -24,7 +24,7 @@ enum class Purpose : std::uint8_t {
   call,        // a connection of the job to $HANSA_SOCKET
   unchanged,   // the agent names a round, in which its checkpoint was as it has last sent it
   workspace,   // the daemon pulls it, while the job runs
-  door,        // a stream into the job, for each new name in Orders::doors
+  exec,        // a stream into the job, for each new name in Orders::execs
 };
 // The round of a pod whose job has ended.
 inline constexpr std::int64_t last_round = INT64_MAX;
@@ -71,7 +71,7 @@ struct Orders {
   bool dismissed = false;               // nothing more is wanted of this pod
   std::int64_t checkpoint_round = 0;    // to be answered by Purpose::unchanged; 0: none
   std::string notice = {};              // the whole file (notice.hpp)
-  std::vector<std::string> doors = {};  // streams that wait
+  std::vector<std::string> execs = {};  // streams that wait
 
   std::string to_text() const;
   static Orders from(const FieldText& in);

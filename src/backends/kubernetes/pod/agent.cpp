@@ -13,7 +13,7 @@
 #include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/door/doors.hpp"
+#include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 
@@ -159,18 +159,18 @@ void Agent::obey(const Orders& orders) {
   if (orders.signals != before.signals) write_file_at(control_.get(), "signals", orders.signals, 0600);
   if (orders.notice != before.notice) write_file_at(control_.get(), notice_file, orders.notice, 0600);
   changed_.notify_all();
-  for (const auto& door : orders.doors) {
-    if (std::count(before.doors.begin(), before.doors.end(), door) == 0)
-      std::thread(&Agent::carry_to_door, this).detach();
+  for (const auto& exec : orders.execs) {
+    if (std::count(before.execs.begin(), before.execs.end(), exec) == 0)
+      std::thread(&Agent::carry_to_exec, this).detach();
   }
   if (report_.stage != PodStage::running) return;
   if (orders.signals != before.signals || orders.notice != before.notice) tell_init(word_of_signals);
   if (orders.stop && !before.stop) tell_init(static_cast<char>(first_stop + static_cast<int>(*orders.stop)));
 }
 
-void Agent::carry_to_door() const {
-  auto channel = dial(Purpose::door);
-  if (channel) carry_stream(unix_socket_at(std::string(in_pod::control) + "/" + door_file, ::connect).get(), *channel);
+void Agent::carry_to_exec() const {
+  auto channel = dial(Purpose::exec);
+  if (channel) carry_stream(unix_socket_at(std::string(in_pod::control) + "/" + exec_file, ::connect).get(), *channel);
 }
 
 // A daemon that has moved writes its new address into the pod's annotation.

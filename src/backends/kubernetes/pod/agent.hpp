@@ -30,7 +30,7 @@ class Agent {
   void await_termination();
   void start_job();
   void await_end();
-  void carry_to_door() const;
+  void carry_to_exec() const;
   void tell_init(char word) const;
   std::optional<Channel> dial(Purpose purpose) const;
   // Until `work` says that it is done.

@@ -8,7 +8,7 @@ namespace hansa {
 
 // As the job's user, in its root. False with errno set.
 bool become_root_inside();
-bool keep_rights_over_files();  // its last step, which a door repeats
+bool keep_rights_over_files();  // its last step, which an exec repeats
 
 // The program that makes the namespace. A process that has changed its user may not write its own map of users.
 inline constexpr std::string_view hand_out_root_option = "--hand-out-root";

@@ -1,13 +1,13 @@
-// A job's ports: those that --port names, and a door's connection to one.
+// A job's ports: those that --port names, and an exec's connection to one.
 //
-// A job may share its network with others and with the machine's own services. A door connects only to a port on which
+// A job may share its network with others and with the machine's own services. An exec connects only to a port on which
 // nothing but processes of its job listen.
 #pragma once
 
 #include <set>
 
 #include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/wrapper/door/door_stream.hpp"
+#include "src/backends/wrapper/exec/exec_stream.hpp"
 #include "src/os/tcp_sockets.hpp"
 
 namespace hansa {
@@ -23,7 +23,7 @@ class JobPort {
   JobPort(const RunSpec& spec, pid_t wrapper, std::string port);
 
   // Inside the job. Returns only when the user is gone.
-  void serve(DoorStream& stream, bool only_looks) const;
+  void serve(ExecStream& stream, bool only_looks) const;
 
  private:
   std::optional<TcpSocket> own_listener() const;

@@ -1,4 +1,4 @@
-#include "src/backends/slurm/node_doors.hpp"
+#include "src/backends/slurm/node_execs.hpp"
 
 #include <fcntl.h>
 #include <ifaddrs.h>
@@ -9,7 +9,7 @@
 
 #include "messages/streams.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/door/doors.hpp"
+#include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/streams/frames/port_names.hpp"
 
 namespace hansa {
@@ -64,7 +64,7 @@ std::optional<ReachAddress> ReachAddress::parse(std::string_view text) {
   return ReachAddress{named, static_cast<unsigned>(std::stoi(first)), static_cast<unsigned>(std::stoi(last))};
 }
 
-NodeDoors::~NodeDoors() {
+NodeExecs::~NodeExecs() {
   for (const auto& each : carried_) {
     const auto carried = each.first.lock();
     if (!carried) continue;
@@ -73,7 +73,7 @@ NodeDoors::~NodeDoors() {
   }
 }
 
-std::shared_ptr<NodeDoors::Port> NodeDoors::port_of(const std::string& run) {
+std::shared_ptr<NodeExecs::Port> NodeExecs::port_of(const std::string& run) {
   const std::lock_guard lock(mutex_);
   std::erase_if(ports_, [](const auto& each) { return each.second.expired(); });
   carried_.remove_if([](const auto& each) { return each.first.expired(); });
@@ -82,7 +82,7 @@ std::shared_ptr<NodeDoors::Port> NodeDoors::port_of(const std::string& run) {
   return port;
 }
 
-Fd NodeDoors::listen() const {
+Fd NodeExecs::listen() const {
   auto address = parse_tcp_address((address_.host.empty() ? "0.0.0.0" : address_.host) + ":0").value_or(TcpAddress{});
   for (auto port = address_.first_port; port <= address_.last_port; ++port) {
     address.set_port(static_cast<std::uint16_t>(port));
@@ -92,7 +92,7 @@ Fd NodeDoors::listen() const {
   return {};
 }
 
-std::vector<std::string> NodeDoors::addresses_of(const Fd& listener, bool is_same_machine) const {
+std::vector<std::string> NodeExecs::addresses_of(const Fd& listener, bool is_same_machine) const {
   TcpAddress bound;
   socklen_t size = sizeof bound;
   ::getsockname(listener.get(), &bound.any, &size);
@@ -102,7 +102,7 @@ std::vector<std::string> NodeDoors::addresses_of(const Fd& listener, bool is_sam
   return hosts;
 }
 
-Result<int> NodeDoors::open(int control_folder, const std::function<void()>& wake) {
+Result<int> NodeExecs::open(int control_folder, const std::function<void()>& wake) {
   const auto claim = read_claim(control_folder);
   const auto spec = RunSpec::from_text(read_file_at(control_folder, "spec").value_or(""));
   if (!spec || spec->secret.empty() || !claim || claim->by_host || ::faccessat(control_folder, "status", F_OK, 0) == 0)
@@ -118,15 +118,15 @@ Result<int> NodeDoors::open(int control_folder, const std::function<void()>& wak
   call.add("call", random_name());
   const auto addresses = addresses_of(port->listener, claim->wrapper.boot == read_boot_id());
   for (const auto& address : addresses) call.add("address", address);
-  if (!write_file_at(control_folder, door_file, call.text(), 0644)) return node_not_entered("write");
+  if (!write_file_at(control_folder, exec_file, call.text(), 0644)) return node_not_entered("write");
   wake();
   auto channel = accept_wrapper(port->listener, spec->secret, 15'000);
-  ::unlinkat(control_folder, door_file, 0);
+  ::unlinkat(control_folder, exec_file, 0);
   if (!channel) return unreachable({ReasonCode::stream_node_silent, {{"detail", addresses.front()}}});
   return carry(std::move(*channel), port);
 }
 
-Result<int> NodeDoors::carry(Channel channel, std::shared_ptr<Port> port) {
+Result<int> NodeExecs::carry(Channel channel, std::shared_ptr<Port> port) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return node_not_entered("socketpair");
   Fd near(ends[0]);

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/door/job_entry.hpp"
+#include "src/backends/wrapper/exec/job_entry.hpp"
 
 #include <fcntl.h>
 #include <linux/capability.h>

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/door/door_port.hpp"
+#include "src/backends/wrapper/exec/exec_port.hpp"
 
 #include <sys/stat.h>
 
@@ -119,9 +119,9 @@ Fd JobPort::connect() const {
   return connection;
 }
 
-void JobPort::serve(DoorStream& stream, bool only_looks) const {
+void JobPort::serve(ExecStream& stream, bool only_looks) const {
   if (number_ == 0) stream.fail(ReasonCode::stream_port_unknown, port_);
-  DoorTarget target{.input = only_looks ? Fd() : connect()};
+  ExecTarget target{.input = only_looks ? Fd() : connect()};
   if (!(only_looks ? is_own_socket(socket_) || own_listener() : target.input.valid()))
     stream.fail(ReasonCode::stream_port_closed, port_);
   ::fcntl(target.input.get(), F_SETFL, O_NONBLOCK);

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/door/door_stream.hpp"
+#include "src/backends/wrapper/exec/exec_stream.hpp"
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -11,21 +11,21 @@ namespace hansa {
 
 using streams::FrameKind;
 
-bool DoorStream::receive() {
+bool ExecStream::receive() {
   char piece[65'536];
   const auto count = ::recv(connection_, piece, sizeof piece, 0);
   if (count > 0) received_.append(piece, static_cast<std::size_t>(count));
   return count > 0;
 }
 
-bool DoorStream::flush() {
+bool ExecStream::flush() {
   const auto count =
       unsent_.empty() ? 0 : ::send(connection_, unsent_.data(), unsent_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   if (count > 0) unsent_.erase(0, static_cast<std::size_t>(count));
   return count >= 0 || errno == EAGAIN;
 }
 
-std::optional<streams::StreamRequest> DoorStream::read_request() {
+std::optional<streams::StreamRequest> ExecStream::read_request() {
   while (receive() && !streams::begins_oversized(received_)) {
     std::string_view rest = received_;
     const auto first = streams::take_frame(rest);
@@ -37,7 +37,7 @@ std::optional<streams::StreamRequest> DoorStream::read_request() {
   return std::nullopt;
 }
 
-bool DoorStream::read_output(Fd& source, FrameKind kind) {
+bool ExecStream::read_output(Fd& source, FrameKind kind) {
   char piece[streams::piece_bytes];
   const auto count = ::read(source.get(), piece, sizeof piece);
   if (count > 0) return send(kind, {piece, static_cast<std::size_t>(count)}), true;
@@ -48,7 +48,7 @@ bool DoorStream::read_output(Fd& source, FrameKind kind) {
   return false;
 }
 
-void DoorStream::deliver(DoorTarget& target) {
+void ExecStream::deliver(ExecTarget& target) {
   std::string_view rest = received_;
   while (const auto frame = streams::take_frame(rest)) {
     if (frame->kind == FrameKind::data) input_ += frame->payload;
@@ -68,7 +68,7 @@ void DoorStream::deliver(DoorTarget& target) {
 }
 
 // While input is stuck, the user's leaving shows only when something is sent.
-bool DoorStream::move(DoorTarget& target) {
+bool ExecStream::move(ExecTarget& target) {
   const bool takes_input = input_.size() < streams::piece_bytes, takes_output = unsent_.empty();
   const auto events = static_cast<short>(POLLRDHUP | (takes_input ? POLLIN : 0) | (takes_output ? 0 : POLLOUT));
   pollfd waits[] = {{.fd = connection_, .events = events},
@@ -86,7 +86,7 @@ bool DoorStream::move(DoorTarget& target) {
 }
 
 // The daemon closes first. A close from here, with input under way, could overtake the last frames.
-void DoorStream::linger(int exit_code) {
+void ExecStream::linger(int exit_code) {
   for (; flush(); received_.clear()) {
     pollfd wait{.fd = connection_, .events = static_cast<short>(POLLIN | (unsent_.empty() ? 0 : POLLOUT))};
     if (::poll(&wait, 1, -1) > 0 && wait.revents != POLLOUT && !receive()) break;
@@ -94,17 +94,17 @@ void DoorStream::linger(int exit_code) {
   ::_exit(exit_code);
 }
 
-void DoorStream::exit(int code) {
+void ExecStream::exit(int code) {
   send(FrameKind::exit, std::string(1, static_cast<char>(code)));
   linger(code);
 }
 
-void DoorStream::fail(ReasonId why, std::string_view detail) {
+void ExecStream::fail(ReasonId why, std::string_view detail) {
   send(FrameKind::failed, streams::failure_text(why, detail));
   linger(0);
 }
 
-void DoorStream::fail_at(const char* step) {
+void ExecStream::fail_at(const char* step) {
   const std::string error = std::strerror(errno);
   fail(ReasonCode::stream_not_entered, step + (": " + error));
 }

@@ -1,4 +1,4 @@
-// DoorStream: a door's end of its stream. Each direction holds a piece or two, and reads on only when those have left.
+// ExecStream: an exec's end of its stream. Each direction holds a piece or two, and reads on only when those have left.
 #pragma once
 
 #include <functional>
@@ -9,20 +9,20 @@
 namespace hansa {
 
 // A command or a port. Its descriptors do not block, and each is reset at its end.
-struct DoorTarget {
+struct ExecTarget {
   Fd input, output, error;
   Fd wake;                                         // ends a wait
   std::function<void(streams::Frame)> on_control;  // `end` comes once all data before it is written
 };
 
-class DoorStream {
+class ExecStream {
  public:
-  explicit DoorStream(int connection) : connection_(connection) {}
+  explicit ExecStream(int connection) : connection_(connection) {}
 
   std::optional<streams::StreamRequest> read_request();
   void send(streams::FrameKind kind, std::string_view payload = {}) { unsent_ += frame_of(kind, payload); }
   // Waits, and moves what can be moved. False when the user is gone.
-  bool move(DoorTarget& target);
+  bool move(ExecTarget& target);
   // False if there was nothing.
   bool read_output(Fd& source, streams::FrameKind kind);
   bool was_output_reset() const { return was_output_reset_; }
@@ -35,7 +35,7 @@ class DoorStream {
  private:
   bool receive();
   bool flush();
-  void deliver(DoorTarget& target);
+  void deliver(ExecTarget& target);
   [[noreturn]] void linger(int exit_code);
 
   int connection_;

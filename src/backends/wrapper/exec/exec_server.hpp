@@ -1,6 +1,6 @@
-// Doors: how a job's user gets into the running job. A door is a process in the job that serves one stream.
+// Execs: how a job's user gets into the running job. An exec is a process in the job that serves one stream.
 //
-// No door exists until a stream asks for it. On the daemon's machine and in a pod that is a connection to the socket
+// No exec exists until a stream asks for it. On the daemon's machine and in a pod that is a connection to the socket
 // `door` in the control folder. Under a batch system `door` is a file with the daemon's addresses, which a child dials.
 // The wrapper only forks: it reads nothing of a stream and waits for none.
 #pragma once
@@ -12,14 +12,14 @@
 
 namespace hansa {
 
-inline constexpr const char* door_file = "door";
+inline constexpr const char* exec_file = "door";  // the wrappers of running jobs from release 0.4.0 use this name
 
-class Doors {
+class ExecServer {
  public:
-  Doors(int control_folder, const RunSpec& spec, MemoryKills& kills);
-  ~Doors();
+  ExecServer(int control_folder, const RunSpec& spec, MemoryKills& kills);
+  ~ExecServer();
 
-  // To wait at; -1 while there is no room for another door.
+  // To wait at; -1 while there is no room for another exec.
   int listener();
   void accept(pid_t leader);
   // Under a batch system: dials the daemon if that has asked anew.

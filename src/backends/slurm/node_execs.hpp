@@ -1,4 +1,5 @@
-// NodeDoors: connections from the wrappers on Slurm's nodes, one for each stream (src/backends/wrapper/door/doors.hpp).
+// NodeExecs: connections from the wrappers on Slurm's nodes, one for each stream
+// (src/backends/wrapper/exec/exec_server.hpp).
 //
 // As for srun, the node dials. A run has a port here only while it has streams, and proves itself by its secret.
 // Any thread. Each stream has two threads of its own, as those of pods have.
@@ -22,10 +23,10 @@ struct ReachAddress {
   static std::optional<ReachAddress> parse(std::string_view text);
 };
 
-class NodeDoors {
+class NodeExecs {
  public:
-  explicit NodeDoors(std::string_view address) : address_(ReachAddress::parse(address).value_or(ReachAddress{})) {}
-  ~NodeDoors();
+  explicit NodeExecs(std::string_view address) : address_(ReachAddress::parse(address).value_or(ReachAddress{})) {}
+  ~NodeExecs();
 
   // Blocks until the wrapper has dialled. `wake` makes it look into its control folder.
   Result<int> open(int control_folder, const std::function<void()>& wake);

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/door/door_command.hpp"
+#include "src/backends/wrapper/exec/exec_command.hpp"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -11,7 +11,7 @@
 #include <array>
 #include <cstdio>
 
-#include "src/backends/wrapper/door/job_entry.hpp"
+#include "src/backends/wrapper/exec/job_entry.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/os/subprocess.hpp"
 #include "src/os/words.hpp"
@@ -30,7 +30,7 @@ void resize_terminal(const Fd& terminal, streams::TerminalSize size) {
   ::ioctl(terminal.get(), TIOCSWINSZ, &wanted);
 }
 
-bool connect_by_terminal(const Fd& terminal, DoorTarget& target, CommandStreams& theirs) {
+bool connect_by_terminal(const Fd& terminal, ExecTarget& target, CommandStreams& theirs) {
   char name[64];
   if (!terminal.valid() || ::unlockpt(terminal.get()) != 0 || ::ptsname_r(terminal.get(), name, sizeof name) != 0)
     return false;
@@ -45,7 +45,7 @@ bool connect_by_terminal(const Fd& terminal, DoorTarget& target, CommandStreams&
   return theirs[2].valid();
 }
 
-bool connect_by_pipes(DoorTarget& target, CommandStreams& theirs) {
+bool connect_by_pipes(ExecTarget& target, CommandStreams& theirs) {
   Pipe input, output, error;
   theirs = {std::move(input.read), std::move(output.write), std::move(error.write)};
   target = {.input = std::move(input.write), .output = std::move(output.read), .error = std::move(error.read)};
@@ -111,8 +111,8 @@ std::optional<int> exit_code_of_command(pid_t command, const Fd& signals) {
 }  // namespace
 
 // As with ssh, pipes are read until all writers have closed them, and a terminal only until the command has ended.
-void serve_command(DoorStream& stream, const streams::StreamRequest& request, std::vector<std::string> variables) {
-  DoorTarget target;
+void serve_command(ExecStream& stream, const streams::StreamRequest& request, std::vector<std::string> variables) {
+  ExecTarget target;
   CommandStreams theirs;
   const Fd terminal(request.terminal ? ::open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK) : -1);
   if (!(request.terminal ? connect_by_terminal(terminal, target, theirs) : connect_by_pipes(target, theirs)))
