@@ -69,9 +69,9 @@ endif()
 
 # While configuring, so that the headers of messages exist for every target and for the linters.
 set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
-file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS messages/*.toml src/client/text/*.po)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} messages/catalogues.py)
-execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
+file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS src/messages/*.toml src/client/text/*.po)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src/messages/catalogues.py)
+execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
 include_directories(${HANSA_GENERATED})
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

@@ -7,7 +7,7 @@ set(OPENAPI_FILE ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
 set(ROUTES_SCRIPT ${CMAKE_SOURCE_DIR}/docs/routes.py)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${OPENAPI_FILE} ${ROUTES_SCRIPT})
 execute_process(COMMAND python3 ${ROUTES_SCRIPT} OUTPUT_VARIABLE ROUTE_TABLE COMMAND_ERROR_IS_FATAL ANY)
-file(READ ${HANSA_GENERATED}/openapi.json OPENAPI_TEXT)  # with the codes of messages/
+file(READ ${HANSA_GENERATED}/openapi.json OPENAPI_TEXT)  # with the codes of src/messages
 configure_file(routing/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 hansa_library(hansa_gateway

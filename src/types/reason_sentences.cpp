@@ -1,4 +1,4 @@
-// Reasons as sentences. messages/README.md says how the sentences are written.
+// Reasons as sentences. src/messages/README.md says how the sentences are written.
 #include "hansa/types/reason.hpp"
 #include "src/types/reason_slots.hpp"
 

@@ -1,4 +1,4 @@
-// The slots in the sentences of reasons, as messages/README.md describes them.
+// The slots in the sentences of reasons, as src/messages/README.md describes them.
 #pragma once
 
 #include <string>

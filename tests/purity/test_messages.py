@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "messages"))
+sys.path.insert(0, str(ROOT / "src/messages"))
 import catalogues  # noqa: E402
 
 STAYS_ENGLISH = (
@@ -48,7 +48,7 @@ class Sources(unittest.TestCase):
         found = [f"{file.relative_to(ROOT)}: {text}" for file in files if not str(file.relative_to(ROOT)).startswith(STAYS_ENGLISH)
                  for text in bare_literals(file.read_text(encoding="utf-8"))]
         if found:
-            self.fail("\n".join(["give these a code in messages/, or use tr() in the command:", *found]))
+            self.fail("\n".join(["give these a code in src/messages, or use tr() in the command:", *found]))
 
     def test_a_literal_is_found_however_the_error_is_made(self):
         for code in ('refusal(name(1) +\n " is gone")', 'return {ErrorKind::usage, "no way"};', 'said(std::string("no way"))'):
@@ -59,10 +59,10 @@ class Sources(unittest.TestCase):
 class Catalogues(unittest.TestCase):
     def setUp(self):
         self.build = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.folder = shutil.copytree(ROOT / "messages", self.build / "messages")
+        self.folder = shutil.copytree(ROOT / "src/messages", self.build / "messages")
 
     def generate_with(self, name, entry):
-        (self.folder / name).write_bytes((ROOT / "messages" / name).read_bytes() + entry.encode())
+        (self.folder / name).write_bytes((ROOT / "src/messages" / name).read_bytes() + entry.encode())
         catalogues.generate(self.build, self.folder)
         return {(file.name, file.stat().st_mtime_ns, file.stat().st_size) for file in self.build.glob("**/generated/**/*.*")}
 

@@ -76,7 +76,7 @@ struct StreamRequest {
   bool operator==(const StreamRequest&) const = default;
 };
 
-// The word of a code of messages/streams.toml, a NUL, and its value `detail`.
+// The word of a code of src/messages/streams.toml, a NUL, and its value `detail`.
 std::string failure_text(ReasonId code, std::string_view detail = {});
 // Of any bytes. The detail is cut, and loses its control characters.
 Error failure_in(std::string_view text);
