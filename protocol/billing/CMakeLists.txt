@@ -1,17 +1,23 @@
 # By themselves, because the store and the command need no more.
-hansa_library(hansa_charges SOURCES codec.cpp proof.cpp voucher_rules.cpp ../rentals/contract.cpp ../selling/sale_rules.cpp LINKS hansa_wire)
+hansa_library(hansa_charges
+  SOURCES records/codec.cpp records/proof.cpp records/voucher_rules.cpp records/contract.cpp selling/sale_rules.cpp
+  LINKS hansa_wire)
 target_include_directories(hansa_charges PRIVATE ${MSGPACK_INCLUDE_DIR})
 target_compile_options(hansa_charges PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
 
 hansa_library(hansa_billing
-  SOURCES array_costs.cpp billing.cpp bills.cpp booking.cpp booking_returned.cpp budget_choice.cpp budgets.cpp calls.cpp calls_bills.cpp
-    ../books/budget_currencies.cpp ../books/calls_closing.cpp ../books/hourly_prices.cpp ../books/references.cpp
-    booking_doubles.cpp calls_budgets.cpp calls_organisations.cpp calls_vouchers.cpp
-    carbon.cpp cost_caps.cpp charge_lists.cpp credit.cpp funding.cpp funding_waits.cpp job_costs.cpp list_sync.cpp
-    list_sync_intake.cpp metering.cpp pricing.cpp recovery.cpp reservations.cpp vouchers.cpp
-    ../finance/bid_counts.cpp ../finance/things_to_do.cpp ../finance/top_up_requests.cpp
-    calls_import.cpp ../rentals/calls_rentals.cpp ../rentals/rental_host.cpp ../rentals/rental_views.cpp
-    ../rentals/rentals.cpp ../rentals/rented_nodes.cpp
-    ../selling/booking_sales.cpp ../selling/calls_selling.cpp ../selling/funding_sales.cpp ../selling/selling.cpp
-    ../selling/shown_prices.cpp
+  SOURCES books/carbon.cpp books/hourly_prices.cpp books/pricing.cpp books/references.cpp
+    selling/selling.cpp selling/shown_prices.cpp
+    finance/bid_counts.cpp finance/top_up_requests.cpp
+    budgets/budget_currencies.cpp budgets/budget_rights.cpp budgets/budgets.cpp budgets/cost_caps.cpp
+    budgets/reservations.cpp budgets/vouchers.cpp
+    charges/array_costs.cpp charges/bills.cpp charges/booking.cpp charges/booking_doubles.cpp
+    charges/booking_returned.cpp charges/booking_sales.cpp charges/charge_lists.cpp charges/funding.cpp
+    charges/funding_sales.cpp charges/funding_waits.cpp charges/metering.cpp charges/recovery.cpp
+    rentals/rentals.cpp rentals/rented_nodes.cpp
+    billing.cpp budget_choice.cpp credit.cpp job_costs.cpp list_sync.cpp list_sync_intake.cpp rental_host.cpp
+    rental_views.cpp things_to_do.cpp
+    calls/calls.cpp calls/calls_bills.cpp calls/calls_budgets.cpp calls/calls_closing.cpp calls/calls_import.cpp
+    calls/calls_organisations.cpp calls/calls_rentals.cpp calls/calls_selling.cpp calls/calls_top_ups.cpp
+    calls/calls_vouchers.cpp
   LINKS hansa_charges hansa_copies hansa_handoff hansa_market)

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
+#include "protocol/billing/books/pricing.hpp"
 #include "protocol/billing/job_costs.hpp"
-#include "protocol/billing/pricing.hpp"
-#include "protocol/rentals/rental_views.hpp"
-#include "protocol/rentals/rented_runs.hpp"
+#include "protocol/billing/rental_views.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 
 namespace hansa {
 

@@ -10,13 +10,13 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/billing/array_costs.hpp"
+#include "protocol/billing/charges/array_costs.hpp"
+#include "protocol/billing/charges/funding.hpp"
 #include "protocol/billing/credit.hpp"
-#include "protocol/billing/funding.hpp"
+#include "protocol/billing/finance/bid_counts.hpp"
 #include "protocol/billing/list_sync.hpp"
-#include "protocol/finance/bid_counts.hpp"
-#include "protocol/rentals/rented_nodes.hpp"
-#include "protocol/selling/shown_prices.hpp"
+#include "protocol/billing/rentals/rented_nodes.hpp"
+#include "protocol/billing/selling/shown_prices.hpp"
 
 namespace hansa {
 

@@ -2,10 +2,11 @@
 #include "protocol/billing/job_costs.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/platform_user.hpp"
 #include "messages/billing.hpp"
 #include "messages/health.hpp"
-#include "protocol/billing/calls.hpp"
-#include "protocol/rentals/rental_views.hpp"
+#include "protocol/billing/budgets/budget_rights.hpp"
+#include "protocol/billing/rental_views.hpp"
 
 namespace hansa::billing {
 

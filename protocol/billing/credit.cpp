@@ -1,6 +1,6 @@
 #include "protocol/billing/credit.hpp"
 
-#include "protocol/billing/rules.hpp"
+#include "protocol/billing/records/rules.hpp"
 
 namespace hansa::billing {
 

@@ -5,10 +5,10 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/billing/bills.hpp"
-#include "protocol/billing/metering.hpp"
-#include "protocol/billing/recovery.hpp"
-#include "protocol/rentals/rentals.hpp"
+#include "protocol/billing/charges/bills.hpp"
+#include "protocol/billing/charges/metering.hpp"
+#include "protocol/billing/charges/recovery.hpp"
+#include "protocol/billing/rentals/rentals.hpp"
 
 namespace hansa::billing {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocol/billing/rules.hpp"
+#include "protocol/billing/records/rules.hpp"
 
 namespace hansa::billing {
 

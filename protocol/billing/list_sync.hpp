@@ -10,11 +10,11 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/billing/bills.hpp"
-#include "protocol/billing/metering.hpp"
-#include "protocol/billing/recovery.hpp"
+#include "protocol/billing/charges/bills.hpp"
+#include "protocol/billing/charges/metering.hpp"
+#include "protocol/billing/charges/recovery.hpp"
+#include "protocol/billing/rentals/rentals.hpp"
 #include "protocol/handoff/timers.hpp"
-#include "protocol/rentals/rentals.hpp"
 
 namespace hansa::billing {
 

@@ -1,5 +1,5 @@
 // Controller: what concerns billing.
-#include "protocol/billing/calls.hpp"
+#include "protocol/billing/calls/calls.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 

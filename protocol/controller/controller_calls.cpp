@@ -3,15 +3,15 @@
 #include "messages/access.hpp"
 #include "messages/links.hpp"
 #include "messages/outlook.hpp"
-#include "protocol/billing/calls.hpp"
+#include "protocol/billing/calls/calls.hpp"
 #include "protocol/billing/job_costs.hpp"
+#include "protocol/billing/rental_views.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
+#include "protocol/billing/things_to_do.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
-#include "protocol/finance/things_to_do.hpp"
-#include "protocol/rentals/rental_views.hpp"
-#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {

@@ -1,9 +1,9 @@
 // Controller: a site settles with its peers before it leaves (B36).
 #include "messages/rentals.hpp"
-#include "protocol/billing/calls.hpp"
+#include "protocol/billing/calls/calls.hpp"
+#include "protocol/billing/rental_host.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
-#include "protocol/rentals/rental_host.hpp"
 
 namespace hansa {
 

@@ -3,7 +3,7 @@
 // It shows what is on disk and changes nothing. Peers repeat what they want until it is answered, and runs go on
 // without a daemon, so nothing is lost or started twice meanwhile.
 #include "messages/limits.hpp"
-#include "protocol/billing/calls.hpp"
+#include "protocol/billing/calls/calls.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "hansa/types/site.hpp"
 #include "protocol/admission/options.hpp"
-#include "protocol/billing/options.hpp"
+#include "protocol/billing/records/options.hpp"
 #include "protocol/capacity/digest_publisher.hpp"
 #include "protocol/copies/copier.hpp"
 #include "protocol/copies/custodian.hpp"

@@ -10,8 +10,8 @@
 #include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
 #include "messages/images.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 #include "protocol/market/usual_memory.hpp"
-#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {

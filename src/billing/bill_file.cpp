@@ -7,8 +7,8 @@
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/signed_json.hpp"
 #include "src/identity/key_text.hpp"

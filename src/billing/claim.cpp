@@ -5,8 +5,8 @@
 
 #include "hansa/types/translation.hpp"
 #include "messages/billing.hpp"
-#include "protocol/billing/proof.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/proof.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 
 namespace hansa::billing {
 namespace {

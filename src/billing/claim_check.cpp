@@ -1,7 +1,7 @@
 // What a city checks of claims that are as their platform signed them. The platform may have lied.
 #include "hansa/types/translation.hpp"
-#include "protocol/billing/proof.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/proof.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/bill_file.hpp"
 #include "src/billing/claim_file.hpp"
 

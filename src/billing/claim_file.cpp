@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/proof.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/proof.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/api/json_common.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/json_vouchers.hpp"

@@ -1,8 +1,8 @@
 #include <nlohmann/json.hpp>
 
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/proof.hpp"
-#include "protocol/finance/due_date.hpp"
+#include "protocol/billing/finance/due_date.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_loan.hpp"
 #include "src/api/json_wishes.hpp"

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/billing.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/signed_json.hpp"
 
 namespace hansa::billing {

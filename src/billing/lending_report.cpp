@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <tuple>
 
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/api/csv.hpp"
 
 namespace hansa::billing {

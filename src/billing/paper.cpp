@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "protocol/billing/proof.hpp"
-#include "protocol/finance/due_date.hpp"
+#include "protocol/billing/finance/due_date.hpp"
+#include "protocol/billing/records/proof.hpp"
 
 namespace hansa::billing {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocol/selling/sale_rules.hpp"
+#include "protocol/billing/selling/sale_rules.hpp"
 
 namespace hansa::billing {
 

@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "hansa/types/platform_user.hpp"
-#include "protocol/billing/voucher_rules.hpp"
-#include "protocol/finance/due_date.hpp"
+#include "protocol/billing/finance/due_date.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/api/csv.hpp"
 #include "src/api/json_common.hpp"
 #include "src/billing/json_billing.hpp"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocol/books/late_lines.hpp"
+#include "protocol/billing/books/late_lines.hpp"
 
 namespace hansa::billing {
 namespace {

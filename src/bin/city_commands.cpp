@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/platform_user.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/claim_file.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/json_vouchers.hpp"

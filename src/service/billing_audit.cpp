@@ -1,7 +1,7 @@
 #include "src/service/billing_audit.hpp"
 
 #include "hansa/types/billing_api.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 
 namespace hansa {
 namespace {

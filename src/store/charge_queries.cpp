@@ -3,7 +3,7 @@
 #include <map>
 #include <tuple>
 
-#include "protocol/billing/codec.hpp"
+#include "protocol/billing/records/codec.hpp"
 
 namespace hansa {
 namespace {

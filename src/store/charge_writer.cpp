@@ -1,8 +1,8 @@
 #include "src/store/charge_writer.hpp"
 
 #include "hansa/types/charges.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/books/late_lines.hpp"
+#include "protocol/billing/books/late_lines.hpp"
+#include "protocol/billing/records/codec.hpp"
 
 namespace hansa {
 

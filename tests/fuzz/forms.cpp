@@ -1,5 +1,5 @@
 // What people type into a platform's forms, and the claims that a city reads.
-#include "protocol/books/references.hpp"
+#include "protocol/billing/books/references.hpp"
 #include "src/billing/claim_file.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 #include "src/platform/sign_in/mail_addresses.hpp"

@@ -1,8 +1,8 @@
 // A peer's terms with prices by hour, and a platform's price list.
 #include <fuzzer/FuzzedDataProvider.h>
 
-#include "protocol/books/hourly_prices.hpp"
-#include "protocol/selling/sale_rules.hpp"
+#include "protocol/billing/books/hourly_prices.hpp"
+#include "protocol/billing/selling/sale_rules.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -2,10 +2,10 @@
 #include <iterator>
 
 #include "hansa/types/charges.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/pricing.hpp"
-#include "protocol/billing/records.hpp"
-#include "protocol/rentals/contract.hpp"
+#include "protocol/billing/books/pricing.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/contract.hpp"
+#include "protocol/billing/records/records.hpp"
 #include "protocol/wire/codec.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

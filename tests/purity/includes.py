@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Includes between the folders of src/ follow the table src/includes.txt, and architecture.md draws that table.
+"""Includes between the folders of src/, and of protocol/billing/, follow the table includes.txt there.
 
-With --draw it writes the drawing again.
+architecture.md draws each table. With --draw this program writes the drawings again.
 """
 import re
 import sys
@@ -9,7 +9,7 @@ from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
 Table = dict[str, list[str]]
-DRAWING = re.compile(r"(?<=```mermaid\n%% Drawn from src/includes.txt by ./dev docs\n).*?(?=```)", re.DOTALL)
+TREES = ("src", "protocol/billing")
 
 
 def read_table(file: Path) -> Table:
@@ -24,13 +24,13 @@ def reachable(table: Table) -> dict[str, set[str]]:
     return found
 
 
-def includes(src: Path) -> list[tuple[Path, Path]]:
-    """Pairs of a file and one that it includes, both relative to src/, however the include is spelled."""
-    pairs = []
+def includes(root: Path, tree: str) -> list[tuple[Path, Path]]:
+    """Pairs of a file and one that it includes, both relative to the tree, however the include is spelled."""
+    pairs, src = [], root / tree
     for file in sorted(src.rglob("*.[ch]pp")):
         pairs.append((file, file))
         for spelled in re.findall(r'^\s*#\s*include\s*["<](.+?)[">]', file.read_text(encoding="utf-8"), re.MULTILINE):
-            places = ((folder / spelled).resolve() for folder in (file.parent, src.parent))
+            places = ((folder / spelled).resolve() for folder in (file.parent, root))
             pairs += [(file, place) for place in places if place.is_file() and place.is_relative_to(src)]
     return [(file.relative_to(src), used.relative_to(src)) for file, used in pairs]
 
@@ -39,35 +39,43 @@ def row_of(file: Path, table: Table) -> str:
     return next((f"{folder}/*" for folder in file.parents if f"{folder}/*" in table), str(file.parent))
 
 
-def faults(src: Path, table: Table) -> list[str]:
+def faults(root: Path, tree: str, table: Table) -> list[str]:
     try:
         allowed = reachable(table)
     except CycleError as cycle:
         return ["the table has a cycle: " + " <- ".join(cycle.args[1])]
-    used = {(row_of(file, table), row_of(other, table)): (file, other) for file, other in includes(src)}
+    used = {(row_of(file, table), row_of(other, table)): (file, other) for file, other in includes(root, tree)}
     return [
-        *(f"src/{folder} has no row" for folder in sorted({folder for folder, _ in used} - set(table))),
-        *(f"src/{file} includes src/{other}, but {row} may not use {other_row}"
+        *(f"{tree}/{folder} has no row" for folder in sorted({folder for folder, _ in used} - set(table))),
+        *(f"{tree}/{file} includes {tree}/{other}, but {row} may not use {other_row}"
           for (row, other_row), (file, other) in used.items() if row in table and other_row not in allowed[row]),
         *(f"{folder} does not use {other}: remove it from the row" for folder in table for other in table[folder]
           if (folder, other) not in used),
     ]
 
 
-def drawing(table: Table) -> str:
-    lines = [f"  {folder} --> {' & '.join(used)}" if used else f"  {folder}" for folder, used in table.items()]
+def drawing(tree: str, table: Table) -> str:
+    top = Path(tree).name  # the row "." stands for the files in the tree's own folder
+    named = {top if folder == "." else folder: [top if other == "." else other for other in used] for folder, used in table.items()}
+    lines = [f"  {folder} --> {' & '.join(used)}" if used else f"  {folder}" for folder, used in named.items()]
     return "\n".join(["flowchart LR", *lines, ""])
 
 
-def main(root: Path, draw: bool) -> int:
-    table, page = read_table(root / "src/includes.txt"), root / "docs/contributors/architecture.md"
+def check(root: Path, tree: str, draw: bool) -> list[str]:
+    table, page = read_table(root / tree / "includes.txt"), root / "docs/contributors/architecture.md"
+    drawn = re.compile(f"(?<=```mermaid\n%% Drawn from {tree}/includes.txt by ./dev docs\n).*?(?=```)", re.DOTALL)
     if draw:
-        page.write_text(DRAWING.sub(drawing(table), page.read_text(encoding="utf-8")), encoding="utf-8")
-    found = faults(root / "src", table)
-    if DRAWING.findall(page.read_text(encoding="utf-8")) != [drawing(table)]:
+        page.write_text(drawn.sub(drawing(tree, table), page.read_text(encoding="utf-8"), count=1), encoding="utf-8")
+    found = faults(root, tree, table)
+    if drawn.findall(page.read_text(encoding="utf-8")) != [drawing(tree, table)]:
         found.append("docs/contributors/architecture.md draws another table: run ./dev docs")
+    return [f"{tree}/includes.txt: {fault}" for fault in found]
+
+
+def main(root: Path, draw: bool) -> int:
+    found = [fault for tree in TREES for fault in check(root, tree, draw)]
     for fault in found:
-        print(f"src/includes.txt: {fault}")
+        print(fault)
     return 1 if found else 0
 
 

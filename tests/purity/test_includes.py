@@ -15,7 +15,7 @@ def check(table=TABLE, **more):
         for name, text in {**FILES, **{f"{folder}/more.cpp": text for folder, text in more.items()}}.items():
             (src / name).parent.mkdir(parents=True, exist_ok=True)
             (src / name).write_text(text, encoding="utf-8")
-        return "\n".join(faults(src, table))
+        return "\n".join(faults(src.parent, "src", table))
 
 
 class Includes(unittest.TestCase):

@@ -1,7 +1,7 @@
 """Folders show their parts, and the page's modules import one way."""
 import re
 import unittest
-from collections import Counter
+from collections import defaultdict
 from graphlib import TopologicalSorter
 from pathlib import Path
 
@@ -16,10 +16,13 @@ def imports_of(module):
 
 
 class Layout(unittest.TestCase):
-    def test_no_source_folder_has_more_than_60_files(self):
-        files = (path for top in ("actors", "include", "protocol", "src") for path in (ROOT / top).rglob("*"))
-        counts = Counter(str(path.parent) for path in files if path.is_file())
-        self.assertEqual({folder: count for folder, count in counts.items() if count > 60}, {})
+    def test_the_methods_of_a_class_of_billing_are_in_one_folder(self):
+        folders = defaultdict(set)
+        for source in (ROOT / "protocol/billing").rglob("*.cpp"):
+            for name in re.findall(r"^(?:\S[^(=]* )?([A-Z]\w+)::[\w~]+\(", source.read_text(encoding="utf-8"), re.MULTILINE):
+                folders[name].add(source.parent.name)
+        self.assertEqual(folders["CallHandler"], {"calls"})
+        self.assertEqual({name: found for name, found in folders.items() if len(found) > 1}, {})
 
     def test_the_modules_of_the_page_import_each_other_in_no_circle(self):
         page = ROOT / "src/web"

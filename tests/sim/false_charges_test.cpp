@@ -3,7 +3,7 @@
 
 #include "messages/health.hpp"
 #include "protocol/billing/billing.hpp"
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "tests/sim/small.hpp"
 
 namespace hansa::sim {

@@ -1,5 +1,5 @@
 // A run pays for the hours in which it ran.
-#include "protocol/books/hourly_prices.hpp"
+#include "protocol/billing/books/hourly_prices.hpp"
 
 #include "hansa/types/rng.hpp"
 #include "tests/sim/wishing_sites.hpp"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "src/simulation/event_text.hpp"
 
 namespace hansa::sim {

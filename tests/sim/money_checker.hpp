@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/billing/records.hpp"
+#include "protocol/billing/records/records.hpp"
 #include "src/simulation/federation.hpp"
 #include "tests/sim/invariant_checker.hpp"
 

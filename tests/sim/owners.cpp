@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocol/billing/billing.hpp"
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/proof.hpp"
 
 namespace hansa::sim {
 namespace {

@@ -2,7 +2,7 @@
 // controller.
 #pragma once
 
-#include "protocol/rentals/rental_records.hpp"
+#include "protocol/billing/records/rental_records.hpp"
 #include "src/simulation/federation.hpp"
 #include "tests/sim/invariant_checker.hpp"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "protocol/billing/records.hpp"
+#include "protocol/billing/records/records.hpp"
 #include "src/simulation/federation.hpp"
 
 namespace hansa::sim {

@@ -1,5 +1,5 @@
-// What users may ask about budgets, bills and vouchers, and what they are told. protocol/billing/calls.cpp says who may
-// make which call.
+// What users may ask about budgets, bills and vouchers, and what they are told. protocol/billing/calls/calls.cpp says
+// who may make which call.
 #pragma once
 
 #include <cstdint>

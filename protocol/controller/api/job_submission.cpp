@@ -5,10 +5,10 @@
 #include "messages/jobs.hpp"
 #include "messages/limits.hpp"
 #include "protocol/billing/job_costs.hpp"
+#include "protocol/billing/rental_views.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 #include "protocol/controller/placement/deadlines.hpp"
-#include "protocol/rentals/rental_views.hpp"
 
 namespace hansa {
 

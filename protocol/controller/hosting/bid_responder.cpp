@@ -5,7 +5,7 @@
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/billing/billing.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
 #include "protocol/market/usual_memory.hpp"
 #include "protocol/wire/decline_text.hpp"

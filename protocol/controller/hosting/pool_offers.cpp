@@ -4,10 +4,10 @@
 #include <cmath>
 #include <set>
 
-#include "protocol/billing/carbon.hpp"
-#include "protocol/billing/pricing.hpp"
-#include "protocol/books/hourly_prices.hpp"
-#include "protocol/rentals/rented_runs.hpp"
+#include "protocol/billing/books/carbon.hpp"
+#include "protocol/billing/books/hourly_prices.hpp"
+#include "protocol/billing/books/pricing.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "hansa/planner.hpp"
-#include "protocol/billing/options.hpp"
+#include "protocol/billing/records/options.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 
 namespace hansa {

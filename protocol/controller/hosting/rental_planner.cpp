@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocol/rentals/rented_runs.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {

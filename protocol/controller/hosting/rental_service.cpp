@@ -1,8 +1,8 @@
 #include "protocol/controller/hosting/rental_service.hpp"
 
-#include "protocol/billing/pricing.hpp"
-#include "protocol/rentals/rental_host.hpp"
-#include "protocol/rentals/rented_runs.hpp"
+#include "protocol/billing/books/pricing.hpp"
+#include "protocol/billing/rental_host.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 
 namespace hansa {
 

@@ -1,5 +1,5 @@
 #include "protocol/controller/hosting/run_queue.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 
 namespace hansa {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/datasets.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 
 namespace hansa {
 

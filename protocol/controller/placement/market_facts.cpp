@@ -1,7 +1,7 @@
 #include "protocol/controller/placement/market_facts.hpp"
 
 #include "protocol/billing/billing.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 #include "protocol/market/call.hpp"
 
 namespace hansa {

@@ -1,6 +1,6 @@
 // Placer: jobs that go to rented nodes.
+#include "protocol/billing/rentals/rented_runs.hpp"
 #include "protocol/controller/placement/placer.hpp"
-#include "protocol/rentals/rented_runs.hpp"
 
 namespace hansa {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocol/admission/documents.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace hansa {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/billing/rental_views.hpp"
 #include "protocol/market/order_book.hpp"
-#include "protocol/rentals/rental_views.hpp"
 
 namespace hansa {
 

@@ -1,7 +1,7 @@
 #include "protocol/controller/placement/rental_choice.hpp"
 
-#include "protocol/rentals/rental_views.hpp"
-#include "protocol/rentals/rented_runs.hpp"
+#include "protocol/billing/rental_views.hpp"
+#include "protocol/billing/rentals/rented_runs.hpp"
 
 namespace hansa {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 
 namespace hansa {
 namespace {

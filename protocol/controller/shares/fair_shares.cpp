@@ -5,7 +5,7 @@
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/utf8.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 
 namespace hansa {
 namespace {

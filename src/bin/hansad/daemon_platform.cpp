@@ -1,6 +1,6 @@
 // The parts of the public platform, made from [platform] and handed to the gateway.
 #include "actors/controller_client.hpp"
-#include "protocol/billing/awaited_changes.hpp"
+#include "protocol/billing/charges/awaited_changes.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/config/client_secret.hpp"
 #include "src/identity/key_text.hpp"

@@ -7,7 +7,7 @@
 #include "messages/sessions.hpp"
 #include "messages/sign_in.hpp"
 #include "protocol/admission/options.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/platform/sign_in/mail_addresses.hpp"
 #include "src/platform/store/platform_store.hpp"
 

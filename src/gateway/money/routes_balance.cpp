@@ -5,7 +5,7 @@
 #include "messages/billing.hpp"
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/sold_charges.hpp"
 #include "src/billing/statement.hpp"
 #include "src/gateway/money/routes_billing.hpp"

@@ -1,5 +1,5 @@
 // /v1/rentals: whole nodes by the day.
-#include "protocol/rentals/contract.hpp"
+#include "protocol/billing/records/contract.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
 namespace hansa::gateway {

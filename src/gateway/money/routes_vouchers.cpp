@@ -1,7 +1,7 @@
 // /v1/cities and /v1/vouchers: whose vouchers count, and what a city owes for each.
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/claim_file.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/json_vouchers.hpp"

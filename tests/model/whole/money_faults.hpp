@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "protocol/billing/rules.hpp"
+#include "protocol/billing/records/rules.hpp"
 
 namespace hansa::model {
 

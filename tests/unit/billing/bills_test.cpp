@@ -1,5 +1,5 @@
 // Closing, signing, objecting, correcting and paying.
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "tests/unit/billing/paying_sites.hpp"
 
 namespace hansa::test {

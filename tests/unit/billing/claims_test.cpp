@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 
 #include "hansa/types/rng.hpp"
-#include "protocol/billing/codec.hpp"
-#include "protocol/billing/proof.hpp"
+#include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/proof.hpp"
 #include "src/billing/claim_file.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "tests/support/temporary_folder.hpp"

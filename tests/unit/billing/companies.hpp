@@ -3,7 +3,7 @@
 
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
-#include "protocol/billing/voucher_rules.hpp"
+#include "protocol/billing/records/voucher_rules.hpp"
 #include "src/billing/json_vouchers.hpp"
 #include "tests/unit/billing/paying_sites.hpp"
 

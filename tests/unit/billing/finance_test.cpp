@@ -1,7 +1,7 @@
 // What a finance office reads, what an operator is told to do, requested top-ups, and the report on lending.
 #include <nlohmann/json.hpp>
 
-#include "protocol/finance/due_date.hpp"
+#include "protocol/billing/finance/due_date.hpp"
 #include "src/billing/json_billing.hpp"
 #include "src/billing/lending_report.hpp"
 #include "src/billing/paper.hpp"

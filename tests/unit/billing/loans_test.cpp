@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 
 namespace hansa::billing {
 namespace {

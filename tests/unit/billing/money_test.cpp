@@ -1,5 +1,5 @@
 // Amounts, months, and what a run is billed for.
-#include "protocol/billing/pricing.hpp"
+#include "protocol/billing/books/pricing.hpp"
 #include "src/identity/sodium_signatures.hpp"
 #include "tests/unit/billing/paying_sites.hpp"
 

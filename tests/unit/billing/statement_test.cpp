@@ -3,7 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "protocol/billing/codec.hpp"
+#include "protocol/billing/records/codec.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/unit/billing/companies.hpp"

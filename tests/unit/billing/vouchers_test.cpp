@@ -1,5 +1,5 @@
 // How a charge is split between an organisation and a city.
-#include "protocol/billing/vouchers.hpp"
+#include "protocol/billing/budgets/vouchers.hpp"
 
 #include "hansa/types/rng.hpp"
 #include "tests/unit/billing/companies.hpp"

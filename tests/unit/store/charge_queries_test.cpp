@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "hansa/ports/charge_reader.hpp"
-#include "protocol/billing/codec.hpp"
+#include "protocol/billing/records/codec.hpp"
 #include "src/store/backup_file.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "tests/support/store_samples.hpp"

@@ -11,7 +11,7 @@
 #include <fstream>
 
 #include "hansa/ports/charge_reader.hpp"
-#include "protocol/billing/records.hpp"
+#include "protocol/billing/records/records.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/store/schema.hpp"
 #include "src/store/sqlite_store.hpp"

@@ -1,0 +1,14 @@
+// Who may see a budget, and who may change those of an organisation.
+#pragma once
+
+#include <string>
+
+#include "protocol/billing/budgets/budgets.hpp"
+
+namespace hansa::billing {
+
+// An operator, or that organisation's administrator.
+bool manages(const Caller& caller, const std::string& organisation);
+bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget);
+
+}  // namespace hansa::billing

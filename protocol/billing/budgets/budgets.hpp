@@ -1,0 +1,113 @@
+// Budgets: what this site's users may spend, what is set aside of it, and what was charged.
+//
+// A run counts in the month of its award. It takes from that month's allowance first, and then from the entries.
+// The jobs that one job submitted are a family; policy may cap what a family costs.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocol/billing/books/closings.hpp"
+#include "protocol/billing/budgets/cost_caps.hpp"
+#include "protocol/billing/budgets/vouchers.hpp"
+#include "protocol/billing/finance/top_up_requests.hpp"
+#include "protocol/billing/records/context.hpp"
+#include "protocol/billing/records/records.hpp"
+#include "protocol/billing/selling/selling.hpp"
+
+namespace hansa::billing {
+
+class Budgets {
+ public:
+  explicit Budgets(const Context& site) : site_(site) {}
+  // Families that are not among `families` have no job any more, and are dropped.
+  void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& families, Effects& out);
+
+  // --- All are idempotent: the later settings win, and a reference counts once. False when nothing changed.
+  bool put(Now now, const Budget& budget, Effects& out);
+  bool put(Now now, const BudgetEntry& entry, Effects& out);
+  bool put(Now now, const BudgetMove& move, Effects& out);
+  // An organisation's main budget needs no creation. It is saved with its first change.
+  void open_main(const std::string& organisation) { record_of(budget_of(organisation, main_budget)); }
+
+  // Fixes the allowance of the agreement's month, before something is set aside in it.
+  void open_month(const Agreement& agreement, Effects& out);
+  // Neither is persisted: reservations are. A family counts what is promised too.
+  void set_aside(const Reservation& reservation);
+  void release(const Reservation& reservation);
+  // Caps count all that the row books, and the budget what its voucher leaves.
+  void charge(Now now, const Agreement& agreement, const ChargeRow& row, Effects& out);
+
+  // What a new run may set aside if `freed` is released first; nothing where there is no limit.
+  std::optional<Amount> available(Now now, const std::string& name,
+                                  const std::vector<const Reservation*>& freed = {}) const;
+  std::optional<Amount> available_to_family(std::uint64_t family, const std::vector<const Reservation*>& freed) const;
+  // Budgets that have more available than at the last call; the empty name stands for jobs without one.
+  std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
+
+  // --- budget_currencies.cpp: at a site without a currency, the first one that a payer meets stays (B3a).
+  // Empty while there is none.
+  std::string currency_of(const std::string& budget) const;
+  std::string currency_of(const JobHome& home, std::uint64_t job) const;
+  void keep_currency(const Agreement& agreement, std::uint64_t job, Effects& out);
+
+  Closings& closings() { return closings_; }
+  Vouchers& vouchers() { return vouchers_; }
+  const Vouchers& vouchers() const { return vouchers_; }
+  TopUpRequests& requests() { return requests_; }
+  const TopUpRequests& requests() const { return requests_; }
+  Selling& selling() { return selling_; }
+  const Selling& selling() const { return selling_; }
+  CostCaps& caps() { return caps_; }
+  const CostCaps& caps() const { return caps_; }
+  const std::map<std::string, BudgetRecord>& all() const { return records_; }
+  const Budget* find(const std::string& name) const;
+  // By its name, or by one of its accounts.
+  const Budget* selected_by(const std::string& account) const;
+  // The empty name stands for the budgets that the operator keeps.
+  std::vector<const Budget*> of(const std::string& organisation) const;
+  const Budget* default_of(const std::string& person, const std::string& organisation = "") const;
+  // To a member of the budget's organisation.
+  bool is_granted(const Budget& budget, const std::string& person) const;
+  const std::map<std::string, BudgetMove>& moves_of(const std::string& organisation) const;
+  const std::map<std::string, BudgetEntry>& entries_of(const std::string& name) const;
+  // Without entries, runs and waiting jobs.
+  BudgetView view(Now now, const std::string& name) const;
+
+ private:
+  using ByMonth = std::map<Month, Amount>;
+
+  BudgetRecord& record_of(const std::string& name);
+  void restore_currencies(const Documents& documents, const std::function<std::set<std::uint64_t>()>& alive,
+                          Effects& out);
+  ByMonth set_aside_in(const std::string& name) const;
+  Amount left(Now now, const BudgetRecord& record, ByMonth used) const;
+  void save(Now now, BudgetRecord& record, Effects& out) const;
+
+  const Context& site_;
+  std::map<std::string, BudgetRecord> records_;
+  std::map<std::string, std::map<std::string, BudgetEntry>> entries_;  // by budget and reference
+  std::map<std::string, std::map<std::string, BudgetMove>> moves_;     // by organisation and reference
+  std::map<std::string, ByMonth> set_aside_;
+  struct Family {
+    Amount charged;
+    Amount set_aside;
+  };
+  std::map<std::uint64_t, Family> families_;
+  CostCaps caps_;
+  Selling selling_;
+  TopUpRequests requests_;
+  Closings closings_;
+  std::map<std::uint64_t, std::string> job_currencies_;
+  Vouchers vouchers_{site_};
+  std::set<std::string> raised_;
+};
+
+bool is_member(const Budget& budget, const std::string& person);
+Reason low_warning(const BudgetView& view);
+
+}  // namespace hansa::billing

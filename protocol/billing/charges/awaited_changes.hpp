@@ -1,0 +1,29 @@
+// Whether a restored site still lacks changes that its holders keep sealed, such as revoked tokens.
+#pragma once
+
+#include <algorithm>
+
+#include "protocol/billing/charges/recovery.hpp"
+#include "protocol/copies/holders.hpp"
+#include "protocol/copies/restored_state.hpp"
+
+namespace hansa::billing {
+
+// By the journal alone, before the controller runs.
+inline bool may_await_changes(const Documents& documents, const StoreId& store) {
+  for (const auto& kept : recovery_table.load(documents)) {
+    if (kept.store == store) return !kept.complete || !changes_table.load(documents).empty();
+  }
+  return !former_stores_in(documents).empty();
+}
+
+// Each change is with two holders, so one absent peer need not lock everybody out.
+inline bool awaits_changes(const Context& site, const Recovery& recovery) {
+  if (recovery.is_complete()) return false;
+  const auto is_awaited = [&](const SiteName& peer) { return recovery.awaits(peer); };
+  const auto usual = choose_holders(site.self, site.peers.all().value_or(std::vector<SiteName>()), 2);
+  return std::ranges::all_of(usual, is_awaited) || std::ranges::any_of(site.peers.holders(), is_awaited) ||
+         std::ranges::any_of(recovery.awaited(), site.peers.is_connected);
+}
+
+}  // namespace hansa::billing

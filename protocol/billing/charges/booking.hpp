@@ -1,0 +1,79 @@
+// Booking: what an origin accepts of each charge, and takes from the budget.
+//
+// A charge is kept as it came. No more is booked than the terms of its award allow, and a run is booked once.
+// What has no second party (budgets, entries, vouchers, one-sided charges) goes sealed to the holders, and returns
+// after a restore.
+#pragma once
+
+#include "protocol/billing/budgets/reservations.hpp"
+#include "protocol/billing/charges/charge_lists.hpp"
+
+namespace hansa::billing {
+
+class Booking {
+ public:
+  // All that is referred to outlives it.
+  Booking(const Context& site, ChargeLists& lists, Budgets& budgets, Reservations& reservations)
+      : site_(site), lists_(lists), budgets_(budgets), reservations_(reservations) {}
+
+  Signature sign_award(const Reservation& reservation) const;
+  // A host names a run of a former store of this site: money is set aside for it again.
+  void reopen(const SiteName& host, const OpenRun& open, Effects& out);
+
+  // The next charge of a list, from the other site that keeps it.
+  void receive(Now now, const SignedCharge& charge, Effects& out);
+  // A charge that this site writes, for a guest or for its own user.
+  void write(Now now, const ChargeList& list, const Charge& charge, Effects& out);
+  // A refund or a day's storage, for which an organisation pays `paid`.
+  void write_sold(Now now, const ChargeList& list, const Charge& charge, const Shared<Terms>& sold_on, Amount paid,
+                  Effects& out);
+  // Sends it to the holders, and to one more site if that keeps sealed lists.
+  void seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also = {});
+
+  // --- booking_returned.cpp: what has come back from the holders, and waits for its use.
+  void restore(const Documents& documents);
+  // No more charges return.
+  void drop_parts(Effects& out);
+  ExchangedChanges exchange(Now now, const ExchangeChanges& call, Effects& out);
+
+  // --- booking_doubles.cpp: runs of which restores have left this host several charges (B25a).
+  bool has_doubles(const IdentityKey& origin) const;
+  // Call it when the origin has returned all that it has: that may hold the withdrawals.
+  void withdraw_doubles(Now now, const IdentityKey& origin, Effects& out);
+
+ private:
+  static bool is_withdrawal(const Charge& line);
+  void note_if_doubled(const Charge& returned, Effects& out);
+  std::vector<Charge> withdrawals_due(const Charge& line) const;
+  bool is_former_award(const AwardText& award) const;
+  Subsidy subsidy_of_own(const ChargeRow& row) const;
+  void write_own(Now now, const ChargeList& list, ChargeRow row, Effects& out);
+  void write_row(Now now, const ChargeList& list, ChargeRow row, Effects& out);
+  ChargeRow as_written(const ChargeList& list, const SignedCharge& charge) const;
+  // Both fill in what is accepted, and return who pays.
+  Agreement judge_run(const ChargeList& list, ChargeRow& row, Effects& out);
+  Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
+  std::vector<SiteName> holders() const;
+  Subsidy part_after_restore(const Subsidy& part) const;
+  void recover(Now now, const Charge& sealed, Effects& out);
+  void keep(const BookedPart& part, Effects& out);
+  void keep(Now now, const OutsideChanges& changes, Effects& out);
+  std::optional<BookedPart> take_part(ChargeRef charge, Effects& out);
+  void settle_part(Now now, ChargeRow& row, Effects& out);
+  // booking_sales.cpp. The first two add sale and margin to a row that has its booked amount.
+  void sell_run(const Agreement& agreed, ChargeRow& row) const;
+  void sell_correction(Now now, const std::vector<ChargeRow>& lines, ChargeRow& row) const;
+  void keep(const Sale& sale, Effects& out);
+
+  const Context& site_;
+  ChargeLists& lists_;
+  Budgets& budgets_;
+  Reservations& reservations_;
+  std::map<ChargeRef, BookedPart> parts_;
+  std::set<std::string> changes_;
+  std::set<ChargeRef> doubles_;  // a line of each such run
+};
+
+Charge correction_of(const Charge& charge, Amount difference, const std::string& text);
+
+}  // namespace hansa::billing

@@ -1,0 +1,50 @@
+#include "protocol/billing/charges/recovery.hpp"
+
+#include <algorithm>
+
+#include "protocol/billing/records/rules.hpp"
+#include "protocol/copies/restored_state.hpp"
+
+namespace hansa::billing {
+
+// The journal may forget its former stores before every peer has answered, so the wait has a record of its own.
+void Recovery::restore(const Documents& documents) {
+  for (const auto& kept : recovery_table.load(documents)) {
+    if (kept.store == site_.store) record_ = kept;
+  }
+  if (record_.store == site_.store || former_stores_in(documents).empty()) return;
+  record_ = {.store = site_.store, .complete = !keeps(MoneyRule::restore_awaits_hosts)};
+  is_saved_ = false;
+}
+
+void Recovery::heard(const SiteName& peer, Effects& out) {
+  if (!awaits(peer)) return;
+  record_.heard.push_back(peer);
+  recovery_table.put("", record_, out);
+}
+
+// The beginning and the end are saved with the next commit: a crash before that only makes the site look again.
+bool Recovery::completes(Effects& out) {
+  const bool ends = !record_.complete && site_.peers.all() && awaited().empty();
+  if (ends) {
+    record_.complete = true;
+    is_saved_ = false;
+  }
+  if (!out.persist.empty() && !std::exchange(is_saved_, true)) recovery_table.put("", record_, out);
+  return ends;
+}
+
+// An older site keeps no list for this one. Its record shows that.
+bool Recovery::awaits(const SiteName& peer) const {
+  if (record_.complete || std::find(record_.heard.begin(), record_.heard.end(), peer) != record_.heard.end())
+    return false;
+  return site_.peers.record_of(peer) == nullptr || site_.keeps_charges(peer);
+}
+
+std::vector<SiteName> Recovery::awaited() const {
+  auto peers = site_.peers.all().value_or(std::vector<SiteName>());
+  std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });
+  return peers;
+}
+
+}  // namespace hansa::billing

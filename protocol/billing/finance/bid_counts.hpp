@@ -1,0 +1,47 @@
+// BidCounts: how many calls of each origin this host has won and lost, by month and pool.
+//
+// No origin tells a host that it has lost. So a call counts as lost from its bid on, until an award takes that back.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+
+#include "protocol/billing/records/context.hpp"
+#include "protocol/billing/records/records.hpp"
+
+namespace hansa::billing {
+
+class BidCounts {
+ public:
+  explicit BidCounts(const Context& site) : site_(site) {}
+  void restore(const Documents& documents);
+
+  // The answers to one call. Those without ids are quotes, and don't count.
+  void offered(Now now, const SiteName& origin, const std::vector<Bid>& bids);
+  void awarded(const BidId& bid);
+
+  // Counts join a commit that is made anyway, and cause at most one an hour.
+  void keep_if_due(Now now, Effects& out);
+  void keep(Effects& out);
+
+  std::vector<BidCount> all() const;
+
+ private:
+  struct OpenCall {
+    Instant until;
+    BidCount* lost_in = nullptr;
+    bool was_free = false;
+    std::vector<std::pair<std::string, std::vector<BidId>>> bids{};  // with their pools
+  };
+
+  BidCount& to_change(const BidCount& like);
+
+  const Context& site_;
+  std::map<std::string, BidCount> counts_;  // by the keys of their documents
+  std::set<std::string> changed_;
+  std::optional<Instant> changed_since_;
+  std::deque<OpenCall> open_;  // the oldest first
+};
+
+}  // namespace hansa::billing

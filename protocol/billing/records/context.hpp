@@ -1,0 +1,51 @@
+// What all parts of billing know of their site and its peers. It only answers.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "hansa/policy.hpp"
+#include "hansa/ports/charge_reader.hpp"
+#include "hansa/ports/signatures.hpp"
+#include "protocol/billing/records/options.hpp"
+#include "protocol/effects.hpp"
+
+namespace hansa::billing {
+
+// The defaults describe a site without peers.
+struct Peers {
+  // Zero for a site that is not known.
+  std::function<IdentityKey(const SiteName&)> identity_of = [](const SiteName&) { return IdentityKey{}; };
+  std::function<StoreId(const SiteName&)> store_of = [](const SiteName&) { return StoreId{}; };
+  // Null until the site was heard of.
+  std::function<const SiteRecord*(const SiteName&)> record_of = [](const SiteName&) { return nullptr; };
+  std::function<bool(const SiteName&)> is_connected = [](const SiteName&) { return false; };
+  // Nothing until the configuration was read.
+  std::function<std::optional<std::vector<SiteName>>()> all = [] { return std::vector<SiteName>(); };
+  std::function<std::vector<SiteName>()> holders = [] { return std::vector<SiteName>(); };
+};
+
+struct Context {
+  SiteName self;
+  StoreId store;
+  BillingOptions options;
+  const Signatures& crypto;
+  const ChargeLookup* journal = nullptr;  // null: charges stay in memory
+  std::shared_ptr<const Policy> policy;   // may be null
+  Peers peers;
+  std::function<std::uint64_t(Effects&)> take_job_number{};
+
+  Month month_at(WallTime time) const { return month_of(time, options.utc_offset_minutes); }
+  const std::string& or_own(const std::string& currency) const {
+    return currency.empty() ? options.currency : currency;
+  }
+  bool keeps_charges(const SiteName& site) const { return announces(site, charges_label); }
+  bool announces(const SiteName& site, std::string_view label) const {
+    const auto* record = peers.record_of(site);
+    return record != nullptr && labels_meet(record->labels, {std::string(label)});
+  }
+};
+
+}  // namespace hansa::billing

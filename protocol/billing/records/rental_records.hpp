@@ -1,0 +1,49 @@
+// What a site keeps of its rentals: documents of the journal.
+#pragma once
+
+#include "protocol/billing/records/contract.hpp"
+#include "protocol/billing/records/records.hpp"
+
+namespace hansa::billing {
+
+// What the host could not deliver.
+struct Shortfall {
+  std::uint32_t nodes = 0;  // are missing since then
+  WallTime since{};
+  std::vector<std::int64_t> node_ms{};  // before that, by day
+
+  HANSA_FIELDS(nodes, since, node_ms)
+};
+
+struct Rental {
+  RentalContract contract;
+  bool is_draft = false;  // it waits for Slurm's reservation, and the renter knows nothing of it
+  Shortfall shortfall{};
+  // These follow from the contract.
+  ContentHash id{};
+  ContentHash version{};
+  RentalAct acceptance{};
+
+  const RentalOffer& offer() const { return contract.offer.value; }
+  const std::string& name() const { return offer().day.rental; }
+  // Its nodes are kept from others, now or later.
+  bool holds_nodes(WallTime now) const { return !is_draft && days_of(contract) > 0 && now < end_of(contract); }
+
+  HANSA_FIELDS(contract, is_draft, shortfall)
+};
+
+// Sums of the charges that name a rental. After a restore they come back before its contract.
+struct RentalTally {
+  std::string key;
+  std::vector<JobId> days;  // that have their charge, ascending
+  Amount charged;
+  double unit_hours_used = 0;
+  Amount margin{};  // that an organisation has paid beside `charged`
+
+  HANSA_FIELDS(key, days, charged, unit_hours_used, appended_group, margin)
+};
+
+inline constexpr Table<Rental> rental_table{"billing/rental/"};
+inline constexpr Table<RentalTally> rental_tally_table{"billing/rental-tally/"};
+
+}  // namespace hansa::billing

@@ -1,0 +1,140 @@
+#include "protocol/billing/rentals/rented_nodes.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+#include "protocol/billing/records/rules.hpp"
+
+namespace hansa::billing {
+namespace {
+
+NodeNumbers numbers_in(const Allocation& allocation) {
+  NodeNumbers numbers;
+  for (const auto& share : allocation.nodes) numbers.push_back(share.node);
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+NodeNumbers all_nodes_of(const Pool* pool) {
+  NodeNumbers numbers(pool ? pool->nodes : 0);
+  std::iota(numbers.begin(), numbers.end(), 0u);
+  return numbers;
+}
+
+void take_nodes_out(NodeNumbers& ascending, const NodeNumbers& taken) {
+  for (const auto node : taken) {
+    const auto found = std::equal_range(ascending.begin(), ascending.end(), node);
+    ascending.erase(found.first, found.second);
+  }
+}
+
+}  // namespace
+
+bool RunOnNodes::uses_any(const NodeNumbers& ascending) const {
+  return std::ranges::any_of(allocation->nodes,
+                             [&](const NodeShare& share) { return std::ranges::binary_search(ascending, share.node); });
+}
+
+bool RentedNodes::are_kept_by_planner() const {
+  return !needs_reservation() && keeps(MoneyRule::rented_nodes_are_closed);
+}
+
+// Slurm chooses the nodes itself, so only its report says where a run is.
+std::vector<RunOnNodes> RentedNodes::runs_in(WallTime now, const std::string& pool) const {
+  std::vector<RunOnNodes> found;
+  const auto add = [&](const Host::Run* run, const Allocation& allocation) {
+    if (run == nullptr || !Host::occupies(*run) || allocation.pool != pool) return;
+    const auto start = run->record.outcome->started.known() ? run->record.outcome->started : now;
+    const auto limit_ms = run->record.request->resources.time_limit / std::chrono::milliseconds(1);
+    found.push_back({&run->record, &allocation, {std::max(start.unix_ms + limit_ms, now.unix_ms + 1)}});
+  };
+  if (!needs_reservation()) {
+    for (const auto& [key, run] : host_.runs()) add(&run, *run.record.allocation);
+  } else if (load) {
+    for (const auto& use : load->uses) add(host_.find(use.run), use.allocation);
+  }
+  return found;
+}
+
+std::optional<LoadReported::Reserved> RentedNodes::reservation_of(const RentalOffer& offer) const {
+  const auto* pool = pool_named(offer.day.pool);
+  if (!load || pool == nullptr) return std::nullopt;
+  const auto is_its = [&](const LoadReported::Use& use) {
+    return use.reservation == offer.day.rental && use.allocation.pool == pool->name &&
+           use.allocation.per_node == pool->per_node;
+  };
+  if (const auto use = std::ranges::find_if(load->uses, is_its); use != load->uses.end())
+    return LoadReported::Reserved{Instant{}, *use};
+  const auto later = std::ranges::find_if(load->reserved_later, is_its, &LoadReported::Reserved::use);
+  return later == load->reserved_later.end() ? std::nullopt : std::optional(*later);
+}
+
+NodeNumbers RentedNodes::reserved_for(Now now, const RentalOffer& offer) const {
+  constexpr Duration clocks = std::chrono::seconds(5);
+  const auto instant_at = [&](WallTime time) {
+    return now.instant + std::chrono::milliseconds(time.unix_ms - now.wall.unix_ms);
+  };
+  const auto found = reservation_of(offer);
+  if (!found || found->from > instant_at(std::max(now.wall, offer.from)) + clocks) return {};
+  if (found->use.end < instant_at(start_of_day(offer, offer.days)) - clocks) return {};
+  return numbers_in(found->use.allocation);
+}
+
+// A batch system may replace a node by another.
+NodeNumbers RentedNodes::claimed_by(const RentalOffer& offer) const {
+  if (needs_reservation()) return numbers_in(reservation_of(offer).value_or(LoadReported::Reserved{}).use.allocation);
+  const auto* pool = pool_named(offer.day.pool);
+  if (rents_whole_pools() || pool == nullptr) return all_nodes_of(pool);
+  return {offer.nodes.begin(), std::ranges::lower_bound(offer.nodes, pool->nodes)};
+}
+
+bool RentedNodes::competes(WallTime now, const Rental& other, const RentalOffer& offer, WallTime until) const {
+  return keeps(MoneyRule::offers_hold_their_nodes) && rentals_.is_host(other) && other.holds_nodes(now) &&
+         other.offer().day.pool == offer.day.pool && other.offer().from < until && offer.from < end_of(other.contract);
+}
+
+NodeNumbers RentedNodes::free_for(WallTime now, const RentalOffer& offer, const ContentHash& own_id) const {
+  auto nodes = all_nodes_of(pool_named(offer.day.pool));
+  for (const auto& [id, other] : rentals_.all()) {
+    if (id != own_id && competes(now, other, offer, start_of_day(offer, offer.days)))
+      take_nodes_out(nodes, claimed_by(other.offer()));
+  }
+  auto idle = nodes;
+  for (const auto& run : runs_in(now, offer.day.pool)) {
+    if (run.end > offer.from) take_nodes_out(run.is_firm() ? nodes : idle, numbers_in(*run.allocation));
+  }
+  std::ranges::reverse(nodes);  // the planner fills a pool from its first node
+  std::stable_partition(nodes.begin(), nodes.end(),
+                        [&](std::uint32_t node) { return std::ranges::binary_search(idle, node); });
+  return nodes;
+}
+
+// A restored host may hear of a new rental before it hears that an older one on the same nodes was ended.
+NodeNumbers RentedNodes::of(WallTime now, const Rental& rental) const {
+  auto nodes = claimed_by(rental.offer());
+  for (const auto& [id, other] : rentals_.all()) {
+    const bool is_newer = is_binding(other.contract) && other.offer().made > rental.offer().made;
+    if (is_newer && competes(now, other, rental.offer(), end_of(rental.contract)))
+      take_nodes_out(nodes, claimed_by(other.offer()));
+  }
+  return nodes;
+}
+
+std::uint32_t RentedNodes::missing_of(WallTime now, const Rental& rental) const {
+  const auto& pool = rental.offer().day.pool;
+  const bool has_left = std::ranges::any_of(rental.contract.acts, [](const Signed<RentalAct>& act) {
+    return act.value.kind == RentalActKind::close && act.value.why == Withdrawal::by_host;
+  });
+  auto nodes = is_closed || has_left ? NodeNumbers() : of(now, rental);
+  for (const auto& run : runs_in(now, pool)) {
+    if (run.rental() != rental.name()) take_nodes_out(nodes, numbers_in(*run.allocation));
+  }
+  for (std::size_t i = 0; load && i < load->uses.size(); ++i) {
+    const auto& use = load->uses[i];
+    if (use.is_down && use.allocation.pool == pool) take_nodes_out(nodes, numbers_in(use.allocation));
+  }
+  const auto rented = rental.offer().nodes.size();
+  return static_cast<std::uint32_t>(rented - std::min(rented, nodes.size()));
+}
+
+}  // namespace hansa::billing
