@@ -42,7 +42,6 @@ class Suspicion {
         std::log(static_cast<double>(accusers_.size())) / std::log(static_cast<double>(confirmations_wanted_ + 1));
     return std::max(low_, high_ - scale(high_ - low_, shrink));
   }
-  const std::set<SiteName>& accusers() const { return accusers_; }
 
   // Time in which this site did not run.
   void postpone(Duration by) { since_ += by; }

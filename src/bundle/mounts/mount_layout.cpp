@@ -86,14 +86,6 @@ std::optional<std::string> source_shown_at(const JobHome& home, const std::strin
   return innermost.source + path.substr(std::min(path.size(), innermost.path.size()));
 }
 
-std::optional<std::string> path_in_copy(const JobHome& home, const std::string& path) {
-  const auto roots = roots_of(home);
-  const auto source = source_shown_at(home, path).value_or("");
-  const auto* root = root_holding(roots, source);
-  if (root == nullptr || !root->mount.is_copied) return std::nullopt;
-  return join_paths(root->place, root->relative(source));
-}
-
 std::string join_paths(const std::string& folder, const std::string& path) {
   return folder.empty() || path.empty() || folder == "/" ? folder + path : folder + '/' + path;
 }

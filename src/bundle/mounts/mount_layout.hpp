@@ -39,8 +39,6 @@ std::vector<FileRoot> roots_of(const JobHome& home);
 const FileRoot* root_holding(const std::vector<FileRoot>& roots, const std::string& source);
 // Which path of its user's machine the job means by this one. Nothing outside its folder and its mounts.
 std::optional<std::string> source_shown_at(const JobHome& home, const std::string& path);
-// Where that lies among the inputs.
-std::optional<std::string> path_in_copy(const JobHome& home, const std::string& path);
 
 // Either may be empty.
 std::string join_paths(const std::string& folder, const std::string& path);

@@ -33,7 +33,6 @@ class Timetable {
   // Whether it stands behind all that were placed one by one: then it is told of without a new timetable.
   bool ends_before(const RunKey& run, const Waiting& waiting) const;
 
-  Instant built_at() const { return built_at_; }
   // What building it took.
   std::uint64_t steps() const { return steps_; }
 
