@@ -84,13 +84,18 @@ class Explorer {
         ++report_.depth;
         level_end = found_.size();
       }
-      if (found_.size() > limits_.states_max || report_.depth >= limits_.depth_max) return;
+      if (is_past_limits()) return;
       begins_.push_back(edges_.size());
       expand(number);
       if (!report_.broken.empty()) return;
     }
     begins_.push_back(edges_.size());
     report_.complete = true;
+  }
+
+  bool is_past_limits() const {
+    return found_.size() > limits_.states_max || world_.site_states() > limits_.site_states_max ||
+           report_.depth >= limits_.depth_max;
   }
 
   void expand(std::uint32_t number) {
