@@ -1,6 +1,6 @@
 // model_whole: two sites with whole controllers, through every run that has so many twists at most.
 //
-//   model_whole [--scene NAME] [--twists N] [--every K]
+//   model_whole [--scene NAME] [--twists N] [--every K [--offset J]]
 //   model_whole --scene NAME --with kill:1:17 --with lose:0:3 [--trace]
 //   model_whole --planted | --planted-lending
 //
@@ -24,6 +24,7 @@ struct Options {
   std::vector<std::string> with;
   unsigned twists = 1;
   std::uint64_t every = 1;
+  std::uint64_t offset = 0;
   bool trace = false;
   bool planted = false;
   bool planted_lending = false;
@@ -118,15 +119,17 @@ class Search {
   // Stories with money or loans have millions of pairs. Their restored sites have waiting jobs, and no mark at a peer
   // yet by which a copy could be noticed.
   bool is_tried(const std::vector<Twist>& twists) {
-    if (scene_.finances.empty() && !scene_.owners_job) return ++pairs_ % options_.every == 0;
+    if (scene_.finances.empty() && !scene_.owners_job) return is_next_in_sample(options_.every);
     const auto has = [&](TwistKind kind) {
       return std::any_of(twists.begin(), twists.end(), [kind](const Twist& each) { return each.kind == kind; });
     };
     const bool is_restored = has(TwistKind::restore) || has(TwistKind::back_up);
     if (is_restored && (has(TwistKind::clone) || has(TwistKind::snapshot))) return false;
     constexpr std::uint64_t money_every = 499;
-    return ++pairs_ % (options_.every > 1 ? options_.every : money_every) == 0;
+    return is_next_in_sample(options_.every * money_every);
   }
+
+  bool is_next_in_sample(std::uint64_t every) { return (options_.offset + ++pairs_) % every == 0; }
 
   static std::uint32_t line_of(const Twist& twist, const StoryEnd& end) {
     if (!is_of_message(twist.kind)) return twist.at;
@@ -216,7 +219,9 @@ int main(int count, char** words) {
   CLI::App app("takes two whole controllers through every run with a bounded number of twists");
   app.add_option("--scene", options.name, "only this scene");
   app.add_option("--twists", options.twists, "how many at most in one run");
-  app.add_option("--every", options.every, "of runs with more than one twist only every so-manieth");
+  app.add_option("--every", options.every, "take only one in so many of the runs with more than one twist")
+      ->check(CLI::PositiveNumber);
+  app.add_option("--offset", options.offset, "another number gives another such sample");
   app.add_option("--with", options.with, "one run with these twists");
   app.add_flag("--trace", options.trace, "print all that happens in it");
   app.add_flag("--planted", options.planted, "take out each rule of billing, and expect a broken invariant");
