@@ -1,5 +1,7 @@
 #include "tests/model/explore.hpp"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -84,18 +86,13 @@ class Explorer {
         ++report_.depth;
         level_end = found_.size();
       }
-      if (is_past_limits()) return;
+      if (found_.size() > limits_.states_max || report_.depth >= limits_.depth_max) return;
       begins_.push_back(edges_.size());
       expand(number);
       if (!report_.broken.empty()) return;
     }
     begins_.push_back(edges_.size());
     report_.complete = true;
-  }
-
-  bool is_past_limits() const {
-    return found_.size() > limits_.states_max || world_.site_states() > limits_.site_states_max ||
-           report_.depth >= limits_.depth_max;
   }
 
   void expand(std::uint32_t number) {
@@ -162,7 +159,9 @@ class Explorer {
 }  // namespace
 
 Report explore(const Case& world, const Limits& limits) {
-  return Explorer(world, limits).run();
+  auto report = Explorer(world, limits).run();
+  ::malloc_trim(0);  // else the gigabytes of a large case stay with the process, and the next case's tables add to them
+  return report;
 }
 
 Replay replay(const Case& in, const std::vector<std::string>& steps) {

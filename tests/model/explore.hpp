@@ -16,8 +16,6 @@ namespace hansa::model {
 
 struct Limits {
   std::size_t states_max = 20'000'000;
-  // These take most of the memory: a state of a site holds its whole machines, up to 12 kB.
-  std::size_t site_states_max = 1'600'000;
   unsigned depth_max = 1'000;
 };
 

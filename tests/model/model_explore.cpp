@@ -150,7 +150,6 @@ int main(int count, char** words) {
   app.add_option("--case", options.name, "only this case");
   app.add_flag("--long", options.long_run, "the larger cases too");
   app.add_option("--budget", options.limits.states_max, "states at most, for each case");
-  app.add_option("--site-budget", options.limits.site_states_max, "states of single sites at most, for each case");
   app.add_option("--depth", options.limits.depth_max, "steps at most");
   app.add_option("--at-least", options.at_least, "fail if fewer states were seen in all");
   app.add_flag("--planted", options.planted, "take each rule out and see that it is missed");
