@@ -55,7 +55,8 @@ Status collect_home(const std::string& home, const BundleLimits& limits, ChunkSi
   if (!packed.ok()) return packed.error();
   for (const auto& refused : packed->refused) {
     auto why = without_path(refused.why);
-    const bool holds_data = why.code != ReasonCode::file_kind_refused;  // a socket or a pipe does not
+    // A socket or a pipe holds no data, and neither do links that form a loop.
+    const bool holds_data = why.code != ReasonCode::file_kind_refused && why.code != ReasonCode::link_leaves_folder;
     if (holds_data) missing.add(missing_file("~/" + refused.path, std::move(why)));
   }
   add_home_entries(std::move(packed->manifest), results);

@@ -29,7 +29,7 @@ class GuestRuns:
 
     def test_links_that_cannot_leave_the_temporary_home_hold_up_no_later_job(self):
         job = self.me.sbatch("mkdir -p ~/.config/pulse; cd ~/.config/pulse; ln -s /tmp/pulse-1 runtime; ln -s runtime again; "
-                             "ln -s ../pulse up", self.away)
+                             "ln -s ../pulse up; ln -s loop loop; ln -s ping pong; ln -s pong ping", self.away)
         self.me.shell(f"hansa wait {job}")
         self.assertEqual(self.me.output("echo next", f"{self.away} -d afterok:{job}"), "next")
 
