@@ -111,7 +111,7 @@ void SlurmAccess::plan_accounts() {
     known.is_asked = true;
     if (draft_.restricts(&slurm::PartitionRules::groups)) known.groups = group_names_of(known.user.account.name);
     if (!never_needs_root(known.user) && now >= known.probe_due)
-      steps_.emplace_back([this, each = &known] { probe(*each); });
+      steps_.emplace_back([this, each = &known] { probe(*each, false); });
   }
   steps_.emplace_back([this] { ask(commands_.configuration(), &slurm::AccessRules::read_configuration); });
   steps_.emplace_back([this] { ask(commands_.reservations(), &slurm::AccessRules::read_reservations, false); });
@@ -119,16 +119,20 @@ void SlurmAccess::plan_accounts() {
   next();
 }
 
-void SlurmAccess::probe(Known& known) {
+// A failed probe is repeated once, after a command of the daemon. Else a connection that broke during the probe alone
+// would have root submit the account's jobs until the next probe, and those jobs could start no steps.
+void SlurmAccess::probe(Known& known, bool is_second_try) {
   const auto& account = known.user.account;
   runner_.run(commands_.partitions(ExecUser{account.uid, account.gid, account.groups}),
-              [this, &known](const CommandResult& result) {
+              [this, &known, is_second_try](const CommandResult& result) {
                 // An account that has reached Slurm before keeps its jobs while Slurm is only slow or away.
                 const bool is_away = result.timed_out || result.code == ssh_failed ||
                                      result.problem().find("Unable to contact") != std::string::npos;
                 if (!is_away) known.reaches_slurm = result.ok();
                 known.probe_due = access_clock() + probe_valid * settings_.poll_max;
-                next();
+                if (known.reaches_slurm || is_second_try) return next();
+                steps_.emplace_front([this, &known] { probe(known, true); });
+                ask(commands_.partitions(), &slurm::AccessRules::read_partitions);
               });
 }
 

@@ -58,7 +58,7 @@ class SlurmAccess {
   const Known* find(const SlurmUser& user) const;
   void begin();
   void plan_accounts();
-  void probe(Known& known);
+  void probe(Known& known, bool is_second_try);
   void ask_associations();
   void ask(Command command, void (slurm::AccessRules::*read)(std::string_view), bool is_needed = true);
   void next();

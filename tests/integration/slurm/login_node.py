@@ -32,6 +32,12 @@ IdentitiesOnly yes
 UserKnownHostsFile {folder}/known_hosts
 StrictHostKeyChecking yes
 """
+# The file `break` holds a pattern. The next command that matches it ends as one whose connection broke, and removes the file.
+SSH = """#!/bin/sh
+export PATH=/usr/bin:/bin
+if [ -e {folder}/break ] && echo "$*" | grep -qf {folder}/break && rm {folder}/break; then exit 255; fi
+exec ssh -F {folder}/ssh_config "$@"
+"""
 
 
 class LoginNode:
@@ -50,7 +56,7 @@ class LoginNode:
         """The real ssh, which knows this host: for a PATH, since ssh heeds no variable that names a configuration."""
         ssh = self.folder / "bin" / "ssh"
         ssh.parent.mkdir()
-        ssh.write_text(f'#!/bin/sh\nPATH=/usr/bin:/bin exec ssh -F {self.folder}/ssh_config "$@"\n')
+        ssh.write_text(SSH.format(folder=self.folder))
         ssh.chmod(0o755)
 
     def start(self):

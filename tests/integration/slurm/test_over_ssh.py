@@ -64,6 +64,14 @@ class OverSsh(unittest.TestCase):
         self.site.wait_for(job, "COMPLETED", "FAILED")
         self.assertEqual(self.site.state(job), "COMPLETED", self.site.hansa("logs", job).stdout)
 
+    @unittest.skipUnless(os.geteuid() == 0, "needs root, whose daemon runs jobs under another account")
+    def test_an_account_whose_first_probe_lost_its_connection_still_submits_its_jobs(self):
+        self.site.stop()
+        (self.login.folder / "break").write_text("env -i.*scontrol")  # a command that runs as another account
+        self.site.start()
+        self.test_a_job_is_submitted_by_its_account_and_starts_steps()
+        self.assertFalse((self.login.folder / "break").exists())
+
     def test_a_job_goes_through_with_its_outputs_and_its_log(self):
         job = self.submit("through", "echo in $SLURM_JOB_PARTITION; echo 42 > answer", "--output", "answer")
         self.site.wait_for(job, "COMPLETED")
