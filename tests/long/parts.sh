@@ -219,15 +219,11 @@ long_day() {
   as_root env PATH="$PATH" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=900 python3 -B tests/integration/slurm/real_day.py
 }
 
-# every order of events in small worlds, and a new sample of the pairs of faults in each story; needs 20 GB of memory
-long_model() {
-  local explorer status=0
-  build_optimised model_explore model_whole
-  "$build_dir/tests/model_explore" --long & explorer=$!
-  "$build_dir/tests/model_whole" --twists 2 --every 23 --offset $RANDOM || status=1
-  wait "$explorer"
-  return $status
-}
+# every order of events in small worlds; needs 20 GB of memory
+long_model() { build_optimised model_explore; "$build_dir/tests/model_explore" --long; }
+
+# two whole controllers in each story, with a new sample of the pairs of faults
+long_stories() { build_optimised model_whole; "$build_dir/tests/model_whole" --twists 2 --every 23 --offset $RANDOM; }
 
 # real daemons under faults for 30 minutes
 long_chaos() { build; python3 tests/integration/chaos/chaos.py --minutes 30; }

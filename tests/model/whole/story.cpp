@@ -101,6 +101,7 @@ class Story {
   SimSite* backed_up_ = nullptr;  // and not restored since
   std::optional<std::pair<SimSite*, sim::DiskImage>> snapshot_;
   const SimSite* rolled_back_ = nullptr;
+  std::map<const SimSite*, Instant> marks_arrive_;  // of each restored site, at its holder
   std::optional<sim::Clone> clone_;
   bool has_clone_waited_ = false;
 
@@ -213,6 +214,7 @@ class Story {
   void restore(SimSite& at) {
     if (backed_up_ == &at) backed_up_ = nullptr;
     federation_.restore(at, backups_[at.name()]);
+    marks_arrive_[&at] = now() + seconds(2) + DaemonWatch::silence + JournalMarks::period;
     passes(seconds(1), [this, &at] { federation_.start(at); });
     if (scene_.after_restore && &at == &site(0)) passes(milliseconds(1'010), [this] { submit(scene_.story.size()); });
   }
@@ -233,11 +235,16 @@ class Story {
   void roll_back() {
     rolled_back_ = snapshot_->first;
     const bool follows_a_fault = done_ > 1;  // then its marks take a period to reach the holder
-    passes(seconds(follows_a_fault ? 7 : 1), [this, snapshot = *std::exchange(snapshot_, {})] {
-      federation_.roll_back(*snapshot.first, snapshot.second);
-      federation_.start(*snapshot.first);
-      passes(seconds(10), [this] { rolled_back_ = nullptr; });
-    });
+    passes(seconds(follows_a_fault ? 7 : 1),
+           [this, snapshot = *std::exchange(snapshot_, {})] { put_back(*snapshot.first, snapshot.second); });
+  }
+
+  // A holder ignores a restored site at first, and with it the mark that outdates the snapshot (H53).
+  void put_back(SimSite& at, const sim::DiskImage& snapshot) {
+    if (now() < marks_arrive_[&at]) return passes(seconds(1), [this, &at, snapshot] { put_back(at, snapshot); });
+    federation_.roll_back(at, snapshot);
+    federation_.start(at);
+    passes(seconds(10), [this] { rolled_back_ = nullptr; });
   }
 
   // A snapshot that no holder can tell of its marks is outside of what is promised (docs/operators/backup.md).
