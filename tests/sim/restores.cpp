@@ -37,13 +37,13 @@ void Restores::strike() {
   });
 }
 
-void cancel_lost_jobs(Federation& federation) {
+void cancel_lost_jobs(Federation& federation, ReasonId reason) {
   for (const auto& site : federation.sites()) {
     if (!site->is_up()) continue;
     std::vector<JobName> lost;
     const auto& origin = site->controller().origin();
     for (const auto& [id, job] : origin.jobs()) {
-      if (origin.waiting_reason(id) == ReasonCode::not_in_backup) lost.push_back({site->name(), id.number, id.task});
+      if (origin.waiting_reason(id) == reason) lost.push_back({site->name(), id.number, id.task});
     }
     for (const auto& name : lost)
       site->call({.user = "root", .is_operator = true}, ActOnJob{.act = JobAct::cancel, .job = name},

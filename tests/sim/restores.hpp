@@ -26,7 +26,7 @@ class Restores {
   std::map<SiteName, std::vector<DiskImage>> backups_;
 };
 
-// As their users would: those that wait as NotInBackup.
-void cancel_lost_jobs(Federation& federation);
+// As their users would: those that wait for a decision with this reason.
+void cancel_lost_jobs(Federation& federation, ReasonId reason = ReasonCode::not_in_backup);
 
 }  // namespace hansa::sim

@@ -322,6 +322,9 @@ class Story {
     if (now() > Instant{} + std::chrono::minutes(3)) owners_.wind_up();
     if (scene_.rents && busy_ == 0) renters_.wind_up();
     sim::cancel_lost_jobs(federation_);
+    // A rental's days outlast the hosts' records, so a job of which a second twist left no trace waits for its user
+    // (H51).
+    if (scene_.rents && twists_.size() > 1) sim::cancel_lost_jobs(federation_, ReasonCode::may_have_run);
     if (busy_ > 0 || (lender_ && lender_->is_waiting()) || !federation_.unrest().empty()) return false;
     if (backed_up_) restore(*backed_up_);
     if (snapshot_ && busy_ == 0) roll_back();
