@@ -3,7 +3,7 @@ from command import PATIENCE_S, DemoError, get
 from federation import Site
 
 NO_SANDBOX = ("Note: guests have no sandbox here, since this machine does not let this user create namespaces, as in a container.\n"
-              "The jobs of the demo can see each other and this machine's files. See docs/operators/isolation.md.")
+              "The demo's jobs can see each other and this machine's files, and no notebook opens. See docs/operators/isolation.md.")
 NO_NETWORK = ("Note: guests have no network here, since slirp4netns is missing or this user can't open /dev/net/tun.\n"
               "The jobs of the demo need none. See docs/operators/isolation.md.")
 

@@ -82,5 +82,17 @@ class Training(unittest.TestCase):
             self.assertIn(cause, english)
 
 
+class Service(unittest.TestCase):
+    def test_it_has_served_well_however_soon_it_is_stopped(self):
+        for _ in range(8):
+            folder = self.enterContext(tempfile.TemporaryDirectory())
+            with subprocess.Popen([sys.executable, "-B", DEMO / "workloads/serve.py"], cwd=folder, stdout=subprocess.PIPE) as service:
+                service.stdout.readline()
+                service.terminate()
+                service.communicate()
+            served = json.loads(Path(folder, "served.json").read_text())
+            self.assertGreater(served["right"], served["served"] // 2)
+
+
 if __name__ == "__main__":
     unittest.main()
