@@ -4,7 +4,9 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <climits>
 #include <set>
 
 #include "hansa/types/reason.hpp"
@@ -32,6 +34,14 @@ bool lies_in(const std::string& folder, const std::string& path) {
 bool is_dev_null(const std::string& named) {
   const auto place = place_of_stream(named);
   return place.ok() && place->empty();
+}
+
+// Libraries such as wandb link their own log in the home's cache into the job's folder. It is no result of the job.
+bool is_link_to_cached_log(int root, const std::string& path) {
+  std::array<char, PATH_MAX> bytes{};
+  const auto size = ::readlinkat(root, path.c_str(), bytes.data(), bytes.size());
+  const std::string_view target(bytes.data(), size > 0 ? static_cast<std::size_t>(size) : 0);
+  return target.ends_with(".log") && target.find("/.cache/") != std::string_view::npos;
 }
 
 // Its user knows a mount by its path.
@@ -142,6 +152,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   collected_.manifest.shared_chunks = std::move(packed->manifest.shared_chunks);
   for (const auto& refused : packed->refused) {
     auto why = without_path(refused.why);
+    if (why.code == ReasonCode::link_leaves_folder && is_link_to_cached_log(root->get(), refused.path)) continue;
     const bool holds_data = why.code != ReasonCode::file_kind_refused && why.code != ReasonCode::link_leaves_folder;
     if (holds_data) note_left_out(collected_.manifest.changes, refused.path);
     miss(refused.path, std::move(why));

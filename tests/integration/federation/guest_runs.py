@@ -27,6 +27,11 @@ class GuestRuns:
         self.me.sbatch(TRAINING.format(then="exec sleep 600"), f"-W {self.away} --open-mode=append -o log")
         self.assertEqual(self.me.shell("cat log state; ls").split(), ["before", "0/0", "1/1", "2/2", "3", "log", "state"])
 
+    def test_a_link_to_a_log_in_the_cache_is_no_missing_result_but_one_to_a_model_is(self):
+        for name, code in (("core.log", 0), ("model.bin", 74)):
+            job = self.me.sbatch(f"mkdir -p wandb; ln -s ~/.cache/wandb/{name} wandb/{name}", self.away)
+            self.assertEqual(self.me.run(f"hansa wait {job}").returncode, code, name)
+
     def test_links_that_cannot_leave_the_temporary_home_hold_up_no_later_job(self):
         job = self.me.sbatch("mkdir -p ~/.config/pulse; cd ~/.config/pulse; ln -s /tmp/pulse-1 runtime; ln -s runtime again; "
                              "ln -s ../pulse up; ln -s loop loop; ln -s ping pong; ln -s pong ping", self.away)
