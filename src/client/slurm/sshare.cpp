@@ -15,6 +15,7 @@
 #include "src/client/slurm/job_facts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
+#include "src/client/text/text_width.hpp"
 #include "src/job_description/formats.hpp"
 
 namespace hansa::client {
