@@ -72,6 +72,7 @@ set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
 file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS src/messages/*.toml src/client/text/*.po)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src/messages/catalogues.py)
 execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
+include(cmake/CredentialNames.cmake)
 include_directories(${HANSA_GENERATED})
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/url_password.hpp"
 #include "src/api/job_remarks.hpp"
 
 namespace hansa::gateway {
@@ -17,8 +18,6 @@ constexpr std::string_view secret_parts[] = {
     "api_key",   "apikey",     "access_key", "accesskey", "private_key", "access_token",
     "api_token", "auth_token", "tf_token_",  "bearer",    "webhook",     "connection_string"};
 
-using VariableNames = std::set<std::string_view>;
-
 // Calls `visit` with each longest run of the characters that `belongs` accepts.
 template <class Belongs, class Visit>
 void for_each_word(std::string_view text, Belongs belongs, Visit visit) {
@@ -27,30 +26,6 @@ void for_each_word(std::string_view text, Belongs belongs, Visit visit) {
     visit(std::string_view(at, end));
     at = end;
   }
-}
-
-VariableNames unnamed_secrets(const JobPayload& payload) {
-  VariableNames names;
-  for (const auto& [name, value] : payload.environment) {
-    if (!value.empty() && is_secret_variable(name)) names.insert(name);
-  }
-  if (const auto named = payload.environment.find(export_variable); named != payload.environment.end())
-    for_each_word(
-        named->second, [](char c) { return c != ','; }, [&](auto name) { names.erase(name); });
-  return names;
-}
-
-// Empty when script and arguments name none of them.
-std::string one_named_by(const JobPayload& payload, const VariableNames& names) {
-  std::string found;
-  const auto is_of_name = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
-  const auto note = [&](auto word) {
-    if (found.empty() && names.contains(word)) found = word;
-  };
-  for_each_word(payload.script, is_of_name, note);
-  for (const auto& variant : payload.variants) for_each_word(variant.script, is_of_name, note);
-  for (const auto& argument : payload.arguments) for_each_word(argument, is_of_name, note);
-  return found;
 }
 
 }  // namespace
@@ -64,12 +39,40 @@ bool is_secret_variable(std::string_view name) {
                      [&](auto part) { return lower.find(part) != lower.npos; });
 }
 
-void settle_secrets(bool withholds, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs) {
-  const auto names = unnamed_secrets(payload);
-  if (names.empty()) return;
-  if (!withholds) return remark_on_secrets_sent({names.begin(), names.end()}, request);
-  request.home.edit().withheld = {names.begin(), names.end()};
-  if (const auto named = one_named_by(payload, names); !named.empty()) {
+std::vector<std::string> unnamed_secrets(const JobPayload& payload, Withholding level) {
+  if (level == Withholding::nothing) return {};
+  std::set<std::string_view> names;
+  for (const auto& [name, value] : payload.environment) {
+    if (value.empty()) continue;
+    if (is_secret_variable(name) || (level == Withholding::credentials && has_url_password(value))) names.insert(name);
+  }
+  if (const auto named = payload.environment.find(export_variable); named != payload.environment.end())
+    for_each_word(
+        named->second, [](char c) { return c != ','; }, [&](auto name) { names.erase(name); });
+  return {names.begin(), names.end()};
+}
+
+std::string secret_named_by(const JobPayload& payload, const std::vector<std::string>& names) {
+  if (names.empty()) return {};
+  std::string found;
+  const auto is_of_name = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
+  const auto note = [&](auto word) {
+    if (found.empty() && std::binary_search(names.begin(), names.end(), word)) found = word;
+  };
+  for_each_word(payload.script, is_of_name, note);
+  for (const auto& variant : payload.variants) for_each_word(variant.script, is_of_name, note);
+  for (const auto& argument : payload.arguments) for_each_word(argument, is_of_name, note);
+  return found;
+}
+
+void settle_secrets(Withholding level, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs) {
+  auto sent = unnamed_secrets(payload, Withholding::credentials);
+  if (sent.empty()) return;
+  const auto withheld = unnamed_secrets(payload, level);
+  std::erase_if(sent, [&](const auto& name) { return std::ranges::binary_search(withheld, name); });
+  if (!sent.empty()) remark_on_secrets_sent(sent, request);
+  if (!withheld.empty()) request.home.edit().withheld = withheld;
+  if (const auto named = secret_named_by(payload, withheld); !named.empty()) {
     needs.home = true;
     remark_on_secret_named(named, request);
   }

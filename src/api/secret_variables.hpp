@@ -1,16 +1,23 @@
-// Variables whose names suggest a key or a password. docs/users/command.md lists the patterns.
+// Variables that may hold a key or a password. docs/users/credentials.md lists the patterns.
 #pragma once
 
 #include <string_view>
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/withholding.hpp"
 
 namespace hansa::gateway {
 
 bool is_secret_variable(std::string_view name);
 
-// For those that --export does not name. A site that withholds them notes their names in the job's JobHome, and keeps
-// a script at home that names one. Any other site only leaves a remark.
-void settle_secrets(bool withholds, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs);
+// The names of the variables that a site withholds at this level, unless --export names them; in order.
+std::vector<std::string> unnamed_secrets(const JobPayload& payload, Withholding level);
+
+// The first of these sorted names that the job's scripts or arguments mention, or an empty text.
+std::string secret_named_by(const JobPayload& payload, const std::vector<std::string>& names);
+
+// The site notes the names of those that it withholds in the job's JobHome, and keeps a script at home that names one.
+// For those that it sends, it leaves a remark.
+void settle_secrets(Withholding level, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs);
 
 }  // namespace hansa::gateway

@@ -6,7 +6,7 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET GLOBAL libsodium)
 hansa_library(hansa_bundle
   SOURCES files.cpp file_time.cpp chunk.cpp beneath.cpp paths.cpp inputs/link_rewrite.cpp stream_path.cpp glob.cpp
     manifest_check.cpp manifest_size.cpp tar.cpp tree_walk.cpp inputs/ignore_rules.cpp inputs/ignore_files.cpp
-    inputs/ignored_output.cpp
+    inputs/ignored_output.cpp inputs/credentials.cpp
     inputs/find_inputs.cpp pack.cpp inputs/pack_inputs.cpp unpack.cpp shared_chunks.cpp inputs/submission_folder.cpp
     merge/write_back.cpp merge/self_running_files.cpp merge/git_settings.cpp buffer.cpp hash_lanes.cpp
     merge/file_blocks.cpp merge/file_edits.cpp folder_changes.cpp merge/git_index.cpp merge/tool_settings.cpp links_and_holes.cpp

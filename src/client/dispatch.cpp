@@ -82,8 +82,11 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
   auto address = chosen_daemon();
   if (!address) return fail(address.error());
   Daemon daemon(std::move(*address), &*args);
-  Context context{
-      .daemon = daemon, .coloured = wants_colour(), .all = std::move(arguments), .has_slurms_name = has_slurms_name};
+  Context context{.daemon = daemon,
+                  .coloured = wants_colour(),
+                  .all = std::move(arguments),
+                  .has_slurms_name = has_slurms_name,
+                  .command = verb.is_alias ? speaker() : command_of(verb)};
   const auto outcome = verb.run(context, *args);
   if (outcome) return *outcome;
   const int code = fail(outcome.error(), &verb);

@@ -112,6 +112,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.billing.legal_name = options.legal_name;
   // Stricter than the defaults, which sites of release 0.1.0 rely on.
   config.withhold_secrets = true;
+  config.withhold_credentials = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.platform.passwords = true;

@@ -188,6 +188,10 @@ std::vector<Setting> file_settings() {
           {"", "withhold_secrets",
            "Keep variables such as HF_TOKEN from other sites, unless --export names them. hansa init turns it on."},
           HANSA_AT(withhold_secrets)),
+      switch_setting({"", "withhold_credentials",
+                      "With withhold_secrets, also keep back passwords in URLs, and files with keys that --workdir or "
+                      "--input select, unless the user names them. hansa init turns it on."},
+                     HANSA_AT(withhold_credentials)),
       word_setting(
           {"", "travel",
            "Which jobs may leave this site: all that need nothing of it, or only those whose users ask for it."},

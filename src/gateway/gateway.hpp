@@ -17,6 +17,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "hansa/types/withholding.hpp"
 #include "src/gateway/access/billing_access.hpp"
 #include "src/gateway/access/home_access.hpp"
 #include "src/gateway/access/page_access.hpp"
@@ -77,7 +78,7 @@ struct GatewayOptions {
   TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
-  bool withholds_secrets = false;
+  Withholding withholds = Withholding::nothing;
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};

@@ -71,7 +71,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .tokens = options_.tokens,
                .audit = options_.audit,
                .settle_home = options_.settle_home,
-               .withholds_secrets = options_.withholds_secrets,
+               .withholds = options_.withholds,
                .travel_on_request = options_.travel_on_request,
                .images = options_.images,
                .page = options_.page,

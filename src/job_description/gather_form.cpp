@@ -25,13 +25,12 @@ Status apply_hansa_lines(const std::vector<DirectiveLine>& lines, const std::str
   return success();
 }
 
-// --ignore-pbs counts wherever it stands. What else is wrong there is said in its turn.
-bool ignores_other_lines(const Work& work, const SubmitForm& of_script,
-                         const std::function<Status(SubmitForm&)>& command_line) {
-  SubmitForm later;
-  (void)apply_sbatch_variables(work.environment, later);
-  (void)command_line(later);
-  return of_script.manner.ignore_pbs || later.manner.ignore_pbs;
+// What is wrong there is said in its turn, when the options are applied over those of the script.
+std::shared_ptr<const SubmitForm> typed_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line) {
+  auto typed = std::make_shared<SubmitForm>();
+  (void)apply_sbatch_variables(work.environment, *typed);
+  (void)command_line(*typed);
+  return typed;
 }
 
 // A script's own lines are in its encoding. What they give only for people to read must not keep it from running.
@@ -46,21 +45,20 @@ std::set<std::string> images_named_in(const SubmitForm& form) {
   return names;
 }
 
-void note_images_of_script(const std::function<Status(SubmitForm&)>& command_line, SubmitForm& form) {
-  SubmitForm typed;
-  (void)command_line(typed);
+void note_images_of_script(SubmitForm& form) {
   form.images_of_files = images_named_in(form);
-  for (const auto& name : images_named_in(typed)) form.images_of_files.erase(name);
+  for (const auto& name : images_named_in(*form.typed)) form.images_of_files.erase(name);
 }
 
 }  // namespace
 
 Result<SubmitForm> gather_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line) {
   SubmitForm form;
+  form.typed = typed_form(work, command_line);
   const auto directives = read_directives(work.script, work.source);
   if (!directives) return directives.error();
   if (auto applied = apply_sbatch_lines(directives->sbatch, work.source, form); !applied) return applied.error();
-  if (!ignores_other_lines(work, form, command_line)) {
+  if (!form.manner.ignore_pbs && !form.typed->manner.ignore_pbs) {
     if (auto applied = apply_other_lines(*directives, work.source, form); !applied) return applied.error();
   }
   show_labels(form);
@@ -71,7 +69,7 @@ Result<SubmitForm> gather_form(const Work& work, const std::function<Status(Subm
   form.container_mounts_of_script = form.container_mounts.size();
   if (auto applied = command_line(form); !applied) return applied.error();
   for (auto i = mounts_of_script; i < form.mounts.size(); ++i) form.mounts[i].has_consent = true;
-  note_images_of_script(command_line, form);
+  note_images_of_script(form);
   if (form.name.empty() && !form.is_named) form.name = shown_as_utf8(work.default_name);
   return form;
 }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -137,6 +138,10 @@ struct SubmitForm {
   std::vector<std::string> left_out;            // options that no host applies: "--nice"
   SubmitManner manner;
 
+  // Every option as the command line and the SBATCH_ variables alone set it. Null if no script was read for options.
+  std::shared_ptr<const SubmitForm> typed;
+
+  const SubmitForm& only_typed() const { return typed ? *typed : *this; }
   bool names_files() const { return !inputs.empty() || !workdir.empty() || !outputs.empty() || !checkpoint.empty(); }
 };
 

@@ -1,11 +1,14 @@
 #include "src/job_description/submit_json.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/option_texts.hpp"
+#include "hansa/types/url_password.hpp"
 #include "src/api/json_script.hpp"
 #include "src/api/launch_labels.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/job_description/variant_options.hpp"
 
 namespace hansa::client {
@@ -48,10 +51,11 @@ void add_files(const SubmitForm& form, Json& json) {
   if (!form.stderr_path.empty()) json["stderr_path"] = form.stderr_path;
 }
 
-std::map<std::string, std::string> environment_to_send(const Work& work, const SubmitForm& form) {
-  auto environment = exported(form.export_words, work.environment);
-  if (const auto marker = export_marker(form.export_words); !marker.empty()) environment["HANSA_EXPORT"] = marker;
-  return environment;
+bool has_value(const char* const* environment, const std::string& name, const std::string& value) {
+  for (; *environment != nullptr; ++environment) {
+    if (std::string_view(*environment).starts_with(name) && *environment == name + "=" + value) return true;
+  }
+  return false;
 }
 
 Json spread_json(const Spread& spread) {
@@ -64,6 +68,25 @@ Json spread_json(const Spread& spread) {
 }
 
 }  // namespace
+
+// A site sends the secrets that HANSA_EXPORT names, so a directive must not put one of the user's there.
+std::map<std::string, std::string> variables_to_send(const Work& work, const SubmitForm& form) {
+  auto variables = exported(form.export_words, work.environment);
+  const auto typed = split(export_marker(form.only_typed().export_words), ',');
+  const auto is_untyped_secret = [&](const std::string& name) {
+    const auto variable = variables.find(name);
+    return variable != variables.end() && std::ranges::count(typed, name) == 0 &&
+           (gateway::is_secret_variable(name) || has_url_password(variable->second)) &&
+           has_value(work.environment, name, variable->second);
+  };
+  std::string marker;
+  for (const auto& name : split(export_marker(form.export_words), ',')) {
+    if (!is_untyped_secret(name)) marker.append(marker.empty() ? "" : ",").append(name);
+  }
+  if (is_untyped_secret("HANSA_TOKEN")) variables.erase("HANSA_TOKEN");  // it would open the user's whole account
+  if (!marker.empty()) variables["HANSA_EXPORT"] = marker;
+  return variables;
+}
 
 Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   Json json{{"nodes", shape.nodes}, {"cores_per_node", shape.cores}};
@@ -136,7 +159,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!work.script.empty()) gateway::add_script(json, work.script);
   if (!work.arguments.empty()) json["arguments"] = work.arguments;
   json.get_ref<Json::object_t&>().reserve(json.size() + 16);  // to grow, it would copy script and environment
-  json["environment"] = environment_to_send(work, form);
+  json["environment"] = variables_to_send(work, form);
   if (!form.variants.empty()) json["variants"] = variants_json(form);
   if (form.travel == "always" || form.travel == "never") json["needs"]["travel"] = form.travel;
   add_files(form, json);

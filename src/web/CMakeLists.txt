@@ -19,6 +19,7 @@ add_custom_command(OUTPUT ${page}/page_files.cpp
   COMMAND npm run --silent build
   COMMAND ${CMAKE_COMMAND} -P embed.cmake
   DEPENDS ${page_sources} ${page}/generated/reasons.ts ${page}/generated/remarks.ts ${page}/generated/openapi.d.ts
+    ${page}/generated/credential_names.ts
   WORKING_DIRECTORY ${page})
 hansa_library(hansa_web SOURCES ${page}/page_files.cpp)
 target_compile_options(hansa_web PRIVATE -Wno-overlength-strings)

@@ -164,7 +164,8 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.callers = {.show_all_jobs = config.show_jobs == "all",
                      .tokens_are_local_users = config.tokens_are_local_users};
   options.http_hosts = config.http_hosts;
-  options.withholds_secrets = config.withhold_secrets;
+  if (config.withhold_secrets)
+    options.withholds = config.withhold_credentials ? Withholding::credentials : Withholding::secret_names;
   options.travel_on_request = config.travel == "on_request";
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;

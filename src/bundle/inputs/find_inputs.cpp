@@ -117,9 +117,14 @@ class Finder {
     return glob.pattern().find("**") == std::string::npos && glob.may_match_beneath(link);
   }
 
+  bool is_withheld(const std::string& path, const std::string& real) const {
+    return options_.withholds && options_.withholds(path, real);
+  }
+
   void add(ManifestEntry entry, const Place& place) {
     if (entry.path.ends_with("logins") && is_sign_in_file(place.on_disk(entry.path)))
       return found_.left_out.push_back({entry.path, about_file(entry.path, ReasonCode::input_is_sign_in)});
+    if (entry.kind == EntryKind::file && is_withheld(entry.path, place.on_disk(entry.path))) return;
     if (!place.below.empty() && entry.kind == EntryKind::file) found_.followed[entry.path] = place.on_disk(entry.path);
     bytes_ += entry.size_bytes;
     found_.entries.push_back(std::move(entry));
@@ -186,6 +191,7 @@ class Finder {
     if (!link.selected) return;
     if (!S_ISREG(facts.st_mode))
       return leave_out(link, {ReasonCode::link_target_special, {{"target", in_quotes(target)}}});
+    if (is_withheld(entry.path, target)) return;
     entry.size_bytes = static_cast<std::uint64_t>(facts.st_size);
     if (!has_room(1, entry.size_bytes))
       return leave_out(link, {ReasonCode::link_target_too_large, {{"target", in_quotes(target)}}});

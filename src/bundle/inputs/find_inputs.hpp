@@ -37,6 +37,8 @@ struct InputOptions {
   bool in_use = false;     // others write here: files are taken as they are found, and those that went are left out
   std::function<bool(const std::string& path, bool is_folder)> stays = {};  // whatever the ignore files say
   bool reads_ignore_files = true;
+  // Is asked about each selected file, with its path in the bundle and its real path.
+  std::function<bool(const std::string& path, const std::string& real)> withholds = {};
 };
 
 struct FoundInputs {

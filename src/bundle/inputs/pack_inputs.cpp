@@ -54,21 +54,6 @@ std::string relative_to(const std::string& base, const std::string& input) {
   return path.lexically_normal().generic_string();
 }
 
-Result<std::vector<Glob>> parse_inputs(const std::string& base, const std::vector<std::string>& inputs) {
-  std::vector<Glob> globs;
-  for (const auto& input : inputs) {
-    const auto relative = relative_to(base, input);
-    if (relative.empty() || leads_out(relative)) {
-      return refusal({ReasonCode::input_outside_folder, {{"path", in_quotes(input)}, {"folder", in_quotes(base)}}});
-    }
-    if (relative == "." || relative == "./") return std::vector<Glob>{};  // the folder itself: everything
-    auto glob = Glob::parse(relative);
-    if (!glob.ok()) return glob.error();
-    globs.push_back(std::move(glob).value());
-  }
-  return globs;
-}
-
 Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& globs, const InputOptions& options,
                           ChunkSink& sink) {
   auto found = find_inputs(base, globs, options);
@@ -96,6 +81,21 @@ Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& glob
 }
 
 }  // namespace
+
+Result<std::vector<Glob>> parse_inputs(const std::string& base, const std::vector<std::string>& inputs) {
+  std::vector<Glob> globs;
+  for (const auto& input : inputs) {
+    const auto relative = relative_to(base, input);
+    if (relative.empty() || leads_out(relative)) {
+      return refusal({ReasonCode::input_outside_folder, {{"path", in_quotes(input)}, {"folder", in_quotes(base)}}});
+    }
+    if (relative == "." || relative == "./") return std::vector<Glob>{};  // the folder itself: everything
+    auto glob = Glob::parse(relative);
+    if (!glob.ok()) return glob.error();
+    globs.push_back(std::move(glob).value());
+  }
+  return globs;
+}
 
 Result<PackedInputs> pack_folder(const std::string& folder, const InputOptions& options, ChunkSink& sink) {
   return pack(folder, {}, options, sink);

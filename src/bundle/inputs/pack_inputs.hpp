@@ -22,6 +22,9 @@ struct PackedInputs {
   std::vector<Refused> left_out;
 };
 
+// The values of `--input` as globs below `base`. The list is empty if one of them names all of that folder.
+Result<std::vector<Glob>> parse_inputs(const std::string& base, const std::vector<std::string>& inputs);
+
 // All of a folder (`--workdir`).
 Result<PackedInputs> pack_folder(const std::string& folder, const InputOptions& options, ChunkSink& sink);
 

@@ -1,61 +1,8 @@
 #include "src/bundle/inputs/submission_folder.hpp"
 
-#include <algorithm>
 #include <filesystem>
 
 namespace hansa::staging {
-namespace {
-
-// A slash stands where a name begins or ends.
-constexpr std::string_view secret_names[] = {"/.ssh/",
-                                             "/.gnupg/",
-                                             "/.aws/",
-                                             "/.azure/",
-                                             "/.kube/",
-                                             "/.docker/",
-                                             "/.aliyun/",
-                                             "/.oci/",
-                                             "/.globus/",
-                                             "/.gcloud/",
-                                             "/.tccli/",
-                                             "/.password-store/",
-                                             "/.netrc/",
-                                             "/.pgpass/",
-                                             "/.git-credentials/",
-                                             "/.pypirc/",
-                                             "/.npmrc/",
-                                             "/.s3cfg/",
-                                             "/.boto/",
-                                             "/.ossutilconfig/",
-                                             "/.obsutilconfig/",
-                                             "/.cos.conf/",
-                                             "/.vault-token/",
-                                             "/.Xauthority/",
-                                             "/.bash_history/",
-                                             "/.zsh_history/",
-                                             "/.env/",
-                                             "/.config/gcloud/",
-                                             "/.config/rclone/",
-                                             "/.config/gh/",
-                                             "/.config/hansa/",
-                                             "/hansa/logins/",
-                                             "/hansa/sent-jobs/",
-                                             "huggingface/token/",
-                                             "/id_rsa",
-                                             "/id_dsa",
-                                             "/id_ecdsa",
-                                             "/id_ed25519",
-                                             ".pem/",
-                                             ".p12/",
-                                             ".keytab/"};
-
-}  // namespace
-
-bool holds_secrets(std::string_view path) {
-  const auto framed = "/" + std::string(path) + "/";
-  return std::any_of(std::begin(secret_names), std::end(secret_names),
-                     [&](auto name) { return framed.find(name) != std::string::npos; });
-}
 
 bool is_sign_in_file(const std::string& path) {
   std::error_code ignored;
@@ -88,8 +35,9 @@ std::string why_folder_stays(const std::string& folder, const std::string& users
 
 InputOptions travel_options(const std::string& folder, const BundleLimits& limits) {
   const auto stays = [folder](const std::string& path, bool is_folder) {
+    const auto on_disk = folder + "/" + path;
     return holds_secrets(path) || path.find(partial_prefix) != std::string::npos ||
-           (is_folder && (is_folder_of_site(folder + "/" + path) || is_python_environment(folder + "/" + path)));
+           (is_folder ? is_folder_of_site(on_disk) || is_python_environment(on_disk) : holds_git_password(on_disk));
   };
   return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .in_use = true, .stays = stays};
 }

@@ -4,15 +4,13 @@
 #include <string>
 #include <string_view>
 
+#include "src/bundle/inputs/credentials.hpp"
 #include "src/bundle/inputs/find_inputs.hpp"
 
 namespace hansa::staging {
 
 // A result has a name that begins so until it is whole.
 inline constexpr std::string_view partial_prefix = ".hansa-part-";
-
-// Keys and passwords, by the names under which common programs keep them. The path is relative.
-bool holds_secrets(std::string_view path);
 
 // Whether the path on this machine leads to the file of `hansa login`. That stays even where its user names the files.
 bool is_sign_in_file(const std::string& path);

@@ -26,10 +26,16 @@ bool is_there(const fs::path& path) {
   return type != fs::file_type::not_found && type != fs::file_type::none;
 }
 
-bool holds_harmful_settings(const fs::path& file) {
-  if (type_at(file) != fs::file_type::regular) return is_there(file);
+// One byte more than git's settings may have.
+std::string beginning_of(const fs::path& file) {
   std::string text(git_settings_bytes_max + 1, '\0');
   text.resize(static_cast<std::size_t>(std::ifstream(file).read(text.data(), std::ssize(text)).gcount()));
+  return text;
+}
+
+bool holds_harmful_settings(const fs::path& file) {
+  if (type_at(file) != fs::file_type::regular) return is_there(file);
+  const auto text = beginning_of(file);
   return text.size() > git_settings_bytes_max || harmless_git_settings(text).lines_left_out > 0;
 }
 
@@ -97,6 +103,19 @@ ResultRisk SelfRunningFiles::risk_of(const fs::path& path, EntryKind kind) {
   }
   if (!is_strict_ || name != ".git" || kind == EntryKind::folder) return ResultRisk::none;
   return kind == EntryKind::file ? ResultRisk::git_pointer : ResultRisk::runs;
+}
+
+std::vector<std::string> self_running_among(const fs::path& folder, const Manifest& results) {
+  SelfRunningFiles files(folder, true);
+  std::vector<std::string> paths;
+  for (const auto& entry : results.entries) {
+    const auto risk = entry.kind == EntryKind::folder ? ResultRisk::none : files.risk_of(entry.path, entry.kind);
+    const auto on_disk = folder / entry.path;
+    if (risk == ResultRisk::runs || (risk == ResultRisk::git_settings && holds_harmful_settings(on_disk)) ||
+        (risk == ResultRisk::git_pointer && !points_inside(entry.path, beginning_of(on_disk))))
+      paths.push_back(entry.path);
+  }
+  return paths;
 }
 
 bool points_inside(const fs::path& path, std::string_view text) {

@@ -41,6 +41,9 @@ class SelfRunningFiles {
   std::map<std::string, Repository> known_;
 };
 
+// The paths of those among results that have been written into `folder` as they are.
+std::vector<std::string> self_running_among(const std::filesystem::path& folder, const Manifest& results);
+
 // Whether the text of the file .git at `path` names a place within the folder, as that of a submodule does.
 bool points_inside(const std::filesystem::path& path, std::string_view text);
 

@@ -66,6 +66,7 @@ VolumeSource source_for_volume(const FileRoot& root) {
   const auto stays = [root, ignored](const std::string& path, bool is_folder) {
     const auto on_disk = join_paths(root.folder(), path);
     if (!root.holds(path, is_folder) || holds_secrets(on_disk) || path.find(partial_prefix) != path.npos) return true;
+    if (holds_git_password(on_disk)) return true;
     if (root.mount.is_file) return false;
     std::error_code error;
     return ignored->ignores(path, is_folder) ||

@@ -18,6 +18,7 @@ struct Context {
   bool coloured = false;         // standard output is a terminal that wants it
   std::vector<std::string> all;  // the verb's arguments as they came
   bool has_slurms_name = false;  // tools call it so, and parse its answers strictly
+  std::string command = {};      // as it was called: "hansa submit", "sbatch"
 };
 
 // The exit code of the command, or what to say on standard error.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/translation.hpp"
+#include "src/bundle/files.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/table.hpp"
@@ -23,6 +24,14 @@ void append(const std::string& task, const std::vector<std::string>& sentences, 
 
 std::string count_of(std::size_t count, const char* what) {
   return tr(count == 1 ? N_("{} {}") : N_("{} {}s"), std::to_string(count), tr(what));
+}
+
+std::string some_paths(const std::vector<std::string>& paths) {
+  constexpr std::size_t named_max = 10;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(paths.size(), named_max); ++i)
+    text.append(i > 0 ? ", " : "").append(staging::in_quotes(paths[i]));
+  return paths.size() > named_max ? text + tr(" and {} more", std::to_string(paths.size() - named_max)) : text;
 }
 
 void say_some(const std::vector<std::string>& sentences, const std::string& before) {

@@ -10,7 +10,8 @@
 
 namespace hansa::client {
 
-std::string count_of(std::size_t count, const char* what);  // "3 files"
+std::string count_of(std::size_t count, const char* what);      // "3 files"
+std::string some_paths(const std::vector<std::string>& paths);  // "'a', 'b' and 7 more"
 
 // On standard error, a line each; of many the first.
 void say_some(const std::vector<std::string>& sentences, const std::string& before = "");

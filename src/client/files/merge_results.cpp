@@ -40,6 +40,14 @@ struct WatchedChunks final : staging::ChunkSource {
   Status link = success();
 };
 
+// A merge follows no link on the way to a relative path, so a link that the job has made can't lead its log outside.
+std::string place_inside(const std::string& folder, const std::filesystem::path& file) {
+  std::error_code error;
+  const auto place = (std::filesystem::weakly_canonical(file.parent_path(), error) / file.filename())
+                         .lexically_relative(std::filesystem::weakly_canonical(folder, error));
+  return place.empty() || staging::leads_out(place.native()) ? file.filename() : place;
+}
+
 // What the site says of the job must not lead a stream to another folder.
 std::string file_of_stream(const std::string& pattern, const SentJob& sent, nlohmann::json job) {
   if (pattern.empty() || pattern == "/dev/null" || !sent.home.has_folder()) return {};
@@ -47,7 +55,8 @@ std::string file_of_stream(const std::string& pattern, const SentJob& sent, nloh
   auto name = expand_file_name(pattern, job);
   const auto own = pattern + (pattern.find("%x") == std::string::npos ? "" : sent.name);
   if (std::ranges::count(name, '/') > std::ranges::count(own, '/')) std::ranges::replace(name, '/', '_');
-  return (std::filesystem::path(sent.home.start_folder) / name).lexically_normal();
+  const auto file = (std::filesystem::path(sent.home.start_folder) / name).lexically_normal();
+  return std::ranges::count(sent.logs_inside, pattern) > 0 ? place_inside(sent.home.folder, file) : file.string();
 }
 
 Result<staging::WriteBack> plan_merge(const SentJob& sent, const nlohmann::json& job, const nlohmann::json& outputs) {

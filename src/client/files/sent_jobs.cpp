@@ -51,7 +51,7 @@ std::string folder_of_sent_job(const std::string& id) {
 
 Status keep_sent_job(const std::string& id, const SentJob& job) {
   forget_old_sent_jobs();
-  nlohmann::ordered_json record{{"mounts", gateway::mounts_json({.home = job.home})}};
+  nlohmann::ordered_json record{{"mounts", gateway::mounts_json({.home = job.home})}, {"logs_inside", job.logs_inside}};
   visit_sent_job(job, [&](const char* name, const auto& field) { record[name] = field; });
   const auto folder = folder_of_sent_job(id);
   if (const auto made = staging::make_folder(folder); !made) return made.error();
@@ -70,6 +70,7 @@ Result<SentJob> find_sent_job(const std::string& id) {
     if (!gateway::read_mounts(record.at("mounts"), request).empty()) return unknown;
     SentJob job{.home = *request.home};
     visit_sent_job(job, [&](const char* name, auto& field) { record.at(name).get_to(field); });
+    job.logs_inside = record.value("logs_inside", job.logs_inside);  // release 0.4.0 wrote none
     job.home.users_home = from_environment("HOME");
     return job;
   } catch (const nlohmann::json::exception&) {

@@ -19,6 +19,7 @@ struct SentJob {
   bool appends_streams = false;
   std::vector<std::string> appended_names{};  // as in WriteBack
   std::vector<std::string> earlier{};         // the jobs that it waits for
+  std::vector<std::string> logs_inside{};     // the patterns of the logs that must not leave the folder
 };
 
 // Of a job or an array, by its id: "wujiang-1042". It also holds the notes of its merges.

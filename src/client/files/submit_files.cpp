@@ -13,6 +13,7 @@
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 #include "src/client/files/fetch_report.hpp"
+#include "src/client/files/input_credentials.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
 
@@ -36,12 +37,31 @@ std::string below(const std::string& base, const std::string& workdir) {
   return text == "." ? "" : text;
 }
 
+// What --workdir and --input select.
+struct InputChoice {
+  std::string base;
+  std::vector<std::string> inputs;  // empty: all of the base
+  std::string start;                // the folder below the base in which the job starts
+};
+
+Result<InputChoice> choose_inputs(const SubmitForm& form) {
+  if (form.inputs.empty()) return InputChoice{.base = form.workdir};
+  InputChoice choice{.base = current_folder(), .inputs = form.inputs};
+  if (form.workdir.empty()) return choice;
+  choice.start = below(choice.base, form.workdir);
+  if (staging::leads_out(choice.start)) {
+    return usage_error(
+        tr("--workdir '{}' is outside the current folder, where the paths of --input begin: change to a folder that "
+           "holds both",
+           form.workdir));
+  }
+  choice.inputs.push_back(choice.start.empty() ? "." : choice.start);
+  return choice;
+}
+
 // What the daemon takes. One of release 0.1.0 doesn't say: then what it takes by default, and no shared chunks.
-Result<staging::InputOptions> ask_limits(Daemon& daemon) {
+staging::InputOptions limits_in(const nlohmann::json& answer) {
   staging::BundleLimits limits;
-  const auto reply = daemon.ask({.target = "/v1/version"});
-  if (!reply) return reply.error();
-  const auto answer = nlohmann::json::parse(reply->body, nullptr, false);
   const auto told = answer.is_object() && answer.contains("limits") ? answer["limits"] : nlohmann::json();
   const auto either = [&](const char* field, auto otherwise) {
     return static_cast<decltype(otherwise)>(number_of(told, field, static_cast<double>(otherwise)));
@@ -76,30 +96,25 @@ void tell(const staging::PackedInputs& packed) {
 
 Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
   if (form.inputs.empty() && form.workdir.empty()) return Bundle{};
-  const auto here = current_folder();
-  auto inputs = form.inputs;
-  auto start = inputs.empty() || form.workdir.empty() ? std::string() : below(here, form.workdir);
-  if (staging::leads_out(start)) {
-    return usage_error(
-        tr("--workdir '{}' is outside the current folder, where the paths of --input begin: change to a folder that "
-           "holds both",
-           form.workdir));
-  }
-  if (!start.empty()) inputs.push_back(start);
-  const auto allowed = ask_limits(daemon);
-  if (!allowed) return allowed.error();
-  auto options = *allowed;
+  auto choice = choose_inputs(form);
+  if (!choice) return choice.error();
+  const auto reply = daemon.ask({.target = "/v1/version"});
+  if (!reply) return reply.error();
+  const auto answer = nlohmann::json::parse(reply->body, nullptr, false);
+  InputCredentials credentials(form, choice->base, flag_of(object_of(answer, "withholds"), "credentials"));
+  auto options = limits_in(answer);
   options.links = link_policy(form.links);
   options.strict = form.strict;
+  options.withholds = std::bind_front(&InputCredentials::withholds, &credentials);
   staging::NullSink nowhere;
-  const auto& base = inputs.empty() ? form.workdir : here;
-  auto packed = inputs.empty() ? staging::pack_folder(base, options, nowhere)
-                               : staging::pack_inputs(base, inputs, options, nowhere);
+  auto packed = choice->inputs.empty() ? staging::pack_folder(choice->base, options, nowhere)
+                                       : staging::pack_inputs(choice->base, choice->inputs, options, nowhere);
   if (!packed) return packed.error();
+  if (auto told = credentials.tell(); !told) return told.error();
   tell(*packed);
   return Bundle{.manifest = std::move(packed->manifest),
-                .base = base,
-                .workdir = std::move(start),
+                .base = std::move(choice->base),
+                .workdir = std::move(choice->start),
                 .followed = std::move(packed->followed)};
 }
 

@@ -9,8 +9,9 @@
 
 namespace hansa::client {
 
-// --workdir DIR alone: all of DIR, in which the job starts. --input PATH…: these of the current folder (and of DIR, if
-// given as well, in which the job then starts). Names on standard error what is left out, and which links are followed.
+// --workdir DIR alone: all of DIR, in which the job starts. --input PATH…: these of the current folder (and all of
+// DIR, if given as well, in which the job then starts). Names on standard error what is left out, which files may hold
+// keys, and which links are followed.
 Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form);
 
 // The list of files travels in one message with the job's script, arguments and environment, which have `text_bytes`.

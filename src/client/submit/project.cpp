@@ -29,13 +29,12 @@ bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
 }
 
-// An archive that a script names leaves unasked, as in release 0.3.0.
-std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std::string& of_project) {
+std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form) {
   std::vector<MountForm> files;
   for (const auto& image : form.images_of_files) {
     if (image.empty()) continue;
     auto named = images::parse_reference(image);
-    if (!named || !(image == of_project ? named->is_archive() : named->is_squash_file())) continue;
+    if (!named || !named->is_archive()) continue;
     if (named->path.starts_with("~/")) named->path.replace(0, 1, from_environment("HOME"));
     files.push_back({.source = real_path(named->path)});
   }
@@ -54,6 +53,8 @@ std::vector<std::string> sites_that_share(const std::vector<Finding>& files, con
   return names;
 }
 
+}  // namespace
+
 std::string as_shell_word(const std::string& word) {
   if (!word.empty() && word.find_first_of(" \t\"'`$&|;<>()*?[]{}~#!\\") == word.npos) return word;
   std::string text = "'";
@@ -61,7 +62,14 @@ std::string as_shell_word(const std::string& word) {
   return text + "'";
 }
 
-}  // namespace
+bool is_private_folder(const std::string& folder) {
+  return !staging::why_folder_stays(folder, from_environment("HOME")).empty();
+}
+
+bool covers(const Consent& consent, const std::string& real, bool is_written) {
+  return std::ranges::any_of(
+      consent, [&](const auto& given) { return path_is_within(real, given.first) && (given.second || !is_written); });
+}
 
 Result<Project> Project::of_current_folder() {
   Project project;
@@ -95,7 +103,7 @@ Status Project::complete(SubmitForm& form) const {
 }
 
 std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
-  const auto image_files = image_files_to_agree_to(form, file_.image);
+  const auto image_files = image_files_to_agree_to(form);
   if (form.mounts.empty() && image_files.empty()) return {};
   auto consent = recorded();
   for (const auto& mount : form.mounts) {
@@ -103,24 +111,22 @@ std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
   }
   const auto may_leave_site = [&](const MountForm& mount) {
     const auto real = real_path(mount.source);
-    const auto covers = [&](const auto& given) {
-      return path_is_within(real, given.first) && (given.second || !mount.writable);
-    };
-    return mount.source.empty() || is_called_in_copy() || std::ranges::any_of(consent, covers) || travels_anyway(real);
+    return mount.source.empty() || is_called_in_copy() || covers(consent, real, mount.writable) || travels_anyway(real);
   };
   std::vector<MountForm> lacking;
   for (auto mount = form.mounts.begin(); mount != form.mounts.end(); ++mount) {
     const bool is_replaced = std::ranges::count(mount + 1, form.mounts.end(), mount->path, &MountForm::path) > 0;
     mount->has_consent = is_replaced || may_leave_site(*mount);
     const auto real = real_path(mount->source);
-    mount->is_of_folder = mount->has_consent && !real.empty() && std::ranges::none_of(consent, [&](const auto& each) {
-                            return path_is_within(real, each.first);
-                          });
+    mount->is_of_folder = mount->has_consent && !real.empty() && !covers(consent, real, false);
     if (!mount->has_consent) lacking.push_back(*mount);
   }
   for (const auto& image : image_files) {
-    if (path_exists(image.source) && !may_leave_site(image) && !path_is_within(image.source, current_))
-      lacking.push_back(image);
+    // An image in the folder goes although .hansaignore names it, since that only spares the copy of a large file.
+    const bool is_of_folder = path_is_within(image.source, current_) && !is_private_folder(current_);
+    const bool may_leave = staging::holds_secrets(image.source) ? covers(consent, image.source, false)
+                                                                : is_of_folder || may_leave_site(image);
+    if (path_exists(image.source) && !may_leave) lacking.push_back(image);
   }
   return lacking;
 }
@@ -146,6 +152,11 @@ Status Project::enforce_consent(Daemon& daemon, const Work& work, SubmitForm& fo
                     staging::in_quotes(form.unagreed_path), prepare_command(work)));
 }
 
+std::string Project::own_folder(const Work& work) const {
+  const auto of_script = staging::parent_of(real_path(std::filesystem::path(current_) / work.source));
+  return is_private_folder(current_) && path_is_within(of_script, current_) ? of_script : current_;
+}
+
 Status Project::record_consent(const std::vector<MountForm>& mounts) const {
   auto consent = recorded();
   for (const auto& mount : mounts) consent[shown_as_utf8(real_path(mount.source))] |= mount.writable;
@@ -169,7 +180,7 @@ std::string Project::record_path() const {
 }
 
 // A damaged record is no consent.
-Project::Consent Project::recorded() const {
+Consent Project::recorded() const {
   Consent consent;
   const auto paths = object_of(nlohmann::json::parse(small_text_file(record_path()), nullptr, false), "is_writable");
   for (const auto& entry : paths.items()) {
@@ -179,8 +190,7 @@ Project::Consent Project::recorded() const {
 }
 
 bool Project::travels_anyway(const std::string& path) const {
-  if (!path_is_within(path, current_) || !staging::why_folder_stays(current_, from_environment("HOME")).empty())
-    return false;
+  if (!path_is_within(path, current_) || is_private_folder(current_)) return false;
   staging::IgnoreFiles ignored(current_);
   std::error_code error;
   for (auto part = path; part != current_; part = staging::parent_of(part)) {

@@ -12,6 +12,13 @@
 
 namespace hansa::client {
 
+using Consent = std::map<std::string, bool>;  // by real path: whether results may be written there
+
+bool covers(const Consent& consent, const std::string& real, bool is_written);
+
+// A home folder, one that holds a home, one that all users share, or one with keys.
+bool is_private_folder(const std::string& folder);
+
 class Project {
  public:
   static Result<Project> of_current_folder();
@@ -27,19 +34,22 @@ class Project {
   // SubmitMounts keeps a job at home for a mount without that mark, or refuses it. This does the same for the image.
   Status enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const;
 
+  // The folder whose files a script may send unasked: the current one, or its own if the current one is a home folder.
+  std::string own_folder(const Work& work) const;
+
+  Consent recorded() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
   void forget_consent() const;
 
  private:
-  using Consent = std::map<std::string, bool>;  // by real path: whether results may be written there
-
   std::string record_path() const;
-  Consent recorded() const;
   bool travels_anyway(const std::string& path) const;
 
   std::string current_;
   ProjectFile file_;
 };
+
+std::string as_shell_word(const std::string& word);
 
 // "hansa prepare job.sh"
 std::string prepare_command(const Work& work);

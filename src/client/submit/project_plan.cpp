@@ -16,6 +16,7 @@
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/job_description/submit_json.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -110,12 +111,9 @@ class ProjectPlanner {
     JobPayload payload;
     payload.script = work_.script;
     payload.arguments = work_.arguments;
-    payload.environment = exported(form_.export_words, work_.environment);
-    payload.environment[export_variable] = export_marker(form_.export_words);
-    JobRequest request;
-    ScriptNeeds needs;
-    gateway::settle_secrets(true, payload, request, needs);
-    if (const auto name = request.home->options->secret_named; !name.empty())
+    payload.environment = variables_to_send(work_, form_);
+    const auto secrets = gateway::unnamed_secrets(payload, Withholding::credentials);
+    if (const auto name = gateway::secret_named_by(payload, secrets); !name.empty())
       plan_.obstacles.insert(tr("names the secret {} (--export=ALL,{} sends it)", name, name));
   }
 

@@ -13,6 +13,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/client/files/fetch_report.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
@@ -98,7 +99,7 @@ void SubmitFolder::look_at_files(SubmitForm& form) {
   options.stays = [this, stays = options.stays](const std::string& path, bool is_folder) {
     if (!mounted_.empty() && leaves_to_mount(path_ + "/" + path)) return true;
     if (!stays(path, is_folder)) return false;
-    if (secret_.empty() && staging::holds_secrets(path)) secret_ = path;
+    if (staging::holds_secrets(path) || staging::holds_git_password(path_ + "/" + path)) secrets_.push_back(path);
     return true;
   };
   auto found = staging::find_inputs(path_, {}, options);
@@ -123,7 +124,7 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) 
   if (!path_.empty()) job["folder"] = {{"path", path_}, {"bytes", bytes_}, {"stays", stays()}};
   if (!withholds_remarks() && path_.empty() && need.empty()) return;
   auto lines = withheld_remarks();
-  if (withholds_remarks() && !secret_.empty()) lines.push_back(secret_remark());
+  if (withholds_remarks() && !secrets_.empty()) lines.push_back(secret_remark());
   job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle())}};
 }
 
@@ -135,7 +136,7 @@ std::string SubmitFolder::obstacle() const {
 }
 
 std::string SubmitFolder::secret_remark() const {
-  return tr("files with keys never travel to another site, such as {}", staging::in_quotes(secret_));
+  return tr("files with keys never travel to another site, such as {}", some_paths(secrets_));
 }
 
 // Programs that ask for the number alone may read both streams as one: they are told only what may cost results or
@@ -157,8 +158,14 @@ void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, co
   const bool is_expected = met == "everywhere" || (!form.sites.empty() && (has_files || folder.empty()));
   const auto text = gateway::folder_remark(verdict, {.need = is_expected ? "" : need, .obstacle = obstacle()});
   if (verdict.travels && manner.parsable && (text.empty() || !form.sites.empty())) return;
-  if (!text.empty()) return remark(text);
-  if (!secret_.empty() && !has_files) remark(secret_remark());
+  if (!text.empty()) remark(text);
+  if (!secrets_.empty() && !has_files && verdict.travels) remark(secret_remark());
+}
+
+std::string start_folder_of(const SubmitForm& form, const std::string& folder) {
+  const auto start = form.passed_through.chdir.value_or(form.chdir);
+  std::error_code error;
+  return std::filesystem::path(folder) / (std::filesystem::exists(start, error) ? start : form.chdir);
 }
 
 }  // namespace hansa::client

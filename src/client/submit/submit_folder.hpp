@@ -42,9 +42,12 @@ class SubmitFolder {
   std::vector<ManifestEntry> files_;
   std::uint64_t bytes_ = 0;
   std::string why_it_stays_;
-  std::string secret_;  // the first that is left out
+  std::vector<std::string> secrets_;  // that are left out
   std::string link_outside_;
   std::vector<std::string> mounted_;
 };
+
+// Where a job from this folder starts, and so where the names of its logs begin.
+std::string start_folder_of(const SubmitForm& form, const std::string& folder);
 
 }  // namespace hansa::client

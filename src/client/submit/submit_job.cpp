@@ -14,10 +14,12 @@
 #include "src/client/files/sent_jobs.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/jobs/job_wait.hpp"
+#include "src/client/submit/consent_check.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/submit/submit_folder.hpp"
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/submit_needs.hpp"
+#include "src/client/submit/withheld_variables.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
@@ -154,16 +156,15 @@ bool names_rental(Daemon& daemon, const SubmitForm& form) {
 void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& form, JobHome home) {
   const auto id = text_of(nlohmann::json::parse(reply.body, nullptr, false), "id");
   const auto* usual_log = form.array.empty() ? "slurm-%j.out" : "slurm-%A_%a.out";
-  const auto start = form.passed_through.chdir.value_or(form.chdir);
   home.folder_id = lasting_folder_identity(home.folder);
-  home.start_folder = std::filesystem::path(home.folder) / (path_exists(start) ? start : form.chdir);
+  home.start_folder = start_folder_of(form, home.folder);
   home.stdout_path = form.stdout_path.empty() ? usual_log : form.stdout_path;
   home.stderr_path = form.stderr_path;
   home.umask = form.passed_through.umask.value_or(022) & 077;
   const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
   const auto kept = keep_sent_job(
       id, {home, form.name, now.count(), form.passed_through.appends(), staging::appended_names(work.script),
-           jobs_waited_for(id.substr(0, id.rfind('-')), form.dependencies)});
+           jobs_waited_for(id.substr(0, id.rfind('-')), form.dependencies), logs_inside_folder(form, home)});
   if (!kept)
     return remark(tr("the results can be fetched, but not merged: {}", to_local_text(reason_of(kept.error()))));
   const auto& manner = form.manner;
@@ -228,9 +229,9 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   SubmitMounts mounts(context.daemon, form);
   if (auto asked = mounts.ask_site(); !asked) return asked.error();
   const SubmitFolder folder(form);
-  if (auto looked = mounts.look_at_files(folder); !looked) return looked.error();
-  auto bundle = pack_bundle(context.daemon, form);
+  auto bundle = pack_with_consent(context, *project, work, form, folder);
   if (!bundle) return bundle.error();
+  if (auto looked = mounts.look_at_files(folder); !looked) return looked.error();
   if (auto packed = mounts.pack(*bundle); !packed) return packed.error();
   auto job = job_json(work, form, *shape);
   project->pass_on(job);
@@ -241,6 +242,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
   auto ties = add_needs(context, {work, form, folder, *bundle}, job);
   if (!ties) return ties.error();
+  if (auto withheld = withhold_variables(context.daemon, work, form, job); !withheld) return withheld.error();
   mounts.add_to(job, ties->need);
   folder.add_to(job, ties->need);
   if (!ties->advice.empty()) job["remarks"]["lines"].push_back(ties->advice);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "hansa/types/translation.hpp"
+#include "src/bundle/merge/self_running_files.hpp"
 #include "src/client/files/fetch_report.hpp"
 #include "src/client/files/merge_results.hpp"
 #include "src/client/files/object_store.hpp"
@@ -56,8 +57,12 @@ Status fetch_into(Daemon& daemon, const nlohmann::json& job, const Wish& wish, c
                   const std::string& task, FetchTotal& total) {
   const auto files = find_results(daemon, job, wish, folder);
   if (!files) return files.error();
-  const auto fetched = bring(daemon, job, *files, folder);
+  auto fetched = bring(daemon, job, *files, folder);
   if (!fetched) return fetched.error();
+  if (const auto running = staging::self_running_among(folder, files->manifest); !running.empty() && !wish.remote)
+    fetched->remarks.push_back(
+        tr("warning: a shell, an editor or git may run these files by itself, so read them first: {}",
+           some_paths(running)));
   total.add(task, *files, *fetched);
   return success();
 }

@@ -12,6 +12,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "hansa/types/withholding.hpp"
 #include "src/gateway/access/billing_access.hpp"
 #include "src/gateway/access/home_access.hpp"
 #include "src/gateway/access/page_access.hpp"
@@ -53,7 +54,7 @@ struct RouteContext {
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
-  bool withholds_secrets = false;
+  Withholding withholds = Withholding::nothing;
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   ImageAccess* images = nullptr;   // null: this daemon fetches none
   PageAccess page = {};

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import pkgutil
 import re
 import warnings
 from fnmatch import fnmatchcase
@@ -10,18 +11,29 @@ from typing import Callable, Container, Iterator, Sequence
 
 from ._errors import Error
 
-# A slash stands where a name begins or ends. A test compares this list with the command's.
-SECRET_NAMES = """
-    /.ssh/ /.gnupg/ /.aws/ /.azure/ /.kube/ /.docker/ /.aliyun/ /.oci/ /.globus/ /.gcloud/ /.tccli/ /.password-store/
-    /.netrc/ /.pgpass/ /.git-credentials/ /.pypirc/ /.npmrc/ /.s3cfg/ /.boto/ /.ossutilconfig/ /.obsutilconfig/ /.cos.conf/
-    /.vault-token/ /.Xauthority/ /.bash_history/ /.zsh_history/ /.env/ /.config/gcloud/ /.config/rclone/ /.config/gh/
-    /.config/hansa/ /hansa/logins/ /hansa/sent-jobs/ huggingface/token/ /id_rsa /id_dsa /id_ecdsa /id_ed25519
-    .pem/ .p12/ .keytab/""".split()
+CREDENTIAL_NAMES = re.findall(r"(?m)^[^#\s]\S*", (pkgutil.get_data(__package__, "credential_names.txt") or b"").decode())
+GIT_REMOTES = re.compile(r"/\.git/(.*/)?(config|config\.worktree|logs/.*)$|/\.gitmodules$")
+GIT_PASSWORD = re.compile(rb"://[^/\s:]*:[^/\s]+@|https?://[^/\s]{20,}@|(?i:authorization:)")
+
+
+def is_named_like_credential(path: Path) -> bool:
+    framed = f"/{path.as_posix()}/"
+    for name in CREDENTIAL_NAMES:
+        if name.startswith("!"):
+            framed = framed.replace(name[1:], "/")
+    return any(name in framed for name in CREDENTIAL_NAMES)
+
+
+def holds_git_password(path: Path) -> bool:
+    if not GIT_REMOTES.search(path.as_posix()) or not os.path.isfile(path):
+        return False
+    with path.open("rb") as file:
+        return bool(GIT_PASSWORD.search(file.read(1 << 20)))
 
 
 def holds_secrets(path: Path) -> bool:
-    both = f"/{path.as_posix()}/\n/{Path(os.path.realpath(path)).as_posix()}/"
-    return any(name in both for name in SECRET_NAMES) or os.path.exists(path / "hansad.toml")
+    both = (path, Path(os.path.realpath(path)))
+    return any(is_named_like_credential(each) or holds_git_password(each) for each in both) or os.path.exists(path / "hansad.toml")
 
 
 def parts_match(parts: Sequence[str], names: Sequence[str]) -> bool:

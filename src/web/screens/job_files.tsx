@@ -3,7 +3,7 @@ import { get, report } from "../api";
 import { sum } from "../capacity";
 import { type Draft, setDraft, setFiles, theDraft } from "../draft";
 import { pathInFolder } from "../folder_upload";
-import { leftOutOf } from "../left_out";
+import { sortOut } from "../left_out";
 import { Chip } from "../parts";
 import { Icon } from "../parts/icon";
 import { redraw, state, tell } from "../state";
@@ -54,8 +54,7 @@ function putInDraft(entries: Entry[], isFolder: boolean): void {
 }
 
 async function addFiles(chosen: File[]): Promise<void> {
-  const whyNot = leftOutOf(chosen);
-  const files = chosen.filter((file) => !whyNot(file));
+  const { files, guarded, ignored } = await sortOut(chosen);
   if (files.length === 0) return tell(t("folderEmpty"));
   const { user } = state.me!;
   const progress = (uploading = { sent: 0, all: sum(files, (file) => file.size) });
@@ -68,7 +67,8 @@ async function addFiles(chosen: File[]): Promise<void> {
   putInDraft(entries, Boolean(files[0].webkitRelativePath));
   const notes: string[] = [];
   if (converted.length > 0) notes.push(t("scriptsConverted", amount(converted.length), converted[0]));
-  if (files.length < chosen.length) notes.push(t("filesLeftOut", listed([...new Set(chosen.map(whyNot))].filter(Boolean))));
+  if (guarded.length > 0) notes.push(t("filesLeftOut", listed(guarded)));
+  if (ignored > 0) notes.push(t("filesIgnored", amount(ignored)));
   if (notes.length > 0) tell(notes.join(" "));
 }
 

@@ -37,6 +37,8 @@ export default {
     "已将 {0} 个脚本（如 {1}）从 Windows 文本格式转换为 Linux 格式。",
   ],
   filesLeftOut: ["Not uploaded, as they hold keys or caches: {0}", "以下内容属于密钥或缓存，未上传：{0}"],
+  filesIgnored: ["Files left out by .hansaignore: {0}", "按 .hansaignore 排除了 {0} 个文件"],
+  ignoreFileUnusable: ["Save {0} as UTF-8, with at most 1 MiB.", "请将 {0} 保存为 UTF-8 编码，且不超过 1 MiB。"],
   addDataset: ["Add a data set…", "添加数据集…"],
   setupLine: ["Setup line (runs first)", "安装命令（先于作业运行）"],
   whichUnit: ["Which unit do you mean?", "请选择时间单位"],

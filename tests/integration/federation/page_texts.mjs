@@ -1,12 +1,16 @@
 // The parts of the page that need no browser: logs, typed times, and the sentences of a real daemon's reasons.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { File } from "node:buffer";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname } from "node:path";
 import test from "node:test";
 
 const world = JSON.parse(process.env.WORLD);
 const resolveDir = `${world.build}/web`;
-const contents = ["terminal", "typed", "text", "state", "cards", "file_reading", "price", "upload"]
+const contents = ["terminal", "typed", "text", "state", "cards", "file_reading", "price", "upload", "left_out"]
   .map((name) => `export * from "./${name}";`)
   .join("");
 const browser = `const sessionStorage = { getItem() {} }, localStorage = sessionStorage, location = { hash: "" };
@@ -181,4 +185,48 @@ test("Chinese has its own order and punctuation, and calls sites by their titles
   assert.equal(page.sentence("awaiting_host", { site: "plain" }), "运行站点 plain 无响应");
   assert.equal(page.sentence("tasks", { RUNNING: 2, FAILED: 1 }), "运行中 2 个，失败 1 个");
   assert.equal(page.siteName("twin"), "国科（twin）");
+});
+
+function chosenFolder(files) {
+  return Object.entries(files).map(([path, text]) =>
+    Object.assign(new File([text], path.split("/").pop()), { webkitRelativePath: `project/${path}` }),
+  );
+}
+
+const pathsOf = ({ files }) => files.map((file) => file.webkitRelativePath.replace("project/", ""));
+
+test("a folder goes without its keys, which are named", async () => {
+  const names = ["code", ".env.example", ".env.production", "kaggle.json", "deep/tls.pem", ".aws/credentials"];
+  const sorted = await page.sortOut(chosenFolder(Object.fromEntries(names.map((name) => [name, ""]))));
+  assert.deepEqual(pathsOf(sorted), ["code", ".env.example"]);
+  assert.deepEqual(sorted.guarded, [".env.production", "kaggle.json", "tls.pem", ".aws"]);
+});
+
+test("a folder's .hansaignore files leave out what git would", async () => {
+  const paths = ["a.log", "keep.log", "b c", "#x", "x[1]", "数据/一", "out/a", "src/out", "src/a.log", "src/deep/out/b", "src/b.tmp"];
+  const patterns = ["*.log", "!keep.log", "out/", "/out", "src/**", "**/deep/**/b", "b c  ", "\\#x", "x\\[1]", "x[", "[!a-j]*",
+    "?.[[:lower:]]og", "数*", "src/*.tmp", "!out/a", "*", "!*/", "# a.log", "a*o*", "src/"];
+  const folder = mkdtempSync(`${tmpdir()}/hansa-ignore-`);
+  try {
+    for (const path of paths) {
+      mkdirSync(dirname(`${folder}/${path}`), { recursive: true });
+      writeFileSync(`${folder}/${path}`, "");
+    }
+    execFileSync("git", ["init", "-q", folder]);
+    for (const [i, first] of patterns.entries()) {
+      for (const step of [1, 7]) {
+        const rules = { ".hansaignore": `\ufeff${first}\r\n${patterns[(i + step) % patterns.length]}`, "src/.hansaignore": "!a.log" };
+        for (const [path, text] of Object.entries(rules)) writeFileSync(`${folder}/${path}`, text);
+        const listed = execFileSync("git", ["ls-files", "-oz", "--exclude-per-directory=.hansaignore"], { cwd: folder });
+        const sorted = await page.sortOut(chosenFolder({ ...Object.fromEntries(paths.map((path) => [path, ""])), ...rules }));
+        assert.deepEqual(pathsOf(sorted).sort(), String(listed).split("\0").filter(Boolean).sort(), rules[".hansaignore"]);
+      }
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test("a .hansaignore that is not UTF-8 stops the upload", async () => {
+  await assert.rejects(page.sortOut(chosenFolder({ ".hansaignore": Buffer.from("*.log", "utf16le") })), /UTF-8/);
 });

@@ -150,7 +150,7 @@ class Projects(Leaving):
         self.assertEqual(self.me.shell("cd ..; echo runs/a/* plots/b/*"), "runs/a/new plots/b/new")
 
     @needs_image_tools
-    def test_a_sqsh_file_that_a_script_names_needs_consent_and_an_archive_does_not(self):
+    def test_an_image_file_that_a_script_names_needs_consent(self):
         squash(self.me.home / "a.sqsh", {"word": "7\n"})
         for body in ("srun --container-image=$HOME/a.sqsh cat /word", "#HANSA --variant cpu:image=../a.sqsh\ncat /word",
                      "#SBATCH --container-image=~/a.sqsh\ncat /word"):
@@ -162,6 +162,8 @@ class Projects(Leaving):
         self.assertEqual(self.result(), "7")
         archive = Image({"opt/in": "8\n"}).archive(self.me.home / "image.tar")
         self.put("job.sh", f"#!/bin/sh\n#SBATCH --container-image={archive}\ncat /opt/in")
+        self.assertIn("not agreed", self.me.run("sbatch --sites away job.sh").stderr)
+        self.follow_advice()
         self.assertEqual(self.result(), "8")
 
     @needs_image_tools

@@ -26,7 +26,7 @@ from web_site import Client
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "src/python"))
 import hansa  # noqa: E402
-from hansa import _folder, _results  # noqa: E402
+from hansa import _results  # noqa: E402
 
 LARGE = random.Random(1).randbytes(5 << 20)
 
@@ -272,11 +272,6 @@ class Package(InFolder):
         self.output(sys.executable, "-m", "pip", "install", "--no-index", "-t", "to", f"git+file://{here}#subdirectory=src/python")
         self.assertEqual(self.output(sys.executable, "-Sc", "import hansa; print(hansa.Site.__name__)", cwd="to"), "Site\n")
         self.assertTrue(Path("to/hansa/py.typed").exists())
-
-    def test_it_knows_the_files_with_keys_that_the_command_knows(self):
-        names = re.search(r"(?s)secret_names\[\] = (.*?);", (ROOT / "src/bundle/inputs/submission_folder.cpp").read_text())[1]
-        self.assertEqual(_folder.SECRET_NAMES, re.findall('"(.*?)"', names))
-        self.assertEqual(_folder.SECRET_NAMES, (ROOT / "src/web/left_out.ts").read_text().split("`")[1].split(), "and so does the page")
 
     def test_results_stay_inside_their_folder(self):
         link = tarfile.TarInfo("up")

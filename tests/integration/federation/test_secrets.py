@@ -79,6 +79,15 @@ class ANewSite(WithSecrets):
         said = self.me.output(f"{NAMES} # HF_TOKEN", "--sites away --export ALL,HF_TOKEN")
         self.assertCountEqual(said.split(), ["HF_TOKEN"] + PLAIN)
 
+    def test_one_that_only_a_directive_names_stays_for_jobs_at_home(self):
+        script = f"#SBATCH --export=ALL,HF_TOKEN\n{NAMES}"
+        self.assertCountEqual(self.me.output(script, "--sites away").split(), PLAIN)
+        self.assertCountEqual(self.me.output(script).split(), SECRET + PLAIN)
+
+    def test_a_password_in_a_url_stays_too(self):
+        self.me.environment["DATABASE_URL"] = "postgres://ana:marker-url@db/shop"
+        self.assertCountEqual(self.me.output("env | grep marker- | cut -d= -f1", "--sites away").split(), PLAIN)
+
     def test_a_script_that_names_one_waits_at_home(self):
         blocker = self.me.sbatch("sleep 600", "--gpus=4 --sites home")
         self.home.wait_for(blocker, "RUNNING")

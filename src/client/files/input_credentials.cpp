@@ -1,0 +1,70 @@
+#include "src/client/files/input_credentials.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/translation.hpp"
+#include "src/bundle/files.hpp"
+#include "src/bundle/inputs/pack_inputs.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/client/files/fetch_report.hpp"
+#include "src/client/text/output.hpp"
+#include "src/job_description/needs/job_needs.hpp"
+
+namespace hansa::client {
+
+InputCredentials::InputCredentials(const SubmitForm& form, const std::string& base, bool withholds)
+    : withholds_(withholds), is_strict_(form.strict) {
+  const auto& typed = form.only_typed();
+  std::error_code error;
+  const auto here = std::filesystem::current_path(error);
+  chosen_ = real_path(here / (form.inputs.empty() ? typed.workdir : ""));
+  base_from_here_ = (here / base).lexically_normal().lexically_relative(here);
+  for (const auto& input : typed.inputs) {
+    if (const auto globs = staging::parse_inputs(base, {input}))
+      typed_.insert(typed_.end(), globs->begin(), globs->end());
+  }
+}
+
+bool InputCredentials::lies_in_site(const std::string& folder) {
+  if (folder.size() <= 1 || path_is_within(chosen_, folder)) return false;
+  if (const auto known = in_site_.find(folder); known != in_site_.end()) return known->second;
+  return in_site_[folder] = staging::is_folder_of_site(folder) || lies_in_site(staging::parent_of(folder));
+}
+
+bool InputCredentials::may_hold_keys(const std::string& path, const std::string& real) {
+  const auto below_chosen = path_is_within(real, chosen_) ? real.substr(chosen_.size()) : real;
+  return staging::holds_secrets(path) || staging::holds_secrets(below_chosen) || staging::holds_git_password(real) ||
+         lies_in_site(staging::parent_of(real));
+}
+
+// "--input .aws" and "--input '*.pem'" name their files, but "--input src" does not name src/.env.
+bool InputCredentials::withholds(const std::string& path, const std::string& real) {
+  const auto names_it = [&](const staging::Glob& glob) {
+    return glob.pattern() == path || (staging::holds_secrets(glob.pattern()) && glob.matches(path));
+  };
+  if (!may_hold_keys(path, real) || std::ranges::any_of(typed_, names_it)) return false;
+  found_.push_back((std::filesystem::path(base_from_here_) / path).lexically_normal());
+  return withholds_;
+}
+
+Status InputCredentials::tell() const {
+  if (found_.empty()) return success();
+  const auto names = some_paths(found_);
+  if (!withholds_) {
+    remark(
+        tr("warning: these files may hold keys, and any site that runs the job can read them: {}. To keep them "
+           "here, list them in .hansaignore",
+           names));
+    return success();
+  }
+  const auto text = tr("these files may hold keys, and stay here: {}. To send one, name it on the command line: {}",
+                       names, "--input " + staging::in_quotes(found_.front()));
+  if (is_strict_) return refusal(text);
+  remark(text);
+  return success();
+}
+
+}  // namespace hansa::client
