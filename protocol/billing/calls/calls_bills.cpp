@@ -7,6 +7,7 @@
 #include "messages/health.hpp"
 #include "protocol/billing/books/references.hpp"
 #include "protocol/billing/records/proof.hpp"
+#include "protocol/billing/records/withdrawal_text.hpp"
 
 namespace hansa::billing {
 
@@ -150,6 +151,7 @@ Status CallHandler::operator()(const CorrectCharge& call) {
   const auto& list = (*found)->text.value.list;
   if (!books.lists.is_own(list)) return only_at(list.host);
   if (auto valid = check_text("reason", call.text); !valid) return valid;
+  if (call.text == withdrawal_text) return usage_error(ReasonCode::correction_reason_reserved);
   const auto charge = charge_in(**found, call.charge);
   if (!charge) return charge.error();
   const auto line = correction_of(*charge, call.difference, call.text);

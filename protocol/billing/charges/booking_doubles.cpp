@@ -5,11 +5,9 @@
 #include <algorithm>
 
 #include "protocol/billing/charges/booking.hpp"
+#include "protocol/billing/records/withdrawal_text.hpp"
 
 namespace hansa::billing {
-
-// Origins know a withdrawal by this text.
-static constexpr std::string_view withdrawal_text = "charged again after a restore";
 
 static std::string key_of_double(const ChargeRef& line) {
   return to_hex(line.list) + "-" + std::to_string(line.number);

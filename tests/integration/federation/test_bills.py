@@ -78,6 +78,8 @@ class Bills(PayingSites):
         wait_until(lambda: "a slow node" in must(self.away, "bill", "show", self.name), "the host has the objection")
         for site, amount in ((self.home, refund), (self.away, "300")):
             self.assertNotEqual(site.hansa("bill", "correct", self.name, "1", amount, "--reason", "no").returncode, 0)
+        reserved = self.away.hansa("bill", "correct", self.name, "1", refund, "--reason", "charged again after a restore")
+        self.assertIn("in other words", reserved.stderr)
         must(self.away, "bill", "correct", self.name, "1", refund, "--reason", "agreed")
         line, = charges(self.home, "--bill", self.close()["id"])
         self.assertEqual((line["amount"], line["corrects"], line["text"]), (refund, 1, "agreed"))
