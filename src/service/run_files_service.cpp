@@ -57,10 +57,10 @@ RunFilesAnswer answer_with(RunFilePage page, const PayloadFiles& known, bool res
   return answer;
 }
 
-// Operators and the administrators of an organisation read the other files of a run.
+// Operators, the administrators of an organisation and readers' tokens get the other files of a run.
 bool is_others_workspace(const Caller& caller, const JobRequest& request, const std::string& path) {
   return path.find(workspace_folder) != std::string::npos &&
-         (caller.family_only || !is_user_of(caller, request.user, *request.home));
+         (caller.family_only || caller.reads_only || !is_user_of(caller, request.user, *request.home));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@ import shutil
 import unittest
 
 from fixtures import AtHome, PlatformSite, refusal, wait_until
+from web_site import Client
 
 FILL = """set -e; shopt -s dotglob; (cd; mkdir -p .ssh .cache/pip .config/hansa empty
 echo key >.ssh/id_rsa; echo 'alias l=ls' >.bashrc; echo wheel >.cache/pip/w; echo token >.config/hansa/logins
@@ -106,6 +107,8 @@ class AmongColleagues(PlatformSite):
         self.assertEqual([each.ask(f"/v1/volumes/{volume}/chunks/{volume}").status for each in (ben, boss)], [200, 404])
         self.assertEqual([b"diary" in each.ask(f"/v1/jobs/{job}/files").body for each in (ben, boss)], [True, False])
         self.assertNotIn(b"diary", boss.ask(f"/v1/jobs/{job}/outputs").body)
+        reader = Client(self.port, ben.hansa("token", "create", "--name", "screen", "--role", "reader").stdout.strip())
+        self.assertNotIn("diary", str(reader.json(f"/v1/jobs/{job}/files")))
         self.assertEqual(refusal(boss.ask("/v1/workspaces/lab", method="DELETE")), (404, "workspace_not_found"))
         self.assertNotIn("diary", boss.log_of(boss.submit("ls ~", workspace="lab")))
         self.assertGreater(boss.json("/v1/volumes")["used_bytes"], 0)
