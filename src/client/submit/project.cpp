@@ -14,6 +14,7 @@
 #include "src/client/submit/submit_environment.hpp"
 #include "src/client/submit/travel_option.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/output.hpp"
 #include "src/images/reference.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/replace_file.hpp"
@@ -29,16 +30,34 @@ bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
 }
 
-std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form) {
+// Release 0.4.0 asked for an archive only if hansa.toml named it, and for a .sif or .sqsh file always.
+std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std::string& of_project,
+                                               bool as_released) {
   std::vector<MountForm> files;
   for (const auto& image : form.images_of_files) {
     if (image.empty()) continue;
     auto named = images::parse_reference(image);
-    if (!named || !named->is_archive()) continue;
+    if (!named || !(as_released && image != of_project ? named->is_squash_file() : named->is_archive())) continue;
     if (named->path.starts_with("~/")) named->path.replace(0, 1, from_environment("HOME"));
     files.push_back({.source = real_path(named->path)});
   }
   return files;
+}
+
+// At a site without withhold_credentials, the files that needed no consent in release 0.4.0 go with a warning.
+void let_go_as_released(Daemon& daemon, const std::vector<MountForm>& asked_for, std::vector<Finding>& files) {
+  const auto went_unasked = [&](const Finding& file) {
+    return std::ranges::count(asked_for, file.path, &MountForm::source) == 0;
+  };
+  if (std::ranges::none_of(files, went_unasked)) return;
+  const auto reply = daemon.ask({.target = "/v1/version"});
+  const auto answer = reply ? parse_answer(reply->body) : reply.error();
+  if (!answer || flag_of(object_of(*answer, "withholds"), "credentials")) return;
+  for (const auto& file : files) {
+    if (went_unasked(file))
+      remark(tr("warning: the script sends {}, which lies outside its folder", staging::in_quotes(file.path)));
+  }
+  std::erase_if(files, went_unasked);
 }
 
 // The allowed ones that declare these files' paths as this site does, and so have them already.
@@ -103,7 +122,7 @@ Status Project::complete(SubmitForm& form) const {
 }
 
 std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
-  const auto image_files = image_files_to_agree_to(form);
+  const auto image_files = image_files_to_agree_to(form, file_.image, false);
   if (form.mounts.empty() && image_files.empty()) return {};
   auto consent = recorded();
   for (const auto& mount : form.mounts) {
@@ -136,6 +155,7 @@ Status Project::enforce_consent(Daemon& daemon, const Work& work, SubmitForm& fo
   for (const auto& lacking : check_consent(form)) {
     if (lacking.path.empty()) files.push_back({.path = lacking.source});
   }
+  let_go_as_released(daemon, image_files_to_agree_to(form, file_.image, true), files);
   if (files.empty()) return success();
   const bool is_at_site = !daemon.address().socket_path.empty();
   const auto sites = known_sites(daemon);

@@ -226,6 +226,12 @@ class AtASiteOfRelease040(WithCredentials):
         self.assertEqual(found, {Path(name).name for name in CREDENTIALS} | {"code", ".env.example", "git"})
         self.assertRegex(said, "warning: these files may hold keys.*'id_rsa'")
 
+    def test_an_outside_archive_that_a_script_names_is_not_refused_for_lack_of_consent(self):
+        self.script("#HANSA --image oci-archive:../private/notes")
+        said = self.run_line("hansa-sbatch job.sh").stderr
+        self.assertRegex(said, "warning: the script sends '.*/private/notes'")
+        self.assertNotIn("not agreed", said)
+
     def test_a_password_in_a_url_goes_with_a_warning_and_a_token_stays(self):
         self.variables.update(HF_TOKEN="MARK-token", DATABASE_URL="postgres://ana:MARK-password@db/shop")
         found, said = self.arrives("hansa submit job.sh")

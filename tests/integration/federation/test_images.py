@@ -32,7 +32,8 @@ class Images(WithRegistry):
             self.assertEqual(said, "hello\nof the image mine")
 
     def test_the_image_of_a_variant_takes_the_place_of_the_jobs(self):
-        lines = f"#HANSA --image {self.image} --variant h800 --variant cpu:image={self.archive(saying('plain'))}\nsay"
+        self.me.shell(f"cp {self.archive(saying('plain')).partition(':')[2]} plain.tar")
+        lines = f"#HANSA --image {self.image} --variant h800 --variant cpu:image=oci-archive:plain.tar\nsay"
         for site in ("away", "home"):
             job = self.me.shell(f"sbatch --parsable --sites {site}", input=f"#!/bin/sh\n{lines}\n")
             self.assertEqual(self.me.log(job), "plain")
