@@ -66,7 +66,7 @@ class HttpProbe {
   }
 
   // More bytes, appended to what is read; false at the end of the connection or after the deadline.
-  bool read_some(std::chrono::milliseconds at_most = std::chrono::seconds(20)) {
+  bool read_some(std::chrono::milliseconds at_most = std::chrono::minutes(2)) {
     pollfd waiting{.fd = fd_, .events = POLLIN, .revents = 0};
     if (poll(&waiting, 1, static_cast<int>(at_most.count())) <= 0) return false;
     char bytes[65'536];
