@@ -36,7 +36,7 @@ std::string real_file_of_log(const std::string& pattern, const SubmitForm& form,
   return real_path(file.parent_path()) + "/" + file.filename().string();
 }
 
-// The folder in which the job starts and the job's name can both lead a log elsewhere, whoever named the log.
+// A directive can move even a log that the user typed: --chdir changes its folder, and -J changes what %x stands for.
 PathInUse log_in_use(const char* option, const std::string& pattern, const std::string& typed_pattern,
                      const SubmitForm& form, const std::string& folder) {
   const auto& typed = form.only_typed();
