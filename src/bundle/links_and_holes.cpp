@@ -3,8 +3,11 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <array>
+#include <cerrno>
 #include <map>
 
+#include "src/bundle/chunk.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/names_beneath.hpp"
 
@@ -37,6 +40,22 @@ void join_links(int folder, const std::vector<ManifestEntry>& entries) {
     rename_beneath(folder, draft, entry.path);
     unlink_beneath(folder, draft);
   }
+}
+
+bool is_chunk_a_hole(int file, std::uint64_t offset) {
+  const auto end = static_cast<off_t>(offset + chunk_bytes_max);
+  struct stat facts {};
+  if (::fstat(file, &facts) != 0 || facts.st_size < end || facts.st_blocks * S_BLKSIZE >= facts.st_size) return false;
+  const auto data = ::lseek(file, static_cast<off_t>(offset), SEEK_DATA);
+  return data < 0 ? errno == ENXIO : data >= end;
+}
+
+// Pages that nobody writes take no memory.
+const ZeroChunk& zero_chunk() {
+  static std::array<char, chunk_bytes_max> zeros;
+  static const std::string_view bytes(zeros.data(), zeros.size());
+  static const ZeroChunk chunk{bytes, chunk_hash(bytes)};
+  return chunk;
 }
 
 bool write_with_holes(int file, std::string_view bytes) {

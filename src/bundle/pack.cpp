@@ -11,6 +11,7 @@
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
+#include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 
@@ -75,16 +76,19 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_chang
   entry.size_bytes = 0;
   entry.chunks.clear();
   entry.modified_ns = modified_ns(before);
-  std::string bytes;
+  std::string buffer;
+  std::string_view bytes;
   do {
     // One byte more than is left, so that a file that grows is noticed; and no more, as most files are far below a
     // chunk.
     const auto left = static_cast<std::uint64_t>(before.st_size) - entry.size_bytes + (may_change ? 0 : 1);
-    if (!read_at(file, entry.size_bytes, std::min<std::uint64_t>(left, chunk_bytes_max), bytes)) {
+    const bool is_hole = left >= chunk_bytes_max && is_chunk_a_hole(file, entry.size_bytes);
+    if (!is_hole && !read_at(file, entry.size_bytes, std::min<std::uint64_t>(left, chunk_bytes_max), buffer)) {
       return refusal(about_file(entry.path, {ReasonCode::file_unreadable, {{"error", errno_text(errno)}}}));
     }
+    bytes = is_hole ? zero_chunk().bytes : buffer;
     if (bytes.empty()) break;
-    entry.chunks.push_back(chunk_hash(bytes));
+    entry.chunks.push_back(is_hole ? zero_chunk().hash : chunk_hash(bytes));
     entry.size_bytes += bytes.size();
     if (auto put = sink.put(entry.chunks.back(), bytes); !put.ok()) return put;
   } while (bytes.size() == chunk_bytes_max);

@@ -23,6 +23,8 @@ class ChunkSink {
   virtual ~ChunkSink() = default;
   // Uncompressed bytes; the same chunk may come more than once. An error ends the packing.
   virtual Status put(const ContentHash& hash, std::string_view bytes) = 0;
+  // Asked before a volume is read, with the size of its files.
+  virtual Status expect(std::uint64_t /*bytes*/) { return success(); }
 };
 
 class NullSink final : public ChunkSink {

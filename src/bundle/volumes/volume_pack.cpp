@@ -11,6 +11,7 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
+#include "src/bundle/links_and_holes.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -98,6 +99,21 @@ class VolumePacker {
     return hash;
   }
 
+  // The sink gets the zeros once.
+  Result<ContentHash> put_hole() {
+    const auto& [bytes, hash] = zero_chunk();
+    if (auto taken = std::exchange(has_hole_, true) ? success() : sink_.put(hash, bytes); !taken) return taken.error();
+    return hash;
+  }
+
+  // A file that has changed is left to read_piece(), which reports that.
+  bool has_hole_at(const File& file, std::uint64_t offset) const {
+    if (file.bytes - offset < chunk_bytes_max) return false;
+    const Fd fd = source_.open(file.path, O_RDONLY | O_NONBLOCK);
+    struct stat facts {};
+    return is_chunk_a_hole(fd.get(), offset) && ::fstat(fd.get(), &facts) == 0 && volume_stamp(facts) == file.stamp;
+  }
+
   Status read_piece(const File& file, std::uint64_t offset, std::string& out) const {
     const Fd fd = source_.open(file.path, O_RDONLY | O_NONBLOCK);
     const auto size = std::min(chunk_bytes_max, file.bytes - offset);
@@ -109,6 +125,7 @@ class VolumePacker {
   }
 
   Result<ContentHash> pack_chunk(const Group& group, std::uint64_t offset) {
+    if (has_hole_at(group.files.front(), offset)) return put_hole();
     std::string shared;
     for (const auto& file : group.files) {
       if (auto read = read_piece(file, offset, buffer_); !read) return read.error();
@@ -126,6 +143,16 @@ class VolumePacker {
     return success();
   }
 
+  // Adds the whole chunks of zeros that follow the `done` bytes of the file.
+  Status skip_holes(int file, std::uint64_t size, std::uint64_t& done) {
+    for (; size - done >= chunk_bytes_max && is_chunk_a_hole(file, done); done += chunk_bytes_max) {
+      const auto hash = put_hole();
+      if (!hash) return hash.error();
+      part_.chunks.push_back({*hash, static_cast<std::uint32_t>(chunk_bytes_max)});
+    }
+    return success();
+  }
+
   // Corrects its entry. That of a file which has gone loses its path.
   Status add_as_it_is(const File& file, std::string& chunk) {
     auto& entry = part_.entries[file.entry];
@@ -139,6 +166,7 @@ class VolumePacker {
     if (auto fits = limits_.check(index_.bytes + size, index_.files); !fits) return fits;
     entry.modified_ns = modified_ns(facts).value_or(0);
     do {
+      if (auto skipped = chunk.empty() ? skip_holes(fd.get(), size, entry.bytes) : success(); !skipped) return skipped;
       if (!read_at(fd.get(), entry.bytes, std::min(size - entry.bytes, chunk_bytes_max - chunk.size()), buffer_))
         return file_error(ReasonCode::path_not_read, file.path, errno);
       chunk += buffer_;
@@ -202,12 +230,24 @@ class VolumePacker {
   std::size_t text_bytes_ = 0;  // of the part's paths and targets
   Group group_;
   std::string buffer_;
+  bool has_hole_ = false;
 };
+
+// Before any file is read, so that a folder that is too large costs seconds and not hours.
+Status check_sizes(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink) {
+  std::uint64_t bytes = 0, files = 0;
+  const auto walked = walk_volume(source, [&](const VolumeEntry& entry, const struct stat&) {
+    bytes += entry.bytes;
+    return limits.check(bytes, ++files);
+  });
+  return walked ? sink.expect(bytes) : walked;
+}
 
 }  // namespace
 
 Result<ContentHash> pack_volume(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink,
                                 KnownChunks& known) {
+  if (auto fits = source.root >= 0 ? check_sizes(source, limits, sink) : success(); !fits) return fits.error();
   VolumePacker packer(source, limits, sink, known);
   if (auto walked = walk_volume(source, std::bind_front(&VolumePacker::add, &packer)); !walked) return walked.error();
   return packer.finish();

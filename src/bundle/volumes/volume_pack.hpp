@@ -15,7 +15,7 @@ namespace hansa::staging {
 using KnownChunks = std::map<ContentHash, std::vector<ContentHash>>;
 
 // Returns the volume's hash. Files that `known` has are not read, and the sink does not get their chunks. Afterwards
-// `known` describes the folder as it is now.
+// `known` describes the folder as it is now. Holes are not read. A folder that a job wrote is measured first.
 Result<ContentHash> pack_volume(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink,
                                 KnownChunks& known);
 

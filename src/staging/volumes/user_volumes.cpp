@@ -73,7 +73,7 @@ Result<Volume> UserVolumes::link_chunks(const ContentHash& hash) const {
   const auto index = read_index(hash, read_list);
   if (!index) return index.error();
   if (auto fits = options_.limits.check(index->bytes, index->files); !fits) return fits.error();
-  if (index->bytes > options_.quota_bytes) return over_quota();
+  if (auto fits = check_quota(index->bytes); !fits) return fits.error();
   Volume volume{.hash = hash, .files = index->files};
   const auto walked = for_each_part(*index, read_list, [&](const VolumePart& part) {
     for (const auto& chunk : part.chunks) {

@@ -36,6 +36,8 @@ class UserVolumes {
 
   std::vector<ContentHash> missing(std::vector<ContentHash> hashes) const;
   Status put(const ContentHash& hash, std::string_view zstd);
+  // Refuses a volume that is larger than the whole quota.
+  Status check_quota(std::uint64_t bytes) const { return bytes > options_.quota_bytes ? over_quota() : success(); }
   // Checks the volume's list and keeps all that it names. `not_found`: a chunk was not uploaded.
   Result<Volume> commit(const ContentHash& hash);
   // Counts as a use.
@@ -108,6 +110,7 @@ class UserVolumesSink final : public ChunkSink {
     if (auto wanted = on_chunk_ ? on_chunk_(bytes.size()) : success(); !wanted) return wanted;
     return store_.missing({hash}).empty() ? success() : store_.put(hash, seal_chunk(bytes));
   }
+  Status expect(std::uint64_t bytes) override { return store_.check_quota(bytes); }
 
  private:
   UserVolumes& store_;

@@ -3,7 +3,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
 hansa_test(bundle_test
   SOURCES chunk_test.cpp glob_test.cpp manifest_check_test.cpp pack_test.cpp unpack_test.cpp round_trip_test.cpp
     stream_path_test.cpp ignore_rules_test.cpp find_inputs_test.cpp file_time_test.cpp link_rewrite_test.cpp
-    merge_test.cpp write_back_test.cpp self_running_files_test.cpp read_at_test.cpp hash_lanes_test.cpp
+    merge_test.cpp write_back_test.cpp self_running_files_test.cpp read_at_test.cpp hash_lanes_test.cpp holes_test.cpp
   LINKS hansa_bundle rapidcheck PkgConfig::ZSTD
   LABELS unit SCALE WriteBack.KilledAtAnyMoment*)
 hansa_test(staging_test
