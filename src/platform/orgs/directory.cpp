@@ -32,9 +32,17 @@ CREATE TRIGGER member_left AFTER DELETE ON people
 END;
 )";
 
+// The people who came by an operator's link. Their registrations have limits of their own, which visitors can't use up.
+// Before this table, only a link could add a person who had neither a provider nor an organisation.
+constexpr const char* invited_people_table = R"(
+CREATE TABLE invited_people (person TEXT PRIMARY KEY REFERENCES people ON DELETE CASCADE);
+INSERT INTO invited_people SELECT id FROM people WHERE issuer = '' AND organisation IS NULL;
+)";
+
 Result<std::unique_ptr<Directory>> Directory::open(PlatformStore& store, DirectoryOptions options) {
   if (auto made = store.migrate("directory", {directory_tables}); !made) return made.error();
   if (auto made = store.migrate("former members", {former_member_tables}); !made) return made.error();
+  if (auto made = store.migrate("invited people", {invited_people_table}); !made) return made.error();
   return std::unique_ptr<Directory>(new Directory(store, std::move(options)));
 }
 

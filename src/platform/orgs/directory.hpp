@@ -28,7 +28,7 @@ struct DirectoryOptions {
   std::int64_t pending_max = 200;
   std::int64_t registrations_per_hour_max = 60;
   std::int64_t members_max = 200;       // of one organisation; also its open links
-  std::int64_t newcomers_max = 10'000;  // people without an organisation; the oldest makes room
+  std::int64_t newcomers_max = 10'000;  // people without an organisation; the oldest uninvited one makes room
 };
 
 class Directory {

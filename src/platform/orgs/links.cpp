@@ -93,6 +93,7 @@ Result<Person> Directory::redeem(std::string_view secret, const std::string& per
     db.run("DELETE FROM links WHERE id = ?", {link->id});
     if (link->kind == LinkKind::sign_in) return person(link->person);
     auto who = person_id.empty() ? sign_in({"", random_token(), name.empty() ? link->name : name}) : person(person_id);
+    if (who && !adds_member(*link)) db.run("INSERT OR IGNORE INTO invited_people VALUES (?)", {who->id});
     if (!who || !adds_member(*link)) return who;
     if (auto joined = join(*who, *link); !joined) return joined.error();
     return person(who->id);

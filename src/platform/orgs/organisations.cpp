@@ -66,17 +66,25 @@ Status Directory::give_up_registration(const Person& who) {
   });
 }
 
+// Invited people and visitors are counted apart.
 Status Directory::admit_registration(const Person& who) {
   return store_.transact([&](Transaction& db) -> Status {
     const auto now = options_.clock();
     db.run("DELETE FROM recent_registrations WHERE abs(? - at) >= ?", {now, hour_ms});
-    if (db.number("SELECT count(*) FROM recent_registrations") >= options_.registrations_per_hour_max ||
+    const auto is_invited = db.number("SELECT ? IN invited_people", {who.id});
+    const auto recent =
+        db.number("SELECT count(*) FROM recent_registrations WHERE (person IN invited_people) = ?", {is_invited});
+    if (recent >= options_.registrations_per_hour_max ||
         db.number("SELECT count(*) FROM recent_registrations WHERE person = ?", {who.id}) >=
             registrations_of_person_max)
       return overloaded(ReasonCode::registration_rate);
-    if (db.number("SELECT count(*) FROM organisations WHERE state = ?", {pending_state}) >= options_.pending_max ||
-        db.number("SELECT count(*) FROM organisations WHERE state != ?", {rejected_state}) >=
-            options_.organisations_max)
+    const auto pending = db.number(
+        "SELECT count(*) FROM organisations WHERE state = ? AND "
+        "EXISTS (SELECT 1 FROM people WHERE organisation = organisations.id AND id IN invited_people) = ?",
+        {pending_state, is_invited});
+    const auto approved =
+        db.number("SELECT count(*) FROM organisations WHERE state NOT IN (?, ?)", {pending_state, rejected_state});
+    if (pending >= options_.pending_max || approved + pending >= options_.organisations_max)
       return overloaded(ReasonCode::registrations_full);
     db.run("INSERT INTO recent_registrations VALUES (?, ?)", {who.id, now});
     db.run(

@@ -55,7 +55,7 @@ Result<Person> Directory::sign_in(const Identity& identity) {
         {id, identity.issuer, identity.subject, one_short_line(identity.name), options_.clock()});
     db.run(
         "DELETE FROM people WHERE id IN (SELECT id FROM people WHERE organisation IS NULL AND id != ? "
-        "ORDER BY since DESC LIMIT -1 OFFSET ?)",
+        "ORDER BY id IN invited_people DESC, since DESC LIMIT -1 OFFSET ?)",
         {id, options_.newcomers_max - 1});
     const auto found = people_where(db, "issuer = ? AND subject = ?", {identity.issuer, identity.subject});
     if (found.empty()) return not_found(ReasonCode::member_not_found);

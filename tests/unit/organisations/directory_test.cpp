@@ -72,6 +72,13 @@ TEST_F(Directories, AUserNameWithAnyByteChangedIsNoPlatformUser) {
   }
 }
 
+TEST_F(Directories, VisitorsUseUpNeitherThePlaceNorTheRegistrationOfAnInvitedPerson) {
+  open({.organisations_max = 2, .pending_max = 2, .registrations_per_hour_max = 2, .newcomers_max = 3});
+  const auto invited = directory_->redeem(directory_->make_link({}, std::chrono::hours(1))->secret)->id;
+  for (const auto* visitor : {"a", "b", "c", "d", "e", "f"}) EXPECT_EQ(apply(visitor).ok(), *visitor < 'c');
+  EXPECT_TRUE(directory_->register_organisation(invited, {.name = "Invited"}).ok());
+}
+
 TEST_F(Directories, RegistrationsAreBoundedInNumber) {
   open({.organisations_max = 2, .pending_max = 1});
   const auto first = apply("a")->id;
