@@ -43,6 +43,8 @@ class ListSync {
   void stop_asking_for_bills() { asked_to_bill_.clear(); }
   // Both are known to have the same.
   bool is_settled(const SiteName& peer);
+  // Peers that have returned all that they kept sealed for this restored site.
+  const std::set<SiteName>& sealed_back() const { return sealed_back_; }
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
 
@@ -94,8 +96,8 @@ class ListSync {
   Rentals& rentals_;
   std::set<SiteName> asked_to_bill_;
   std::map<SiteName, Peer> peers_;
-  std::set<SiteName> sealed_back_;  // peers that have returned all that they kept sealed for this restored site
-  std::set<SiteName> put_off_;      // hosts whose charges wait for that
+  std::set<SiteName> sealed_back_;
+  std::set<SiteName> put_off_;  // hosts whose charges wait for all sealed lists
   Timers<SiteName> timers_;
 };
 

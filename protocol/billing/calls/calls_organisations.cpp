@@ -112,7 +112,7 @@ Status CallHandler::operator()(const MoveMoney& call) {
 
 Status CallHandler::operator()(const ExchangeChanges& call) {
   report.exchanged = books.booking.exchange(now, call, out);
-  report.exchanged.awaits_more = awaits_changes(books.site, books.recovery);
+  report.exchanged.awaits_more = awaits_changes(books.site, books.recovery, books.sync.sealed_back());
   if (!books.recovery.is_complete() || !call.changes.empty()) return success();
   for (const auto& [name, record] : books.budgets.all()) {
     if (!organisation_of(name).empty() && !books.budgets.entries_of(name).empty())

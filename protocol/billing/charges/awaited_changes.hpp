@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <set>
 
 #include "protocol/billing/charges/recovery.hpp"
 #include "protocol/copies/holders.hpp"
@@ -17,13 +18,15 @@ inline bool may_await_changes(const Documents& documents, const StoreId& store) 
   return !former_stores_in(documents).empty();
 }
 
-// Each change is with two holders, so one absent peer need not lock everybody out.
-inline bool awaits_changes(const Context& site, const Recovery& recovery) {
+// Each change is with two holders, so one absent peer need not lock everybody out. A peer in `sealed_back` has returned
+// its changes, although its charges may still wait for that absent peer.
+inline bool awaits_changes(const Context& site, const Recovery& recovery, const std::set<SiteName>& sealed_back) {
   if (recovery.is_complete()) return false;
-  const auto is_awaited = [&](const SiteName& peer) { return recovery.awaits(peer); };
+  const auto is_awaited = [&](const SiteName& peer) { return recovery.awaits(peer) && !sealed_back.contains(peer); };
+  const auto is_answering = [&](const SiteName& peer) { return is_awaited(peer) && site.peers.is_connected(peer); };
   const auto usual = choose_holders(site.self, site.peers.all().value_or(std::vector<SiteName>()), 2);
   return std::ranges::all_of(usual, is_awaited) || std::ranges::any_of(site.peers.holders(), is_awaited) ||
-         std::ranges::any_of(recovery.awaited(), site.peers.is_connected);
+         std::ranges::any_of(recovery.awaited(), is_answering);
 }
 
 }  // namespace hansa::billing
