@@ -1,13 +1,12 @@
 #include "actors/runtime.hpp"
 
-#include <deque>
 #include <future>
-#include <list>
 #include <thread>
 
 #include "actors/failure.hpp"
 #include "actors/messages.hpp"
 #include "messages/limits.hpp"
+#include "src/os/fair_queue.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {
@@ -96,42 +95,28 @@ class ParallelAdapter final : public AdapterShell {
     }};
   }
   void on_exit() override {
-    queues_.clear();
+    queue_.clear();
     AdapterShell::on_exit();
   }
 
  private:
   void add(DoAdapterWork work) {
-    auto queue = std::find_if(queues_.begin(), queues_.end(), [&](const auto& each) {
-      const auto& holder = each.front().call.user;
-      return holder.user == work.call.user.user && holder.is_operator == work.call.user.is_operator;
+    const auto kept = std::make_shared<DoAdapterWork>(std::move(work));
+    if (!queue_.push(kept->call.user, [this, kept](Share share) { start(std::move(*kept), std::move(share)); }))
+      return kept->reply(overloaded({ReasonCode::too_many_at_once, {{"what", adapter_->name}}}));
+    queue_.start_what_fits();
+  }
+
+  void start(DoAdapterWork work, Share share) {
+    const auto worker = system().spawn<AdapterWorker, caf::detached>(adapter_, guard_);
+    when_ended(worker, [this, share = std::move(share)](const caf::error&) mutable {
+      share.reset();
+      queue_.start_what_fits();
     });
-    if (queue != queues_.end() && queue->size() >= adapter_->waiting_per_user_max)
-      return work.reply(overloaded({ReasonCode::too_many_at_once, {{"what", adapter_->name}}}));
-    if (queue == queues_.end()) queue = queues_.emplace(queue);
-    queue->push_back(std::move(work));
-    start_next();
+    tell_actor(worker, std::move(work));
   }
 
-  void start_next() {
-    for (auto queue = queues_.begin(); queue != queues_.end(); ++queue) {
-      auto share = running_.take(queue->front().call.user);
-      if (!share) continue;
-      const auto worker = system().spawn<AdapterWorker, caf::detached>(adapter_, guard_);
-      when_ended(worker, [this, share = std::move(share)](const caf::error&) mutable {
-        share.reset();
-        start_next();
-      });
-      tell_actor(worker, std::move(queue->front()));
-      queue->pop_front();
-      queues_.splice(queues_.end(), queues_, queue);
-      if (queues_.back().empty()) queues_.pop_back();
-      return;
-    }
-  }
-
-  Shares running_{adapter_->at_once};
-  std::list<std::deque<DoAdapterWork>> queues_;  // one for each user who waits; the first has the next turn
+  FairQueue queue_{adapter_->sharing};
 };
 
 // It also makes the requests, since callers are no actors. Detached: their answers must not delay the controller.

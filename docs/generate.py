@@ -15,6 +15,7 @@ from routes import OPENAPI, Json, callers, operations
 
 DOCS = Path(__file__).resolve().parent
 API_PAGE = DOCS / "api" / "reference.md"
+BACKUP_PAGE = DOCS / "operators" / "backup.md"
 RIGHTS_PAGE = DOCS / "operators" / "rights.md"
 CONFIGURATION_PAGE = DOCS / "operators" / "configuration.md"
 
@@ -153,6 +154,16 @@ def rights_page(api: Json) -> str:
     return RIGHTS_PAGE.read_text(encoding="utf-8").split("| request |")[0] + "\n".join(lines) + "\n"
 
 
+def backup_page(api: Json) -> str:
+    """The page as it is, with a new table of what a restore does."""
+    words = {"peers": "returns from peers", "backup": "is as of the backup", "disposable": "is gone"}
+    rows = "".join(f"| {state['en']} | {words[state['restore']]}"
+                   + (f", with `backup.{state['needs']}` |\n" if "needs" in state else " |\n")
+                   for state in api["x-states"].values())
+    head = "| state | after a restore |\n|---|---|\n"
+    return re.sub(re.escape(head) + r"(\|.*\n)*", head + rows, BACKUP_PAGE.read_text(encoding="utf-8"))
+
+
 # --- The configuration ------------------------------------------------------------------------------------------------
 
 INIT = "--site taihu --listen tcp://10.0.0.1:7700 --pool name=cpu,nodes=1,cpus=16,memory_gb=64"
@@ -208,6 +219,7 @@ def main() -> None:
     api = json.loads(OPENAPI.read_text(encoding="utf-8"))
     API_PAGE.write_text(api_page(api), encoding="utf-8")
     RIGHTS_PAGE.write_text(rights_page(api), encoding="utf-8")
+    BACKUP_PAGE.write_text(backup_page(api), encoding="utf-8")
     CONFIGURATION_PAGE.write_text(configuration_page(*sample_files(programs)), encoding="utf-8")
 
 

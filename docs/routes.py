@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Prints the daemon's table of routes as C++, from api/openapi.json. CONTRIBUTING.md explains the keys."""
+"""Prints the daemon's table of routes as C++, from api/openapi.json. CONTRIBUTING.md explains the keys.
+
+With the argument `states`, it prints the table of what a restore does to each kind of state.
+"""
 import json
 import re
 import sys
@@ -7,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 OPENAPI = Path(__file__).resolve().parent / "api" / "openapi.json"
-KEYS = {"x-callers", "x-act", "x-audits-refusal", "x-body-mib", "x-runs", "x-function"}
+KEYS = {"x-callers", "x-act", "x-audits-refusal", "x-body-mib", "x-runs", "x-function", "x-changes"}
+RESTORES = {"peers": "from_peers", "backup": "from_backup", "disposable": "nothing"}
 
 Json = dict[str, Any]
 
@@ -32,6 +36,8 @@ def faults(api: Json) -> list[str]:
         wrong += [f"unknown caller '{kind}'" for kind in kinds if kind not in known]
         if not kinds:
             wrong.append("x-callers must say who may call it")
+        if method != "GET" and operation.get("x-changes") not in [*api["x-states"], "nothing"]:
+            wrong.append('x-changes must name a row of x-states, or be "nothing"')
         if ("anonymous" in kinds) != (operation.get("security") == []):
             wrong.append('the caller "anonymous" and "security": [] go together')
         if operation.get("operationId") in ids:
@@ -62,8 +68,18 @@ def table(api: Json) -> str:
                       *(f"    {{{row(api, *each)}}}," for each in operations(api)), "};"])
 
 
+def state_table(api: Json) -> str:
+    """Each row has the fields of a StateKind (src/backup/state_kinds.hpp)."""
+    def fields(state: Json) -> str:
+        needs = f"&BackupParts::{state['needs']}" if "needs" in state else "nullptr"
+        texts = (json.dumps(state[language], ensure_ascii=False) for language in ("en", "zh"))
+        return ", ".join([f"Restores::{RESTORES[state['restore']]}", needs, *texts])
+    return "\n".join(["constexpr StateKind state_table[] = {",
+                      *(f"    {{{fields(state)}}}," for state in api["x-states"].values()), "};"])
+
+
 if __name__ == "__main__":
     described = json.loads(OPENAPI.read_text(encoding="utf-8"))
     if mistakes := faults(described):
         sys.exit("\n".join(f"docs/api/openapi.json: {each}" for each in mistakes))
-    print(table(described))
+    sys.stdout.buffer.write((state_table if sys.argv[1:] == ["states"] else table)(described).encode() + b"\n")

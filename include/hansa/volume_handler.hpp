@@ -84,7 +84,8 @@ class VolumeHandler {
   virtual Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) = 0;
 
   // As for data sets, but the members of an organisation share none.
-  virtual std::vector<Workspace> list_workspaces(const Caller& caller) = 0;
+  // With `of_organisation`, also those of colleagues and former members. Their hashes are zero.
+  virtual std::vector<Workspace> list_workspaces(const Caller& caller, bool of_organisation) = 0;
   virtual Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) = 0;
 
   // Returns how many bytes of that file have arrived.

@@ -13,6 +13,7 @@
 #include "hansa/types/utf8.hpp"
 #include "messages/site_files.hpp"
 #include "protocol/admission/documents.hpp"
+#include "src/backup/backup_names.hpp"
 #include "src/backup/bulk_files.hpp"
 #include "src/backup/checksum.hpp"
 #include "src/config/site_config.hpp"
@@ -44,6 +45,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"sign_outs", config.state + "/sign_outs", true},
+          {"revocations", config.state + "/revocations", true},
           {"oidc.secret", config.platform.oidc.client_secret_file, true},
           {"oidc-device.secret", config.platform.oidc.device_client_secret_file, true},
           {"api.token", config.api_token, true},
@@ -159,6 +161,16 @@ Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   return opened;
 }
 
+// Only an automatic backup has any. One that found nothing to copy is known by its name.
+BackupParts parts_of(const OpenedBackup& backup, const std::string& file) {
+  const auto path = fs::absolute(file);
+  const auto automatic = backups_in(path.parent_path(), backup.config.site.value);
+  const auto is_this = [&](const DatedBackup& each) { return fs::path(each.path).filename() == path.filename(); };
+  if (!backup.has_files || (!backup.bulk && std::ranges::none_of(automatic, is_this))) return {};
+  const auto& wanted = backup.config.backup;
+  return {.datasets = wanted.datasets, .inputs = wanted.inputs, .templates = wanted.templates};
+}
+
 Result<StoredState> open_as_daemon(const SiteConfig& config) {
   if (const auto keys = load_keys(config.keys); !keys) return keys.error();
   if (const auto records = platform::PlatformStore::open(config.state + "/" + platform::store_file_name); !records)
@@ -213,7 +225,8 @@ Result<VerifiedBackup> verify_backup(const std::string& file) {
   return VerifiedBackup{.site = backup->config.site.value,
                         .made = {std::strtoll(state->documents[documents::copied_at].c_str(), nullptr, 10)},
                         .jobs = state->jobs.size(),
-                        .chunks = chunks_named_by(backup->entries).size()};
+                        .chunks = chunks_named_by(backup->entries).size(),
+                        .parts = parts_of(*backup, file)};
 }
 
 Result<Restored> restore_site(const std::string& file, const std::string& folder) {
@@ -226,7 +239,10 @@ Result<Restored> restore_site(const std::string& file, const std::string& folder
   fs::create_directories(path, failed);
   Restore restore;
   if (auto written = write_site(file, backup->entries, config, restore); !written) return written.error();
-  Restored restored{.site = config.site.value, .folder = path.string(), .complete = backup->has_files};
+  Restored restored{.site = config.site.value,
+                    .folder = path.string(),
+                    .parts = parts_of(*backup, file),
+                    .complete = backup->has_files};
   if (backup->bulk) {
     for (const auto* part : {"/bundles", "/chunks", "/volumes"}) restore.add(config.state + part);
     if (auto written = backup->bulk->restore(backup->entries, config); !written) return written.error();

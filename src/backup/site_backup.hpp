@@ -9,6 +9,7 @@
 
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
+#include "src/backup/state_kinds.hpp"
 #include "src/store/backup_file.hpp"
 
 namespace hansa {
@@ -27,6 +28,7 @@ struct VerifiedBackup {
   WallTime made;
   std::size_t jobs = 0;
   std::size_t chunks = 0;
+  BackupParts parts;
 };
 Result<VerifiedBackup> verify_backup(const std::string& file);
 
@@ -35,6 +37,7 @@ Result<VerifiedBackup> verify_backup(const std::string& file);
 struct Restored {
   std::string site;
   std::string folder;
+  BackupParts parts;
   Status complete = success();  // a missing chunk does not stop the restore
 };
 Result<Restored> restore_site(const std::string& file, const std::string& folder);

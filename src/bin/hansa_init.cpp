@@ -185,12 +185,17 @@ int tell_of_backup(const Result<BackedUp>& done) {
   return 0;
 }
 
+void print_states(const std::string& heading, Restores restores, const BackupParts& parts) {
+  client::print(heading + list_states(restores, parts, client::language_of_terminal()));
+}
+
 int try_backup(const std::string& path, const std::string& folder) {
   const auto file = find_backup(path, config_in(folder));
   const auto done = file ? verify_backup(*file) : file.error();
   if (!done) return fail(done.error());
   client::print(tr("{} can be restored: {} as of {}, with {} jobs and {} chunks of files\n", *file, done->site,
                    format_utc_seconds(done->made), std::to_string(done->jobs), std::to_string(done->chunks)));
+  print_states(tr("\nThe backup leaves out:\n"), Restores::nothing, done->parts);
   return 0;
 }
 
@@ -204,6 +209,11 @@ int restore(const std::string& path, const std::string& folder) {
       tr("{} is restored in {}\nStop the original for good before you start this one.\nstart it:   {}\nIts pending "
          "jobs wait until all sites have said that they did not run since the backup.\n",
          done->site, done->folder, start));
+  print_states(tr("\nThese are as of the backup. Repeat what was changed since:\n"), Restores::from_backup,
+               done->parts);
+  print_states(tr("\nThese return from peers, about half a minute after the start:\n"), Restores::from_peers,
+               done->parts);
+  print_states(tr("\nThe backup leaves out:\n"), Restores::nothing, done->parts);
   return done->complete ? 0 : fail(done->complete.error());
 }
 

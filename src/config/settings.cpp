@@ -6,6 +6,7 @@
 #include "messages/allowed.hpp"
 #include "messages/sessions.hpp"
 #include "src/config/setting.hpp"
+#include "src/os/ip_range.hpp"
 
 namespace hansa {
 namespace {
@@ -50,6 +51,10 @@ bool is_title(std::string_view text) {
 
 bool is_host_name(std::string_view text) {
   return !text.empty() && text.find_first_of(":/* \t\n") == std::string_view::npos;
+}
+
+bool is_address_range(std::string_view text) {
+  return parse_ip_range(text).has_value();
 }
 
 // A numeric address has no names below it.
@@ -155,6 +160,10 @@ std::vector<Setting> address_settings() {
            "The host names under which the web page and /metrics are served without TLS. Numeric addresses always "
            "work. Empty: any name."},
           HANSA_AT(http_hosts), ReasonCode::allows_host_names, is_host_name),
+      list_setting({"", "trusted_proxies",
+                    "The addresses or ranges of reverse proxies whose X-Forwarded-For is believed, so that limits on "
+                    "sign-ins count each visitor apart. A proxy on this machine is always believed."},
+                   HANSA_AT(trusted_proxies), ReasonCode::allows_address_ranges, is_address_range),
       text_setting({"", "apps_domain",
                     "Browsers reach the named ports of jobs below this domain, each under a name of its own. Empty: "
                     "only by hansa forward."},

@@ -174,6 +174,7 @@ struct SiteConfig {
   std::string apps_domain;              // below which the ports of jobs are served to browsers; empty: none
   bool serve_http_without_tls = false;  // also on an address that is not loopback
   std::vector<std::string> http_hosts;  // empty: any
+  std::vector<std::string> trusted_proxies;
   std::string socket;
   std::string show_jobs = "all";
   std::vector<std::string> trusted_hosts;

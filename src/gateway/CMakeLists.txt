@@ -20,9 +20,9 @@ hansa_library(hansa_gateway
     people/routes_members.cpp people/routes_organisations.cpp people/routes_sign_in.cpp people/routes_own_tokens.cpp people/routes_passwords.cpp
     http/browsers.cpp callers/sign_ins.cpp callers/sign_outs.cpp people/routes_sessions.cpp site/routes_page.cpp
     files/routes_plain_files.cpp site/front_page.cpp site/routes_audit.cpp money/routes_prices.cpp
-    files/routes_download.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp
+    files/routes_download.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp http/visitor_address.cpp
     routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
-    files/routes_images.cpp files/routes_dataset_files.cpp files/routes_result_datasets.cpp
+    files/routes_images.cpp files/routes_workspaces.cpp files/routes_dataset_files.cpp files/routes_result_datasets.cpp
     apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares

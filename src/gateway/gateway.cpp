@@ -44,6 +44,10 @@ std::optional<SiteProblem> Gateway::tls_problem() {
   return terminator != nullptr ? terminator->problem() : std::nullopt;
 }
 
+Status Gateway::restore_sign_out(const SignOut& sign_out) {
+  return server_->sign_outs().restore(sign_out);
+}
+
 void Gateway::publish(const FederationEvent& event) {
   server_->publish(event);
 }

@@ -25,6 +25,7 @@
 #include "src/gateway/access/policy_access.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/gateway/callers/tokens.hpp"
+#include "src/os/ip_range.hpp"
 
 namespace hansa {
 
@@ -86,6 +87,7 @@ struct GatewayOptions {
   PlatformAccess platform = {};
   gateway::CallerRules callers = {};
   std::vector<std::string> http_hosts = {};       // see is_known_host; empty: any
+  std::vector<IpRange> trusted_proxies = {};      // see visitor_address
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is
   StreamAccess* streams = nullptr;                // outlives the gateway; null: no job can be entered
 };
@@ -105,6 +107,9 @@ class Gateway {
   // Closes every connection, ends the thread and removes the socket file; the handler is not called after that. Answers
   // and events that come later are dropped, so that a daemon can stop its gateway before whatever still publishes.
   void stop();
+
+  // Ends a session that was signed out before a restore. Any thread; it waits for the disk.
+  Status restore_sign_out(const SignOut& sign_out);
 
   // To every event stream, and kept for a while for those that come back. Any thread; never blocks.
   void publish(const FederationEvent& event);

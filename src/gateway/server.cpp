@@ -41,15 +41,6 @@ static ShareLimits connection_shares(const GatewayLimits& limits) {
   return shared_by_users(limits.connections_max, std::max<std::size_t>(88, limits.user_share_percent));
 }
 
-// Of IPv6 the first 64 bits: one machine may have all addresses behind them.
-static std::string network_of(const asio::ip::tcp::socket& socket) {
-  error_code ignored;
-  const auto address = socket.remote_endpoint(ignored).address();
-  if (address.is_v4() || address.is_loopback() || address.to_v6().is_v4_mapped()) return address.to_string();
-  const auto bytes = address.to_v6().to_bytes();
-  return {bytes.begin(), bytes.begin() + 8};
-}
-
 GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
     : options_(std::move(options)),
       sign_ins_((options_.page.session_key.empty() ? random_token() : options_.page.session_key) + options_.token,
@@ -92,7 +83,8 @@ GatewayServer::~GatewayServer() {
 }
 
 Status GatewayServer::listen() {
-  if (auto loaded = sign_ins_.load_sign_outs(options_.page.sign_outs_file); !loaded) return loaded;
+  if (auto loaded = sign_ins_.sign_outs().load(options_.page.sign_outs_file, options_.page.on_sign_out); !loaded)
+    return loaded;
   error_code error;
   if (!options_.http_address.empty()) {
     const bool with_tls = !options_.tls_certificate.empty();
@@ -173,7 +165,7 @@ void GatewayServer::accept(Acceptor& acceptor) {
       refuse(Socket(std::move(socket)), gateway::problem(403, "refused", Reason{ReasonCode::socket_not_for_jobs}));
     } else {
       auto caller = callers_.of_unix_socket(socket.native_handle());
-      const auto slot = connections_.open(gateway::holder_of(caller));
+      const auto slot = connections_.open(holder_of(caller));
       admit(Socket(std::move(socket)), std::move(caller), false, slot);
     }
     accept(acceptor);
@@ -183,7 +175,9 @@ void GatewayServer::accept(Acceptor& acceptor) {
 void GatewayServer::let_in_over_tcp(asio::ip::tcp::socket socket) {
   const Caller nobody_yet{.user = "somebody over TCP"};
   constexpr std::uint64_t tls_weight = 4;  // three descriptors, and buffers
-  const auto slot = connections_.open_anonymous(network_of(socket), tls_ ? tls_weight : 1);
+  error_code ignored;
+  const auto slot =
+      connections_.open_anonymous(socket.remote_endpoint(ignored).address().to_string(), tls_ ? tls_weight : 1);
   if (!tls_) return admit(Socket(std::move(socket)), nobody_yet, true, slot);
   tls_->take(std::move(socket), slot, [this, nobody_yet, slot](gateway::TlsTerminator::Inner inner) {
     if (!stopping_) admit(Socket(std::move(inner)), nobody_yet, true, slot);
@@ -289,7 +283,7 @@ void GatewayServer::serve_request(Caller caller, std::string text, std::function
       return answer(
           gateway::problem(413, "usage", {ReasonCode::body_too_large, {{"most", match.route->body_bytes_max}}}));
     const auto memory =
-        request->body.empty() ? nullptr : reserve_body(gateway::holder_of(request->caller), request->body.size());
+        request->body.empty() ? nullptr : reserve_body(holder_of(request->caller), request->body.size());
     if (!memory && !request->body.empty()) return answer(gateway::too_many_at_once(429, "uploads"));
     routes_.run(match, std::move(*request), memory,
                 [answer, memory](const HttpResponse& response) { answer(response); });

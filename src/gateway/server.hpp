@@ -71,6 +71,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   Share reserve_answer(const ShareHolder& holder, std::size_t bytes) { return large_answers_.take(holder, bytes); }
   bool join_stream(SessionId session, const ShareHolder& holder);
   void leave_stream(SessionId session);
+  gateway::SignOuts& sign_outs() { return sign_ins_.sign_outs(); }
   // Whether the last request was this session's too.
   bool asks_again(SessionId session) { return std::exchange(last_asking_, session) == session; }
   void count_request() { ++requests_total_; }

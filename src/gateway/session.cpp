@@ -15,6 +15,7 @@
 #include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
+#include "src/gateway/http/visitor_address.hpp"
 #include "src/gateway/jobs/stream_socket.hpp"
 #include "src/gateway/routing/rights.hpp"
 
@@ -28,12 +29,6 @@ using std::chrono::steady_clock;
 
 std::string_view view(boost::beast::string_view text) {
   return {text.data(), text.size()};
-}
-
-// A proxy on this machine names its client last.
-std::string visitor_address(const std::string& peer, std::string_view forwarded) {
-  const bool is_here = peer == "127.0.0.1" || peer == "::1" || peer == "::ffff:127.0.0.1";
-  return is_here && !forwarded.empty() ? std::string(forwarded.substr(forwarded.find_last_of(", ") + 1, 45)) : peer;
 }
 
 constexpr std::size_t buffer_bytes_kept = 64u << 10;
@@ -73,6 +68,7 @@ class HttpSession final : public Session {
   std::string_view header_value(http::field name) const { return view(parser_->get()[name]); }
   std::optional<HttpResponse> check_access();
   std::optional<HttpResponse> check_person_again();
+  std::string address_of_visitor() const;
   void choose_route();
   void pass_to_app();
   std::optional<HttpResponse> take_shares(std::size_t body_bytes);
@@ -241,11 +237,20 @@ std::optional<HttpResponse> HttpSession::check_person_again() {
   return is_of_person_ ? check_access() : std::nullopt;
 }
 
+// Some proxies add a header line of their own, and others append to the last one.
+std::string HttpSession::address_of_visitor() const {
+  std::string forwarded;
+  const auto [first, last] = parser_->get().equal_range("X-Forwarded-For");
+  for (auto line = first; line != last; ++line) forwarded.append(",").append(view(line->value()));
+  return visitor_address(slot_->peer, forwarded, server_.options().trusted_proxies);
+}
+
 void HttpSession::choose_route() {
   const auto& header = parser_->get();
   if (!match_.route) return refuse(std::move(match_.otherwise));
   if (auto refused = check_access()) return refuse(std::move(*refused));
   is_of_person_ = is_platform_user(request_.caller.user) && match_.route->run != begin_session;  // a code works once
+  if (is_public(*match_.route)) request_.address = address_of_visitor();
   const auto length = parser_->content_length().value_or(parser_->chunked() ? match_.route->body_bytes_max : 0);
   if (length > match_.route->body_bytes_max) {
     return refuse(problem(413, "usage", {ReasonCode::body_too_large, {{"most", match_.route->body_bytes_max}}}));
@@ -254,7 +259,6 @@ void HttpSession::choose_route() {
   parser_->body_limit(match_.route->body_bytes_max);
   request_.content_type = view(header[http::field::content_type]);
   request_.idempotency_key = view(header["Idempotency-Key"]);
-  if (is_public(*match_.route)) request_.address = visitor_address(slot_->peer, view(header["X-Forwarded-For"]));
   request_.last_event_id = view(header["Last-Event-ID"]);
   const bool waits = boost::beast::iequals(header[http::field::expect], "100-continue");
   if (waits && !parser_->is_done()) return continue_then_read_body();
@@ -263,7 +267,7 @@ void HttpSession::choose_route() {
 
 // Nothing when the caller has room for this connection and this body.
 std::optional<HttpResponse> HttpSession::take_shares(std::size_t body_bytes) {
-  holder_ = holder_of(request_.caller);
+  holder_ = holder_of_request(request_);
   if (!is_public(*match_.route) && !slot_->charge_to(holder_)) {
     keep_ = false;
     return too_many_at_once(503, "connections");

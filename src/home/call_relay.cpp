@@ -111,7 +111,7 @@ void CallRelay::take(const Fd& file, const std::string& name, uid_t owner) {
   fill_random(reinterpret_cast<std::uint8_t*>(&get.request), sizeof get.request);
   {
     const std::lock_guard lock(mutex_);
-    auto share = as_host_.take(origin, runs_.user_of(*run), get.http);
+    auto share = as_host_.take(runs_.holder_of_run(*run).at(origin), get.http);
     if (!share) return write_response(file, too_many_calls());
     calls_[get.request] = {name, owner, std::move(share), origin, std::chrono::steady_clock::now() + arrival_patience};
   }
@@ -158,7 +158,7 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   if (!is_there) return reply(from, {get.request, failed_call("this run is over")});
   std::unique_lock lock(mutex_);
   const bool is_serving = serve_ != nullptr;
-  const auto share = as_origin_.take(from, person_of(*job->request), get.http);
+  const auto share = as_origin_.take(holder_of(*job->request).at(from), get.http);
   lock.unlock();
   if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
   reply(from, {get.request, ""});

@@ -50,7 +50,7 @@ Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
   const std::lock_guard lock(mutex_);
   std::erase_if(idle_, [&](const auto& idle) { return now - idle.second.started > std::chrono::seconds(10); });
   if (auto idle = idle_.extract(purpose)) return std::move(idle.mapped());
-  auto share = processes_.take({purpose.first, purpose.first == "root"});
+  auto share = processes_.take(root_as_operator({.party = purpose.first}));
   if (!share) return helper_lost(purpose.first);
   return Helper{std::make_unique<HelperProcess>(own_program("hansad"), std::vector{std::string(folder_helper_name)},
                                                 std::move(share)),

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "src/home/helper_process.hpp"
+#include "src/os/shared_resources.hpp"
 #include "src/staging/seams.hpp"
 
 namespace hansa {
@@ -53,7 +54,7 @@ class FolderAccess final : public staging::UserFolders {
   bool is_strict_ = true;
   std::mutex mutex_;
   std::map<Purpose, Helper> idle_;
-  Shares processes_{{.total = 1024, .per_user = 8, .reserve = 8}};  // with those that hang and can't be killed
+  Shares processes_{rule_of(SharedResource::folder_helpers).limits};
   std::atomic<bool> stopping_{false};
 };
 

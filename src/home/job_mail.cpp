@@ -57,7 +57,7 @@ std::string find_mailer(const std::string& configured) {
 
 void JobMail::hear(const FederationEvent& event) {
   if (event.kind == "budget_low" && is_address_list(event.user))  // PlatformMail tells organisations
-    post(event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), "");
+    post(holder_of_user(event.user), event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), "");
   if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued" &&
       event.kind != "job_blocked")
     return;
@@ -100,16 +100,17 @@ void JobMail::send(const JobView& job, const std::string& kind) const {
       mail_line("Next", kind == "job_blocked"
                             ? "its dependency can never hold: cancel it, or change that with scontrol update"
                             : "");
-  post(to, subject, body, job.id_text);
+  post(holder_of(*job.request), to, subject, body, job.id_text);
 }
 
-void JobMail::post(const std::string& to, const std::string& subject, const std::string& body,
-                   const std::string& job) const {
+void JobMail::post(const ShareHolder& holder, const std::string& to, const std::string& subject,
+                   const std::string& body, const std::string& job) const {
   const AdapterTimeout timeout{std::chrono::hours(24), overloaded({ReasonCode::too_many_at_once, {{"what", "mail"}}})};
   const auto work = [=, this] { return deliver(to, subject, body, job), success(); };
-  adapter_.ask_for<Unit>(timeout, work, [job](const Status& sent) {
+  const auto log_failure = [job](const Status& sent) {
     if (!sent) log_event(LogSeverity::warn, "mail_failed", {{"job", job}, {"text", sent.error().text}});
-  });
+  };
+  adapter_.ask_for<Unit>(timeout, work, log_failure, holder);
 }
 
 void JobMail::deliver(const std::string& to, const std::string& subject, const std::string& body,

@@ -22,12 +22,13 @@ class JobMail {
       : mailer_(std::move(mailer)),
         jobs_(jobs),
         controller_(std::move(controller)),
-        adapter_(adapters, {.name = "mail", .at_once = {.total = 1, .per_user = 1}}) {}
+        adapter_(adapters, {.name = "mail", .sharing = rule_of(SharedResource::mails)}) {}
 
   // Any thread; returns at once.
   void hear(const FederationEvent& event);
   // Likewise, any other mail. No line of the body may begin with a user's text. `job` is for the log.
-  void post(const std::string& to, const std::string& subject, const std::string& body, const std::string& job) const;
+  void post(const ShareHolder& holder, const std::string& to, const std::string& subject, const std::string& body,
+            const std::string& job) const;
 
  private:
   void ask(const JobName& name, const std::string& kind);

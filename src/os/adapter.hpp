@@ -12,7 +12,7 @@
 
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
-#include "src/os/shares.hpp"
+#include "src/os/shared_resources.hpp"
 
 namespace hansa {
 
@@ -27,13 +27,12 @@ class AdapterState {
   virtual bool tick() = 0;
 };
 
-// With `make_state`, one actor takes the calls in order. Without, each call gets an actor, and users take turns.
+// With `make_state`, one actor takes the calls in order. Without, each call gets an actor, as `sharing` allows.
 struct AdapterOptions {
   std::string name;
   std::function<std::unique_ptr<AdapterState>()> make_state = {};
   Duration tick_every{0};
-  ShareLimits at_once = {};
-  std::size_t waiting_per_user_max = SIZE_MAX;
+  SharingRule sharing = {};
 };
 
 struct AdapterTimeout {
@@ -92,15 +91,16 @@ class Adapter {
     host_.call(
         {options_, [news = std::move(news)](AdapterState* state, const auto&) { news(*static_cast<State*>(state)); }});
   }
-  // Likewise, for what a peer sends: dropped when too much waits already.
-  void offer(std::function<void(State&)> news) {
-    if (const auto place = offered_.take({})) tell([place, news = std::move(news)](State& state) { news(state); });
+  // Likewise, for what a peer sends: dropped when too much of that peer waits already.
+  void offer(const SiteName& from, std::function<void(State&)> news) {
+    if (const auto place = offered_.take({.party = from.value}))
+      tell([place, news = std::move(news)](State& state) { news(state); });
   }
 
  private:
   AdapterHost& host_;
   const std::shared_ptr<const AdapterOptions> options_;
-  Shares offered_{{.total = 4'096, .per_user = 4'096}};
+  Shares offered_{shared_by_users(4'096)};
 };
 
 }  // namespace hansa

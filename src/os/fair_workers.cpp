@@ -1,34 +1,25 @@
 #include "src/os/fair_workers.hpp"
 
-#include <algorithm>
 #include <csignal>
+#include <utility>
 
 namespace hansa {
 
 bool FairWorkers::post(const ShareHolder& holder, Task task) {
+  // A refused task is destroyed after the lock is released, because its destructor may post again.
+  const auto kept = std::make_shared<Task>(std::move(task));
   const std::lock_guard lock(mutex_);
-  auto queue = std::find_if(queues_.begin(), queues_.end(), [&](const Queue& each) {
-    return each.holder.user == holder.user && each.holder.is_operator == holder.is_operator;
-  });
-  if (stopping_ || (queue != queues_.end() && queue->tasks.size() >= waiting_per_user_max_)) return false;
-  if (queue == queues_.end()) queue = queues_.insert(queue, Queue{holder, {}});
-  queue->tasks.push_back(std::move(task));
-  assign();
+  const auto start = [this, kept](Share thread) { assign({std::exchange(*kept, {}), std::move(thread)}); };
+  if (stopping_ || !queue_.push(holder, start)) return false;
+  queue_.start_what_fits();
   return true;
 }
 
-// Each post and each end of a task lets one more task start at most.
-void FairWorkers::assign() {
-  for (auto queue = queues_.begin(); queue != queues_.end(); ++queue) {
-    auto thread = running_.take(queue->holder);
-    if (!thread) continue;
-    assigned_.push_back({std::move(queue->tasks.front()), std::move(thread)});
-    queue->tasks.pop_front();
-    queues_.splice(queues_.end(), queues_, queue);
-    if (queues_.back().tasks.empty()) queues_.pop_back();
-    if (++busy_ > threads_.size()) threads_.emplace_back([this] { work(); });
-    return changed_.notify_one();
-  }
+// Under the mutex.
+void FairWorkers::assign(Assigned next) {
+  assigned_.push_back(std::move(next));
+  if (++busy_ > threads_.size()) threads_.emplace_back([this] { work(); });
+  changed_.notify_one();
 }
 
 void FairWorkers::work() {
@@ -47,21 +38,20 @@ void FairWorkers::work() {
     lock.lock();
     next.thread.reset();
     --busy_;
-    assign();
+    if (!stopping_) queue_.start_what_fits();
   }
 }
 
 void FairWorkers::stop() {
-  std::list<Queue> dropped;
   std::vector<std::thread> threads;
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
-    dropped.swap(queues_);
     threads.swap(threads_);
   }
   changed_.notify_all();
   for (auto& thread : threads) thread.join();
+  queue_.clear();
 }
 
 }  // namespace hansa

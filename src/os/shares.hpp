@@ -1,30 +1,35 @@
-// Shares: counts what each user holds of something that all users need, such as memory or connections.
+// Shares: counts what each holder has of something that all users need, such as memory or connections.
 //
-// A user gets a share at most, and all users together leave a reserve. Operators may take whatever is free.
+// Each level of the key (share_holder.hpp) leaves room for the others on that level:
+// - A site holds at most three quarters of what the other sites leave.
+// - A party holds at most `percent` of what the other parties leave of their site's part.
+// - A person holds at most three quarters of what colleagues leave of their party's part. A person's first request may
+//   take all of it, so that a large request can succeed.
+//
+// All users together leave a reserve for operators.
 #pragma once
 
 #include <cstdint>
 #include <memory>
-#include <string>
+
+#include "src/os/share_holder.hpp"
 
 namespace hansa {
 
-struct ShareHolder {
-  std::string user;
-  bool is_operator = false;
-};
-
 struct ShareLimits {
   std::uint64_t total = 0;
-  std::uint64_t per_user = 0;
-  std::uint64_t reserve = 0;    // of the total, for operators
-  std::uint64_t percent = 100;  // a user also holds no more than this part of what the other users leave
+  std::uint64_t per_site = UINT64_MAX;
+  std::uint64_t per_party = UINT64_MAX;
+  std::uint64_t per_person = UINT64_MAX;
+  std::uint64_t reserve = 0;  // of the total, for operators
+  std::uint64_t percent = 100;
+  bool limits_operators = false;  // to `per_party`; otherwise they may take whatever is free
 };
 
-// Users share `amount`, and operators have an eighth more. At 50 percent the first greedy user gets a half and the next
-// a quarter, so that a small request finds room beside several of them.
+// Users share `amount`, and operators have an eighth more. At 50 percent the first greedy party gets a half and the
+// next a quarter, so that a small request finds room beside several of them.
 constexpr ShareLimits shared_by_users(std::uint64_t amount, std::uint64_t percent = 50) {
-  return {.total = amount + amount / 8, .per_user = amount, .reserve = amount / 8, .percent = percent};
+  return {.total = amount + amount / 8, .reserve = amount / 8, .percent = percent};
 }
 
 // What was taken. Its last copy gives it back, on any thread, and may outlive the Shares.
@@ -37,6 +42,8 @@ class Shares {
 
   // Null when the amount would pass a limit.
   [[nodiscard]] Share take(const ShareHolder& holder, std::uint64_t amount = 1);
+  // The site and name of the party that holds the most. Both are empty when no user holds anything.
+  ShareHolder largest_party() const;
 
  private:
   struct Counts;

@@ -12,13 +12,12 @@
 #include <utility>
 
 #include "hansa/types/api.hpp"
-#include "hansa/types/job_rights.hpp"
 #include "messages/limits.hpp"
 #include "src/os/shares.hpp"
 
 namespace hansa {
 
-// Of one user, and of all operators. All users together have twice as much.
+// Of one party, and of all operators. All users together have twice as much.
 struct RequestLimitOptions {
   std::size_t jobs_max = 20'000;  // a larger request counts as this many
   std::size_t questions_max = 512;
@@ -56,7 +55,7 @@ class RequestLimit {
     Result<std::function<void(Reply)>> enter(const Caller& caller, std::size_t amount,
                                              std::function<void(Reply)> answer) {
       auto& shares = caller.is_operator ? operators_ : users_;
-      auto share = shares.take({person_of(caller), caller.is_operator}, std::clamp<std::size_t>(amount, 1, size_));
+      auto share = shares.take(holder_of(caller), std::clamp<std::size_t>(amount, 1, size_));
       if (!share) return overloaded({ReasonCode::too_many_at_once, {{"what", what_}}});
       // Copies of the answer may be kept after it was given.
       return std::function<void(Reply)>(

@@ -140,6 +140,7 @@ void RunIndex::put(const RunRecord& record) {
   runs_[{known(record.key.job), record.key.epoch.value}] = {
       .origin = number_of(record.origin),
       .user_hash = staging::hash_of_party(record.request->user),
+      .person_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
       .life = over ? staging::RunLife::ended : staging::RunLife::alive,
       .files_need = files_need_of(record, over),
       .is_of_organisation = is_platform_user(record.request->user),
@@ -259,6 +260,28 @@ std::string RunIndex::user_of(const RunKey& run) {
   if (const auto* own = entry_of(run.job)) return party_of(person_of(*own->request));
   const auto* here = run_of(run);
   return here == nullptr ? "" : staging::guest_party(here->user_hash, sites_[here->origin]);
+}
+
+ShareHolder RunIndex::holder_of_run(const RunKey& run) {
+  const std::lock_guard lock(mutex_);
+  if (const auto* own = entry_of(run.job)) return holder_of(*own->request);
+  const auto* here = run_of(run);
+  if (here == nullptr) return {};
+  return staging::holder_of_guest(here->user_hash, here->is_of_organisation ? std::to_string(here->person_hash) : "",
+                                  sites_[here->origin]);
+}
+
+// An array's own record ends when its last task is made, and its tasks may still wait for its files.
+bool RunIndex::has_ended(const JobId& job) {
+  const std::lock_guard lock(mutex_);
+  const auto* own = entry_of(job);
+  const auto first_task = short_of({own_store_, job.number, 0});
+  if (own == nullptr || !own->ended || !first_task) return false;
+  if (job.task != JobId::no_task) return true;
+  for (auto each = jobs_.lower_bound(*first_task); each != jobs_.end() && each->first.number == job.number; ++each) {
+    if (!each->second.ended) return false;
+  }
+  return true;
 }
 
 std::optional<staging::ChunkOwner> RunIndex::party_of_run(const RunKey& run) {

@@ -56,6 +56,8 @@ class RunIndex final : public staging::StagingDirectory {
   bool collects_anew(const RunKey& run) override;
   std::optional<staging::ChunkOwner> owner_of(const JobId& job) override;
   std::string user_of(const RunKey& run) override;
+  ShareHolder holder_of_run(const RunKey& run) override;
+  bool has_ended(const JobId& job) override;
   std::optional<staging::ChunkOwner> party_of_run(const RunKey& run) override;
   // What the files of a run at this host are still needed for.
   FilesNeed files_need(const RunKey& run) const;
@@ -81,6 +83,7 @@ class RunIndex final : public staging::StagingDirectory {
   struct RunHere {
     SiteNumber origin = 0;
     std::uint32_t user_hash = 0;  // of its party
+    std::uint32_t person_hash = 0;
     staging::RunLife life = staging::RunLife::alive;
     FilesNeed files_need = FilesNeed::run;
     bool is_of_organisation = false;

@@ -55,7 +55,7 @@ Result<UploadProgress> VolumeService::store_upload(const Caller& caller, const U
   std::uint64_t packed = 0;
   const auto on_chunk = [&](std::uint64_t bytes) -> Status {
     stored_bytes += bytes;
-    return stopping_ ? unreachable({ReasonCode::site_not_ready, {{"site", self().value}}}) : success();
+    return stopping_ ? unreachable({ReasonCode::site_not_ready, {{"site", self().value}}}) : may_go_on(caller.user);
   };
   const auto volume = earlier ? store.find(*earlier) : add_folder(caller, counting_files(folder, packed), on_chunk);
   if (!volume) return volume.error();
@@ -81,7 +81,7 @@ std::shared_ptr<VolumeService::Storing> VolumeService::start_or_join(const Calle
       forget_storing(key);  // it may be removed before the next call
     storing->told.set_value(progress);
   };
-  if (!upload_workers_.post({volume_owner_name(caller), caller.is_operator}, task)) return nullptr;
+  if (!upload_workers_.post(holder_of(caller), task)) return nullptr;
   return storing_[key] = storing;
 }
 

@@ -6,6 +6,7 @@
 #include "hansa/types/sessions/workspace.hpp"
 #include "messages/datasets.hpp"
 #include "messages/limits.hpp"
+#include "messages/platform.hpp"
 #include "src/service/uploaders.hpp"
 
 namespace hansa {
@@ -38,7 +39,12 @@ VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
                 .owner_of = volume_owner_of_job,
                 .add_version = std::bind_front(&VolumeService::add_made_version, this),
                 .workspaces = &workspaces_,
-                .folder_of = parts_.folder_of}) {}
+                .folder_of = parts_.folder_of,
+                .may_go_on = std::bind_front(&VolumeService::may_go_on, this)}) {}
+
+Status VolumeService::may_go_on(const std::string& user) const {
+  return parts_.is_suspended(user) ? refusal(ReasonCode::organisation_suspended) : success();
+}
 
 Status VolumeService::restore(const std::vector<RunRecord>& runs) {
   for (const auto& run : runs) {

@@ -33,6 +33,8 @@ class VolumeService final : public VolumeHandler {
     std::function<WallTime()> clock;
     std::vector<Pool> pools;
     std::function<Result<std::string>(const RunKey& run)> folder_of{};
+    // Any thread. It may wait briefly.
+    std::function<bool(const std::string& user)> is_suspended = [](const std::string&) { return false; };
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
   ~VolumeService() override { stopping_ = true; }
@@ -40,6 +42,8 @@ class VolumeService final : public VolumeHandler {
   Status restore(const std::vector<RunRecord>& runs);
   staging::Volumes& volumes() { return volumes_; }
   staging::UserVolumes& store_of(const Caller& caller);
+  // Long work for a user asks this between its steps, so that a suspension stops it.
+  Status may_go_on(const std::string& user) const;
 
   // Of a folder that the daemon itself has filled. An error of `on_chunk` ends it.
   using OnChunk = std::function<Status(std::uint64_t bytes)>;
@@ -61,7 +65,9 @@ class VolumeService final : public VolumeHandler {
   Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) override;
   Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) override;
 
-  std::vector<Workspace> list_workspaces(const Caller& caller) override { return workspaces_.list(caller); }
+  std::vector<Workspace> list_workspaces(const Caller& caller, bool of_organisation) override {
+    return workspaces_.list(caller, of_organisation);
+  }
   Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) override {
     return workspaces_.remove(caller, which, owner);
   }
@@ -124,7 +130,7 @@ class VolumeService final : public VolumeHandler {
   std::map<std::string, std::shared_ptr<Storing>> storing_;  // by the selection's folder
   // Last: their threads use what is above.
   staging::Volumes volumes_;
-  FairWorkers upload_workers_{{.total = 4, .per_user = 1, .reserve = 1}, 16};
+  FairWorkers upload_workers_{SharedResource::stored_uploads};
 };
 
 }  // namespace hansa

@@ -125,21 +125,26 @@ bool WorkspaceCatalogue::hides(const Caller& caller, const ContentHash& volume) 
   return is_of_colleague;
 }
 
-std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller) const {
+std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller, bool of_organisation) const {
   std::vector<Workspace> all;
   for (const auto& entry : datasets_.list(caller.is_operator ? std::nullopt : std::optional(volume_owner_of(caller)))) {
-    if (!is_workspace_entry(entry) || (entry.owner != caller.user && !caller.is_operator)) continue;
+    const bool is_of_other = entry.owner != caller.user && !caller.is_operator;
+    if (!is_workspace_entry(entry) || (is_of_other && !of_organisation)) continue;
     all.push_back({entry.name.substr(entry.name.rfind('+') + 1), entry.owner, entry.versions});
     if (const auto job = job_of(entry); entry.writer && job) {
       all.back().job = format_job(volumes_->options().self, entry.writer->job);
       all.back().problem = volumes_->workspaces().problem_of({entry.writer->job, job->epoch});
     }
+    if (!is_of_other) continue;
+    all.back().problem = {};  // it may name a file
+    for (auto& version : all.back().versions) version.hash = {};
   }
   return all;
 }
 
 Status WorkspaceCatalogue::remove(const Caller& caller, const std::string& which, const std::string& owner) {
-  if (!owner.empty() && !caller.is_operator)
+  const bool administers = caller.org_role == OrgRole::administrator && party_of(owner) == party_of(caller.user);
+  if (!owner.empty() && !caller.is_operator && !administers)
     return refusal({ReasonCode::operators_only, {{"act", "remove others' workspaces"}}});
   const auto choice = parse_dataset_choice(which).value_or(DatasetChoice{});
   const auto name = workspace_entry(owner.empty() ? caller.user : owner, choice.name);
@@ -148,8 +153,10 @@ Status WorkspaceCatalogue::remove(const Caller& caller, const std::string& which
                          : chunk_owner(party_of(owner), !datasets_.find(chunk_owner(owner, false).id, {name})).id;
   const std::lock_guard lock(mutex_);
   const auto entry = datasets_.find(party, {name});
-  if (!entry || !datasets_.find(party, {name, choice.version}))
-    return not_found({ReasonCode::workspace_not_found, {{"workspace", staging::shown_path(which, 80)}}});
+  if (!entry || !datasets_.find(party, {name, choice.version})) {
+    return not_found({administers ? ReasonCode::workspace_not_of_owner : ReasonCode::workspace_not_found,
+                      {{"workspace", staging::shown_path(which, 80)}}});
+  }
   if (entry->writer && job_of(*entry) && (choice.version == 0 || choice.version == entry->versions.back().number))
     return refusal({ReasonCode::workspace_has_job,
                     {{"job", format_job(volumes_->options().self, entry->writer->job)}, {"workspace", choice.name}}});

@@ -27,7 +27,7 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
   // Whether the volume is only in the workspaces of the caller's colleagues.
   bool hides(const Caller& caller, const ContentHash& volume) const;
-  std::vector<Workspace> list(const Caller& caller) const;
+  std::vector<Workspace> list(const Caller& caller, bool of_organisation) const;
   Status remove(const Caller& caller, const std::string& which, const std::string& owner);
 
  private:

@@ -49,7 +49,9 @@ struct Context : Stores {
       missing += missing + owners.held().use_of(party->for_checkpoints()).stored;
     return checkpoints.make_room(holder, bytes, missing);
   }
-  UserWorkers::Queue file_workers(const RunKey& run) const { return workers.files().of(seams.directory.user_of(run)); }
+  FairWorkers::Queue file_workers(const RunKey& run) const {
+    return workers.files_of(seams.directory.holder_of_run(run));
+  }
 };
 
 }  // namespace hansa::staging

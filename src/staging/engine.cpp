@@ -9,8 +9,7 @@
 namespace hansa::staging {
 
 Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores stores)
-    : workers_(options.chunk_workers, options.file_workers,
-               [this](Workers::Event event) { loop_.post(std::move(event)); }),
+    : workers_(options.chunk_workers, [this](Workers::Event event) { loop_.post(std::move(event)); }),
       context_{stores, options, seams, workers_},
       downloads_(options.downloads),
       recollector_(seams.folders, stores.bundles, stores.chunks),
@@ -113,9 +112,9 @@ void Engine::with_chunk(std::function<void()> work) {
   workers_.chunks().submit(std::move(work));
 }
 
-void Engine::with_upload(const std::string& user, std::function<void()> work) {
+void Engine::with_upload(const ShareHolder& holder, std::function<void()> work) {
   loop_.offer([this] { memory_.use(boot_now()); });
-  workers_.uploads().of(user).submit(std::move(work));
+  workers_.uploads().of(holder).submit(std::move(work));
 }
 
 ChunkListener& Engine::listener_of(const TransferKey& transfer) {

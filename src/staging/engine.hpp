@@ -43,7 +43,7 @@ class Engine {
 
   // Slow work on one chunk, for the service's callers.
   void with_chunk(std::function<void()> work);
-  void with_upload(const std::string& user, std::function<void()> work);
+  void with_upload(const ShareHolder& holder, std::function<void()> work);
   void stop();
 
  private:

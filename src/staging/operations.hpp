@@ -99,7 +99,7 @@ class Operations {
 
   // As hand_over(), with the result of `work` on a thread of `pool`.
   template <class Work, class Then>
-  void in_background(const Op& op, const UserWorkers::Queue& pool, Work work, Then then) {
+  void in_background(const Op& op, const FairWorkers::Queue& pool, Work work, Then then) {
     pool.submit([work = std::move(work), done = hand_over(op, std::move(then))] { done(work()); });
   }
 

@@ -31,7 +31,6 @@ struct StagingOptions {
   LogOptions logs;                                    // `self` is filled in
   RunFilesOptions run_files;                          // likewise
   int chunk_workers = 4;                              // storing and serving single chunks
-  int file_workers = 2;                               // packing and unpacking: as many bundles of one user at once
   std::size_t serving_per_peer_max = 64;              // more is not answered; they ask again
   std::uint64_t uploads_max = 32;                     // whole chunks of one user in memory, or as many bytes
   std::uint64_t upload_share_percent = 50;            // of the disk (inputs/uploads.hpp); 100: no share, no reserve

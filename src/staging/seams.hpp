@@ -17,6 +17,7 @@
 #include "src/bundle/merge/write_back.hpp"
 #include "src/bundle/pack.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
+#include "src/os/share_holder.hpp"
 #include "src/staging/store/chunk_owner.hpp"
 
 namespace hansa::staging {
@@ -39,6 +40,9 @@ inline std::uint32_t hash_of_party(const std::string& user) {
 inline std::string guest_party(std::uint32_t hash, const SiteName& origin) {
   return std::to_string(hash) + " of " + origin.value;
 }
+inline ShareHolder holder_of_guest(std::uint32_t party_hash, std::string person, const SiteName& origin) {
+  return {.party = "guest " + std::to_string(party_hash), .person = std::move(person), .site = origin.value};
+}
 
 // Who may read what, from the records of the handoff.
 class StagingDirectory {
@@ -57,8 +61,12 @@ class StagingDirectory {
   virtual bool collects_anew(const RunKey&) { return false; }
   // Who owns the files of a job of this origin. Nothing for any other job.
   virtual std::optional<ChunkOwner> owner_of(const JobId& job) = 0;
-  // Whose share of the workers the run takes. No guest has the name of an own user.
+  // The name of the run's party. No guest has the name of an own user.
   virtual std::string user_of(const RunKey& run) = 0;
+  // Whose share of workers and links the run takes.
+  virtual ShareHolder holder_of_run(const RunKey& run) { return {.party = user_of(run)}; }
+  // Whether a job of this origin has ended, for example because it was cancelled.
+  virtual bool has_ended(const JobId&) { return false; }
   // Whose share of the disk it takes. Only an organisation has a `group`.
   virtual std::optional<ChunkOwner> party_of_run(const RunKey& run) { return owner_of(run.job); }
 

@@ -31,7 +31,7 @@ Options with_self(Options options, const SiteName& self) {
 
 ShareLimits upload_memory_limits(const StagingOptions& options) {
   const auto per_user = options.uploads_max * chunk_bytes_max;
-  return {.total = 2 * per_user, .per_user = per_user, .reserve = per_user / 4};
+  return {.total = 2 * per_user, .per_party = per_user, .reserve = per_user / 4};
 }
 
 }  // namespace
@@ -207,11 +207,13 @@ void StagingService::missing_chunks(const Uploader& uploader, const std::vector<
 
 void StagingService::put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
                                std::function<void(Status)> answer) {
-  const auto user = to_hex(uploader.user.share_holder().id);
-  auto memory = upload_memory_.take({user, uploader.is_operator}, zstd.size());
+  const ShareHolder holder{.party = to_hex(uploader.user.share_holder().id),
+                           .person = uploader.user.group ? to_hex(uploader.user.id) : "",
+                           .is_operator = uploader.is_operator};
+  auto memory = upload_memory_.take(holder, zstd.size());
   if (!memory) return answer(overloaded({ReasonCode::too_many_at_once, {{"what", "uploads"}}}));
-  engine_.with_upload(user, [this, uploader, hash, memory = std::move(memory), zstd = std::move(zstd),
-                             answer = std::move(answer)]() mutable {
+  engine_.with_upload(holder, [this, uploader, hash, memory = std::move(memory), zstd = std::move(zstd),
+                               answer = std::move(answer)]() mutable {
     const auto stored = uploads_.put_frame(uploader, hash, std::exchange(zstd, {}));
     memory.reset();
     if (!stored.ok()) return answer(stored.error());

@@ -6,10 +6,9 @@
 
 namespace hansa::staging {
 
-Workers::Workers(int chunk_threads, int file_threads, std::function<void(Event)> post)
+Workers::Workers(int chunk_threads, std::function<void(Event)> post)
     : post_(std::move(post)),
-      chunks_(std::max(1, chunk_threads)),
-      files_(16, static_cast<std::uint64_t>(std::max(1, file_threads))) {}
+      chunks_({"reading and storing of chunks", {.total = static_cast<std::uint64_t>(std::max(1, chunk_threads))}}) {}
 
 void Workers::after(Duration wait, Event event) {
   delayed_.emplace(boot_now() + wait, std::move(event));

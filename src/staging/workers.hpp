@@ -11,7 +11,6 @@
 
 #include "hansa/types/time.hpp"
 #include "src/os/fair_workers.hpp"
-#include "src/staging/user_workers.hpp"
 
 namespace hansa::staging {
 
@@ -19,8 +18,8 @@ class Workers {
  public:
   using Event = std::function<void()>;
 
-  // `post` hands an event to the loop. `file_threads` are those of one user.
-  Workers(int chunk_threads, int file_threads, std::function<void(Event)> post);
+  // `post` hands an event to the loop.
+  Workers(int chunk_threads, std::function<void(Event)> post);
 
   void post(Event event) const { post_(std::move(event)); }
   void after(Duration wait, Event event);
@@ -31,13 +30,15 @@ class Workers {
   // Checks, stores and reads single chunks.
   FairWorkers& chunks() { return chunks_; }
   // Checks and stores the chunks that users upload.
-  UserWorkers& uploads() { return uploads_; }
+  FairWorkers& uploads() { return uploads_; }
   // Packs and unpacks whole folders.
-  UserWorkers& files() { return files_; }
+  FairWorkers::Queue files_of(const ShareHolder& holder) { return files_.of(root_as_operator(holder)); }
   // Reads and writes the submission folders of this account, in order: two of its jobs may have changed the same file.
-  UserWorkers::Queue folders_of(const std::string& account) { return folders_.of(account); }
+  FairWorkers::Queue folders_of(const std::string& account) {
+    return folders_.of(root_as_operator({.party = account}));
+  }
   // Looks at the checkpoint folders of running jobs.
-  UserWorkers& checkpoints() { return checkpoints_; }
+  FairWorkers::Queue checkpoints_of(const ShareHolder& holder) { return checkpoints_.of(root_as_operator(holder)); }
 
   // Once the loop has stopped.
   void stop();
@@ -46,10 +47,10 @@ class Workers {
   const std::function<void(Event)> post_;
   std::multimap<Instant, Event> delayed_;
   FairWorkers chunks_;
-  UserWorkers uploads_{8, 4};
-  UserWorkers files_;
-  UserWorkers checkpoints_{8, 1};
-  UserWorkers folders_{64, 1};  // many: a file system that hangs holds one for each of its users
+  FairWorkers uploads_{SharedResource::uploaded_chunks};
+  FairWorkers files_{SharedResource::run_folders};
+  FairWorkers checkpoints_{SharedResource::checkpoints};
+  FairWorkers folders_{SharedResource::submission_folders};
 };
 
 }  // namespace hansa::staging

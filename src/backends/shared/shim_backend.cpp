@@ -203,6 +203,7 @@ void ShimBackend::watch_disk_of(const RunKey& run, const RunSpec& spec) {
 
 void ShimBackend::look_at_disk() {
   if (!site_listens_) return;  // nobody would learn which results are gone
+  guest_room_.keep_ahead();
   for (const auto& each : guest_room_.overdrawn()) loop_.post([this, each] { end_run(each.first, each.second); });
   sweeper_.look_often(guest_room_.has_guests());
   for (const auto& run : disk_.make_room()) loop_.post([this, run] { tell_results_deleted(run); });

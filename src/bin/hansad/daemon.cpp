@@ -8,6 +8,7 @@
 
 #include "actors/controller_client.hpp"
 #include "hansa/ports/charge_reader.hpp"
+#include "messages/health.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/config/advice.hpp"
@@ -67,6 +68,23 @@ std::optional<LogSeverity> severity_of(std::string_view kind) {
   return std::nullopt;
 }
 
+std::string holder_text(const ShareHolder& holder) {
+  const auto party = holder.party.empty() ? "hansad" : holder.party;
+  return holder.site.empty() ? party : party + "@" + holder.site;
+}
+
+SiteProblem problem_of(const StalledQueue& queue, WallTime now) {
+  const auto waited = std::chrono::duration_cast<std::chrono::seconds>(queue.waited);
+  return {.what = {ReasonCode::queue_stalled,
+                   {{"queue", queue.name},
+                    {"tasks", queue.tasks},
+                    {"party", holder_text(queue.waiting)},
+                    {"waited_s", waited.count()},
+                    {"holder", holder_text(queue.holds_most)}}},
+          .since = {now.unix_ms - waited / std::chrono::milliseconds(1)},
+          .is_warning = true};
+}
+
 }  // namespace
 
 // What an operator must be able to read later, whoever listened then, goes to the log as well.
@@ -75,6 +93,10 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     storage_meter->read_prices();
   if (event.kind == "selling_changed") return;
   if (event.kind == "records_returned") return sealed_changes->fetch();
+  if (event.kind == "site_alive") {
+    sealed_changes->enforce_bans();
+    sealed_changes->send();  // it may be the first holder
+  }
   if (event.kind == "balance_low") {  // a restored site may not know the latest top-up yet
     if (platform_mail && !sealed_changes->in_doubt_before().known()) platform_mail->balance_low(event.user, event.text);
     return;
@@ -100,6 +122,7 @@ void Daemon::Parts::replace_retired_key() {
 
 DaemonHealth Daemon::Parts::health() {
   DaemonHealth found{.problems = audit->problems()};
+  for (const auto& queue : stalled_queues()) found.problems.push_back(problem_of(queue, clock.now().wall));
   backups->report(found);
   config_changes.report(config_path, as_written, clock.now().wall, found);
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
@@ -185,6 +208,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);
   if (storage_meter) storage_meter->read_prices();
+  sealed_changes->enforce_bans();
   sealed_changes->fetch();
   if (platform_mail) platform_mail->watch_jobs();
   sealed_changes->wait_briefly();
@@ -230,7 +254,10 @@ Daemon::Parts::~Parts() {
   trust.reset();
   if (transport) transport->stop();
   staging.reset();
-  volume_service.reset();  // its threads ask the backend for room
+  std::unique_lock lock(volumes_mutex);
+  auto volumes = std::move(volume_service);
+  lock.unlock();
+  volumes.reset();  // its threads ask the backend for room
   backend.reset();
 }
 

@@ -131,6 +131,7 @@ Status Daemon::Parts::open_backend() {
   own_modules = modules->own;
   for (const auto& text : modules->withheld) log_event(LogSeverity::info, "modules", {{"text", text}});
   settings.disk.need = [this](const RunKey& run) { return directory->files_need(run); };
+  lend_cache_space(settings.disk);
   settings.signatures = signatures.get();
   auto made = make_backend(config.backend.kind, settings);
   if (!made) return made.error();
@@ -156,6 +157,20 @@ Status Daemon::Parts::open_backend() {
   return success();
 }
 
+// Guests count the cache's idle volumes as free, if their runs lie on the same disk.
+void Daemon::Parts::lend_cache_space(DiskRules& rules) {
+  const auto runs = config.backend.traits().runs_folder;
+  if (!runs.empty() && !staging::on_one_disk(runs, config.state)) return;
+  rules.idle_cache_bytes = [this] {
+    const std::lock_guard lock(volumes_mutex);
+    return volume_service ? volume_service->volumes().cache().idle_bytes() : 0;
+  };
+  rules.shrink_cache = [this](std::uint64_t bytes) {
+    const std::lock_guard lock(volumes_mutex);
+    if (volume_service) volume_service->volumes().shrink_cache_soon(bytes);
+  };
+}
+
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
@@ -163,6 +178,7 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
     config.labels.insert(config.labels.end(), {makes_datasets_label, idle_stop_label});
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  const std::lock_guard lock(volumes_mutex);
   volume_service = std::make_unique<VolumeService>(
       std::move(options),
       VolumeService::Parts{.controller = ControllerClient(addresses),
@@ -171,7 +187,8 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
                            .handler = inbox,
                            .clock = [this] { return clock.now().wall; },
                            .pools = config.pools,
-                           .folder_of = [this](const RunKey& run) { return backend->folder_of(run); }});
+                           .folder_of = [this](const RunKey& run) { return backend->folder_of(run); },
+                           .is_suspended = std::bind_front(&Parts::is_suspended, this)});
   return volume_service->restore(stored.runs);
 }
 
@@ -295,7 +312,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
     restart();
   };
   auto enrolment = enrolment_endpoints(config);
-  trust = std::make_unique<FederationService>(FederationService::Parts{.controller = ControllerClient(addresses),
+  trust = std::make_unique<FederationService>(FederationService::Parts{.controller = controller_noting_revocations(),
                                                                        .clock = &clock,
                                                                        .signatures = signatures.get(),
                                                                        .site = config.site,
@@ -348,7 +365,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue, *runtime);
   options.images = image_fetcher.get();
   if (auto opened = open_platform(options); !opened) return opened;
-  open_sealed_changes(stored);
+  if (auto opened = open_sealed_changes(stored, options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);
   if (!started) return started.error();
   gateway = std::move(*started);

@@ -8,18 +8,19 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "actors/system.hpp"
 #include "hansa/ports/ids.hpp"
 #include "src/audit/audit_log.hpp"
+#include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/backup_schedule.hpp"
 #include "src/bin/hansad/config_changes.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/image_fetcher.hpp"
 #include "src/bin/hansad/platform_mail.hpp"
-#include "src/bin/hansad/sealed_changes.hpp"
 #include "src/bin/hansad/storage_meter.hpp"
 #include "src/clock/boot_clock.hpp"
 #include "src/gateway/callers/tokens.hpp"
@@ -29,6 +30,7 @@
 #include "src/home/job_mail.hpp"
 #include "src/identity/key_doubt.hpp"
 #include "src/identity/sodium_signatures.hpp"
+#include "src/sealed/sealed_changes.hpp"
 #include "src/service/api_service.hpp"
 #include "src/service/failed_invariants.hpp"
 #include "src/service/load_history.hpp"
@@ -61,6 +63,9 @@ class BulkLane final : public staging::BulkSender {
 };
 
 struct PlatformParts;  // daemon_platform.cpp
+namespace platform {
+class ChangeLog;
+}
 
 struct Daemon::Parts {
   Parts() = default;
@@ -88,6 +93,7 @@ struct Daemon::Parts {
   std::unique_ptr<CountedStore> counted_store;
   std::unique_ptr<RunIndex> directory;
   std::unique_ptr<FailedInvariants> failed_invariants;
+  std::mutex volumes_mutex;  // held by the backend's threads while they use `volume_service`, which they outlive
   std::unique_ptr<Backend> backend;
   std::unique_ptr<staging::BackendFolders> folders;
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
@@ -107,7 +113,8 @@ struct Daemon::Parts {
   std::unique_ptr<ImageFetcher> image_fetcher;
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<PlatformMail> platform_mail;    // null: no platform, or no mailer
-  std::unique_ptr<SealedChanges> sealed_changes;
+  std::unique_ptr<sealed::Revocations> revocations;
+  std::unique_ptr<sealed::SealedChanges> sealed_changes;
   std::unique_ptr<StorageMeter> storage_meter;  // null: this site is no platform
   std::unique_ptr<Gateway> gateway;
   std::shared_ptr<ActorRuntime> runtime = std::make_shared<ActorRuntime>();  // its actors use all above
@@ -121,6 +128,7 @@ struct Daemon::Parts {
   Status check_place(StoredState& stored);
   Status open_audit();
   Status open_backend();
+  void lend_cache_space(DiskRules& rules);
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();
@@ -131,7 +139,14 @@ struct Daemon::Parts {
   PageAccess open_page();
   Status open_platform(GatewayOptions& options);
   Status open_platform_mail(PlatformAccess& access);
-  void open_sealed_changes(const StoredState& stored);
+  platform::ChangeLog* watch_platform_changes();
+  bool is_suspended(const std::string& user) const;
+  // daemon_sealed.cpp
+  Status open_sealed_changes(const StoredState& stored, GatewayOptions& options);
+  void note_revocation(const sealed::Change& change);
+  AskController controller_noting_revocations();
+  Status enforce(const sealed::Change& change);
+
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
   void wait_for_room(std::uint64_t bytes) const;

@@ -1,6 +1,5 @@
 // The parts of the public platform, made from [platform] and handed to the gateway.
 #include "actors/controller_client.hpp"
-#include "protocol/billing/charges/awaited_changes.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/config/client_secret.hpp"
 #include "src/identity/key_text.hpp"
@@ -111,6 +110,7 @@ Status Daemon::Parts::open_platform(GatewayOptions& options) {
 
 Status Daemon::Parts::open_platform_mail(PlatformAccess& access) {
   access.approved = [this](const std::string& organisation) { platform_mail->approved(organisation); };
+  access.account_changed = [this](const AccountChange& change) { platform_mail->account_changed(change); };
   const PlatformMail::Options options{
       .name = config.platform.name.empty() ? "Hansa" : config.platform.name,
       .url = access.url,
@@ -123,11 +123,18 @@ Status Daemon::Parts::open_platform_mail(PlatformAccess& access) {
   return keep_part(platform_mail, PlatformMail::open(options, *platform_parts->store, *mail, *runtime));
 }
 
-void Daemon::Parts::open_sealed_changes(const StoredState& stored) {
-  auto* changes = platform_parts ? platform_parts->changes.get() : nullptr;
-  sealed_changes = std::make_unique<SealedChanges>(ControllerClient(addresses), *tokens, changes, *runtime);
-  if (billing::may_await_changes(stored.documents, stored.store)) sealed_changes->doubt_before(clock.now().wall);
-  if (platform_parts) platform_parts->store->on_change([this] { sealed_changes->send(); });
+// Null at a site that is no platform. From now on, each change of its records wakes the sealed changes.
+platform::ChangeLog* Daemon::Parts::watch_platform_changes() {
+  if (!platform_parts) return nullptr;
+  platform_parts->store->on_change([this] { sealed_changes->send(); });
+  return platform_parts->changes.get();
+}
+
+bool Daemon::Parts::is_suspended(const std::string& user) const {
+  const auto id = organisation_id_of(user);
+  if (id.empty() || !platform_parts) return false;
+  const auto organisation = platform_parts->directory->organisation(id);
+  return organisation && organisation->state == platform::OrgState::suspended;
 }
 
 }  // namespace hansa

@@ -57,8 +57,9 @@ Result<images::FetchOptions> ImageFetcher::options_for(const Caller& caller, con
   if (!is_ready_in_time(architectures, stopping_)) return overloaded(ReasonCode::image_interrupted);
   const auto folder = config_.state + "/images";
   if (auto made = staging::make_folder(folder); !made) return made.error();
-  const auto may_go_on = [this, folder](std::uint64_t, std::uint64_t) -> Status {
+  const auto may_go_on = [this, folder, user = caller.user](std::uint64_t, std::uint64_t) -> Status {
     if (stopping_) return overloaded(ReasonCode::image_interrupted);
+    if (auto allowed = volumes_.may_go_on(user); !allowed) return allowed;
     std::error_code unknown;
     if (std::filesystem::space(folder, unknown).available >= config_.limits.disk_free_bytes_min) return success();
     return staging::file_error(ReasonCode::path_not_written, folder, ENOSPC);
@@ -119,7 +120,7 @@ std::shared_future<ImageFetcher::Fetched> ImageFetcher::start_or_join(const Call
   adapter.ask_for<std::vector<Volume>>(
       {std::chrono::hours(24), overloaded(ReasonCode::image_interrupted)},
       [=, this] { return fetch_now(caller, image, for_quote); },
-      [fetched](Fetched volumes) { fetched->set_value(std::move(volumes)); }, {person_of(caller), caller.is_operator});
+      [fetched](Fetched volumes) { fetched->set_value(std::move(volumes)); }, holder_of(caller));
   return running_[key];
 }
 

@@ -27,10 +27,8 @@ class ImageFetcher final : public ImageAccess {
         api_(api),
         volumes_(volumes),
         catalogue_(catalogue),
-        fetches_(adapters,
-                 {.name = "images", .at_once = {.total = 4, .per_user = 1, .reserve = 1}, .waiting_per_user_max = 8}),
-        quotes_(adapters,
-                {.name = "images", .at_once = {.total = 16, .per_user = 2, .reserve = 1}, .waiting_per_user_max = 8}) {}
+        fetches_(adapters, {.name = "images", .sharing = rule_of(SharedResource::image_fetches)}),
+        quotes_(adapters, {.name = "images", .sharing = rule_of(SharedResource::image_quotes)}) {}
 
   Result<std::vector<Volume>> fetch(const Caller& caller, const std::string& reference, bool for_quote) override;
   Result<UploadState> save(const Caller& caller, const ImageToSave& image) override;

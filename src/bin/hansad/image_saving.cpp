@@ -92,8 +92,7 @@ Result<UploadState> ImageFetcher::save(const Caller& caller, const ImageToSave& 
     fetches_.ask_for<UploadState>(
         {std::chrono::hours(24), overloaded(ReasonCode::image_interrupted)},
         [=, this] { return save_now(caller, image); },
-        [told](Result<UploadState> state) { told->set_value(std::move(state)); },
-        {volume_owner_name(caller), caller.is_operator});
+        [told](Result<UploadState> state) { told->set_value(std::move(state)); }, holder_of(caller));
   }
   const auto answer = saving_[key];
   lock.unlock();

@@ -164,6 +164,9 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   options.callers = {.show_all_jobs = config.show_jobs == "all",
                      .tokens_are_local_users = config.tokens_are_local_users};
   options.http_hosts = config.http_hosts;
+  for (const auto& text : config.trusted_proxies) {
+    if (const auto range = parse_ip_range(text)) options.trusted_proxies.push_back(*range);
+  }
   if (config.withhold_secrets)
     options.withholds = config.withhold_credentials ? Withholding::credentials : Withholding::secret_names;
   options.travel_on_request = config.travel == "on_request";

@@ -204,9 +204,28 @@ Result<std::unique_ptr<PlatformMail>> PlatformMail::open(Options options, platfo
 
 void PlatformMail::send(const std::string& organisation, const std::string& member, const Reason& subject,
                         const Reason& text, const std::string& links) const {
+  send_to(platform::addresses_of(store_, organisation, member), organisation, subject, text, links);
+}
+
+void PlatformMail::send_to(const std::set<std::string>& addresses, const std::string& organisation,
+                           const Reason& subject, const Reason& text, const std::string& links) const {
   const auto title = options_.name + ": " + to_text(subject, Language::zh) + " / " + to_text(subject);
   const auto body = to_text(text, Language::zh) + "\n\n" + to_text(text) + "\n\n" + links;
-  for (const auto& to : platform::addresses_of(store_, organisation, member)) mailer_.post(to, title, body, "");
+  for (const auto& to : addresses) mailer_.post({.party = "org:" + organisation}, to, title, body, "");
+}
+
+// A member without an address can't be told, so the administrators are.
+void PlatformMail::account_changed(const AccountChange& change) const {
+  adapter_.tell([this, change](Expiry&) {
+    using What = AccountChange::What;
+    auto texts = std::pair(ReasonCode::mail_link_subject, ReasonCode::mail_link);
+    if (change.what == What::password_set) texts = {ReasonCode::mail_password_subject, ReasonCode::mail_password};
+    if (change.what == What::address_changed) texts = {ReasonCode::mail_address_subject, ReasonCode::mail_address};
+    auto addresses = change.addresses;
+    addresses.erase("");
+    if (addresses.empty()) addresses = platform::addresses_of(store_, change.organisation);
+    send_to(addresses, change.organisation, texts.first, {texts.second, {{"name", change.name}}}, options_.url + "/\n");
+  });
 }
 
 void PlatformMail::approved(const std::string& organisation) const {

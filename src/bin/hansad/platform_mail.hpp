@@ -1,8 +1,10 @@
 // PlatformMail: tells organisations of their approval, a low balance, idle sessions, and results that will expire.
+// It tells a member of changes to the account.
 //
 // Each mail is in Chinese and English, and is sent once at most. Any thread; no call waits.
 #pragma once
 
+#include "src/gateway/access/platform_access.hpp"
 #include "src/home/job_mail.hpp"
 
 namespace hansa {
@@ -29,6 +31,7 @@ class PlatformMail {
 
   void approved(const std::string& organisation) const;
   void balance_low(const std::string& budget, const std::string& balance) const;
+  void account_changed(const AccountChange& change) const;
   // Once the controller runs.
   void watch_jobs() const;
 
@@ -39,6 +42,8 @@ class PlatformMail {
   // Without a member: to the administrators.
   void send(const std::string& organisation, const std::string& member, const Reason& subject, const Reason& text,
             const std::string& links) const;
+  void send_to(const std::set<std::string>& addresses, const std::string& organisation, const Reason& subject,
+               const Reason& text, const std::string& links) const;
 
   const Options options_;
   platform::PlatformStore& store_;

@@ -200,7 +200,8 @@ const Option dataset_options[] = {
 };
 
 const Option workspace_options[] = {
-    {"user", 'u', "NAME", N_("remove: the owner of the workspace (operators)")},
+    {"all", 'a', "", N_("list: also those of members and former members (administrators)")},
+    {"user", 'u', "NAME", N_("remove: the owner of the workspace (administrators, operators)")},
     json_option,
     noheader_option,
     help_option,

@@ -16,16 +16,19 @@ namespace hansa::client {
 namespace {
 
 Outcome list_own_workspaces(Context& context, const Args& args) {
-  const auto all = read_json(context.daemon, "/v1/workspaces");
+  const auto all = read_json(context.daemon, args.has("all") ? "/v1/workspaces?all=true" : "/v1/workspaces");
   if (!all) return all.error();
   if (args.has("json")) return print(all->dump() + "\n"), 0;
   Table table{.header = {N_("NAME"), N_("VERSION"), N_("OWNER"), N_("SIZE"), N_("FILES"), N_("ADDED"), N_("USED BY")},
               .rows = {}};
+  if (args.has("all")) table.header.emplace_back(N_("PERSON"));
   if (args.has("noheader")) table.header.clear();
   for (const auto& each : list_of(*all, "workspaces")) {
     table.rows.push_back({text_of(each, "name"), Cell::number(text_of(each, "version")), text_of(each, "owner"),
                           Cell::number(format_bytes(number_of(each, "bytes"))), Cell::number(text_of(each, "files")),
                           show_time(text_of(each, "added")), each.contains("job") ? text_of(each, "job") : "-"});
+    if (args.has("all"))
+      table.rows.back().emplace_back(each.contains("owner_name") ? text_of(each, "owner_name") : "-");
     if (each.contains("problem"))
       remark(tr("the latest save of {} failed: {}", text_of(each, "name"), text_of(each, "problem")));
   }
@@ -65,7 +68,7 @@ Outcome run_workspace(Context& context, const Args& args) {
   const auto is = [&](const char* verb, std::size_t words) {
     return args.words.size() == words && args.words[0] == verb;
   };
-  if (is("remove", 2)) return remove_own_workspace(context, args);
+  if (!args.has("all") && is("remove", 2)) return remove_own_workspace(context, args);
   if (!args.has("user") && is("list", 1)) return list_own_workspaces(context, args);
   if (!args.has("user") && (is("get", 2) || is("get", 3))) return get_own_workspace(context, args);
   return usage_error(tr("write workspace list, workspace get NAME [FOLDER] or workspace remove NAME [--user NAME]"));

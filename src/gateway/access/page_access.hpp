@@ -14,6 +14,13 @@ namespace hansa {
 
 class FrontPage;
 
+// A session that was ended before its time.
+struct SignOut {
+  std::string session_hash;
+  std::string user_hash;
+  WallTime until;
+};
+
 struct PageAccess {
   std::map<std::string_view, std::string_view> files;  // by path: "/", "/app.js"
   std::string title;
@@ -27,6 +34,7 @@ struct PageAccess {
   std::shared_ptr<FrontPage> front;  // null: it is turned off
   bool faces_public = false;         // callers without a token learn nothing of peers, budgets or faults
   std::string sign_outs_file = {};   // empty: they are kept in memory only
+  std::function<void(const SignOut&)> on_sign_out = [](const SignOut&) {};
   std::string apps_domain = {};
   std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // the latest; it never blocks
 };

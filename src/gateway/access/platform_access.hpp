@@ -2,7 +2,9 @@
 // platform.enabled is set.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 
 #include "hansa/types/time.hpp"
@@ -18,6 +20,15 @@ class Passwords;
 class Provider;
 }  // namespace platform
 
+// What a member is told by mail, so that nobody can take the account over unnoticed.
+struct AccountChange {
+  enum class What : std::uint8_t { link_opened, password_set, address_changed };
+  What what = What::link_opened;
+  std::string organisation;
+  std::string name;                 // of the member
+  std::set<std::string> addresses;  // before and after the change; an empty one is ignored
+};
+
 struct PlatformAccess {
   std::string url;  // of the page, without a slash at its end; empty: not known
   bool is_url_configured = false;
@@ -28,6 +39,7 @@ struct PlatformAccess {
   platform::Passwords* passwords = nullptr;  // null: switched off
   bool takes_applications = false;
   std::function<void(const std::string& organisation)> approved = [](const std::string&) {};
+  std::function<void(const AccountChange&)> account_changed = [](const AccountChange&) {};
   bool isolating_hosts_only = true;
   bool sandboxing_hosts_only = false;
   bool separate_networks_only = false;

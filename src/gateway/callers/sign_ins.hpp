@@ -34,7 +34,7 @@ class SignIns {
   Secret begin(const Caller& caller) const;
   Result<Caller> find(std::string_view session) const;
   Status end(const std::string& session, const Caller& caller);
-  Status load_sign_outs(std::string path) { return ended_.load(std::move(path)); }
+  SignOuts& sign_outs() { return ended_; }
 
  private:
   struct Entry {

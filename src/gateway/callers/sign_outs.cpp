@@ -17,8 +17,9 @@ static Error cannot_keep_sign_outs(const std::string& path) {
   return internal_error({ReasonCode::sign_outs_not_kept, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
-Status SignOuts::load(std::string path) {
+Status SignOuts::load(std::string path, Listener listener) {
   path_ = std::move(path);
+  listener_ = std::move(listener);
   std::ifstream file(path_);
   if (!file && errno != ENOENT) return cannot_keep_sign_outs(path_);
   for (std::string line, hash; std::getline(file, line);) {
@@ -43,6 +44,21 @@ Status SignOuts::add(std::string_view session, std::string_view user, WallTime u
       return overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}});
     entries_[to_hex(content_hash(session))] = added;
   }
+  if (listener_) listener_({to_hex(content_hash(session)), added.user_hash, until});
+  return save();
+}
+
+Status SignOuts::restore(const SignOut& sign_out) {
+  const std::lock_guard writing(writing_);
+  {
+    const std::lock_guard lock(mutex_);
+    entries_[sign_out.session_hash] = {sign_out.user_hash, sign_out.until};
+  }
+  return save();
+}
+
+// With `writing_` held.
+Status SignOuts::save() const {
   std::string text;
   for (const auto& [hash, entry] : entries_)
     text += std::to_string(entry.until.unix_ms) + ' ' + entry.user_hash + ' ' + hash + '\n';

@@ -8,15 +8,19 @@
 
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
+#include "src/gateway/access/page_access.hpp"
 
 namespace hansa::gateway {
 
 class SignOuts {
  public:
-  // Before any other call. Without a path they are kept in memory only.
-  Status load(std::string path);
+  using Listener = std::function<void(const SignOut&)>;
+
+  // Before any other call. Without a path they are kept in memory only. The listener hears of each add().
+  Status load(std::string path, Listener listener = {});
   // On disk when it returns. If the disk fails, the session stays ended until the daemon stops.
   Status add(std::string_view session, std::string_view user, WallTime until, WallTime now);
+  Status restore(const SignOut& sign_out);
   bool contains(std::string_view session) const;
 
  private:
@@ -25,7 +29,10 @@ class SignOuts {
     WallTime until;
   };
 
+  Status save() const;
+
   std::string path_;
+  Listener listener_;
   std::mutex writing_;  // apart, so that no request waits for the disk
   mutable std::mutex mutex_;
   std::map<std::string, Entry> entries_;  // by the session's hash

@@ -49,7 +49,7 @@ class TokenBook {
   // On disk when it returns.
   Result<Created> create(const std::string& user, TokenRole role, Duration valid_for, const std::string& account = {});
   Status revoke(const std::string& id);
-  // It must not wait. Set it before threads share the book.
+  // It may wait for the disk, and must not call the book. Set it before threads share the book.
   void on_revoke(std::function<void(const std::string& id)> listener) { on_revoke_ = std::move(listener); }
   std::vector<Token> list() const;
   bool is_valid(const std::string& id) const;

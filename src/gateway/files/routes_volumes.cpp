@@ -137,30 +137,6 @@ void remove_dataset(const RouteContext& context, HttpRequest request, const Path
   respond(no_content_or_problem(removed));
 }
 
-void list_workspaces(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  auto rows = nlohmann::ordered_json::array();
-  for (const auto& workspace : context.volumes->list_workspaces(request.caller)) {
-    for (const auto& version : workspace.versions)
-      rows.emplace_back(dataset_json({.name = workspace.name, .owner = workspace.owner}, version)).erase("sites");
-    if (!workspace.job.empty()) rows.back()["job"] = workspace.job;
-    if (!workspace.problem.empty()) rows.back()["problem"] = hansa::to_text(workspace.problem);
-  }
-  respond({.body = to_text({{"workspaces", std::move(rows)}})});
-}
-
-void remove_workspace(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
-                      Respond respond) {
-  const std::string owner(request.parameter("user").value_or(""));
-  const auto removed = context.volumes->remove_workspace(request.caller, arguments.front(), owner);
-  if (removed && !owner.empty())
-    context.audit({.act = "remove_workspace",
-                   .actor = request.caller.user,
-                   .subject = arguments.front(),
-                   .allowed = true,
-                   .text = "of " + owner});
-  respond(no_content_or_problem(removed));
-}
-
 void copy_dataset(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto site = form_in(request, dataset_copy_fields);
   if (site && site->value.empty()) return respond(bad_parameter("site", ReasonCode::must_be_given));

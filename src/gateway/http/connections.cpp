@@ -1,12 +1,14 @@
 #include "src/gateway/http/connections.hpp"
 
+#include "src/gateway/http/visitor_address.hpp"
+
 #include <algorithm>
 
 namespace hansa::gateway {
 
 // A proxy may ask for one user after another on the same connection.
 bool Connections::Slot::charge_to(const ShareHolder& holder) {
-  if (share_ && holder.user == holder_.user && holder.is_operator == holder_.is_operator) return true;
+  if (share_ && holder == holder_) return true;
   auto share = all_.shares_.take(holder, weight_);
   if (!share) return false;
   share_ = std::move(share);
@@ -23,8 +25,9 @@ ConnectionSlot Connections::open(const ShareHolder& holder) {
 ConnectionSlot Connections::open_anonymous(const std::string& address, std::uint64_t weight) {
   if (anonymous_count_ >= anonymous_max_ && !anonymous_.empty()) evict();
   auto slot = std::make_shared<Slot>(*this, weight);
-  slot->address_ = slot->peer = address;
-  anonymous_[address].push_back({++arrivals_, slot.get()});
+  slot->peer = address;
+  slot->address_ = network_of(address);
+  anonymous_[*slot->address_].push_back({++arrivals_, slot.get()});
   ++anonymous_count_;
   return slot;
 }

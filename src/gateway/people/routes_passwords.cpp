@@ -1,4 +1,5 @@
 // Signing in with a password, setting one, and applying with one. `respond` keeps the context alive.
+#include "hansa/types/platform_user.hpp"
 #include "messages/sign_in.hpp"
 #include "src/api/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
@@ -92,13 +93,15 @@ void set_own_password(const RouteContext& context, HttpRequest request, const Pa
   const auto form = by_password::read(context, request, by_password::to_set);
   if (!form) return respond(problem(form.error()));
   const auto& caller = request.caller;
-  context.platform.passwords->set(caller.token, *form, [&context, respond, caller](const Status& done) {
+  const auto before = context.platform.credentials->address_of(person_id_of(caller.user));
+  context.platform.passwords->set(caller.token, *form, [&context, respond, caller, before](const Status& done) {
     context.audit({.act = "password-set",
                    .actor = caller.user,
                    .subject = "sign-in " + caller.token,
                    .allowed = done.ok(),
                    .text = done ? "" : done.error().text,
                    .repeats = !done.ok()});
+    if (done) report_account_change(context, AccountChange::What::password_set, person_id_of(caller.user), before);
     respond(done ? HttpResponse{.status = 204} : problem(done.error()));
   });
 }

@@ -69,17 +69,33 @@ void audit_use(const RouteContext& context, const platform::Link& link, const st
                  .text = std::string(to_word(link.kind))});
 }
 
+void report_reset(const RouteContext& context, const platform::Link& link) {
+  const auto maker = link.made_by.empty() ? "an operator" : user_of_person(context, link.made_by);
+  context.audit({.act = "account-reset",
+                 .actor = user_of_person(context, link.person),
+                 .subject = "link " + link.id,
+                 .text = "made by " + maker + "; the other sign-ins have ended"});
+  report_account_change(context, AccountChange::What::link_opened, link.person,
+                        context.platform.credentials->address_of(link.person));
+}
+
 HttpResponse after_step(const RouteContext& context, const platform::Provider::Answer& answer, const std::string& on) {
   if (!answer) return refused(context, "the provider", answer.error());
   if (!answer->contains("subject")) return {.body = answer->dump()};
   const platform::Identity who{answer->value("issuer", ""), answer->value("subject", ""), answer->value("name", "")};
+  auto& credentials = *context.platform.credentials;
+  std::string address_before;
   const auto identify = [&]() -> Result<platform::Person> {
     auto person = context.platform.directory->sign_in(who);
-    const auto noted =
-        person ? context.platform.credentials->note_address(person->id, answer->value("email", "")) : success();
+    if (!person) return person;
+    address_before = credentials.address_of(person->id);
+    const auto noted = credentials.note_address(person->id, answer->value("email", ""));
     return noted ? person : noted.error();
   };
-  return signed_in(context, "the provider", context.platform.credentials->sign_in(identify, on, life_by_provider));
+  const auto made = credentials.sign_in(identify, on, life_by_provider);
+  if (made && !address_before.empty() && address_before != credentials.address_of(made->person))
+    report_account_change(context, AccountChange::What::address_changed, made->person, address_before);
+  return signed_in(context, "the provider", made);
 }
 
 bool has_foreign_redirect(const PlatformAccess& access, const Form& form) {
@@ -108,6 +124,23 @@ void take_step(const RouteContext& context, const char* step, Result<Form> form,
 std::string user_of_person(const RouteContext& context, const std::string& person) {
   auto caller = platform::caller_of_person(person);
   return context.platform.directory->complete(caller) ? caller.user : person;
+}
+
+void report_account_change(const RouteContext& context, AccountChange::What what, const std::string& person,
+                           const std::string& address_before) {
+  const auto user = user_of_person(context, person);
+  const auto address = context.platform.credentials->address_of(person);
+  if (address != address_before) {
+    context.audit({.act = "address-set",
+                   .actor = user,
+                   .subject = address,
+                   .text = address_before.empty() ? "" : "instead of " + address_before});
+    if (!address_before.empty()) what = AccountChange::What::address_changed;
+  }
+  // Anybody can become a newcomer, and could then send these mails to any address.
+  const auto who = context.platform.directory->person(person);
+  if (who && !organisation_id_of(user).empty())
+    context.platform.account_changed({what, who->organisation, who->name, {address_before, address}});
 }
 
 Result<Caller> authenticate_person(const RouteContext& context, std::string_view secret) {
@@ -176,6 +209,7 @@ void sign_in_by_link(const RouteContext& context, HttpRequest request, const Pat
   const auto redeem = [&] { return context.platform.directory->redeem((*form)["secret"], "", (*form)["name"]); };
   const auto made = context.platform.credentials->sign_in(redeem, (*form)["device"], signing::life_by_link, *link);
   if (made) signing::audit_use(context, *link, made->person);
+  if (made && made->resets) signing::report_reset(context, *link);
   respond(signing::signed_in(context, "a link", made));
 }
 

@@ -12,6 +12,10 @@ namespace hansa::gateway {
 std::string user_of_person(const RouteContext& context, const std::string& person);
 // The person who has this sign-in or token.
 Result<Caller> authenticate_person(const RouteContext& context, std::string_view secret);
+// Mails a member of an approved organisation at the address from before the change, and at the present one. Audits a
+// change of the address.
+void report_account_change(const RouteContext& context, AccountChange::What what, const std::string& person,
+                           const std::string& address_before);
 // Audits it too.
 HttpResponse sign_in_response(const RouteContext& context, const char* way, const Result<platform::Credential>& made);
 // Fails while a restored site can't know whether the caller's token was revoked since the backup.

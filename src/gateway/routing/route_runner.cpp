@@ -51,7 +51,7 @@ void run_long(const LongRoute& route, const RouteContext& context, HttpRequest r
 
 void RouteRunner::run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond) {
   if (context_.volumes == nullptr) return respond(problem(not_found(ReasonCode::volumes_unavailable)));
-  const auto holder = holder_of(request.caller);
+  const auto holder = holder_of_request(request);
   auto task = [this, match, request = std::move(request), memory = std::move(memory), respond]() mutable {
     run_long({match.route->run, match.route->method == "POST"}, context_, std::move(request), match.arguments, respond);
   };
@@ -63,7 +63,7 @@ void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory
   const auto* route = match.route;
   if (route->runs == Runs::at_once || (route->run == submit_jobs && is_one_small_job(request)))
     return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
-  const auto holder = holder_of(request.caller);
+  const auto holder = holder_of_request(request);
   const bool may_fetch = route->run == submit_template || (route->run == submit_jobs && names_image(request.body));
   auto& workers = may_fetch ? image_workers_ : workers_;
   auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),

@@ -1,7 +1,7 @@
 // RouteRunner: runs a route on the gateway's thread if it is quick, else on a worker of its caller.
 //
-// Scripts, large bodies and reads from the disk take long. A user has one worker at a time, so such requests delay only
-// that user's other long requests.
+// Scripts, large bodies and reads from the disk take long. A party has one worker at a time, so such requests delay
+// only that party's other long requests.
 #pragma once
 
 #include "hansa/types/job_rights.hpp"
@@ -10,10 +10,11 @@
 
 namespace hansa::gateway {
 
-inline ShareHolder holder_of(const Caller& caller) {
-  // An organisation counts as one user, and so do all newcomers together.
-  if (is_platform_user(caller.user)) return {platform_user(organisation_id_of(caller.user)), false};
-  return {person_of(caller), caller.is_operator};
+// Visitors count as one party, in which each address counts as a person.
+inline ShareHolder holder_of_request(const HttpRequest& request) {
+  auto holder = holder_of(request.caller);
+  if (holder.person.empty() && request.authorization.empty()) holder.person = request.address;
+  return holder;
 }
 
 class RouteRunner {
@@ -34,9 +35,9 @@ class RouteRunner {
   void run_on_volumes(const RouteMatch& match, HttpRequest request, Share memory, const Respond& respond);
 
   const RouteContext& context_;
-  FairWorkers workers_{{.total = 5, .per_user = 1, .reserve = 1}, 8'192};
-  FairWorkers volume_workers_{{.total = 12, .per_user = 3, .reserve = 1}, 1'024};
-  FairWorkers image_workers_{{.total = 16, .per_user = 2, .reserve = 1}, 256};  // they wait for registries
+  FairWorkers workers_{SharedResource::long_requests};
+  FairWorkers volume_workers_{SharedResource::volume_requests};
+  FairWorkers image_workers_{SharedResource::image_requests};  // they wait for registries
 };
 
 }  // namespace hansa::gateway

@@ -6,9 +6,10 @@
 namespace hansa::platform {
 namespace {
 
-// The kinds of changes, as the SQL below numbers them. Its states of organisations are those of OrgState.
-enum class Changed : std::uint8_t { organisation, person, credential, link, former_member, password = 9 };
+using sealed::Kind;
 
+// The SQL below has the numbers of sealed::Kind and of OrgState.
+//
 // Rows from before the log get the lowest version: they may be those of a backup, which every change must outrank.
 constexpr const char* change_tables = R"(
 CREATE TABLE changes (
@@ -48,7 +49,7 @@ CREATE TRIGGER password_changed AFTER UPDATE OF email, password_hash ON people B
 END;
 )";
 
-// Each as [kind, id, version, row]. The row of what was removed is null.
+// Each in the form that sealed::read_batch() reads. The row of what was removed is null.
 constexpr const char* unsent_changes = R"(
 SELECT json_array(kind, id, version, json(CASE kind
   WHEN 4 THEN (SELECT json_array(name) FROM former_members WHERE user = changes.id)
@@ -61,61 +62,49 @@ SELECT json_array(kind, id, version, json(CASE kind
 FROM changes WHERE is_sent = 0 ORDER BY kind, version LIMIT 200
 )";
 
-std::vector<Row> changes_in(Transaction& db, const std::string& batch) {
-  return db.rows(
-      "SELECT json_extract(value, '$[0]'), json_extract(value, '$[1]'), json_extract(value, '$[2]'), "
-      "json_extract(value, '$[3]') FROM json_each(?)",
-      {batch});
-}
-
-std::vector<std::string> values_in(Transaction& db, const std::string& row) {
-  std::vector<std::string> values;
-  for (const auto& each : db.rows("SELECT value FROM json_each(?)", {row})) values.push_back(each.text(0));
-  values.resize(9);
-  return values;
-}
-
 void add_if_unknown(Transaction& db, const std::string& organisation) {
   db.run("INSERT OR IGNORE INTO organisations VALUES (?1, ?1, '', '', '', ?2, '', strftime('%s') * 1000)",
          {organisation, static_cast<int>(OrgState::suspended)});
 }
 
-void put_organisation(Transaction& db, const std::string& id, const std::vector<std::string>& row) {
+void put_organisation(Transaction& db, const std::string& id, const sealed::Organisation& it) {
   add_if_unknown(db, id);
   db.run(
       "UPDATE organisations SET name = ?, contact = ?, registry_number = ?, purpose = ?, state = ?, reason = ?, "
       "registered = ? WHERE id = ?",
-      {row[0], row[1], row[2], row[3], row[4], row[5], row[6], id});
+      {it.name, it.contact, it.registry_number, it.purpose, it.state, it.reason, it.registered_ms, id});
 }
 
-void put_member(Transaction& db, const std::string& id, const std::vector<std::string>& row) {
-  add_if_unknown(db, row[4]);
+void put_member(Transaction& db, const std::string& id, const sealed::Member& it) {
+  add_if_unknown(db, it.organisation);
   db.run("INSERT OR IGNORE INTO people (id, issuer, subject, name, since) VALUES (?, ?, ?, ?, ?)",
-         {id, row[0], row[1], row[2], row[3]});
-  db.run("UPDATE people SET organisation = ?, is_administrator = ? WHERE id = ?", {row[4], row[5], id});
+         {id, it.issuer, it.subject, it.name, it.since_ms});
+  db.run("UPDATE people SET organisation = ?, is_administrator = ? WHERE id = ?",
+         {it.organisation, it.is_administrator, id});
   db.run("UPDATE people SET email = ?, password_hash = ?, password_sponsor = ? WHERE id = ?",
-         {row[6], row[7], row[8], id});
-  if (row[5] == "0") db.run("DELETE FROM links WHERE made_by = ?", {id});
+         {it.email, it.password_hash, it.password_sponsor, id});
+  if (it.is_administrator == 0) db.run("DELETE FROM links WHERE made_by = ?", {id});
 }
 
-void apply_change(Transaction& db, const Row& change) {
-  const auto kind = static_cast<Changed>(change.integer(0));
-  const auto &id = change.text(1), &row = change.text(3);
-  if (kind == Changed::former_member && !row.empty())
-    db.run("REPLACE INTO former_members VALUES (?, json_extract(?, '$[0]'))", {id, row});
-  if (kind == Changed::credential) db.run("DELETE FROM credentials WHERE id = ?", {id});
-  if (kind == Changed::password) {
+void apply_change(Transaction& db, const sealed::Change& change) {
+  const auto& [kind, id, version, record] = change;
+  if (const auto* former = std::get_if<sealed::FormerMember>(&record))
+    db.run("REPLACE INTO former_members VALUES (?, ?)", {id, former->name});
+  if (kind == Kind::credential) db.run("DELETE FROM credentials WHERE id = ?", {id});
+  if (kind == Kind::password) {
     db.run(
         "UPDATE people SET password_hash = '' WHERE id = substr(?1, 1, 16) AND id || substr(password_hash, -12) = ?1",
         {id});
   }
-  if (kind == Changed::link) db.run("DELETE FROM links WHERE id = ?", {id});
-  if (kind != Changed::organisation && kind != Changed::person) return;
-  if (db.number("SELECT version FROM changes WHERE kind = ? AND id = ?", {change.integer(0), id}) >= change.integer(2))
+  if (kind == Kind::link) db.run("DELETE FROM links WHERE id = ?", {id});
+  if (kind != Kind::organisation && kind != Kind::person) return;
+  if (db.number("SELECT version FROM changes WHERE kind = ? AND id = ?", {static_cast<int>(kind), id}) >= version)
     return;
-  db.run("REPLACE INTO changes VALUES (?, ?, ?, 1)", {change.integer(0), id, change.integer(2)});
-  if (!row.empty()) return (kind == Changed::person ? put_member : put_organisation)(db, id, values_in(db, row));
-  if (kind == Changed::person) db.run("DELETE FROM people WHERE id = ?", {id});
+  db.run("REPLACE INTO changes VALUES (?, ?, ?, 1)", {static_cast<int>(kind), id, version});
+  if (const auto* organisation = std::get_if<sealed::Organisation>(&record))
+    return put_organisation(db, id, *organisation);
+  if (const auto* member = std::get_if<sealed::Member>(&record)) return put_member(db, id, *member);
+  if (kind == Kind::person) db.run("DELETE FROM people WHERE id = ?", {id});
 }
 
 }  // namespace
@@ -127,34 +116,34 @@ Result<std::unique_ptr<ChangeLog>> ChangeLog::open(PlatformStore& store) {
   return std::unique_ptr<ChangeLog>(new ChangeLog(store));
 }
 
-Result<std::string> ChangeLog::next_batch() const {
+Result<sealed::Batch> ChangeLog::next_batch() const {
   constexpr std::size_t batch_bytes = 8u << 10;
-  return store_.transact([](Transaction& db) -> Result<std::string> {
-    std::string batch;
+  return store_.transact([](Transaction& db) -> Result<sealed::Batch> {
+    std::string batch = "[";
     for (const auto& change : db.rows(unsent_changes)) {
-      if (batch.size() < batch_bytes) batch += (batch.empty() ? "[" : ",") + change.text(0);
+      if (batch.size() < batch_bytes) batch += (batch.size() == 1 ? "" : ",") + change.text(0);
     }
-    return batch.empty() ? batch : batch + "]";
+    return sealed::read_batch(batch + "]").value_or(sealed::Batch());
   });
 }
 
 // The end of a credential or link is final, and needs no version.
-Status ChangeLog::mark_sent(const std::string& batch) {
+Status ChangeLog::mark_sent(const sealed::Batch& batch) {
   return store_.transact([&](Transaction& db) {
-    for (const auto& change : changes_in(db, batch)) {
-      const bool is_final = static_cast<Changed>(change.integer(0)) > Changed::person;
+    for (const auto& change : batch) {
+      const bool is_final = change.kind > Kind::person;
       db.run(std::string(is_final ? "DELETE FROM changes" : "UPDATE changes SET is_sent = 1") +
                  " WHERE kind = ? AND id = ? AND version = ?",
-             {change.integer(0), change.text(1), change.integer(2)});
+             {static_cast<int>(change.kind), change.id, change.version});
     }
     return success();
   });
 }
 
-Status ChangeLog::apply(const std::string& batch) {
+Status ChangeLog::apply(const sealed::Batch& batch) {
   return store_.transact([&](Transaction& db) {
     db.run("INSERT INTO applying VALUES (1)");
-    for (const auto& change : changes_in(db, batch)) apply_change(db, change);
+    for (const auto& change : batch) apply_change(db, change);
     db.run("DELETE FROM applying");
     return success();
   });

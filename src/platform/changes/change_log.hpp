@@ -10,21 +10,21 @@
 #include <string>
 #include <vector>
 
-#include "hansa/types/result.hpp"
+#include "src/sealed/records/changes.hpp"
 
 namespace hansa::platform {
 
 class PlatformStore;
 
-class ChangeLog {
+class ChangeLog final : public sealed::ChangeSource {
  public:
   // After the directory and the credentials.
   static Result<std::unique_ptr<ChangeLog>> open(PlatformStore& store);
 
-  // Empty when all are sent. Organisations and people come first.
-  Result<std::string> next_batch() const;
-  Status mark_sent(const std::string& batch);
-  Status apply(const std::string& batch);
+  // Organisations and people come first.
+  Result<sealed::Batch> next_batch() const override;
+  Status mark_sent(const sealed::Batch& batch) override;
+  Status apply(const sealed::Batch& batch) override;
   // Each unknown one becomes a suspended organisation, so that an operator can reach its money.
   Status add_unknown(const std::vector<std::string>& organisations);
 

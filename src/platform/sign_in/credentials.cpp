@@ -135,8 +135,16 @@ Result<Credential> Credentials::sign_in(const std::function<Result<Person>()>& i
       if (tokens.empty()) return refusal(ReasonCode::link_over);
       made.expires = std::min(made.expires, tokens.front().expires);
     }
-    return add(db, made);
+    auto added = add(db, made);
+    // The member must notice a reset that somebody else has opened.
+    if (added && added->resets) end_other_sign_ins(db, *added);
+    return added;
   });
+}
+
+void Credentials::end_other_sign_ins(Transaction& db, const Credential& kept) {
+  db.run("DELETE FROM credentials WHERE person = ? AND id != ? AND NOT is_token", {kept.person, kept.id});
+  db.run("DELETE FROM links WHERE person = ?", {kept.person});
 }
 
 Result<Credential> Credentials::sign_in_with(const std::string& maker_id, const std::string& name) {
@@ -211,6 +219,12 @@ Status Credentials::sign_out(const std::string& id) {
     db.run("DELETE FROM credentials WHERE id = ? AND NOT is_token", {id});
     return success();
   });
+}
+
+std::string Credentials::address_of(const std::string& person) const {
+  const auto found = store_.transact(
+      [&](Transaction& db) { return Result(db.rows("SELECT email FROM people WHERE id = ?", {person})); });
+  return found && !found->empty() ? found->front().text(0) : "";
 }
 
 Status Credentials::note_address(const std::string& person, const std::string& address) {

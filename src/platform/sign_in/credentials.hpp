@@ -66,11 +66,14 @@ class Credentials {
   Status revoke(const std::string& person, const std::string& id);
   // Leaves a token as it is.
   Status sign_out(const std::string& id);
+  // Empty when the person has none.
+  std::string address_of(const std::string& person) const;
   // As a provider names it. What is no mail address is ignored.
   Status note_address(const std::string& person, const std::string& address);
 
  private:
   friend class Passwords;
+  static void end_other_sign_ins(Transaction& db, const Credential& kept);
   Credentials(PlatformStore& store, std::function<WallTime()> clock) : store_(store), clock_(std::move(clock)) {}
   WallTime after(Duration life) const;
   Result<Credential> with_id(Transaction& db, const std::string& id) const;

@@ -35,12 +35,6 @@ Status store_password(Transaction& db, const Credential& by, const std::string& 
   return success();
 }
 
-void end_other_sign_ins(Transaction& db, const Credential& kept) {
-  db.run("DELETE FROM credentials WHERE person = ? AND id != ? AND NOT is_token", {kept.person, kept.id});
-  db.run("DELETE FROM links WHERE person = ?", {kept.person});
-  db.run("UPDATE people SET reset_by = '' WHERE id = ?", {kept.person});
-}
-
 }  // namespace
 
 // One source alone can't use an account's attempts up, and so can't lock its owner out.
@@ -53,7 +47,8 @@ Passwords::Passwords(PlatformStore& store, Credentials& credentials, std::functi
       pairs_(attempts(10, 1)),
       accounts_(attempts(30, 3)),
       applications_(attempts(10, 0.2)),
-      adapter_(adapters, {.name = "passwords", .at_once = {.total = 2, .per_user = 1}, .waiting_per_user_max = 32}) {}
+      changes_(attempts(10, 1)),
+      adapter_(adapters, {.name = "passwords", .sharing = rule_of(SharedResource::password_checks)}) {}
 
 bool Passwords::admits(Throttle& throttle, const std::string& key) {
   const std::lock_guard lock(mutex_);
@@ -71,9 +66,14 @@ void Passwords::attempt(const PasswordForm& form, const std::string& account, st
                         const AnswerTo<T>& done) {
   if (!admits(sources_, form.source) || !admits(pairs_, account + ' ' + form.source) || !admits(accounts_, account))
     return done(overloaded(ReasonCode::password_attempts));
+  run<T>(form, std::move(work), done);
+}
+
+template <class T>
+void Passwords::run(const PasswordForm& form, std::function<Result<T>()> work, const AnswerTo<T>& done) {
   const AdapterTimeout timeout{std::chrono::seconds(15),
                                overloaded({ReasonCode::too_many_at_once, {{"what", "sign-ins"}}})};
-  adapter_.ask_for<T>(timeout, std::move(work), done, {form.source});
+  adapter_.ask_for<T>(timeout, std::move(work), done, {.party = form.source});
 }
 
 Result<Credential> Passwords::verify(const PasswordForm& form) {
@@ -120,7 +120,10 @@ Status Passwords::replace(const PasswordState& before, const PasswordForm& form)
     const auto present = state(before.credential.id);
     if (!present) return present.error();
     if (present->hash != before.hash) return refusal(ReasonCode::current_password_wrong);
-    if (!before.hash.empty() || before.credential.resets) end_other_sign_ins(db, before.credential);
+    if (!before.hash.empty() || before.credential.resets) {
+      Credentials::end_other_sign_ins(db, before.credential);
+      db.run("UPDATE people SET reset_by = '' WHERE id = ?", {before.credential.person});
+    }
     return store_password(db, before.credential, form.email, *hash);
   });
 }
@@ -131,7 +134,9 @@ void Passwords::set(const std::string& credential, const PasswordForm& form, con
   if (!before->may_set) return done(before->may_set);
   if (auto sound = check_new_password(form.password, form.email); !sound) return done(sound);
   const auto work = [this, before, form] { return replace(*before, form); };
-  attempt<Unit>(form, before->credential.person, work, done);
+  // Apart from the attempts of visitors, who could otherwise keep people from setting a password.
+  if (!admits(changes_, before->credential.person)) return done(overloaded(ReasonCode::password_attempts));
+  run<Unit>(form, work, done);
 }
 
 Result<PasswordState> Passwords::state(const std::string& credential) const {

@@ -47,6 +47,8 @@ class Passwords {
   template <class T>
   void attempt(const PasswordForm& form, const std::string& account, std::function<Result<T>()> work,
                const AnswerTo<T>& done);
+  template <class T>
+  void run(const PasswordForm& form, std::function<Result<T>()> work, const AnswerTo<T>& done);
   bool admits(Throttle& throttle, const std::string& key);
   void forgive(const std::string& account, const std::string& source);
   Result<Credential> verify(const PasswordForm& form);
@@ -56,7 +58,7 @@ class Passwords {
   Credentials& credentials_;
   const std::function<Instant()> clock_;
   std::mutex mutex_;  // of the throttles
-  Throttle sources_, pairs_, accounts_, applications_;
+  Throttle sources_, pairs_, accounts_, applications_, changes_;
   const Adapter<> adapter_;
 };
 

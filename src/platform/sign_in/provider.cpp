@@ -79,7 +79,7 @@ void Provider::ask(const std::string& step, Fields fields, const std::function<v
   const auto deadline = std::chrono::steady_clock::now() + step_time_max;
   const AdapterTimeout timeout{step_time_max, unreachable({ReasonCode::provider_silent, {{"why", "timeout"}}})};
   const auto work = [this, fields, deadline] { return run(fields, deadline); };
-  adapter_.ask_for<nlohmann::json>(timeout, work, done, {step});
+  adapter_.ask_for<nlohmann::json>(timeout, work, done, {.party = step});
 }
 
 }  // namespace hansa::platform

@@ -26,7 +26,7 @@ class Provider {
       : title_(std::move(title)),
         client_(std::move(client)),
         stopping_(adapters.stopping()),
-        adapter_(adapters, {.name = "sign-ins", .at_once = {.total = 6, .per_user = 3}, .waiting_per_user_max = 64}) {}
+        adapter_(adapters, {.name = "sign-ins", .sharing = rule_of(SharedResource::provider_calls)}) {}
 
   const std::string& title() const { return title_; }
   // Any thread; never blocks. Calls `done` within 15 s, on another thread.

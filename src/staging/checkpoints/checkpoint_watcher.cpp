@@ -43,7 +43,7 @@ void CheckpointWatcher::look_later(const RunKey& run, Duration wait) {
 }
 
 void CheckpointWatcher::look(const RunKey& run, const std::shared_ptr<CheckpointWatch>& watch) {
-  context_.workers.checkpoints().of(context_.seams.directory.user_of(run)).submit([this, run, watch] {
+  context_.workers.checkpoints_of(context_.seams.directory.holder_of_run(run)).submit([this, run, watch] {
     const auto begun = boot_now();
     auto kept = keep_new_state(run, *watch);
     const auto wait = std::max<Duration>(context_.options.checkpoint_every, 9 * (boot_now() - begun));

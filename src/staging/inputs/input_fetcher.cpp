@@ -93,7 +93,8 @@ void InputFetcher::fetch_or_lay_out(const Op& op, const Missing& missing) {
   if (missing.empty()) return lay_out(op);
   const auto& origin = op->command.origin;
   if (origin != context_.options.self)
-    return downloads_.want(op->transfer(), origin, missing, chunk_sizes_of(op->manifest));
+    return downloads_.want(op->transfer(), origin, missing, chunk_sizes_of(op->manifest),
+                           context_.seams.directory.holder_of_run(op->run));
   fail(op, {ReasonCode::chunks_missing, {{"count", missing.size()}}});
 }
 

@@ -15,6 +15,26 @@
 namespace hansa::staging {
 namespace {
 
+// Ends the reading when its job has ended, since a folder can take an hour to read.
+class SinkUntilEnd final : public ChunkSink {
+ public:
+  SinkUntilEnd(const Context& context, const JobId& job, ChunkSink& sink) : context_(context), job_(job), sink_(sink) {}
+
+  Status put(const ContentHash& hash, std::string_view bytes) override {
+    if (const auto now = boot_now(); now >= next_look_) {  // a look at a large array takes long
+      next_look_ = now + std::chrono::seconds(1);
+      if (context_.seams.directory.has_ended(job_)) return internal_error(ReasonCode::transfer_cancelled);
+    }
+    return sink_.put(hash, bytes);
+  }
+
+ private:
+  const Context& context_;
+  const JobId job_;
+  ChunkSink& sink_;
+  Instant next_look_{};
+};
+
 // Counts the bytes itself: a file may have grown since the folder was measured.
 class FolderSink final : public ChunkSink {
  public:
@@ -50,7 +70,8 @@ Result<std::vector<Volume>> read_mount_volumes(const Context& context, const Rea
     const auto owner = context.seams.directory.owner_of(command.run.job);
     if (!owner || context.seams.volumes == nullptr) return not_found(ReasonCode::job_record_gone);
     auto volume = context.seams.volumes->add(*owner, [&](const VolumeReading& reading) {
-      return context.seams.users->read_mount(*command.home, mount.path, reading);
+      SinkUntilEnd sink(context, command.run.job, reading.sink);
+      return context.seams.users->read_mount(*command.home, mount.path, {reading.limits, sink, reading.reads_all});
     });
     if (!volume) return volume.error();
     volume->kind = VolumeKind::dataset;
@@ -93,7 +114,8 @@ Status read_copies(const Context& context, const ReadFolder& command, JobPayload
   const auto& home = *command.home;
   const auto owner = context.seams.directory.owner_of(command.run.job);
   if (!owner) return not_found(ReasonCode::job_record_gone);
-  FolderSink sink(context, {.user = *owner, .is_operator = home.account == "root"});
+  FolderSink store(context, {.user = *owner, .is_operator = home.account == "root"});
+  SinkUntilEnd sink(context, command.run.job, store);
   if (home.is_remote) return add_earlier_results(context, command, payload.inputs, sink);
   const auto files = context.seams.users->read(home, context.options.input_limits, sink);
   if (!files) return files.error();

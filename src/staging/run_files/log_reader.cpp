@@ -36,6 +36,7 @@ struct LogReader::Followers final : AdapterState {
     LogQuery query;
     Instant until;
     LogAnswer answer;
+    Share place;
   };
   explicit Followers(LogReader& logs) : reader(logs) {}
 
@@ -79,7 +80,7 @@ void LogReader::read(const LogQuery& asked, const SiteName& host, LogAnswer answ
 }
 
 void LogReader::on_get(const SiteName& from, const LogGet& get) {
-  adapter_.offer([this, from, get](Followers& followers) { answer_get(followers, from, get); });
+  adapter_.offer(from, [this, from, get](Followers& followers) { answer_get(followers, from, get); });
 }
 
 void LogReader::answer_get(Followers& followers, const SiteName& from, const LogGet& get) {
@@ -102,10 +103,11 @@ void LogReader::read_here(Followers& followers, const LogQuery& query, LogAnswer
   if (!piece.ok()) return answer(piece.error());
   if (piece->has_value()) return answer(std::move(**piece));
   if (query.wait == Duration{0}) return answer(LogPiece{.offset = query.offset});
-  if (followers.waiters.size() >= options_.waiters_max) {
+  auto place = waiting_.take(sources_.directory.holder_of_run(query.run));
+  if (!place) {
     return answer(overloaded({ReasonCode::too_many_logs_followed, {{"site", options_.self.value}}}));
   }
-  followers.waiters.push_back({query, boot_now() + query.wait, std::move(answer)});
+  followers.waiters.push_back({query, boot_now() + query.wait, std::move(answer), std::move(place)});
 }
 
 // It went elsewhere while somebody waited for it here, and may have ended there: who asks again is sent there.
@@ -157,7 +159,7 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
 }
 
 void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answer) {
-  auto place = asking_.take({});
+  auto place = asking_.take(sources_.directory.holder_of_run(query.run));
   if (!place) {
     return answer(overloaded({ReasonCode::too_many_logs_followed, {{"site", options_.self.value}}}));
   }

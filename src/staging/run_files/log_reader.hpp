@@ -30,7 +30,6 @@ struct LogOptions {
   Duration look_every = std::chrono::milliseconds(50);  // at the files of those who wait
   Duration wait_max = std::chrono::seconds(30);
   Duration answer_slack = std::chrono::seconds(10);  // beyond its wait, before a host counts as silent
-  std::size_t waiters_max = 1'536;                   // as many as RequestLimit lets in
   std::uint32_t bytes_max = 1u << 20;                // of one piece
 };
 
@@ -69,7 +68,8 @@ class LogReader {
   const LogSources sources_;
   BulkSender& sender_;
   PeerRequests& peers_;
-  Shares asking_{{.total = options_.waiters_max, .per_user = options_.waiters_max}};
+  Shares asking_{rule_of(SharedResource::followed_logs).limits};   // of runs at other sites
+  Shares waiting_{rule_of(SharedResource::followed_logs).limits};  // of runs here
   Adapter<Followers> adapter_;
 };
 

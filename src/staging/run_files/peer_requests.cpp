@@ -80,7 +80,7 @@ void PeerRequests::ask(std::uint64_t number, const SiteName& host, BulkMessage g
 }
 
 void PeerRequests::on_data(std::uint64_t number, const SiteName& from, BulkMessage data) {
-  adapter_.offer([number, from, data = std::move(data)](State& state) mutable {
+  adapter_.offer(from, [number, from, data = std::move(data)](State& state) mutable {
     const auto found = state.open.find(number);
     if (found != state.open.end() && found->second.host == from) found->second.reply(std::move(data));
   });

@@ -89,8 +89,8 @@ RunFiles::RunFiles(const RunFilesOptions& options, StagingDirectory& directory, 
       directory_(directory),
       folders_(folders),
       peers_(peers),
-      files_(adapters, {.name = "run files", .at_once = {.total = options.workers, .per_user = options.workers}}),
-      steps_(adapters, {.name = "steps", .at_once = {.total = 4, .per_user = 4}}) {}
+      files_(adapters, {.name = "run files", .sharing = rule_of(SharedResource::file_reads)}),
+      steps_(adapters, {.name = "steps", .sharing = rule_of(SharedResource::step_requests)}) {}
 
 // --- For users of this site -----------------------------------------------------------------------------------------
 
@@ -99,7 +99,7 @@ void RunFiles::list(const RunKey& run, const SiteName& host, const std::vector<s
   if (host == options_.self) {
     if (!directory_.is_origin(host, run)) return answer(no_such_files(host));
     const auto work = [this, run, patterns, after] { return list_folder(folders_, run, patterns, after); };
-    return files_.ask_for<RunFilePage>(timeout_, work, std::move(answer));
+    return files_.ask_for<RunFilePage>(timeout_, work, std::move(answer), directory_.holder_of_run(run));
   }
   const FolderGet get{.request = 0, .run = run, .patterns = patterns, .after = after};
   ask(host, get, options_.list_within, [answer = std::move(answer)](Result<BulkMessage> reply) {
@@ -114,18 +114,18 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
   if (host == options_.self) {
     if (!directory_.is_origin(host, run)) return answer(no_such_files(host));
     const auto work = [this, run, slices] { return read_slices(folders_, run, slices); };
-    return files_.ask_for<FileSlices>(timeout_, work, std::move(answer));
+    return files_.ask_for<FileSlices>(timeout_, work, std::move(answer), directory_.holder_of_run(run));
   }
   const FileGet get{.request = 0, .run = run, .slices = slices};
   ask(host, get, options_.read_within,
-      [this, answer = std::move(answer), asked = get.slices.size()](Result<BulkMessage> reply) {
+      [this, run, answer = std::move(answer), asked = get.slices.size()](Result<BulkMessage> reply) {
         if (!reply.ok()) return answer(reply.error());
         // Unpacking 4 MiB would hold up other answers.
         auto unpack = [asked, message = std::move(*reply)]() mutable {
           auto* data = std::get_if<FileData>(&message);
           return data ? from_wire(std::move(*data), asked) : corrupt(ReasonCode::host_answer_wrong);
         };
-        files_.ask_for<FileSlices>(timeout_, std::move(unpack), answer);
+        files_.ask_for<FileSlices>(timeout_, std::move(unpack), answer, directory_.holder_of_run(run));
       });
 }
 
@@ -154,7 +154,8 @@ template <class Get>
 void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer) {
   if (host == options_.self)
     return steps_.ask_for<RunSteps>(
-        timeout_, [work = work_for(get)] { return from_wire(work()); }, std::move(answer));
+        timeout_, [work = work_for(get)] { return from_wire(work()); }, std::move(answer),
+        directory_.holder_of_run(get.run));
   ask(host, get, options_.list_within, [host, answer = std::move(answer)](Result<BulkMessage> reply) {
     auto* data = reply.ok() ? std::get_if<StepsData>(&*reply) : nullptr;
     if (data != nullptr) return answer(from_wire(std::move(*data)));
@@ -164,7 +165,7 @@ void RunFiles::ask_about_steps(const SiteName& host, const Get& get, StepsAnswer
 
 template <class Get>
 void RunFiles::ask(const SiteName& host, Get get, Duration within, AnswerTo<BulkMessage> reply) {
-  auto place = asking_.take({host.value});
+  auto place = asking_.take(directory_.holder_of_run(get.run).at(host));
   if (!place) {
     return reply(overloaded({ReasonCode::too_many_fetches, {{"site", host.value}}}));
   }
@@ -193,7 +194,8 @@ void RunFiles::on_get(const SiteName& from, const SignalSend& get) {
 
 template <class Get, class Make>
 void RunFiles::serve(const SiteName& from, const Get& get, const Adapter<>& adapter, Make make) {
-  auto place = serving_.take({from.value});
+  const auto holder = directory_.holder_of_run(get.run).at(from);
+  auto place = serving_.take(holder);
   if (!place) return;
   // The work holds the place too: while a file system hangs, it stays queued beyond its timeout.
   auto work = [this, from, place, run = get.run, make = std::move(make)]() -> Result<BulkMessage> {
@@ -206,7 +208,7 @@ void RunFiles::serve(const SiteName& from, const Get& get, const Adapter<>& adap
     if (!data.ok()) refused.error = data.error().text;
     peers_.respond(from, data.ok() ? std::move(*data) : BulkMessage(refused), options_.read_within, place);
   };
-  adapter.ask_for<BulkMessage>(timeout_, std::move(work), std::move(send));
+  adapter.ask_for<BulkMessage>(timeout_, std::move(work), std::move(send), holder);
 }
 
 }  // namespace hansa::staging

@@ -13,11 +13,8 @@ namespace hansa::staging {
 
 struct RunFilesOptions {
   SiteName self;
-  Duration list_within = std::chrono::seconds(10);  // else the host is silent, or too old to know the request
-  Duration read_within = std::chrono::minutes(2);   // 4 MiB over a slow link that others use too
-  std::size_t asked_max = 16;                       // requests of this site to one host
-  std::size_t serving_max = 16;  // answers to one origin until they have left; more requests are not answered
-  std::uint64_t workers = 2;
+  Duration list_within = std::chrono::seconds(10);        // else the host is silent, or too old to know the request
+  Duration read_within = std::chrono::minutes(2);         // 4 MiB over a slow link that others use too
   Duration steps_begin_within = std::chrono::seconds(2);  // later, nobody may wait for the answer any more
 };
 
@@ -61,8 +58,9 @@ class RunFiles {
   StagingDirectory& directory_;
   RunFolders& folders_;
   PeerRequests& peers_;
-  Shares asking_{{.total = UINT32_MAX, .per_user = options_.asked_max}};     // by host
-  Shares serving_{{.total = UINT32_MAX, .per_user = options_.serving_max}};  // by origin
+  Shares asking_{rule_of(SharedResource::file_requests).limits};  // of hosts
+  // Answers to origins, until they have left. More requests are not answered.
+  Shares serving_{rule_of(SharedResource::file_requests).limits};
   const Adapter<> files_;
   const Adapter<> steps_;  // may wait for a batch system, which must hold up no files
 };

@@ -6,9 +6,11 @@
 namespace hansa::staging {
 
 void Downloads::want(const TransferKey& key, const SiteName& peer, const std::vector<ContentHash>& missing,
-                     const ChunkSizes& sizes) {
-  auto& transfer = transfers_[key];
-  transfer.peer = peer;
+                     const ChunkSizes& sizes, const ShareHolder& holder) {
+  if (const auto known = transfers_.find(key); known != transfers_.end() && known->second.peer != peer) drop(key);
+  const auto [place, is_new] = transfers_.try_emplace(key, Transfer{.peer = peer, .holder = holder});
+  if (is_new) peers_[peer].turns.line_of(holder).push_back(key);
+  auto& transfer = place->second;
   for (const auto& hash : missing) {
     auto& chunk = chunks_[{peer, hash}];
     if (!chunk.waiting.insert(key).second) continue;
@@ -16,8 +18,6 @@ void Downloads::want(const TransferKey& key, const SiteName& peer, const std::ve
     ++transfer.waiting;
     transfer.queue.push_back(hash);
   }
-  auto& turns = peers_[peer].turns;
-  if (std::find(turns.begin(), turns.end(), key) == turns.end()) turns.push_back(key);
 }
 
 void Downloads::drop(const TransferKey& key) {
@@ -25,6 +25,7 @@ void Downloads::drop(const TransferKey& key) {
   if (transfer == transfers_.end()) return;
   set_backlog(key, 0);
   const auto peer = transfer->second.peer;
+  const auto holder = transfer->second.holder;
   transfers_.erase(transfer);
   for (auto chunk = chunks_.begin(); chunk != chunks_.end();) {
     chunk->second.waiting.erase(key);
@@ -36,8 +37,7 @@ void Downloads::drop(const TransferKey& key) {
     if (is_asked && flight->second.transfer == key) end_flight(chunk->first);
     chunk = wanted ? std::next(chunk) : chunks_.erase(chunk);
   }
-  auto& turns = peers_[peer].turns;
-  std::erase(turns, key);
+  peers_[peer].turns.remove(holder, key);
   forget_if_idle(peer);
 }
 
@@ -90,37 +90,45 @@ void Downloads::link(const SiteName& name, bool up, Instant now) {
 
 std::vector<Downloads::Ask> Downloads::due(Instant now, const IsReceiving& is_receiving) {
   take_back_lost(now, is_receiving);
-  std::vector<Ask> asks;
+  std::vector<Peer*> ready;
   for (auto& [name, peer] : peers_) {
-    if (peer.paused && peer.resume_at > now) continue;
-    peer.paused = false;
-    fill(name, peer, now, asks);
+    peer.paused = peer.paused && peer.resume_at > now;
+    if (!peer.paused) ready.push_back(&peer);
   }
+  // Two fast peers can fill the total window, so room that is free goes to the peer that has the least.
+  std::ranges::stable_sort(ready, {}, &Peer::bytes);
+  std::vector<Ask> asks;
+  for (auto* peer : ready) fill(*peer, now, asks);
   return asks;
 }
 
-void Downloads::fill(const SiteName& name, Peer& peer, Instant now, std::vector<Ask>& asks) {
-  std::size_t fruitless = 0;
+void Downloads::fill(Peer& peer, Instant now, std::vector<Ask>& asks) {
   // A backlog behind one huge file can last long. Transfers without a backlog then go on, a chunk at a time.
   const auto is_stalled = [&] { return peer.in_flight == 0 && bytes_ < options_.window_total * chunk_bytes_max; };
-  while (fruitless < peer.turns.size() && (has_room_for(peer) || is_stalled())) {
-    const auto key = peer.turns.front();
-    peer.turns.pop_front();
-    peer.turns.push_back(key);
-    auto& transfer = transfers_.at(key);
-    const bool may_ask = (has_room_for(peer) || transfer.backlog == 0) && fits_link(peer, transfer);
-    const auto hash = may_ask ? next_chunk(key, transfer) : std::nullopt;
-    fruitless = hash ? 0 : fruitless + 1;
-    if (!hash) continue;
-    transfer.last_asked = hash;
-    const auto request = ++requests_;
-    const auto bytes = chunks_.at({name, *hash}).bytes;
-    in_flight_[{name, *hash}] = {.transfer = key, .request = request, .bytes = bytes, .asked = now};
-    ++peer.in_flight;
-    peer.bytes += bytes;
-    bytes_ += bytes;
-    asks.push_back({name, {.request = request, .run = key.run, .side = key.side, .hash = *hash}});
-  }
+  const auto take_turn = [&](const ShareHolder&, Turns<TransferKey>::Line& line) {
+    for (auto left = line.size(); left > 0; --left) {
+      line.splice(line.end(), line, line.begin());
+      if (ask_for_one(line.back(), peer, now, asks)) return true;
+    }
+    return false;
+  };
+  while ((has_room_for(peer) || is_stalled()) && peer.turns.next(take_turn)) continue;
+}
+
+bool Downloads::ask_for_one(const TransferKey& key, Peer& peer, Instant now, std::vector<Ask>& asks) {
+  auto& transfer = transfers_.at(key);
+  const bool may_ask = (has_room_for(peer) || transfer.backlog == 0) && fits_link(peer, transfer);
+  const auto hash = may_ask ? next_chunk(key, transfer) : std::nullopt;
+  if (!hash) return false;
+  transfer.last_asked = hash;
+  const auto request = ++requests_;
+  const auto bytes = chunks_.at({transfer.peer, *hash}).bytes;
+  in_flight_[{transfer.peer, *hash}] = {.transfer = key, .request = request, .bytes = bytes, .asked = now};
+  ++peer.in_flight;
+  peer.bytes += bytes;
+  bytes_ += bytes;
+  asks.push_back({transfer.peer, {.request = request, .run = key.run, .side = key.side, .hash = *hash}});
+  return true;
 }
 
 // The first of the queue that is still wanted and not on its way for somebody else.

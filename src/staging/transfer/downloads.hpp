@@ -3,16 +3,15 @@
 // Problem: runs wait for chunks of many peers, some of which are away, slow, or send damage; many runs may want the
 // same chunk (an array's tasks share their inputs); memory must not grow with any of it.
 // Idea: each transfer (the inputs or outputs of one run) has a queue of chunks; each peer has a window of requests in
-// flight, filled from its transfers in turn, so that a small job does not wait behind a large bundle; a chunk in flight
-// for one transfer is awaited by all of the same peer (another peer has to show that it has the content). A request
-// counts as lost when its connection went down, when twice a window of later ones were answered before it, or after a
-// time that follows the peer's measured answers; it goes back to the front of its queue. A silent peer is asked again
-// after a back-off that doubles, without end.
-// Windows are in bytes, as many as so many whole chunks have: of small ones more are in flight, or 50,000 files over a
-// long link would wait for 6,000 round trips.
-// A peer's window follows what it answers in a second. Each transfer may have one small chunk in flight beyond it.
-// Invariants: no more than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at
-// most once from each peer; a transfer is complete exactly once, or dropped.
+// flight, filled from its transfers in turn (os/turns.hpp), so that a small job waits behind no large bundle; a chunk
+// in flight for one transfer is awaited by all of the same peer (another peer has to show that it has the content). A
+// request counts as lost when its connection went down, when twice a window of later ones were answered before it, or
+// after a time that follows the peer's measured answers; it goes back to the front of its queue. A silent peer is asked
+// again after a back-off that doubles, without end. Windows are in bytes, as many as so many whole chunks have: of
+// small ones more are in flight, or 50,000 files over a long link would wait for 6,000 round trips. A peer's window
+// follows what it answers in a second. Each transfer may have one small chunk in flight beyond it. Invariants: no more
+// than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at most once from each
+// peer; a transfer is complete exactly once, or dropped.
 #pragma once
 
 #include <deque>
@@ -27,6 +26,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/bulk_messages.hpp"
+#include "src/os/turns.hpp"
 
 namespace hansa::staging {
 
@@ -77,7 +77,7 @@ class Downloads {
 
   // Adds to what a transfer waits for. `missing` is not empty; one without a size counts as whole.
   void want(const TransferKey& transfer, const SiteName& peer, const std::vector<ContentHash>& missing,
-            const ChunkSizes& sizes = {});
+            const ChunkSizes& sizes = {}, const ShareHolder& holder = {});
   void drop(const TransferKey& transfer);
   bool has(const TransferKey& transfer) const { return transfers_.contains(transfer); }
 
@@ -118,10 +118,11 @@ class Downloads {
  private:
   struct Transfer {
     SiteName peer;
-    std::deque<ContentHash> queue;  // may name chunks that have arrived since: skipped when met
+    ShareHolder holder;
+    std::deque<ContentHash> queue{};  // may name chunks that have arrived since: skipped when met
     std::size_t waiting = 0;
     std::size_t backlog = 0;
-    std::optional<ContentHash> last_asked;
+    std::optional<ContentHash> last_asked{};
   };
   struct Chunk {
     std::set<TransferKey> waiting;
@@ -138,7 +139,7 @@ class Downloads {
     Duration excused{0};  // time in which the link was busy
   };
   struct Peer {
-    std::deque<TransferKey> turns;
+    Turns<TransferKey> turns;
     std::size_t in_flight = 0;
     std::uint64_t bytes = 0;         // of those
     std::size_t backlog = 0;         // of its transfers
@@ -149,7 +150,8 @@ class Downloads {
     bool paused = false;  // nothing is asked before resume_at
   };
 
-  void fill(const SiteName& name, Peer& peer, Instant now, std::vector<Ask>& asks);
+  void fill(Peer& peer, Instant now, std::vector<Ask>& asks);
+  bool ask_for_one(const TransferKey& key, Peer& peer, Instant now, std::vector<Ask>& asks);
   std::optional<ContentHash> next_chunk(const TransferKey& key, Transfer& transfer);
   bool has_room_for(const Peer& peer) const;
   void take_back(const PeerChunk& id);

@@ -121,7 +121,8 @@ class Puller : public ChunkListener {
     if (!missing.ok() && op->may_pass(missing.error())) return pulls_.retry(op, [this, op] { ask_for_missing(op); });
     if (!missing.ok()) return refuse(op, missing.error());
     if (!missing->empty() && !is_here(*op))
-      return downloads_.want({op->run, BundleSide::outputs}, op->host, *missing, chunk_sizes_of(op->manifest));
+      return downloads_.want({op->run, BundleSide::outputs}, op->host, *missing, chunk_sizes_of(op->manifest),
+                             context_.seams.directory.holder_of_run(op->run));
     for (const auto& hash : *missing) op->lose(hash, ReasonCode::part_damaged);
     bring_home(op);
   }

@@ -66,7 +66,7 @@ void OutputVolumes::bring(const PullOutputs& command, std::function<void(MadeDat
                             std::make_shared<VolumeDownload>(seams_.sender, command.host, pattern)};
   }
   transfers_.insert(own.begin(), own.end());
-  workers_.of(party_of(request->user) + "@" + command.host.value).submit([this, request, own, done = std::move(done)] {
+  workers_.of(holder_of(*request).at(command.host)).submit([this, request, own, done = std::move(done)] {
     MadeDatasets made;
     for (const auto& [number, transfer] : own) {
       made.add(transfer.output, add_version(number, transfer, *request));

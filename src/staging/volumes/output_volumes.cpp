@@ -76,7 +76,7 @@ void OutputVolumes::keep_instead(const RunKey& run, const ContentHash& older, co
   const std::lock_guard lock(mutex_);
   kept_[run].erase(older);
   kept_[run].insert(newer);
-  workers_.of("").submit([this, older] {
+  workers_.of({}).submit([this, older] {
     if (auto* store = guests_.holder_of(older)) store->release(older);
   });
 }
@@ -85,7 +85,7 @@ void OutputVolumes::release(const RunKey& run) {
   const std::lock_guard lock(mutex_);
   auto kept = kept_.extract(run);
   if (!kept) return;
-  workers_.of("").submit([this, hashes = std::move(kept.mapped())] {
+  workers_.of({}).submit([this, hashes = std::move(kept.mapped())] {
     for (const auto& hash : hashes) {
       if (auto* store = guests_.holder_of(hash)) store->release(hash);
     }

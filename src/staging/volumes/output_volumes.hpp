@@ -11,7 +11,7 @@
 #include <mutex>
 #include <set>
 
-#include "src/staging/user_workers.hpp"
+#include "src/os/fair_workers.hpp"
 #include "src/staging/volumes/volume_seams.hpp"
 #include "src/staging/volumes/volume_stager.hpp"
 
@@ -77,7 +77,7 @@ class OutputVolumes {
   std::map<RunKey, std::set<ContentHash>> kept_;
   std::map<std::uint64_t, Transfer> transfers_;  // by the number of their requests
   std::uint64_t last_number_ = volume_request_bit | output_request_bit;
-  UserWorkers workers_{24, 2};  // shared by party and host
+  FairWorkers workers_{SharedResource::output_volumes};
 };
 
 }  // namespace hansa::staging

@@ -37,6 +37,8 @@ struct VolumeSeams {
   // For workspaces.
   WorkspaceVersions* workspaces = nullptr;
   std::function<Result<std::string>(const RunKey& run)> folder_of{};
+  // Fails once the user's organisation is suspended. It may block.
+  std::function<Status(const std::string& user)> may_go_on = [](const std::string&) { return success(); };
 };
 
 }  // namespace hansa::staging

@@ -31,7 +31,8 @@ void VolumeStager::join_transfer(Order order) {
   auto& transfer =
       transfers_[number] = {order.origin, volume, order.run,
                             std::make_shared<VolumeDownload>(sender_, order.origin, pattern), order.organisation};
-  const auto queue = order.origin == options_.self ? own_.of(order.user) : guests_.of("@" + order.origin.value);
+  const auto queue = order.origin == options_.self ? own_.of(root_as_operator(order.holder))
+                                                   : guests_.of(order.holder.at(order.origin));
   transfer.waiting.push_back(std::move(order));
   queue.submit([this, number, &transfer] { carry_out(number, transfer); });
 }

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "src/staging/user_workers.hpp"
+#include "src/os/fair_workers.hpp"
 #include "src/staging/volumes/volume_fill.hpp"
 
 namespace hansa::staging {
@@ -24,7 +24,7 @@ class VolumeStager {
   struct Order {
     RunKey run;  // empty: the origin offered the volume
     SiteName origin;
-    std::string user;             // whose share of the workers it takes
+    ShareHolder holder;           // whose share of the workers it takes
     std::vector<Volume> volumes;  // that are still to come
     std::function<void(std::uint64_t bytes)> on_progress;
     std::function<void(const Status&)> on_end;
@@ -64,8 +64,8 @@ class VolumeStager {
   std::map<std::uint64_t, Transfer> transfers_;  // by the number of their requests
   std::uint64_t last_number_ = volume_request_bit;
   bool is_stopping_ = false;
-  UserWorkers guests_{24, 3};  // shared by origin
-  UserWorkers own_{8, 2};      // apart: an origin that is away holds its threads
+  FairWorkers guests_{SharedResource::guest_volumes};
+  FairWorkers own_{SharedResource::own_volumes};  // apart: an origin that is away holds its threads
 };
 
 }  // namespace hansa::staging

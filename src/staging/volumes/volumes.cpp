@@ -43,7 +43,7 @@ Instant Volumes::tidy(Instant now) {
   cache_.tidy();
   const std::lock_guard lock(mutex_);
   std::erase_if(grants_, [&](const auto& grant) { return grant.second.used + grant.second.lasts < now; });
-  std::erase_if(copies_, [](const auto& copy) { return !copy.second.problem.empty(); });
+  std::erase_if(copies_, [](const auto& copy) { return !copy.second.state.problem.empty(); });
   return tidy_due_ = boot_now() + tidy_every;
 }
 
@@ -64,13 +64,15 @@ bool Volumes::take(const SiteName& from, BulkMessage& message) {
                                                                   : stager_.download_for(from, request))
       data != nullptr ? download->on_data(std::move(*data)) : download->on_missing(*missing);
   } else if (const auto* get = std::get_if<VolumeGet>(&message)) {
-    (void)servers_.post({from.value}, [this, from, copy = *get] { serve(from, copy); });
+    (void)servers_.post(holder_of_request(from, *get), [this, from, copy = *get] { serve(from, copy); });
   } else if (const auto* offered = std::get_if<VolumeOffer>(&message)) {
     const auto& volume = offered->volume;
     const VolumeOffer bounded{
         cut_to_bytes(offered->user, 256),
         {.hash = volume.hash, .name = cut_to_bytes(volume.name, 64), .bytes = volume.bytes, .files = volume.files}};
-    (void)servers_.post({from.value}, [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
+    // The peer can make up users, so all its offers wait in one line.
+    (void)servers_.post({.party = "offers", .site = from.value},
+                        [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
   } else if (const auto* state = std::get_if<VolumeState>(&message)) {
     hear(from, *state);
   } else if (const auto* asked = std::get_if<WorkspaceGet>(&message)) {
@@ -98,7 +100,7 @@ void Volumes::stage(const FetchInputs& command, Done done) {
   cache_.pin(run, command.volumes);
   stager_.stage({.run = run,
                  .origin = command.origin,
-                 .user = seams_.directory.user_of(run),
+                 .holder = seams_.directory.holder_of_run(run),
                  .volumes = command.volumes,
                  .on_progress =
                      [this, run](std::uint64_t bytes) {
@@ -119,44 +121,65 @@ VolumeState Volumes::answer_offer(const SiteName& from, const VolumeOffer& messa
   const auto& volume = message.volume;
   std::unique_lock lock(mutex_);
   if (const auto known = copies_.find({from, volume.hash}); known != copies_.end())
-    return known->second.problem.empty() ? known->second : copies_.extract(known).mapped();
+    return known->second.state.problem.empty() ? known->second.state : copies_.extract(known).mapped().state;
   lock.unlock();
   if (!cache_.folder_of(from, volume).empty()) return {.volume = volume.hash, .bytes = volume.bytes, .is_whole = true};
   const auto begun = begin_copy(from, message);
   return {.volume = volume.hash, .problem = begun ? StatedReason() : StatedReason(reason_of(begun.error()))};
 }
 
+// The same party as that of the user's runs.
+ShareHolder Volumes::holder_of_offer(const SiteName& from, const VolumeOffer& offer) const {
+  if (from == options_.self) return holder_of_user(offer.user);
+  return holder_of_guest(hash_of_party(offer.user), person_id_of(offer.user), from);
+}
+
 Status Volumes::begin_copy(const SiteName& from, const VolumeOffer& message) {
-  constexpr std::ptrdiff_t copies_per_origin_max = 16;
   if (auto admitted = from == options_.self ? success() : seams_.admits(from, message); !admitted) return admitted;
   const SiteVolume key{from, message.volume.hash};
+  const auto holder = holder_of_offer(from, message);
+  const auto share = copy_shares_.take(holder.at(from));
+  if (!share) return overloaded({ReasonCode::too_many_at_once, {{"what", "copies"}}});
   {
     const std::lock_guard lock(mutex_);
-    const auto count =
-        std::count_if(copies_.begin(), copies_.end(), [&](const auto& copy) { return copy.first.first == from; });
-    if (count >= copies_per_origin_max) return overloaded({ReasonCode::too_many_at_once, {{"what", "copies"}}});
-    if (!copies_.emplace(key, VolumeState{.volume = key.second}).second) return success();
+    if (!copies_.emplace(key, Copy{{.volume = key.second}, share}).second) return success();
   }
   const auto on_progress = [this, key](std::uint64_t bytes) {
     const std::lock_guard lock(mutex_);
-    if (const auto copy = copies_.find(key); copy != copies_.end()) copy->second.bytes = bytes;
+    if (const auto copy = copies_.find(key); copy != copies_.end()) copy->second.state.bytes = bytes;
   };
-  const auto on_end = [this, key](const Status& status) {
+  const auto on_end = [this, key, share](const Status& status) {
     const std::lock_guard lock(mutex_);
     copies_.erase(key);
-    if (!status) copies_[key] = {.volume = key.second, .problem = reason_of(status.error())};
+    if (!status) copies_[key] = {{.volume = key.second, .problem = reason_of(status.error())}, share};
   };
   const auto party = from == options_.self ? party_of(message.user) : guest_party(hash_of_party(message.user), from);
-  stager_.stage({{}, from, party, {message.volume}, on_progress, on_end, is_platform_user(message.user) ? party : ""});
+  stager_.stage({{}, from, holder, {message.volume}, on_progress, on_end, is_platform_user(message.user) ? party : ""});
   return success();
 }
 
 // --- As an origin ---------------------------------------------------------------------------------------------------
 
+// Empty if nobody asked for a copy.
+std::string Volumes::user_who_offered(const SiteName& to, const ContentHash& volume) {
+  const std::lock_guard lock(mutex_);
+  const auto grant = grants_.find({to, volume});
+  return grant == grants_.end() ? "" : grant->second.offered_by;
+}
+
+ShareHolder Volumes::holder_of_request(const SiteName& from, const VolumeGet& get) {
+  const bool is_for_copy = get.run == RunKey{};
+  return (is_for_copy ? holder_of_user(user_who_offered(from, get.volume)) : seams_.directory.holder_of_run(get.run))
+      .at(from);
+}
+
 // The grant outlasts the run that earned it, because other tasks may wait for the same transfer.
 Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
   if (const auto* made_here = outputs_.holder_for(from, get)) return made_here;
   const bool is_host = seams_.directory.is_host(from, get.run) && seams_.job_names(get.run.job, get.volume);
+  // A suspension ends a copy. With this answer, runs that wait for the same transfer ask again in their own names.
+  if (get.run == RunKey{} && !seams_.may_go_on(user_who_offered(from, get.volume)))
+    return not_found(ReasonCode::chunk_not_of_run);
   const std::lock_guard lock(mutex_);
   if (!is_host && !grants_.contains({from, get.volume})) return not_found(ReasonCode::chunk_not_of_run);
   auto& grant = grants_[{from, get.volume}];
@@ -186,6 +209,7 @@ Result<VolumeState> Volumes::offer(const SiteName& site, const VolumeOffer& mess
   std::unique_lock lock(mutex_);
   auto& grant = grants_[{site, message.volume.hash}];
   grant.used = boot_now();
+  grant.offered_by = message.user;
   grant.lasts = std::chrono::hours(24);  // the copy may wait behind others
   const auto before = grant.answers;
   for (int tries = 0; tries < 5 && !is_stopping_; ++tries) {

@@ -26,6 +26,10 @@ class Volumes final : public RunVolumes {
   const VolumeOptions& options() const { return options_; }
   VolumeStore& store() { return store_; }
   VolumeCache& cache() { return cache_; }
+  // VolumeCache::yield_disk() on another thread, for a caller that those who fill the cache may be waiting for.
+  void shrink_cache_soon(std::uint64_t bytes) {
+    timer_.offer([this, bytes] { cache_.yield_disk(bytes); });
+  }
   // Asks a site to fetch the volume, and waits a few seconds to hear how far it is.
   Result<VolumeState> offer(const SiteName& site, const VolumeOffer& message);
 
@@ -55,7 +59,15 @@ class Volumes final : public RunVolumes {
     const UserVolumes* holder = nullptr;
     VolumeState state{};  // its last answer to an offer
     std::uint64_t answers = 0;
+    std::string offered_by{};  // the user who last asked for a copy
   };
+  struct Copy {
+    VolumeState state;
+    Share share;
+  };
+  ShareHolder holder_of_request(const SiteName& from, const VolumeGet& get);
+  ShareHolder holder_of_offer(const SiteName& from, const VolumeOffer& offer) const;
+  std::string user_who_offered(const SiteName& to, const ContentHash& volume);
   Result<const UserVolumes*> holder_for(const SiteName& from, const VolumeGet& get);
   void serve(const SiteName& from, const VolumeGet& get);
   void hear(const SiteName& from, const VolumeState& state);
@@ -74,10 +86,11 @@ class Volumes final : public RunVolumes {
   WorkspaceSaves workspaces_{options_, seams_, store_, outputs_};
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::map<SiteVolume, Grant> grants_;        // as an origin
-  std::map<SiteVolume, VolumeState> copies_;  // as a host: under way, or failed and not yet reported
+  std::map<SiteVolume, Grant> grants_;  // as an origin
+  std::map<SiteVolume, Copy> copies_;   // as a host: under way, or failed and not yet reported
   bool is_stopping_ = false;
-  FairWorkers servers_{{.total = 6, .per_user = 2}, 128};
+  Shares copy_shares_{rule_of(SharedResource::dataset_copies).limits};
+  FairWorkers servers_{SharedResource::served_chunks};
   static constexpr auto tidy_every = std::chrono::minutes(1);
   Instant tidy_due_ = boot_now() + tidy_every;
   Instant saves_due_ = boot_now() + options_.workspace_save;

@@ -13,7 +13,9 @@ void WorkspaceHost::on_get(const SiteName& from, const WorkspaceGet& get) {
   if (packing->answer.request == get.request) {
     seams_.sender.send(from, packing->answer);
   } else if (!std::exchange(packing->is_busy, true)) {
-    workers_.of(seams_.directory.user_of(get.run)).submit([this, from, get, packing] { pack(from, get, *packing); });
+    workers_.of(seams_.directory.holder_of_run(get.run)).submit([this, from, get, packing] {
+      pack(from, get, *packing);
+    });
   }
 }
 

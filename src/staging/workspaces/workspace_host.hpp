@@ -30,7 +30,7 @@ class WorkspaceHost {
   OutputVolumes& outputs_;
   std::mutex mutex_;
   std::map<RunKey, std::shared_ptr<Packing>> packings_;
-  UserWorkers workers_{8, 2};
+  FairWorkers workers_{SharedResource::workspace_packings};
 };
 
 }  // namespace hansa::staging

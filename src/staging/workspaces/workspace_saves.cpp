@@ -5,7 +5,7 @@
 namespace hansa::staging {
 
 void WorkspaceSaves::open(const OpenWorkspace& command) {
-  openers_.of(party_of(command.request->user)).submit([this, command] {
+  openers_.of(holder_of(*command.request)).submit([this, command] {
     const auto newest = seams_.workspaces->open(command);
     give_up_outdated();
     seams_.handler.on_event(newest ? WorkspaceOpened{command.run.job, *newest}
@@ -20,6 +20,8 @@ void WorkspaceSaves::save_running() {
 }
 
 void WorkspaceSaves::save(const RunKey& run, const SiteName& host, Done done) {
+  const auto queue =
+      workers_.of(seams_.directory.holder_of_run(run).at(host));  // a host that is away holds up no other
   const std::lock_guard lock(mutex_);
   auto& saving = savings_[run];
   if (!saving) {
@@ -28,7 +30,7 @@ void WorkspaceSaves::save(const RunKey& run, const SiteName& host, Done done) {
     saving->host = host;
   }
   if (done) saving->done = std::move(done);
-  if (!std::exchange(saving->is_busy, true)) workers_.of(host.value).submit([this, saving] { work(*saving); });
+  if (!std::exchange(saving->is_busy, true)) queue.submit([this, saving] { work(*saving); });
 }
 
 // The last save is tried again, because a host that restarts forgets what it has packed.

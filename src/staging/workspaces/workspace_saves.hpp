@@ -56,8 +56,8 @@ class WorkspaceSaves {
   std::condition_variable changed_;
   std::map<RunKey, std::shared_ptr<Saving>> savings_;
   std::atomic<bool> is_stopping_ = false;
-  UserWorkers openers_{4, 1};
-  UserWorkers workers_{64, 4};  // shared by host: one that is away holds up no other
+  FairWorkers openers_{SharedResource::workspace_openings};
+  FairWorkers workers_{SharedResource::workspace_saves};
 };
 
 }  // namespace hansa::staging

@@ -31,7 +31,7 @@ StreamService::StreamService(Parts parts)
                                                                           Handle{std::random_device{}()} << 31);
                                    },
                                .tick_every = std::chrono::seconds(1)}),
-      execs_(parts_.adapters, {.name = "execs", .at_once = {.total = 32, .per_user = 4}, .waiting_per_user_max = 256}),
+      execs_(parts_.adapters, {.name = "execs", .sharing = rule_of(SharedResource::stream_openings)}),
       sockets_(::epoll_create1(EPOLL_CLOEXEC)) {
   watcher_.start([this](std::uint64_t) { tell_ready(); });
   watcher_.post([this] { watcher_.watch(sockets_, 1); });
@@ -73,7 +73,7 @@ Result<Fd> StreamService::begin(const Caller& caller, const JobName& job, const 
                                 const AnswerTo<Fd>& answer) {
   const auto route = route_for(caller, job);
   if (!route) return route.error();
-  const auto share = of_users_.take({person_of(caller)});
+  const auto share = of_users_.take(holder_of_user(person_of(caller)));
   int ends[2];
   if (!share || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0)
     return overloaded({ReasonCode::stream_too_many, {{"detail", parts_.site.value}}});
@@ -97,7 +97,7 @@ void StreamService::on_frame(const SiteName& from, Lane lane, std::string_view f
   if (lane == Lane::control && frame == streams::lane_wanted)
     return parts_.transport->keep_stream_lane(from, lane_kept_by_host);
   if (lane != Lane::stream) return parts_.other_lanes.on_frame(from, lane, frame);
-  if (const auto room = unread_.take({from.value}, streams::cost_of(frame)))
+  if (const auto room = unread_.take({.party = from.value}, streams::cost_of(frame)))
     table_.tell([from, room, bytes = std::string(frame)](StreamTable& table) { table.on_message(from, bytes); });
 }
 
@@ -158,7 +158,7 @@ void StreamService::open_exec(const StreamRoute& route, Handle stream) {
         const auto exec = std::make_shared<Result<Fd>>(std::move(opened));
         table_.tell([stream, exec](StreamTable& table) { table.on_exec(stream, std::move(*exec)); });
       },
-      {route.user + "@" + route.peer.value});
+      holder_of_user(route.user).at(route.peer));
 }
 
 bool StreamService::is_current(const StreamRoute& route) {

@@ -57,7 +57,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   const Parts parts_;
   Adapter<streams::StreamTable> table_;
   Adapter<> execs_;
-  Shares of_users_{streams::stream_shares};
+  Shares of_users_{rule_of(SharedResource::streams).limits};
   Shares unread_{shared_by_users(512u << 20)};  // bytes in the actor's mailbox, by peer
   const Fd sockets_;                            // an epoll: an actor can't wait for descriptors
   EventLoop watcher_;

@@ -9,6 +9,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/types/ids.hpp"
 #include "src/os/adapter.hpp"
+#include "src/os/shared_resources.hpp"
 #include "src/streams/relay/lane_message.hpp"
 #include "src/streams/relay/stream_end.hpp"
 
@@ -20,8 +21,6 @@ struct StreamRoute {
   RunKey run;
   std::string user;
 };
-
-inline constexpr ShareLimits stream_shares{.total = 1'024, .per_user = 128, .percent = 50};
 
 // What the table needs of its site. No call blocks, or calls the table before it returns.
 class StreamWorld {
@@ -108,8 +107,7 @@ class StreamTable final : public AdapterState {
   std::map<std::pair<SiteName, std::uint64_t>, Handle> hosted_;
   std::set<SiteName> wanted_lately_;
   unsigned ticks_ = 0;
-  Shares of_guests_{stream_shares};
-  Shares of_origins_{shared_by_users(stream_shares.total)};  // an origin can make up users
+  Shares of_guests_{rule_of(SharedResource::streams).limits};
 };
 
 }  // namespace hansa::streams

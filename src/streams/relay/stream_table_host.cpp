@@ -15,10 +15,10 @@ void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
   auto objection = run && request ? world_.objection_to(route) : ReasonCode::stream_malformed;
   // Made-up runs and names would fill the audit log.
   if (request && run && objection != ReasonCode::stream_job_not_running) stream.purpose = request->purpose();
-  const std::pair shares{of_guests_.take({route.user + "@" + origin.value}), of_origins_.take({origin.value})};
-  if (objection == ReasonCode::none && !(shares.first && shares.second)) objection = ReasonCode::stream_too_many;
+  const auto share = of_guests_.take(holder_of_user(route.user).at(origin));
+  if (objection == ReasonCode::none && !share) objection = ReasonCode::stream_too_many;
   if (objection == ReasonCode::none) {
-    stream.share = std::make_shared<std::pair<Share, Share>>(shares);
+    stream.share = share;
     stream.end.add(frame_of(FrameKind::open, rest));
     world_.open_exec(route, handle);
   } else {

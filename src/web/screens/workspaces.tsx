@@ -1,4 +1,4 @@
-// The homes that a person's jobs keep, each by its newest version.
+// The homes that a person's jobs keep, each by its newest version. An administrator also sees those of other members.
 import { change, useAnswer } from "../api";
 import { Panel, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
@@ -6,10 +6,16 @@ import { state } from "../state";
 import { bytes, moment, t } from "../text";
 import type { Reply, Schemas } from "../types";
 
-function cells(workspace: Schemas["Workspace"]) {
-  const { name, job, problem } = workspace;
+type Workspace = Schemas["Workspace"];
+
+const isOwn = (workspace: Workspace) => workspace.owner === state.me!.user;
+
+function cells(workspace: Workspace) {
+  const { name, owner, job, problem } = workspace;
+  const title = isOwn(workspace) ? name : `${name} (${workspace.owner_name ?? owner})`;
+  const query = isOwn(workspace) ? "" : `?user=${encodeURIComponent(owner)}`;
   return [
-    name,
+    title,
     bytes(workspace.bytes),
     problem ? <span class="problem">{t("workspaceUnsaved", problem)}</span> : moment(workspace.added),
     job ? (
@@ -17,22 +23,32 @@ function cells(workspace: Schemas["Workspace"]) {
     ) : (
       <Guarded
         label={t("datasetRemove")}
-        question={t("confirmWorkspaceRemove", name)}
+        question={t("confirmWorkspaceRemove", title)}
         class="danger"
-        run={() => change("DELETE", `workspaces/${name}`)}
+        run={() => change("DELETE", `workspaces/${name}${query}`)}
       />
     ),
   ];
 }
 
-export function Workspaces() {
-  const all = useAnswer<Reply<"list_workspaces">>("workspaces").value?.workspaces ?? [];
-  const own = all.filter((each) => each.owner === state.me!.user);
-  const newest = own.filter((each, i) => each.name !== own[i + 1]?.name);
-  if (!newest.length) return null;
+function List({ title, rows }: { title: "workspaces" | "workspacesOfMembers"; rows: Workspace[] }) {
+  if (!rows.length) return null;
   return (
-    <Panel title="workspaces">
-      <Table heads={["name", "size", "workspaceSaved", "rowActions"]} rows={newest} cells={cells} empty="noDatasets" />
+    <Panel title={title}>
+      <Table heads={["name", "size", "workspaceSaved", "rowActions"]} rows={rows} cells={cells} empty="noDatasets" />
     </Panel>
+  );
+}
+
+export function Workspaces() {
+  const administers = state.me!.organisation?.role === "administrator";
+  const path = administers ? "workspaces?all=true" : "workspaces";
+  const all = useAnswer<Reply<"list_workspaces">>(path).value?.workspaces ?? [];
+  const newest = all.filter((each, i) => each.name !== all[i + 1]?.name || each.owner !== all[i + 1]?.owner);
+  return (
+    <>
+      <List title="workspaces" rows={newest.filter(isOwn)} />
+      {administers && <List title="workspacesOfMembers" rows={newest.filter((each) => !isOwn(each))} />}
+    </>
   );
 }

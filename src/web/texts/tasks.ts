@@ -15,6 +15,7 @@ export default {
   confirmCancelSession: ["Cancel this job? The files in its workspace are kept.", "取消此作业？工作区中的文件会保留。"],
   workspace: ["Workspace", "工作区"],
   workspaces: ["Your workspaces", "您的工作区"],
+  workspacesOfMembers: ["Workspaces of members and former members", "成员和前成员的工作区"],
   workspaceSaved: ["Saved", "保存时间"],
   workspaceUnsaved: ["The latest save failed: {0}", "最近一次保存失败：{0}"],
   confirmWorkspaceRemove: ["Remove the workspace {0} with all its files?", "删除工作区 {0} 及其全部文件？"],

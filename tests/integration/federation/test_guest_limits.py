@@ -73,6 +73,23 @@ class SmallSites(companies.PlatformSite):
         return f"{ended['state']} {ended['outcome']['reason']}".strip()
 
 
+class BesideDeletableFiles(SmallSites):
+    """The host has 176 MiB above its reserve, and a guest gets three quarters of its room at most."""
+
+    def completes(self, script, *options):
+        job = self.start(self.beta, script, "--cpus", "8", *options)
+        self.assertEqual(self.end_of(job), "COMPLETED")
+        self.beta.hansa("wait", job)
+
+    def test_files_of_ended_runs_and_idle_volumes_count_as_free(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        Path(folder, "zeros").write_bytes(bytes(70 << 20))
+        for words in (["add", "idle", folder], ["copy", "idle", "wujiang"]):
+            self.assertEqual(self.alpha.hansa("dataset", *words).returncode, 0)
+        for _ in range(3):
+            self.completes("head -c 100M /dev/zero > scratch; touch done", "--output", "done")
+
+
 class UnderRoot(SmallSites):
     pools = {"wujiang": POOL, "taihu": "name=cpu,nodes=1,cpus=2,memory_gb=1"}
 

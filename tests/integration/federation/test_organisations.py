@@ -70,7 +70,8 @@ class Organisations(PlatformSite):
         mei = Member.by_link(self.port, org(ana, "invite", "Mei", "--json"))
         for words in (["invite"], ["remove", "Ana"], ["role", "Mei", "administrator"], ["link", "Ana"]):
             self.assertIn("only an administrator", mei.hansa("org", *words).stderr)
-        self.assertEqual(Member.by_link(self.port, org(ana, "link", "Mei", "--json")).me, mei.me)
+        before = mei.me
+        self.assertEqual(Member.by_link(self.port, org(ana, "link", "Mei", "--json")).me, before)
         link = org(ana, "invite", "--expires", "2d", "--json")
         self.assertIn(link["id"], org(ana, "invitations"))
         org(ana, "withdraw", link["id"])
@@ -91,15 +92,17 @@ class Organisations(PlatformSite):
         self.assertNotIn(b"CANCELLED", stream.read())
 
     def test_a_sign_in_by_a_colleagues_link_ends_with_that_colleagues_role(self):
-        mei = self.company("Sponsors").invite("Mei", "administrator")
-        by_operator = Member.by_link(self.port, org(self.home, "link", "Mei", "--org", mei.org, "--json"))
+        ana = self.company("Sponsors")
+        ana.invite("Mei", "administrator")
+        by_operator = Member.by_link(self.port, org(self.home, "link", "Mei", "--org", ana.org, "--json"))
+        mei = Member(self.port, by_operator.json("/v1/tokens", {})["token"])  # a token outlasts the links below
         for words in (["remove", "Bo"], ["role", "Bo", "member"]):
             as_mei = Member.by_link(self.port, org(mei.invite("Bo", "administrator"), "link", "Mei", "--json"))
             derived = [as_mei, as_mei.session(), Member(self.port, as_mei.json("/v1/tokens", {})["token"])]
             for name in ("Mei", "Ana"):
                 self.assertIn("colleague's link", as_mei.hansa("org", "link", name).stderr)
             org(mei, *words)
-            self.assertEqual([who.ask("/v1/me").status for who in (mei, by_operator, *derived)], [200] * 2 + [401] * 3)
+            self.assertEqual([who.ask("/v1/me").status for who in (mei, *derived)], [200] + [401] * 3)
 
     def test_a_suspended_organisation_reads_and_cancels_and_starts_nothing(self):
         ana = self.company("Suspended")

@@ -97,6 +97,29 @@ class NewPlatform(WithPasswords):
         self.operator.json(f"/v1/organisations/{again.org}/suspend", {})
         self.assertEqual(set_password(again, "dai", SECOND, current=FIRST).status, 204)
 
+    def test_a_link_that_another_made_cannot_be_opened_unnoticed(self):
+        def subjects(name):
+            lines = self.mailer.with_suffix(".sent").read_text().splitlines()
+            return [words for line in lines for words in ("has a new password", "sign-in link", "new mail address")
+                    if line.startswith(f"{name}@example.org ") and words in line]
+
+        boss = self.company("Noticed")
+        lan = boss.invite("Lan")
+        set_password(lan, "lan")
+        own_device, link = self.member(self.attempt("lan")), boss.json(self.path(lan) + "/link", {})
+        self.assertEqual(status(lan, own_device), [200, 200])
+        intruder = Member.by_link(self.port, link)
+        self.assertEqual(status(lan, own_device, intruder), [401, 401, 200])
+        set_password(intruder, "elsewhere", SECOND)
+        wait_until(lambda: subjects("lan") == ["has a new password", "sign-in link", "new mail address"], "she is told")
+        audit = str(self.operator.json("/v1/audit"))
+        for words in (f"made by {boss.me['user']}", "instead of lan@example.org"):
+            self.assertIn(words, audit)
+
+    def test_a_link_to_oneself_signs_in_a_further_device(self):
+        ning = self.company("Devices")
+        self.assertEqual(status(self.by_link(ning, ning), ning), [200, 200])
+
     def test_a_password_from_a_colleagues_link_has_that_links_limits(self):
         fei = self.company("Colleagues")
         for ending in (("/role", {"role": "member"}, "POST"), ("", None, "DELETE")):

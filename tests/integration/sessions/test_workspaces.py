@@ -113,6 +113,25 @@ class AmongColleagues(PlatformSite):
         self.assertNotIn("diary", boss.log_of(boss.submit("ls ~", workspace="lab")))
         self.assertGreater(boss.json("/v1/volumes")["used_bytes"], 0)
 
+    def test_an_administrator_lists_and_removes_those_of_members_and_former_members_of_no_other_company(self):
+        boss, rival = self.company("Hillside"), self.company("Rival")
+        mei, twin, gone = boss.invite("Mei"), boss.invite("Mei"), boss.invite("王 Gone")
+        for member in (mei, twin, gone):
+            self.assertEqual(member.hansa("wait", member.submit("echo private >~/diary", workspace="lab")).returncode, 0)
+        boss.ask(f"/v1/organisations/{boss.org}/members/{gone.me['person']['id']}", method="DELETE")
+        listed = boss.json("/v1/workspaces?all=true")["workspaces"]
+        self.assertEqual({(each["owner_name"], each["hash"]) for each in listed}, {("Mei", "0" * 64), ("王 Gone", "0" * 64)})
+        self.assertIn("王 Gone", boss.hansa("workspace", "list", "--all").stdout)
+        self.assertIn("administrator", mei.hansa("workspace", "list", "--all").stderr)
+        self.assertEqual(rival.json("/v1/workspaces?all=true"), {"workspaces": []})
+        for other in (twin, rival):
+            self.assertNotEqual(other.hansa("workspace", "remove", "lab", "--user", mei.me["user"]).returncode, 0)
+        self.assertIn("several people", boss.hansa("workspace", "remove", "lab", "--user", "Mei").stderr)
+        for owner in (mei.me["user"], "王 Gone"):
+            self.assertEqual(boss.hansa("workspace", "remove", "lab", "--user", owner).returncode, 0)
+        self.assertEqual({each["owner"] for each in boss.json("/v1/workspaces?all=true")["workspaces"]}, {twin.me["user"]})
+        self.assertIn("remove_workspace", str(self.operator.json("/v1/audit")))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -37,8 +37,7 @@ struct Adapters : ::testing::Test {
   ActorRuntime runtime;
   const AdapterOptions counting{.name = "counter", .make_state = [] { return std::make_unique<Counter>(); }};
   const Adapter<Counter> first{runtime, counting}, second{runtime, counting};
-  const Adapter<Counter> workers{runtime,
-                                 {.name = "work", .at_once = {.total = 2, .per_user = 1}, .waiting_per_user_max = 1}};
+  const Adapter<Counter> workers{runtime, {.name = "work", .sharing = {"work", {.total = 2, .per_party = 1}, 1}}};
 };
 
 TEST_F(Adapters, OneThatFailsRestartsAloneAndAllItsCallersGetAnError) {

@@ -33,7 +33,7 @@ struct LoggedPlatform {
   std::string send() const {
     auto batch = *log->next_batch();
     EXPECT_TRUE(log->mark_sent(batch).ok());
-    return batch;
+    return sealed::to_bytes(batch);
   }
 
   std::unique_ptr<PlatformStore> store;
@@ -58,7 +58,7 @@ TEST(ChangeLogTest, ChangesSinceTheBackupReturnInAnyOrder) {
   batches.push_back(lost.send());
   ASSERT_TRUE(lost.directory->decide(early, OrgState::suspended, "unpaid").ok());
   batches.push_back(lost.send());
-  EXPECT_EQ(*lost.log->next_batch(), "");
+  EXPECT_TRUE(lost.log->next_batch()->empty());
 
   std::sort(batches.begin(), batches.end());
   do {
@@ -66,7 +66,7 @@ TEST(ChangeLogTest, ChangesSinceTheBackupReturnInAnyOrder) {
     const LoggedPlatform restored(folder / "restored");
     ASSERT_TRUE(restored.log->add_unknown({early, later}).ok());
     EXPECT_EQ(restored.directory->organisation(later)->state, OrgState::suspended);
-    for (const auto& batch : batches) ASSERT_TRUE(restored.log->apply(batch).ok());
+    for (const auto& batch : batches) ASSERT_TRUE(restored.log->apply(*sealed::read_batch(batch)).ok());
     EXPECT_EQ(restored.directory->organisation(later)->name, name);
     EXPECT_EQ(restored.directory->organisation(later)->state, OrgState::approved);
     EXPECT_TRUE(restored.directory->members(later)->at(0).is_administrator);
@@ -88,7 +88,7 @@ TEST(ChangeLogTest, ChangesOutrankABackupFromBeforeTheLog) {
   ASSERT_TRUE(lost.directory->decide(early, OrgState::suspended, "unpaid").ok());
 
   const LoggedPlatform restored(folder / "restored");
-  ASSERT_TRUE(restored.log->apply(lost.send()).ok());
+  ASSERT_TRUE(restored.log->apply(*sealed::read_batch(lost.send())).ok());
   EXPECT_EQ(restored.directory->organisation(early)->state, OrgState::suspended);
   EXPECT_EQ(restored.directory->members(later)->size(), 1u);
 }

@@ -9,10 +9,10 @@ namespace {
 
 const ShareHolder ann{"ann"};
 const ShareHolder bob{"bob"};
-const ShareHolder root{"root", true};
+const ShareHolder root{.party = "root", .is_operator = true};
 
 TEST(Shares, AUserGetsAShareAndAllUsersLeaveTheReserve) {
-  Shares shares({.total = 10, .per_user = 5, .reserve = 2});
+  Shares shares({.total = 10, .per_party = 5, .reserve = 2});
   const auto anns = shares.take(ann, 5);
   EXPECT_TRUE(anns);
   EXPECT_FALSE(shares.take(ann));
@@ -40,7 +40,7 @@ TEST(Shares, EachGreedyUserLeavesHalfOfTheRest) {
 
 TEST(Shares, TheLastCopyGivesBack) {
   Share copy;
-  Shares shares({.total = 1, .per_user = 1});
+  Shares shares({.total = 1, .per_party = 1});
   auto share = shares.take(ann);
   copy = share;
   share.reset();
@@ -53,7 +53,7 @@ TEST(Shares, TheLastCopyGivesBack) {
 TEST(FairWorkers, TasksThatHangStopNeitherAnotherUserNorAnOperator) {
   std::promise<void> release, bob_ran, root_ran;
   const auto hang = [released = release.get_future().share()] { released.wait(); };
-  FairWorkers workers({.total = 3, .per_user = 1, .reserve = 1}, 4);
+  FairWorkers workers({"test", {.total = 3, .per_party = 1, .reserve = 1}, 4});
   for (int i = 0; i < 5; ++i) EXPECT_TRUE(workers.post(ann, hang));
   EXPECT_FALSE(workers.post(ann, hang));
   EXPECT_TRUE(workers.post(bob, [&] { bob_ran.set_value(); }));
@@ -68,7 +68,7 @@ TEST(FairWorkers, TasksThatHangStopNeitherAnotherUserNorAnOperator) {
 TEST(FairWorkers, UsersTakeTurns) {
   std::promise<void> release, done;
   std::string order;
-  FairWorkers workers({.total = 1, .per_user = 1}, 4);
+  FairWorkers workers({"test", {.total = 1, .per_party = 1}, 4});
   EXPECT_TRUE(workers.post(root, [&] { release.get_future().wait(); }));
   for (const char task : {'a', 'b', 'c'}) EXPECT_TRUE(workers.post(ann, [&order, task] { order += task; }));
   for (const char task : {'1', '2'}) EXPECT_TRUE(workers.post(bob, [&order, task] { order += task; }));

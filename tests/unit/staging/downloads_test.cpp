@@ -42,6 +42,22 @@ TEST_F(Asking, KeepsAWindowInFlightAndFillsItAsAnswersCome) {
   EXPECT_EQ(downloads.due(now).size(), 1u);
 }
 
+TEST_F(Asking, ACompanyWithManyTransfersGetsNoMoreTurnsThanOneWithASingleTransfer) {
+  for (int job = 1; job <= 20; ++job) downloads.want(inputs(job), a, chunks(10 * job, 10 * job + 9), {}, {"greedy"});
+  downloads.want(inputs(99), a, chunks(0, 9), {}, {"modest"});
+  const auto is_modest = [](const Downloads::Ask& ask) { return ask.get.run.job.number == 99; };
+  EXPECT_EQ(std::ranges::count_if(downloads.due(now), is_modest), 2);
+}
+
+TEST_F(Asking, PeersThatFillTheTotalWindowLeaveTheNextRoomToAnother) {
+  downloads.want(inputs(1), a, chunks(0, 10));
+  downloads.want(inputs(2), b, chunks(10, 20));
+  const auto first = downloads.due(now);
+  downloads.want(inputs(3), {"z"}, chunks(20, 30));
+  answer(first[0]);
+  EXPECT_EQ(downloads.due(now).at(0).peer.value, "z");
+}
+
 TEST_F(Asking, KeepsLittleInFlightOnAThinLinkAndLetsASmallTransferPass) {
   downloads = Downloads({});
   downloads.want(inputs(1), a, chunks(0, 30));

@@ -41,7 +41,7 @@ TEST_F(FetchingInputs, LaysOutNoStoredChunkThatThePeerHasNotSent) {
 TEST_F(FetchingInputs, WaitsForNoFilesOfAnotherUser) {
   std::promise<void> release;
   const auto released = release.get_future().share();
-  for (int job = 0; job < 100; ++job) workers.files().of("bob").submit([released] { released.wait(); });
+  for (int job = 0; job < 100; ++job) workers.files_of({"bob"}).submit([released] { released.wait(); });
   fetch();
   next<InputsReady>();
   EXPECT_EQ(work.read("a"), "first");

@@ -108,7 +108,7 @@ class OnePart : public testing::Test, BulkSender, StagingDirectory, RunFolders, 
   Uploads uploads{options, *chunks, owners, *bundles};
   Rights rights{*this, *bundles};
   DiskSync sync{*chunks, *outputs};
-  Workers workers{1, 1, [this](Workers::Event event) { post(std::move(event)); }};
+  Workers workers{1, [this](Workers::Event event) { post(std::move(event)); }};
   NoAdapters adapters;
   const Context context{{*chunks, *bundles, *outputs, rights, sync, checkpoints, owners, uploads},
                         options,

@@ -33,6 +33,9 @@ struct ReadingASubmission : OnePart {
     return next<FolderRead>();
   }
 
+  bool has_ended(const JobId&) override { return is_cancelled; }
+
+  bool is_cancelled = false;
   OwnFolders users;
   Context with_users = context;
   SubmissionReader reader{with_users};
@@ -45,6 +48,13 @@ TEST_F(ReadingASubmission, MakesItsFilesTheInputsOnceTheyAreOnDisk) {
   EXPECT_TRUE(job.changes_only);
   EXPECT_TRUE(chunks->missing(chunks_of(job.inputs)).empty());
   EXPECT_TRUE(chunks->is_synced(chunks_of(job.inputs)));
+}
+
+TEST_F(ReadingASubmission, StopsWhenItsJobIsCancelled) {
+  work.write("train.py", "import torch");
+  is_cancelled = true;
+  EXPECT_FALSE(read(work.path()).problem.empty());
+  EXPECT_FALSE(chunks->has(chunk_hash("import torch")));
 }
 
 TEST_F(ReadingASubmission, WaitsForNoFolderOfAnotherAccount) {

@@ -161,11 +161,22 @@ TEST_F(Streams, ASilentHostIsGivenUp) {
 }
 
 TEST_F(Streams, AGreedyGuestLeavesRoomForAnother) {
-  std::vector<Fd> held(stream_shares.per_user);
+  std::vector<Fd> held(rule_of(SharedResource::streams).limits.per_person);
   for (auto& each : held) each = asked();
   EXPECT_EQ(waiting_in(held.back()), failed(ReasonCode::stream_too_many, "away"));
   EXPECT_EQ(waiting_in(asked("bo")), "");
-  EXPECT_EQ(host.execs.size(), stream_shares.per_user + 1);
+  EXPECT_EQ(host.execs.size(), held.size() + 1);
+}
+
+TEST_F(Streams, GreedyColleaguesLeaveRoomForAnotherCompanyOfTheirOrigin) {
+  std::vector<Fd> held;
+  for (int person = 1; person <= 7; ++person) {
+    const auto user = "org:0000000a:000000000000000" + std::to_string(person);
+    do {
+      held.push_back(asked(user.c_str()));
+    } while (waiting_in(held.back()).empty());
+  }
+  EXPECT_EQ(waiting_in(asked("org:0000000b:0000000000000001")), "");
 }
 
 }  // namespace

@@ -24,6 +24,9 @@ struct DiskRules {
   std::uint64_t guest_bytes_max = 0;                 // of a guest in a sandbox; 0: that of any run, or else its share
   Duration full_patience = std::chrono::minutes(1);  // before the results that fill the disk are given up
   std::function<FilesNeed(const RunKey&)> need;      // any thread; empty: no run is on record
+  // Any thread. Volumes on the same disk that no run needs, and a call that deletes them until `bytes` are spare.
+  std::function<std::uint64_t()> idle_cache_bytes = [] { return std::uint64_t{0}; };
+  std::function<void(std::uint64_t bytes)> shrink_cache = [](std::uint64_t) {};
 };
 
 }  // namespace hansa

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "src/backends/shared/disk/disk_use.hpp"
 #include "src/backends/shared/disk/other_files.hpp"
@@ -68,6 +69,19 @@ void RunDisk::make_room_for(std::uint64_t bytes) const {
   const auto ended = ended_runs();
   for (const auto need : {FilesNeed::none, FilesNeed::delivery})
     delete_work(ended, need, [&] { return is_short(bytes); });
+}
+
+std::uint64_t RunDisk::deletable_bytes() {
+  const auto measured = std::exchange(deletable_, {});
+  std::uint64_t sum = 0;
+  for (const auto& [run, need, ended_ms] : ended_runs()) {
+    if (need != FilesNeed::none && need != FilesNeed::delivery) continue;
+    const auto known = measured.find(run);
+    sum += deletable_[run] = known != measured.end()
+                                 ? known->second
+                                 : bytes_used(folders_.work_of(run)) + bytes_used(folders_.kept_home_of(run));
+  }
+  return sum;
 }
 
 // Those that have files, the first to end first.

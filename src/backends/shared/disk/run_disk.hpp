@@ -16,6 +16,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,6 +35,8 @@ class RunDisk {
   std::vector<RunKey> make_room();
   // Until `bytes` fit above free_bytes_min. No result is lost by it.
   void make_room_for(std::uint64_t bytes) const;
+  // What make_room_for() would delete if it had to. It measures each run once.
+  std::uint64_t deletable_bytes();
   // Runs that are under way and take more than one run may. Not those that GuestRoom watches.
   std::vector<RunKey> too_large() const;
 
@@ -56,6 +59,7 @@ class RunDisk {
   const RunFolders folders_;
   const DiskRules rules_;
   std::set<RunKey> results_only_;  // already
+  std::map<RunKey, std::uint64_t> deletable_;
   std::optional<std::chrono::steady_clock::time_point> full_since_;
 };
 

@@ -18,12 +18,31 @@ GuestRoom::GuestRoom(const BackendSettings& settings, const RunFolders& folders)
   }
 }
 
+// Listing all runs for each of 10,000 short guests would take quadratic time, so the last sum serves until the disk has
+// changed noticeably.
+std::uint64_t GuestRoom::deletable_bytes(std::uint64_t free_bytes) const {
+  const std::lock_guard lock(measuring_);
+  const auto [less, more] = std::minmax(free_bytes, deletable_.free_bytes);
+  if (more - less > more / 64 || Clock::now() > deletable_.at + std::chrono::seconds(5))
+    deletable_ = {disk_.deletable_bytes(), free_bytes, Clock::now()};
+  return deletable_.bytes + settings_.disk.idle_cache_bytes();
+}
+
+// A fast disk writes about a gigabyte between two looks.
+void GuestRoom::keep_ahead() const {
+  if (!has_guests()) return;
+  const auto ahead = std::min<std::uint64_t>(std::uint64_t{1} << 30, space_at(folders_.root()).all_bytes / 4);
+  RunDisk(folders_, settings_.disk).make_room_for(ahead);
+  settings_.disk.shrink_cache(ahead);
+}
+
 // Runs under a batch system may wait for long, so nothing is set aside for them.
 void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
   constexpr std::uint64_t loop_bytes_max = std::uint64_t{1} << 43;
   const auto& rules = settings_.disk;
   const auto input_bytes = bytes_used(spec.work_folder);
-  const auto free_bytes = space_at(folders_.root()).free_bytes;
+  auto free_bytes = space_at(folders_.root()).free_bytes;
+  free_bytes += deletable_bytes(free_bytes);
   std::uint64_t promised = 0;
   if (const std::lock_guard lock(mutex_); spec.pulse_us == 0) {
     for (const auto& [run, guest] : guests_)

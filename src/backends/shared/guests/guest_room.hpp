@@ -2,6 +2,9 @@
 //
 // A guest without a disk of its own (guest_disk.hpp) is measured against its limit. And once half of the host's reserve
 // is gone, the guest ends that is furthest above the part that was sure to it.
+//
+// Files that the site may delete count as free: those of ended runs, and cached volumes that no run needs. They are
+// deleted as guests fill the disk.
 #pragma once
 
 #include <chrono>
@@ -11,7 +14,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
 
@@ -28,6 +31,8 @@ class GuestRoom {
   void watch(const RunKey& run, const RunSpec& spec);
   void release(const RunKey& run);
   bool has_guests() const;
+  // Deletes files that counted as free, before guests run into them. Call it before overdrawn().
+  void keep_ahead() const;
   // One thread at a time. Measures only when free space has fallen, or every few seconds.
   std::vector<std::pair<RunKey, StopRequest>> overdrawn();
 
@@ -38,6 +43,13 @@ class GuestRoom {
     RunLimits limits;
   };
 
+  struct Deletable {
+    std::uint64_t bytes = 0;
+    std::uint64_t free_bytes = 0;  // when it was measured
+    Clock::time_point at{};
+  };
+
+  std::uint64_t deletable_bytes(std::uint64_t free_bytes) const;
   bool is_over(const RunKey& run) const;
   std::map<RunKey, Guest> live_guests();
   bool is_time_to_measure(std::uint64_t free_bytes);
@@ -48,6 +60,9 @@ class GuestRoom {
   std::map<RunKey, Guest> guests_;
   std::uint64_t free_bytes_measured_ = 0;
   Clock::time_point measured_at_{};
+  mutable std::mutex measuring_;  // of the two below
+  mutable RunDisk disk_{folders_, settings_.disk};
+  mutable Deletable deletable_;
 };
 
 }  // namespace hansa

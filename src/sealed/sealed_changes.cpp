@@ -1,27 +1,19 @@
-#include "src/bin/hansad/sealed_changes.hpp"
+#include "src/sealed/sealed_changes.hpp"
 
 #include <algorithm>
-#include <set>
+#include <utility>
 
 #include "hansa/types/billing_api.hpp"
-#include "src/gateway/callers/tokens.hpp"
-#include "src/platform/changes/change_log.hpp"
 
-namespace hansa {
-
-static constexpr std::string_view revoked_token_prefix = "token ";
+namespace hansa::sealed {
 
 // One call at a time. Sealed lines are kept for good, so after a burst of 600, one batch leaves every half minute.
 class SealedChanges::Exchange final : public AdapterState {
  public:
   static constexpr Duration tick_every = std::chrono::seconds(2);
 
-  explicit Exchange(const SealedChanges& site) : site_(site) {}
+  explicit Exchange(const SealedChanges& site) : site_(site), parts_(site.parts_) {}
 
-  void revoked(const std::string& token) {
-    revoked_.insert(std::string(revoked_token_prefix) + token);
-    go_on();
-  }
   void fetch() {
     fetches_ = true;
     pauses_ = false;
@@ -30,14 +22,14 @@ class SealedChanges::Exchange final : public AdapterState {
   void go_on() {
     if (is_asking_ || pauses_) return;
     const bool fetches = std::exchange(fetches_, false);
-    const auto batch = fetches || credit_ < batch_ticks ? "" : next_batch();
+    const auto batch = fetches || credit_ < batch_ticks ? Batch() : next_batch();
     if (batch.empty() && !fetches) return;
     is_asking_ = true;
     const auto hear = [&site = site_, batch](const ApiReply& reply) {
       site.adapter_.tell([batch, reply](Exchange& exchange) { exchange.answered(batch, reply); });
     };
-    site_.controller_({.user = "hansad", .is_operator = true},
-                      billing_call(ExchangeChanges{batch, std::exchange(applied_, {})}), hear);
+    const ExchangeChanges call{batch.empty() ? "" : to_bytes(batch), std::exchange(applied_, {})};
+    parts_.controller({.user = "hansad", .is_operator = true}, billing_call(call), hear);
   }
   bool tick() override {
     pauses_ = false;
@@ -51,13 +43,18 @@ class SealedChanges::Exchange final : public AdapterState {
  private:
   static constexpr int batch_ticks = 15, credit_max = 600 * batch_ticks;
 
-  std::string next_batch() const {
-    if (!revoked_.empty()) return *revoked_.begin();
-    const auto batch = site_.log_ ? site_.log_->next_batch() : Result<std::string>(std::string());
-    return batch ? *batch : "";
+  // Null for a platform's changes at a site that is no platform.
+  ChangeSource* source_of(const Batch& batch) const {
+    return is_of_platform(batch.front().kind) ? parts_.platform : &parts_.revocations;
   }
 
-  void answered(const std::string& batch, const ApiReply& reply) {
+  Batch next_batch() const {
+    auto batch = parts_.revocations.next_batch();
+    if (batch && batch->empty() && parts_.platform != nullptr) batch = parts_.platform->next_batch();
+    return batch ? *batch : Batch();
+  }
+
+  void answered(const Batch& batch, const ApiReply& reply) {
     is_asking_ = false;
     const auto* answer = reply ? &std::get<BillingAnswer>(*reply).report->exchanged : nullptr;
     pauses_ = answer == nullptr || !(batch.empty() ? take(*answer) : answer->is_sealed && mark_sent(batch));
@@ -65,27 +62,26 @@ class SealedChanges::Exchange final : public AdapterState {
     go_on();
   }
 
-  bool mark_sent(const std::string& batch) {
+  bool mark_sent(const Batch& batch) {
     credit_ -= batch_ticks;
-    return revoked_.erase(batch) > 0 || site_.log_ == nullptr || site_.log_->mark_sent(batch).ok();
+    return source_of(batch)->mark_sent(batch).ok();
   }
 
-  // Without a platform, its changes stay in the journal until the site is one again.
+  // What this site can't apply stays in the journal: until it is a platform again, or runs a later release.
   bool take(const ExchangedChanges& answer) {
-    for (const auto& batch : answer.returned) {
-      const bool is_token = batch.starts_with(revoked_token_prefix);
-      if (!is_token && site_.log_ == nullptr) continue;
-      const auto done =
-          is_token ? site_.tokens_.revoke(batch.substr(revoked_token_prefix.size())) : site_.log_->apply(batch);
-      if (!done && done.error().kind != ErrorKind::not_found) return false;
-      applied_.push_back(batch);
+    for (const auto& bytes : answer.returned) {
+      const auto batch = read_batch(bytes).value_or(Batch());
+      auto* source = batch.empty() ? nullptr : source_of(batch);
+      if (source == nullptr) continue;
+      if (!source->apply(batch)) return false;
+      applied_.push_back(bytes);
     }
     if (applied_.empty() && !answer.awaits_more) site_.doubt_before({});
-    return !answer.returned.empty() || site_.log_ == nullptr || site_.log_->add_unknown(answer.organisations).ok();
+    return !answer.returned.empty() || !parts_.add_organisations || parts_.add_organisations(answer.organisations).ok();
   }
 
   const SealedChanges& site_;
-  std::set<std::string> revoked_;
+  const Parts& parts_;
   std::vector<std::string> applied_;
   bool fetches_ = false;
   bool is_asking_ = false;
@@ -93,16 +89,14 @@ class SealedChanges::Exchange final : public AdapterState {
   int credit_ = credit_max;
 };
 
-SealedChanges::SealedChanges(AskController controller, TokenBook& tokens, platform::ChangeLog* log,
-                             AdapterHost& adapters)
-    : controller_(std::move(controller)),
-      tokens_(tokens),
-      log_(log),
+SealedChanges::SealedChanges(Parts parts, AdapterHost& adapters)
+    : parts_(std::move(parts)),
       adapter_(adapters, {.name = "sealed_changes",
                           .make_state = [this] { return std::make_unique<Exchange>(*this); },
-                          .tick_every = Exchange::tick_every}) {
-  tokens.on_revoke(
-      [this](const std::string& id) { adapter_.tell([id](Exchange& exchange) { exchange.revoked(id); }); });
+                          .tick_every = Exchange::tick_every}) {}
+
+void SealedChanges::enforce_bans() const {
+  adapter_.tell([this](Exchange&) { parts_.revocations.enforce_bans(); });
 }
 
 void SealedChanges::send() const {
@@ -129,4 +123,4 @@ void SealedChanges::wait_briefly() const {
   doubt_changed_.wait_for(lock, std::chrono::milliseconds(500), [this] { return !in_doubt_before_.known(); });
 }
 
-}  // namespace hansa
+}  // namespace hansa::sealed

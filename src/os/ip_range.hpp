@@ -1,0 +1,52 @@
+// A range of IPv4 or IPv6 addresses, written as "10.1.0.0/16", "2001:db8::/32" or one address.
+#pragma once
+
+#include <arpa/inet.h>
+
+#include <array>
+#include <charconv>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+// An IPv4 address is mapped into IPv6, as a socket that listens for both reports it.
+using IpAddress = std::array<std::uint8_t, 16>;
+
+inline std::optional<IpAddress> parse_ip_address(std::string_view text) {
+  const auto as_ipv6 = (text.find(':') == std::string_view::npos ? "::ffff:" : "") + std::string(text);
+  IpAddress address{};
+  if (text.find('\0') != std::string_view::npos || ::inet_pton(AF_INET6, as_ipv6.c_str(), address.data()) != 1)
+    return std::nullopt;
+  return address;
+}
+
+// With zeros after the first `bits`.
+inline IpAddress prefix_of(IpAddress address, unsigned bits) {
+  for (auto bit = bits; bit < 128; ++bit) address.at(bit / 8) &= static_cast<std::uint8_t>(~(0x80U >> bit % 8));
+  return address;
+}
+
+struct IpRange {
+  IpAddress first{};
+  unsigned bits = 128;
+
+  bool has(const IpAddress& address) const { return prefix_of(address, bits) == first; }
+};
+
+// Nothing for "10.1.2.3/8", which may mean one address or millions.
+inline std::optional<IpRange> parse_ip_range(std::string_view text) {
+  const auto slash = text.find('/');
+  const auto address = parse_ip_address(text.substr(0, slash));
+  if (!address) return std::nullopt;
+  if (slash == std::string_view::npos) return IpRange{*address};
+  std::uint8_t bits = 0;
+  const auto [end, error] = std::from_chars(text.begin() + slash + 1, text.end(), bits);
+  const IpRange range{*address, bits + (text.find(':') == std::string_view::npos ? 96U : 0U)};
+  if (error != std::errc() || end != text.end() || range.bits > 128 || !range.has(*address)) return std::nullopt;
+  return range;
+}
+
+}  // namespace hansa
