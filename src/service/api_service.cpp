@@ -4,6 +4,7 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
+#include "messages/health.hpp"
 #include "messages/jobs.hpp"
 #include "messages/run_files.hpp"
 #include "protocol/wire/codec.hpp"
@@ -49,6 +50,13 @@ std::function<void(ApiReply)> with_health(DaemonHealth more, std::function<void(
   };
 }
 
+// The warning of a stalled queue names users and organisations.
+DaemonHealth as_seen_by(const Caller& caller, DaemonHealth health) {
+  if (!caller.is_operator && !caller.reads_only)
+    std::erase_if(health.problems, [](const SiteProblem& each) { return each.what.code == ReasonCode::queue_stalled; });
+  return health;
+}
+
 // Those of an array: of all its tasks.
 bool are_results_discarded(const JobName& job, const RunIndex& directory, const staging::StagingService& files) {
   const auto is_discarded = [&](const JobName& name) {
@@ -90,8 +98,9 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (const auto* job = job_shown_by(call); job && are_results_discarded(*job, *parts_.directory, *parts_.staging))
     answer = without_kept_until(std::move(answer));
-  if (std::holds_alternative<GetStatus>(call) || std::holds_alternative<GetFigures>(call))
-    answer = with_health(parts_.health(), std::move(answer));
+  if (std::holds_alternative<GetStatus>(call))
+    answer = with_health(as_seen_by(caller, parts_.health()), std::move(answer));
+  if (std::holds_alternative<GetFigures>(call)) answer = with_health(parts_.health(), std::move(answer));
   if (auto* trust = std::get_if<TrustCall>(&call))
     return parts_.trust->call(caller, std::move(*trust), std::move(answer));
   auto admitted = limit_.enter(caller, call, answer);
