@@ -23,7 +23,7 @@ caf::behavior LinkActor::make_behavior() {
       [this](const RepeatHello&) { repeat_hello(); },
       [this](LetIn& message) { ports_.transport->set_peers(std::move(message.roster)); },
       [this](const CutOffPeer& message) {
-        log_rarely("peer_cut_off", message.peer, "it sent a false signature or broke the protocol otherwise");
+        log_rarely("peer_cut_off", message.peer, "it broke the protocol, or another daemon has used its key");
         cut_off(message.peer, cut_off_for_bad_frames);
       },
   };

@@ -55,6 +55,7 @@ constexpr SharedResourceRow table[] = {
 
     // An origin lets one party follow 512 logs (request_limit.hpp).
     {followed_logs, {"followed logs", {.total = 2'048, .percent = 50}}},
+    {log_pieces, {"large pieces of logs from one host", long_work(16, 2)}},
     {file_requests, {"requests for files of runs", for_each_site(16, 75)}},
     {file_reads, {"reads of files of runs", {.total = 4, .per_party = 2, .percent = 50}}},
     {step_requests, {"questions about steps", {.total = 8, .per_party = 4, .percent = 50}}},

@@ -40,6 +40,7 @@ enum class SharedResource : std::uint8_t {
   workspace_packings,
   // Running jobs
   followed_logs,
+  log_pieces,
   file_requests,
   file_reads,
   step_requests,

@@ -1,4 +1,4 @@
-// The file has two lines, each a batch: the latest changes of bans, and the changes that are not sent.
+// The file has two lines, each a batch: the latest changes of what can be undone, and the changes that are not sent.
 #include "src/sealed/revocations.hpp"
 
 #include <algorithm>
@@ -11,6 +11,10 @@
 
 namespace hansa::sealed {
 
+static bool can_be_undone(const Change& change) {
+  return change.kind == Kind::ban || change.kind == Kind::dataset_sites;
+}
+
 static bool is_ban(const Change& change) {
   return std::holds_alternative<Ban>(change.record);
 }
@@ -21,10 +25,10 @@ Result<std::unique_ptr<Revocations>> Revocations::open(Parts parts, const std::s
   std::unique_ptr<Revocations> opened(new Revocations(std::move(parts)));
   if (auto loaded = opened->load(); !loaded) return loaded.error();
   for (const auto& site : banned) {
-    const auto known = opened->bans_.find(site);
-    if (known == opened->bans_.end() || !is_ban(known->second)) opened->add({Kind::ban, site, 0, Ban{}}, 1);
+    const auto known = opened->latest_.find(site);
+    if (known == opened->latest_.end() || !is_ban(known->second)) opened->add({Kind::ban, site, 0, Ban{}}, 1);
   }
-  for (const auto& [site, change] : opened->bans_) {
+  for (const auto& [site, change] : opened->latest_) {
     if (is_ban(change) && !banned.contains(site)) opened->not_in_force_.insert(site);
   }
   return opened;
@@ -40,27 +44,27 @@ Status Revocations::load() {
     std::getline(file, line);
     return read_batch(line);
   };
-  const auto bans = next_line();
+  const auto latest = next_line();
   const auto unsent = next_line();
-  if (!bans || !unsent) return corrupt({ReasonCode::revocations_damaged, {{"path", parts_.path}}});
-  for (const auto& each : *bans) bans_[each.id] = each;
+  if (!latest || !unsent) return corrupt({ReasonCode::revocations_damaged, {{"path", parts_.path}}});
+  for (const auto& each : *latest) latest_[each.id] = each;
   unsent_ = *unsent;
   return success();
 }
 
 Status Revocations::save() const {
-  Batch bans;
-  for (const auto& [site, change] : bans_) bans.push_back(change);
-  if (replace_file(parts_.path, to_bytes(bans) + '\n' + to_bytes(unsent_) + '\n', {.is_synced = true}))
+  Batch latest;
+  for (const auto& [id, change] : latest_) latest.push_back(change);
+  if (replace_file(parts_.path, to_bytes(latest) + '\n' + to_bytes(unsent_) + '\n', {.is_synced = true}))
     return success();
   return internal_error({ReasonCode::site_file_not_written, {{"path", parts_.path}, {"error", std::strerror(errno)}}});
 }
 
 void Revocations::add(Change change, std::int64_t version_min) {
   std::erase_if(unsent_, [&](const Change& each) { return each.kind == change.kind && each.id == change.id; });
-  if (change.kind == Kind::ban) {
-    change.version = std::max(version_min, bans_[change.id].version + 1);
-    bans_[change.id] = change;
+  if (can_be_undone(change)) {
+    change.version = std::max(version_min, latest_[change.id].version + 1);
+    latest_[change.id] = change;
     not_in_force_.erase(change.id);
   }
   unsent_.push_back(std::move(change));
@@ -82,7 +86,7 @@ Status Revocations::note(Change change) {
 Result<Batch> Revocations::next_batch() const {
   constexpr std::size_t changes_max = 50;
   const std::lock_guard lock(mutex_);
-  for (const auto kind : {Kind::ban, Kind::token, Kind::invitation, Kind::session}) {
+  for (const auto kind : {Kind::ban, Kind::token, Kind::invitation, Kind::dataset_sites, Kind::session}) {
     Batch batch;
     for (const auto& each : unsent_) {
       if (each.kind == kind && batch.size() < (kind == Kind::token ? 1 : changes_max)) batch.push_back(each);
@@ -101,7 +105,7 @@ Status Revocations::mark_sent(const Batch& batch) {
 // The lock is released while the change is enforced, because that may note it again.
 Status Revocations::apply_one(const Change& change) {
   const auto is_outdated = [&] {
-    return change.kind == Kind::ban && bans_.contains(change.id) && bans_.at(change.id).version >= change.version;
+    return can_be_undone(change) && latest_.contains(change.id) && latest_.at(change.id).version >= change.version;
   };
   std::unique_lock lock(mutex_);
   if (is_outdated()) return success();
@@ -109,8 +113,8 @@ Status Revocations::apply_one(const Change& change) {
   auto done = parts_.enforce(change);
   if (!done && done.error().kind != ErrorKind::not_found) return done;
   lock.lock();
-  if (change.kind != Kind::ban || is_outdated()) return success();
-  bans_[change.id] = change;
+  if (!can_be_undone(change) || is_outdated()) return success();
+  latest_[change.id] = change;
   not_in_force_.erase(change.id);
   if (!done && is_ban(change)) not_in_force_.insert(change.id);
   return save();
@@ -126,7 +130,7 @@ Status Revocations::apply(const Batch& batch) {
 void Revocations::enforce_bans() {
   std::unique_lock lock(mutex_);
   for (const auto& site : std::set(not_in_force_)) {
-    const auto ban = bans_.at(site);
+    const auto ban = latest_.at(site);
     lock.unlock();
     const bool is_in_force = is_ban(ban) && parts_.enforce(ban).ok();
     lock.lock();

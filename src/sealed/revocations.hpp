@@ -1,8 +1,9 @@
 // Revocations: what a site has taken away outside a platform's records. These are revoked tokens, ended sessions,
-// withdrawn invitations and bans. Any thread.
+// withdrawn invitations, bans, and the sites to which a data set may go. Any thread.
 //
 // A file keeps the changes that no peer has yet, so that a restart loses none. It also keeps the latest change of each
-// ban, because a ban can be lifted: its version tells whether a change that returns is newer than the backup.
+// ban and data set, because those can be undone: its version tells whether a change that returns is newer than the
+// backup.
 #pragma once
 
 #include <functional>
@@ -47,8 +48,8 @@ class Revocations final : public ChangeSource {
   const Parts parts_;
   mutable std::mutex mutex_;
   Batch unsent_;
-  std::map<std::string, Change> bans_;  // by site
-  std::set<std::string> not_in_force_;  // of those
+  std::map<std::string, Change> latest_;  // by id
+  std::set<std::string> not_in_force_;    // the bans among those
 };
 
 }  // namespace hansa::sealed

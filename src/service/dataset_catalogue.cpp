@@ -109,6 +109,16 @@ Result<Dataset> DatasetCatalogue::add(const ContentHash& user, const std::string
   return dataset;
 }
 
+Status DatasetCatalogue::set_sites(const DatasetRestriction& restriction) {
+  const std::lock_guard lock(mutex_);
+  const auto& own = by_user_[restriction.user];
+  if (!own.contains(restriction.name))
+    return not_found({ReasonCode::dataset_not_found, {{"dataset", restriction.name}}});
+  auto dataset = own.at(restriction.name);
+  dataset.sites = restriction.sites;
+  return save(restriction.user, dataset);
+}
+
 Result<std::vector<DatasetVersion>> DatasetCatalogue::remove(const ContentHash& user, const DatasetChoice& choice) {
   const std::lock_guard lock(mutex_);
   std::vector<DatasetVersion> removed;

@@ -15,6 +15,13 @@
 
 namespace hansa {
 
+// Where a user's data set may go. No sites means all.
+struct DatasetRestriction {
+  ContentHash user;
+  std::string name;
+  std::vector<SiteName> sites;
+};
+
 class DatasetCatalogue {
  public:
   explicit DatasetCatalogue(std::string folder) : folder_(std::move(folder)) {}
@@ -27,6 +34,8 @@ class DatasetCatalogue {
   // The same files as in the newest version make no new one.
   Result<Dataset> add(const ContentHash& user, const std::string& owner, const NewDataset& added,
                       DatasetVersion version, const std::optional<RunKey>& writer = {});
+  // `not_found` if there is no such data set.
+  Status set_sites(const DatasetRestriction& restriction);
   // Returns the versions that went.
   Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
 

@@ -131,7 +131,10 @@ Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDatase
     return usage_error({ReasonCode::dataset_without_files, {{"dataset", added.name}}});
   const auto volume = added.volume ? store.find(*added.volume) : add_folder(caller, {.folder = draft});
   if (!volume) return volume.error();
+  const auto before = catalogue_.find(volume_owner_of(caller), {added.name});
   auto dataset = add_version(caller, added, *volume);
+  if (dataset && before && dataset->sites != before->sites)
+    parts_.on_restricted({volume_owner_of(caller), added.name, dataset->sites});
   if (dataset && !added.volume) store.drop_draft(added.name);
   return dataset;
 }

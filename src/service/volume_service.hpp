@@ -35,6 +35,8 @@ class VolumeService final : public VolumeHandler {
     std::function<Result<std::string>(const RunKey& run)> folder_of{};
     // Any thread. It may wait briefly.
     std::function<bool(const std::string& user)> is_suspended = [](const std::string&) { return false; };
+    // A user has changed where an existing data set may go. Any thread.
+    std::function<void(const DatasetRestriction&)> on_restricted = [](const DatasetRestriction&) {};
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
   ~VolumeService() override { stopping_ = true; }
@@ -61,6 +63,7 @@ class VolumeService final : public VolumeHandler {
   Status put_file(const Caller& caller, const std::string& name, const std::string& path, std::uint64_t offset,
                   std::string_view bytes) override;
   Result<Dataset> add_dataset(const Caller& caller, const NewDataset& added) override;
+  Status set_sites(const DatasetRestriction& restriction) { return catalogue_.set_sites(restriction); }
   std::vector<Dataset> list_datasets(const Caller& caller) override;
   Status remove_dataset(const Caller& caller, const std::string& which, const std::string& owner) override;
   Result<DatasetCopy> copy_dataset(const Caller& caller, const std::string& which, const SiteName& site) override;

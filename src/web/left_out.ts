@@ -1,9 +1,12 @@
-// What a job's folder goes without: keys, what .hansaignore names, and what only works on the machine that made it.
+// What a folder goes without: keys, and what .hansaignore names. A job's also lacks what only works on this machine.
 import { credentialNames } from "./generated/credential_names";
 import { ignoredBy } from "./ignore_files";
+import { amount, listed, t } from "./text";
 
 const exceptions = credentialNames.filter((name) => name.startsWith("!")).map((name) => name.slice(1));
-const names = [...credentialNames, "/.git/", "/.venv/", "/.DS_Store/", "/.hansa/", "/__pycache__/"];
+// The page reads no file to look for a password, so git's own files always stay.
+const keyNames = [...credentialNames, "/.git/"];
+const localNames = ["/.venv/", "/.DS_Store/", "/.hansa/", "/__pycache__/"];
 
 const slashed = (file: File) => `${file.webkitRelativePath.replace(/^[^/]*/, "")}/`;
 
@@ -14,8 +17,10 @@ function namesAround(path: string, text: string): string {
 }
 
 // Gives the name of the key or cache for which a file stays behind, or "".
-function guardedNames(files: File[]): (file: File) => string {
-  const environments = [...new Set(files.flatMap((file) => slashed(file).match(/^.+\/(?=pyvenv\.cfg\/|conda-meta\/)/) ?? []))];
+function guardedNames(files: File[], isForJob: boolean): (file: File) => string {
+  const environmentOf = (file: File) => slashed(file).match(/^.+\/(?=pyvenv\.cfg\/|conda-meta\/)/) ?? [];
+  const environments = isForJob ? [...new Set(files.flatMap(environmentOf))] : [];
+  const names = isForJob ? [...keyNames, ...localNames] : keyNames;
   return (file) => {
     const path = exceptions.reduce((rest, each) => rest.replace(each, "/"), slashed(file));
     const name = environments.find((each) => path.startsWith(each)) ?? names.find((each) => path.includes(each));
@@ -23,14 +28,14 @@ function guardedNames(files: File[]): (file: File) => string {
   };
 }
 
-// Files that were chosen singly all go.
-export async function sortOut(chosen: File[]): Promise<{ files: File[]; guarded: string[]; ignored: number }> {
+// Files that were chosen singly all go. The notes say what was left out.
+export async function sortOut(chosen: File[], isForJob: boolean): Promise<{ files: File[]; notes: string[] }> {
   const isIgnored = await ignoredBy(chosen);
   const wanted = chosen.filter((file) => !isIgnored(file));
-  const guardedName = guardedNames(chosen);
-  return {
-    files: wanted.filter((file) => !guardedName(file)),
-    guarded: [...new Set(wanted.map(guardedName))].filter(Boolean),
-    ignored: chosen.length - wanted.length,
-  };
+  const guardedName = guardedNames(chosen, isForJob);
+  const guarded = [...new Set(wanted.map(guardedName))].filter(Boolean);
+  const notes: string[] = [];
+  if (guarded.length > 0) notes.push(t("filesLeftOut", listed(guarded)));
+  if (wanted.length < chosen.length) notes.push(t("filesIgnored", amount(chosen.length - wanted.length)));
+  return { files: wanted.filter((file) => !guardedName(file)), notes };
 }

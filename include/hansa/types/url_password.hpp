@@ -1,4 +1,4 @@
-// Passwords inside URLs, as in postgres://ana:secret@db/shop.
+// Passwords inside URLs, as in postgres://ana:secret@db/shop or jdbc:mysql://db/shop?password=secret.
 #pragma once
 
 #include <string_view>
@@ -9,8 +9,7 @@ namespace hansa {
 inline bool has_url_password(std::string_view text) {
   constexpr std::size_t token_letters_min = 20;
   for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 1)) {
-    auto authority = text.substr(at + 3);
-    authority = authority.substr(0, authority.find_first_of("/ \t\r\n"));
+    const auto authority = text.substr(at + 3, text.find_first_of("/ \t\r\n", at + 3) - (at + 3));
     if (authority.find('@') == std::string_view::npos) continue;
     const auto user = authority.substr(0, authority.rfind('@'));
     const auto colon = user.find(':');
@@ -18,7 +17,8 @@ inline bool has_url_password(std::string_view text) {
     const bool has_password = colon != std::string_view::npos && colon + 1 < user.size();
     if (has_password || (is_http && user.size() >= token_letters_min)) return true;
   }
-  return false;
+  return text.find("://") != std::string_view::npos &&
+         (text.find("?password=") != std::string_view::npos || text.find("&password=") != std::string_view::npos);
 }
 
 }  // namespace hansa

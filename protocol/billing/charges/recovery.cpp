@@ -41,9 +41,11 @@ bool Recovery::awaits(const SiteName& peer) const {
   return site_.peers.record_of(peer) == nullptr || site_.keeps_charges(peer);
 }
 
+// Messages name the first. A peer that is connected may only be waiting for an absent one, so those come first.
 std::vector<SiteName> Recovery::awaited() const {
   auto peers = site_.peers.all().value_or(std::vector<SiteName>());
   std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });
+  std::ranges::stable_partition(peers, [this](const SiteName& peer) { return !site_.peers.is_connected(peer); });
   return peers;
 }
 

@@ -26,6 +26,7 @@
 #include "src/os/room_to_grow.hpp"
 #include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
+#include "src/sealed/dataset_changes.hpp"
 #include "src/store/journal_place.hpp"
 #include "src/telemetry/log.hpp"
 #include "src/telemetry/process_metrics.hpp"
@@ -181,14 +182,16 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
   const std::lock_guard lock(volumes_mutex);
   volume_service = std::make_unique<VolumeService>(
       std::move(options),
-      VolumeService::Parts{.controller = ControllerClient(addresses),
-                           .directory = *directory,
-                           .sender = bulk,
-                           .handler = inbox,
-                           .clock = [this] { return clock.now().wall; },
-                           .pools = config.pools,
-                           .folder_of = [this](const RunKey& run) { return backend->folder_of(run); },
-                           .is_suspended = std::bind_front(&Parts::is_suspended, this)});
+      VolumeService::Parts{
+          .controller = ControllerClient(addresses),
+          .directory = *directory,
+          .sender = bulk,
+          .handler = inbox,
+          .clock = [this] { return clock.now().wall; },
+          .pools = config.pools,
+          .folder_of = [this](const RunKey& run) { return backend->folder_of(run); },
+          .is_suspended = std::bind_front(&Parts::is_suspended, this),
+          .on_restricted = [this](const auto& restriction) { note_revocation(sealed::change_by(restriction)); }});
   return volume_service->restore(stored.runs);
 }
 

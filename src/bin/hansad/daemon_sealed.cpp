@@ -4,6 +4,7 @@
 #include "protocol/billing/charges/awaited_changes.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/platform/changes/change_log.hpp"
+#include "src/sealed/dataset_changes.hpp"
 #include "src/sealed/trust_changes.hpp"
 
 namespace hansa {
@@ -56,6 +57,10 @@ AskController Daemon::Parts::controller_noting_revocations() {
 
 Status Daemon::Parts::enforce(const sealed::Change& change) {
   if (change.kind == sealed::Kind::token) return tokens->revoke(change.id);
+  if (change.kind == sealed::Kind::dataset_sites) {
+    const auto restriction = sealed::restriction_in(change);
+    return restriction ? volume_service->set_sites(*restriction) : success();
+  }
   if (change.kind != sealed::Kind::session) return sealed::enforce_at(ControllerClient(addresses), change);
   const auto* sign_out = std::get_if<sealed::SignOut>(&change.record);
   if (sign_out == nullptr || sign_out->until_ms < clock.now().wall.unix_ms) return success();

@@ -5,6 +5,7 @@
 
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/links_and_holes.hpp"
 #include "src/bundle/paths.hpp"
 
 namespace hansa::staging {
@@ -70,7 +71,7 @@ Status VolumeLayout::write_content(int file, const VolumeEntry& entry) {
       written_ = 0;
     }
     const auto piece = std::string_view(chunk_).substr(written_, left);
-    if (!write_all(file, piece)) return file_error(ReasonCode::path_not_written, entry.path, errno);
+    if (!write_with_holes(file, piece)) return file_error(ReasonCode::path_not_written, entry.path, errno);
     written_ += piece.size();
     left -= piece.size();
   }

@@ -16,7 +16,7 @@
 namespace hansa::client {
 
 InputCredentials::InputCredentials(const SubmitForm& form, const std::string& base, bool withholds)
-    : withholds_(withholds), is_strict_(form.strict) {
+    : withholds_(withholds), is_strict_(form.strict), can_name_files_(true) {
   const auto& typed = form.only_typed();
   std::error_code error;
   const auto here = std::filesystem::current_path(error);
@@ -27,6 +27,9 @@ InputCredentials::InputCredentials(const SubmitForm& form, const std::string& ba
       typed_.insert(typed_.end(), globs->begin(), globs->end());
   }
 }
+
+InputCredentials::InputCredentials(const std::string& folder, bool withholds)
+    : withholds_(withholds), chosen_(real_path(std::filesystem::absolute(folder))) {}
 
 bool InputCredentials::lies_in_site(const std::string& folder) {
   if (folder.size() <= 1 || path_is_within(chosen_, folder)) return false;
@@ -46,13 +49,17 @@ bool InputCredentials::withholds(const std::string& path, const std::string& rea
     return glob.pattern() == path || (staging::holds_secrets(glob.pattern()) && glob.matches(path));
   };
   if (!may_hold_keys(path, real) || std::ranges::any_of(typed_, names_it)) return false;
-  found_.push_back((std::filesystem::path(base_from_here_) / path).lexically_normal());
+  found_.insert((std::filesystem::path(base_from_here_) / path).lexically_normal());
   return withholds_;
+}
+
+bool InputCredentials::withholds_below(const std::string& path, bool is_folder) {
+  return !is_folder && withholds(path, real_path(chosen_ + "/" + path));
 }
 
 Status InputCredentials::tell() const {
   if (found_.empty()) return success();
-  const auto names = some_paths(found_);
+  const auto names = some_paths({found_.begin(), found_.end()});
   if (!withholds_) {
     remark(
         tr("warning: these files may hold keys, and any site that runs the job can read them: {}. To keep them "
@@ -60,9 +67,11 @@ Status InputCredentials::tell() const {
            names));
     return success();
   }
-  const auto text = tr("these files may hold keys, and stay here: {}. To send one, name it on the command line: {}",
-                       names, "--input " + staging::in_quotes(found_.front()));
-  if (is_strict_) return refusal(text);
+  const auto text =
+      can_name_files_ ? tr("these files may hold keys, and stay here: {}. To send one, name it on the command line: {}",
+                           names, "--input " + staging::in_quotes(*found_.begin()))
+                      : tr("these files may hold keys, and stay here: {}. To send one, copy it to another name", names);
+  if (is_strict_) return refusal(tr("{}. Nothing was submitted", text));
   remark(text);
   return success();
 }

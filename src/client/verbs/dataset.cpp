@@ -6,6 +6,7 @@
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "messages/datasets.hpp"
+#include "src/client/files/dataset_files.hpp"
 #include "src/client/files/object_store.hpp"
 #include "src/client/files/volume.hpp"
 #include "src/client/files/volume_copy.hpp"
@@ -55,7 +56,7 @@ Result<Volume> send_dataset_files(Daemon& daemon, const std::string& place) {
   if (!remote) return remote.error();
   if (*remote) return send_remote_folder(daemon, **remote);
   if (const auto folder = staging::open_folder(place); !folder) return usage_error(reason_of(folder.error()));
-  return send_volume(daemon, {.folder = place});
+  return send_dataset_folder(daemon, place);
 }
 
 Outcome add_own_dataset(Context& context, const Args& args) {

@@ -63,15 +63,23 @@ def read_rules(folder: Path) -> list[IgnoreRule]:
     return [IgnoreRule(folder, line) for line in text.split("\n") if line and not line.startswith("#")]
 
 
-def job_filter(root: Path) -> Callable[[Path], bool]:
-    """Says what stays behind. It must be asked about each folder before what is in it."""
+def ignore_filter() -> Callable[[Path], bool]:
+    """Says what .hansaignore leaves out. It must be asked about each folder before what is in it."""
     rules: dict[Path, list[IgnoreRule]] = {}
 
-    def stays(path: Path) -> bool:
+    def is_ignored(path: Path) -> bool:
         if path.parent not in rules:
             rules[path.parent] = rules.get(path.parent.parent, []) + read_rules(path.parent)
-        is_ignored = next((not rule.takes for rule in reversed(rules[path.parent]) if rule.matches(path)), False)
-        return is_ignored or path == root / ".hansa" or any(os.path.exists(path / name) for name in ("pyvenv.cfg", "conda-meta"))
+        return next((not rule.takes for rule in reversed(rules[path.parent]) if rule.matches(path)), False)
+    return is_ignored
+
+
+def job_filter(root: Path) -> Callable[[Path], bool]:
+    """A job's folder also goes without what only works on this machine."""
+    is_ignored = ignore_filter()
+
+    def stays(path: Path) -> bool:
+        return is_ignored(path) or path == root / ".hansa" or any(os.path.exists(path / name) for name in ("pyvenv.cfg", "conda-meta"))
     return stays
 
 
@@ -113,7 +121,7 @@ def obstacle(path: Path) -> str:
     return "leads to a folder that holds it" if path.is_symlink() and any(map(path.samefile, path.parents)) else ""
 
 
-def walk(folder: Path, stays: Callable[[Path], bool] = lambda path: False) -> Iterator[Path]:
+def walk(folder: Path, stays: Callable[[Path], bool]) -> Iterator[Path]:
     """Each folder comes before what it holds. A link counts as what it leads to."""
     if not folder.is_dir():
         raise Error("usage", "bad_folder", f"{folder} is not a folder: name one that exists")

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Iterable, Iterator
 
 from ._errors import Error
-from ._folder import job_filter, walk
+from ._folder import ignore_filter, job_filter, walk
 from ._http import Api, escaped
 
 CHUNK_BYTES = 4 << 20  # fixed by the API
@@ -102,7 +102,7 @@ class DatasetUpload:
 
     def __init__(self, api: Api, name: str, root: Path) -> None:
         limits = api.ask("GET", "volumes")
-        paths = within_limits(walk(root), limits["files_max"], limits["bytes_max"])
+        paths = within_limits(walk(root, ignore_filter()), limits["files_max"], limits["bytes_max"])
         self._api, self._root, self._route = api, root, f"uploads/{escaped(name)}"
         self._files: list[dict[str, Any]] = [
             {"path": path.relative_to(root).as_posix(), "size": path.stat().st_size, "offset": 0,

@@ -27,6 +27,9 @@ auto fields_of(SignOut& it) {
 auto fields_of(Ban&) {
   return std::tie();
 }
+auto fields_of(DatasetSites& it) {
+  return std::tie(it.sites);
+}
 
 json write_record(std::monostate) {
   return nullptr;
@@ -67,6 +70,8 @@ std::optional<decltype(Change::record)> read_record_of(Kind kind, const json& li
       return read_record<SignOut>(list);
     case Kind::ban:
       return read_record<Ban>(list);
+    case Kind::dataset_sites:
+      return read_record<DatasetSites>(list);
     case Kind::credential:
     case Kind::link:
     case Kind::password:

@@ -55,18 +55,25 @@ struct Ban {
   bool operator==(const Ban&) const = default;
 };
 
+struct DatasetSites {
+  std::string sites;  // with spaces between them; empty for all
+
+  bool operator==(const DatasetSites&) const = default;
+};
+
 // Stored by number. Releases ignore the numbers that they don't know.
 enum class Kind : std::uint8_t {
-  organisation = 0,   // Organisation
-  person = 1,         // Member, or nothing for a person who was removed
-  credential = 2,     // a person's sign-in or token has ended
-  link = 3,           // a link of invitation was used or withdrawn
-  former_member = 4,  // FormerMember
-  password = 9,       // a password has ended; the id is the person's, followed by the end of the old hash
-  token = 10,         // an operator revoked it
-  session = 11,       // SignOut; the id is the session's hash
-  invitation = 12,    // an invitation for a site was withdrawn
-  ban = 13,           // Ban, or nothing when it was lifted; the id is the site's name
+  organisation = 0,    // Organisation
+  person = 1,          // Member, or nothing for a person who was removed
+  credential = 2,      // a person's sign-in or token has ended
+  link = 3,            // a link of invitation was used or withdrawn
+  former_member = 4,   // FormerMember
+  password = 9,        // a password has ended; the id is the person's, followed by the end of the old hash
+  token = 10,          // an operator revoked it
+  session = 11,        // SignOut; the id is the session's hash
+  invitation = 12,     // an invitation for a site was withdrawn
+  ban = 13,            // Ban, or nothing when it was lifted; the id is the site's name
+  dataset_sites = 14,  // DatasetSites; the id is the hash of the owner, a slash and the data set's name
 };
 
 constexpr bool is_of_platform(Kind kind) {
@@ -77,7 +84,7 @@ struct Change {
   Kind kind = Kind::organisation;
   std::string id;
   std::int64_t version = 0;
-  std::variant<std::monostate, Organisation, Member, FormerMember, SignOut, Ban> record{};
+  std::variant<std::monostate, Organisation, Member, FormerMember, SignOut, Ban, DatasetSites> record{};
 
   bool operator==(const Change&) const = default;
 };

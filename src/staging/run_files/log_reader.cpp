@@ -72,7 +72,7 @@ void LogReader::read(const LogQuery& asked, const SiteName& host, LogAnswer answ
     const auto home = sources_.outputs.get(file_name(query.run.job));
     if (home.ok()) return reply(read_stored(*home, query));
     if (host.empty() || host == options_.self) return read_here(*followers, query, std::move(reply));
-    ask(query, host, std::move(reply));
+    read_elsewhere(query, host, std::move(reply));
   };
   // Longer than a request to the host takes.
   adapter_.ask<LogPiece>({query.wait + 3 * options_.answer_slack, host_is_silent(options_.self)}, question,
@@ -156,6 +156,26 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
   piece.bytes = chunk->substr(begin, query.bytes_max);
   piece.complete = query.offset + piece.bytes.size() >= entry->size_bytes;
   return piece;
+}
+
+// All answers of a host share its link. So a party has only a few large pieces on their way, and its other readers get
+// small ones. Who waits for more holds no share meanwhile, and therefore gets a small piece too.
+void LogReader::read_elsewhere(const LogQuery& query, const SiteName& host, LogAnswer answer) {
+  constexpr std::uint32_t small_bytes = 4u << 10;
+  if (query.bytes_max <= small_bytes) return ask(query, host, std::move(answer));
+  auto small = query, at_once = query;
+  small.bytes_max = small_bytes;
+  at_once.wait = Duration{0};
+  auto& pieces = large_pieces_.try_emplace(host, rule_of(SharedResource::log_pieces).limits).first->second;
+  auto share = pieces.take(sources_.directory.holder_of_run(query.run));
+  if (!share) return ask(small, host, std::move(answer));
+  ask(at_once, host,
+      [this, small, host, share = std::move(share), answer = std::move(answer)](Result<LogPiece> piece) mutable {
+        share.reset();
+        if (!piece || !piece->bytes.empty() || piece->complete || small.wait == Duration{0})
+          return answer(std::move(piece));
+        ask(small, host, answer);
+      });
 }
 
 void LogReader::ask(const LogQuery& query, const SiteName& host, LogAnswer answer) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "hansa/types/api.hpp"
@@ -57,6 +58,7 @@ class LogReader {
 
   // All in the adapter's actor.
   void read_here(Followers& followers, const LogQuery& query, LogAnswer answer);
+  void read_elsewhere(const LogQuery& query, const SiteName& host, LogAnswer answer);
   void ask(const LogQuery& query, const SiteName& host, LogAnswer answer);
   void answer_get(Followers& followers, const SiteName& from, const LogGet& get);
   Result<std::optional<LogPiece>> look(const LogQuery& query);
@@ -70,6 +72,7 @@ class LogReader {
   PeerRequests& peers_;
   Shares asking_{rule_of(SharedResource::followed_logs).limits};   // of runs at other sites
   Shares waiting_{rule_of(SharedResource::followed_logs).limits};  // of runs here
+  std::map<SiteName, Shares> large_pieces_;                        // by host
   Adapter<Followers> adapter_;
 };
 

@@ -22,6 +22,18 @@ bool has_whole_copy(int work, const RunKey& run) {
   return open_beneath(work, mark_of_whole_copy(run), O_PATH | O_DIRECTORY).valid();
 }
 
+// False with errno set.
+bool copy_with_holes(int from, int to, std::uint64_t bytes) {
+  for (off_t at = 0; (at = ::lseek(from, at, SEEK_DATA)) >= 0;) {
+    const auto end = ::lseek(from, at, SEEK_HOLE);
+    if (end < 0 || ::lseek(to, at, SEEK_SET) < 0) return false;
+    while (at < end) {
+      if (::sendfile(to, from, &at, static_cast<std::size_t>(end - at)) <= 0) return false;
+    }
+  }
+  return errno == ENXIO && ::ftruncate(to, static_cast<off_t>(bytes)) == 0;
+}
+
 // Its folder was made by an earlier call, so no link lies on its way. False with errno set.
 bool copy_workspace_entry(const VolumeSource& source, const VolumeEntry& entry, int home) {
   const char* path = entry.path.c_str();
@@ -29,12 +41,7 @@ bool copy_workspace_entry(const VolumeSource& source, const VolumeEntry& entry, 
   if (entry.kind == EntryKind::link) return ::symlinkat(entry.target.c_str(), home, path) == 0;
   const Fd from = source.open(source.folder + "/" + entry.path, O_RDONLY);
   Fd to = open_beneath(home, entry.path, O_WRONLY | O_CREAT | O_EXCL, entry.is_executable ? 0700 : 0600);
-  if (!from.valid() || !to.valid()) return false;
-  for (auto left = entry.bytes; left > 0;) {
-    const auto count = ::sendfile(to.get(), from.get(), nullptr, left);
-    if (count <= 0) return false;
-    left -= static_cast<std::uint64_t>(count);
-  }
+  if (!from.valid() || !to.valid() || !copy_with_holes(from.get(), to.get(), entry.bytes)) return false;
   set_modified(to.get(), entry.modified_ns);
   return ::close(to.release()) == 0;
 }

@@ -1,8 +1,9 @@
 // Data sets: upload a folder, go on with an upload that was interrupted, and remove versions.
-import { change, get, useAnswer } from "../api";
+import { change, get, report, useAnswer } from "../api";
 import { sum } from "../capacity";
 import { type Dataset, isOwn, readDatasets, shortName } from "../datasets";
 import { FolderUpload, imageUploadPrefix, type Quota } from "../folder_upload";
+import { sortOut } from "../left_out";
 import { Field, Panel, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
@@ -48,13 +49,18 @@ async function start({ user, files, name: typed }: Picked): Promise<void> {
   if (state.me?.user === user) tell(error ? t("uploadFailed", name) : t("uploadDone", name));
 }
 
+async function pickFrom(chosen: File[], name?: string): Promise<void> {
+  const { files, notes } = await sortOut(chosen, false);
+  if (files.length === 0) return tell(t("folderEmpty"));
+  setPicked({ user: state.me!.user, files, name: name ?? nameFor(files) });
+  if (notes.length > 0) tell(notes.join(" "));
+}
+
 // With a name it continues that upload.
 function Picker({ label, name }: { label: Text; name?: string }) {
   const pick = ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
-    const files = [...currentTarget.files!];
+    pickFrom([...currentTarget.files!], name).catch(report);
     currentTarget.value = "";
-    if (files.length === 0) return tell(t("folderEmpty"));
-    setPicked({ user: state.me!.user, files, name: name ?? nameFor(files) });
   };
   return (
     <label class={label === "chooseFolder" ? "button primary" : "button"}>

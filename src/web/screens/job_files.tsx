@@ -7,7 +7,7 @@ import { sortOut } from "../left_out";
 import { Chip } from "../parts";
 import { Icon } from "../parts/icon";
 import { redraw, state, tell } from "../state";
-import { amount, bytes, listed, t } from "../text";
+import { amount, bytes, t } from "../text";
 import type { Entry, Reply } from "../types";
 import { asUnixScript, upload } from "../upload";
 
@@ -54,7 +54,7 @@ function putInDraft(entries: Entry[], isFolder: boolean): void {
 }
 
 async function addFiles(chosen: File[]): Promise<void> {
-  const { files, guarded, ignored } = await sortOut(chosen);
+  const { files, notes } = await sortOut(chosen, true);
   if (files.length === 0) return tell(t("folderEmpty"));
   const { user } = state.me!;
   const progress = (uploading = { sent: 0, all: sum(files, (file) => file.size) });
@@ -65,10 +65,7 @@ async function addFiles(chosen: File[]): Promise<void> {
   const { entries, converted } = await uploadAll(files, progress);
   if (state.me?.user !== user) return;
   putInDraft(entries, Boolean(files[0].webkitRelativePath));
-  const notes: string[] = [];
-  if (converted.length > 0) notes.push(t("scriptsConverted", amount(converted.length), converted[0]));
-  if (guarded.length > 0) notes.push(t("filesLeftOut", listed(guarded)));
-  if (ignored > 0) notes.push(t("filesIgnored", amount(ignored)));
+  if (converted.length > 0) notes.unshift(t("scriptsConverted", amount(converted.length), converted[0]));
   if (notes.length > 0) tell(notes.join(" "));
 }
 

@@ -36,7 +36,7 @@ export default {
     "Scripts converted from the text format of Windows: {0}, such as {1}.",
     "已将 {0} 个脚本（如 {1}）从 Windows 文本格式转换为 Linux 格式。",
   ],
-  filesLeftOut: ["Not uploaded, as they hold keys or caches: {0}", "以下内容属于密钥或缓存，未上传：{0}"],
+  filesLeftOut: ["Not uploaded, as they hold keys or caches: {0}.", "以下内容属于密钥或缓存，未上传：{0}。"],
   filesIgnored: ["Files left out by .hansaignore: {0}", "按 .hansaignore 排除了 {0} 个文件"],
   ignoreFileUnusable: ["Save {0} as UTF-8, with at most 1 MiB.", "请将 {0} 保存为 UTF-8 编码，且不超过 1 MiB。"],
   addDataset: ["Add a data set…", "添加数据集…"],

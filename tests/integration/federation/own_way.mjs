@@ -50,6 +50,10 @@ export const ownWay = {
     await page.getByLabel("Choose a folder").setInputFiles(`${world.project}/图表`);
     assert.equal(await page.getByLabel("Name of the data set").inputValue(), "");
     await press("Back");
+    await page.getByLabel("Choose a folder").setInputFiles(world.project);
+    await sees(/keys or caches: .*\.env/);
+    await press("Close");
+    await press("Back");
     for (const [dataset, folder] of Object.entries({ "line-2": `${world.sample}/line-2`, parts: world.sample })) {
       await page.getByLabel("Choose a folder").setInputFiles(folder);
       await press("Upload");

@@ -197,9 +197,16 @@ const pathsOf = ({ files }) => files.map((file) => file.webkitRelativePath.repla
 
 test("a folder goes without its keys, which are named", async () => {
   const names = ["code", ".env.example", ".env.production", "kaggle.json", "deep/tls.pem", ".aws/credentials"];
-  const sorted = await page.sortOut(chosenFolder(Object.fromEntries(names.map((name) => [name, ""]))));
+  const sorted = await page.sortOut(chosenFolder(Object.fromEntries(names.map((name) => [name, ""]))), true);
   assert.deepEqual(pathsOf(sorted), ["code", ".env.example"]);
-  assert.deepEqual(sorted.guarded, [".env.production", "kaggle.json", "tls.pem", ".aws"]);
+  assert.match(sorted.notes[0], /\.env\.production.*kaggle\.json.*tls\.pem.*\.aws/);
+});
+
+test("a data set goes without keys and ignored files, but keeps an environment", async () => {
+  const files = { ".env": "", ".hansaignore": "*.tmp", "a.tmp": "", "py/pyvenv.cfg": "", "table.csv": "" };
+  const sorted = await page.sortOut(chosenFolder(files), false);
+  assert.deepEqual(pathsOf(sorted), [".hansaignore", "py/pyvenv.cfg", "table.csv"]);
+  assert.equal(sorted.notes.length, 2);
 });
 
 test("a folder's .hansaignore files leave out what git would", async () => {
@@ -218,7 +225,7 @@ test("a folder's .hansaignore files leave out what git would", async () => {
         const rules = { ".hansaignore": `\ufeff${first}\r\n${patterns[(i + step) % patterns.length]}`, "src/.hansaignore": "!a.log" };
         for (const [path, text] of Object.entries(rules)) writeFileSync(`${folder}/${path}`, text);
         const listed = execFileSync("git", ["ls-files", "-oz", "--exclude-per-directory=.hansaignore"], { cwd: folder });
-        const sorted = await page.sortOut(chosenFolder({ ...Object.fromEntries(paths.map((path) => [path, ""])), ...rules }));
+        const sorted = await page.sortOut(chosenFolder({ ...Object.fromEntries(paths.map((path) => [path, ""])), ...rules }), true);
         assert.deepEqual(pathsOf(sorted).sort(), String(listed).split("\0").filter(Boolean).sort(), rules[".hansaignore"]);
       }
     }

@@ -166,6 +166,17 @@ class AtANewSite(WithCredentials):
                 for name in [*CREDENTIALS, ".git/config"]:
                     self.assertIn(name.removesuffix("/credentials"), said)
 
+    def test_a_data_set_lacks_the_same_files(self):
+        (self.project / "table.csv").symlink_to("../.ssh/id_ed25519")
+        self.variables["PYTHONPATH"] = str(ROOT / "src/python")
+        python = "import hansa; hansa.Site().add_dataset('second', '.')"
+        for name, line in (("first", "hansa dataset add first ."), ("second", f"{sys.executable} -Bc {shlex.quote(python)}")):
+            with self.subTest(line=line):
+                said = self.run_line(line).stderr
+                marks = self.run_line(f"hansa dataset get {name} ../{name} >&2; cd ../{name} && grep -rho 'MARK-.*' .").stdout
+                self.assertEqual(set(marks.split()), {"MARK-code", "MARK-.env.example"}, said)
+                self.assertIn(".env", said)
+
     def test_the_settings_of_a_repository_travel_when_they_hold_no_password(self):
         for line, travels in (("url = ssh://git@example.org/r", True), ("url = https://ana@example.org:8443/r", True),
                               (f"url = https://{'t' * 40}@example.org/r", False),
@@ -196,10 +207,10 @@ class AtANewSite(WithCredentials):
 
     def test_a_members_secret_variables_reach_the_platform_only_by_name(self):
         self.variables.update(HF_TOKEN="MARK-token", DATABASE_URL="postgres://ana:MARK-password@db/shop",
-                              MIRROR="https://example.org:8443/MARK-mirror@2")
+                              JDBC_URL="jdbc:mysql://db/shop?user=ana&password=MARK-password", MIRROR="https://example.org:8443/MARK-mirror@2")
         found, said = self.arrives("hansa submit job.sh")
         self.assertEqual(found, {"mirror"})
-        self.assertIn("stay on this machine: DATABASE_URL, HF_TOKEN", said)
+        self.assertIn("stay on this machine: DATABASE_URL, HF_TOKEN, JDBC_URL", said)
         self.assertEqual(self.sites_hold("MARK-token") + self.sites_hold("MARK-password"), "")
         self.script("#HANSA --export ALL,HF_TOKEN")
         found, said = self.arrives("hansa submit job.sh")
@@ -225,6 +236,10 @@ class AtASiteOfRelease040(WithCredentials):
         found, said = self.arrives("hansa submit --workdir . job.sh")
         self.assertEqual(found, {Path(name).name for name in CREDENTIALS} | {"code", ".env.example", "git"})
         self.assertRegex(said, "warning: these files may hold keys.*'id_rsa'")
+
+    def test_keys_in_a_data_set_go_with_a_warning(self):
+        self.assertRegex(self.run_line("hansa dataset add all .").stderr, "warning: these files may hold keys.*'id_rsa'")
+        self.assertEqual(self.run_line("hansa dataset get all ../all >&2; cat ../all/id_rsa").stdout, "MARK-id_rsa\n")
 
     def test_an_outside_archive_that_a_script_names_is_not_refused_for_lack_of_consent(self):
         self.script("#HANSA --image oci-archive:../private/notes")

@@ -78,6 +78,19 @@ class OnAThinLink(TwoCompanies):
             wait_until(lambda job=job: self.home.job(job)["ended"], "it has ended")
         self.ends_first(makes(self.modest, "2", "made"), jobs)
 
+    def test_logs_that_many_follow(self):
+        loud = self.start(self.greedy, "head -c 8M /dev/urandom; sleep 600")
+        wait_until(lambda: self.greedy.ask(f"/v1/jobs/{loud}/logs?offset={(8 << 20) - 1}").body, "it has written its log")
+        quiet = self.start(self.modest, "echo small; sleep 600")
+        self.addCleanup(self.modest.hansa, "cancel", quiet)
+        wait_until(lambda: b"small" in self.modest.ask(f"/v1/jobs/{quiet}/logs").body, "it has written its log")
+        request = f"GET /v1/jobs/{loud}/logs?wait=30 HTTP/1.1\r\nHost: hansa\r\nAuthorization: Bearer {self.greedy.token}\r\n\r\n"
+        followers = [self.enterContext(socket.create_connection(("127.0.0.1", self.port))) for _ in range(40)]
+        for follower in followers:
+            follower.sendall(request.encode())
+        self.assertIn("small", self.command(self.modest, "logs", quiet))
+        self.assertEqual({follower.recv(12) for follower in followers}, {b"HTTP/1.1 200"})
+
     def test_copies_of_data_sets(self):
         names = self.add_datasets(self.greedy, 17, 2 << 20)
         self.assertIn(409, [self.greedy.ask(f"/v1/datasets/{name}/copy", {"site": "taihu"}).status for name in names])
@@ -97,6 +110,13 @@ class OnAFastLink(TwoCompanies):
         jobs = [self.start(self.greedy, line, "--workspace", f"w{i}") for i, line in enumerate(lines)]
         self.command(self.modest, "wait", self.start(self.modest, "echo small > ~/file", "--workspace", "lab"))
         self.assertEqual([self.greedy.hansa("wait", job).returncode for job in jobs], [0, 0, 0, 74])
+
+    def test_a_sparse_file_stays_sparse_at_the_next_start(self):
+        self.command(self.greedy, "wait", self.start(self.greedy, "echo a > ~/f; truncate -s 64M ~/f; echo b >> ~/f", "--workspace", "holes"))
+        job = self.start(self.greedy, "du -k ~/f | cut -f1; stat -c %s ~/f; tr -d '\\0' < ~/f", "--workspace", "holes")
+        used, *rest = self.greedy.log_of(job).split()[-4:]
+        self.assertEqual(rest, [str((64 << 20) + 2), "a", "b"])
+        self.assertLess(int(used), 1024)
 
     def test_streams_of_many_colleagues(self):
         colleagues = [self.greedy.invite(f"Colleague {i}") for i in range(4)]

@@ -356,6 +356,24 @@ class Datasets(State):
         return [fields(self.get(path, self.ana)[path], "name") for path in ("datasets", "images")]
 
 
+class DatasetSites(State):
+    def prepare(self):
+        self.restrict("narrowed", [])
+        self.restrict("widened", ["hub"])
+
+    def restrict(self, name, sites):
+        self.call("put_dataset_file", name, body=b"file", by=self.ana, query="?path=file")
+        self.call("add_dataset", body={"name": name, "sites": sites}, by=self.ana)
+
+    def change(self):
+        for name, sites in (("narrowed", ["rogue"]), ("narrowed", ["hub", "away"]), ("widened", [])):
+            self.restrict(name, sites)
+
+    def look(self):
+        sites = {each["name"]: each["sites"] for each in self.get("datasets", self.ana)["datasets"]}
+        return sites["narrowed"], sites["widened"]
+
+
 class Workspaces(State):
     def prepare(self):
         for name in ("changed", "removed"):
