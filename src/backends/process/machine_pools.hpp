@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "hansa/types/resources.hpp"
-#include "src/backends/process/accelerator_survey.hpp"
+#include "src/backends/accelerators/survey.hpp"
 #include "src/backends/process/process_settings.hpp"
 
 namespace hansa {

@@ -7,7 +7,7 @@ hansa_library(hansa_run_files
 
 # What the backends share.
 hansa_library(hansa_runs LIGHT
-  SOURCES environment/accelerator_chips.cpp job_trials.cpp environment/accelerators.cpp account.cpp sandbox.cpp
+  SOURCES ../accelerators/chips.cpp job_trials.cpp environment/accelerators.cpp account.cpp sandbox.cpp
     guest_ids.cpp environment/user_mounts.cpp
     environment/allocation_text.cpp hidden_runs.cpp environment/job_mounts.cpp mount_settings.cpp
     environment/image_entrypoint.cpp

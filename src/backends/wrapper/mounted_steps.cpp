@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <cstring>
 
+#include "src/backends/wrapper/cards/cdi_devices.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
-#include "src/backends/wrapper/root/cdi_devices.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/unix_socket.hpp"

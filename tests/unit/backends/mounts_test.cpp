@@ -4,10 +4,10 @@
 #include <fstream>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/backends/accelerators/cdi_spec.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
-#include "src/backends/wrapper/root/cdi_devices.hpp"
-#include "src/backends/wrapper/root/cdi_spec.hpp"
+#include "src/backends/wrapper/cards/cdi_devices.hpp"
 #include "src/backends/wrapper/root/mount_tree.hpp"
 #include "src/os/process_limits.hpp"
 

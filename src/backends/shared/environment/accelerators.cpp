@@ -8,7 +8,7 @@
 #include "src/backends/shared/environment/allocation_text.hpp"
 
 #include "hansa/types/letter_case.hpp"
-#include "src/backends/shared/environment/accelerator_chips.hpp"
+#include "src/backends/accelerators/chips.hpp"
 
 namespace hansa {
 namespace {

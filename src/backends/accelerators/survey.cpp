@@ -1,4 +1,4 @@
-#include "src/backends/process/accelerator_survey.hpp"
+#include "src/backends/accelerators/survey.hpp"
 
 #include <glob.h>
 
@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "hansa/types/letter_case.hpp"
-#include "src/backends/shared/environment/accelerator_chips.hpp"
+#include "src/backends/accelerators/chips.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/pattern.hpp"
 #include "src/os/subprocess.hpp"

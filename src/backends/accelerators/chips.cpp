@@ -1,4 +1,4 @@
-#include "src/backends/shared/environment/accelerator_chips.hpp"
+#include "src/backends/accelerators/chips.hpp"
 
 #include "hansa/types/letter_case.hpp"
 #include "src/os/pattern.hpp"

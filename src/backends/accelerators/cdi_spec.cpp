@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/root/cdi_spec.hpp"
+#include "src/backends/accelerators/cdi_spec.hpp"
 
 #include <yaml.h>
 

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/sandbox/guest_devices.hpp"
+#include "src/backends/wrapper/cards/job_cards.hpp"
 
 #include <fnmatch.h>
 

@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/root/cdi_devices.hpp"
+#include "src/backends/wrapper/cards/cdi_devices.hpp"
 
 #include <fcntl.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "src/backends/wrapper/root/cdi_spec.hpp"
+#include "src/backends/accelerators/cdi_spec.hpp"
 
 namespace hansa {
 namespace {
