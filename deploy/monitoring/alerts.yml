@@ -44,6 +44,14 @@ groups:
           summary: "{{ $labels.instance }} can exchange no files with {{ $value }} sites."
           action: hansa sites names the port that does not answer. Jobs wait for their files until it is open.
 
+      - alert: HansaAcceleratorFaulty
+        expr: hansa_accelerator_faulty > 0
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The accelerator {{ $labels.number }} ({{ $labels.id }}) of {{ $labels.node }} takes no jobs."
+          action: hansa status at that site says why. It gets jobs again by itself once it is healthy and free.
+
       - alert: HansaResultsUndelivered
         expr: hansa_results_undelivered_oldest_seconds > 3600
         for: 10m

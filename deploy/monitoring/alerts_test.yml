@@ -23,6 +23,7 @@ tests:
       - {series: 'hansa_machine_memory_available_bytes{instance="taihu"}', values: '3e10x180'}
       - {series: 'hansa_machine_memory_bytes{instance="taihu"}', values: '6e10x180'}
       - {series: 'hansa_store_failures_total{instance="taihu"}', values: '0x180'}
+      - {series: 'hansa_accelerator_faulty{instance="taihu", node="gpu1", number="3", id="davinci3"}', values: '0x180'}
     promql_expr_test:
       - {expr: 'count(ALERTS) or vector(0)', eval_time: 2h, exp_samples: [{labels: '{}', value: 0}]}
 
@@ -59,6 +60,7 @@ tests:
       - {series: 'hansa_backup_timestamp_seconds{instance="taihu"}', values: '60x180'}
       - {series: 'hansa_backup_interval_seconds{instance="taihu"}', values: '600x180'}
       - {series: 'hansa_store_failures_total{instance="taihu"}', values: '0+1x180'}
+      - {series: 'hansa_accelerator_faulty{instance="taihu", node="gpu1", number="3", id="davinci3"}', values: '1x180'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 2h
@@ -69,6 +71,7 @@ tests:
           - {labels: '{alertname="HansaNoSiteConnected"}', value: 1}
           - {labels: '{alertname="HansaFilesPortClosed"}', value: 1}
           - {labels: '{alertname="HansaResultsUndelivered"}', value: 1}
+          - {labels: '{alertname="HansaAcceleratorFaulty"}', value: 1}
           - {labels: '{alertname="HansaQueueOld"}', value: 1}
           - {labels: '{alertname="HansaMembershipExpires"}', value: 1}
           - {labels: '{alertname="HansaTlsCertificateExpires"}', value: 1}

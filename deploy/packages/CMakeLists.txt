@@ -41,7 +41,7 @@ install(DIRECTORY ${package_data}/completions/ DESTINATION share/bash-completion
 install(FILES ${manual}/completions/zsh/_hansa DESTINATION share/zsh/vendor-completions COMPONENT hansa)
 install(FILES ${manual}/completions/fish/hansa.fish DESTINATION share/fish/vendor_completions.d COMPONENT hansa)
 
-install(TARGETS hansad hansa-oidc hansa-shim hansa-pod hansa-loader RUNTIME DESTINATION lib/hansa COMPONENT hansad)
+install(TARGETS hansad hansa-oidc hansa-shim hansa-pod hansa-loader hansa-probe RUNTIME DESTINATION lib/hansa COMPONENT hansad)
 link_program(sbin hansad hansad hansad)
 install(DIRECTORY ${manual}/man5 ${manual}/man8 DESTINATION ${CMAKE_INSTALL_MANDIR} COMPONENT hansad)
 install(FILES hansad.service DESTINATION lib/systemd/system COMPONENT hansad)

@@ -47,6 +47,7 @@ add_libraries() {
   local program needs library
   mkdir "$own"/with-{system,own}-glibc
   for program in "$own"/hansa*; do
+    [ "${program##*/}" != hansa-probe ] || continue  # it loads the vendors' libraries, which need the system's libc
     needs=$(needs_of "$program")
     for library in $needs; do bundle "$library"; done
     [ -z "$needs" ] || put_behind_launcher "${program##*/}"

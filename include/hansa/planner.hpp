@@ -97,7 +97,7 @@ class Planner {
   // The bid became this run: its units stay held for the run until `until`, or until it starts.
   virtual void hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) = 0;
 
-  // What a batch system says of its nodes and its queue; only planners for backends with a queue of their own listen.
+  // What a batch system says of its nodes and its queue, or a machine of its faulty accelerators.
   // If it offers other pools, they replace pools(): runs keep their places, and all holds end.
   virtual void learn(const LoadReported& /*load*/, Instant /*now*/) {}
 

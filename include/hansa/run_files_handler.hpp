@@ -8,6 +8,7 @@
 #include "hansa/types/api.hpp"
 #include "hansa/types/run_files.hpp"
 #include "hansa/types/run_steps.hpp"
+#include "hansa/types/run_use.hpp"
 
 namespace hansa {
 
@@ -34,6 +35,7 @@ class RunFilesHandler {
   virtual void read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
                               std::function<void(Result<FileSlices>)> answer) = 0;
   virtual void list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) = 0;
+  virtual void read_use(const Caller& caller, const JobName& job, std::function<void(Result<RunUse>)> answer) = 0;
   virtual void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
                           std::function<void(Status)> answer) = 0;
   // Those that this site keeps of an ended job, with its log.

@@ -44,8 +44,30 @@ Reason lacking_ability(const std::string& label) {
   return {ReasonCode::host_lacks_software, {{"software", label.substr(label.rfind(':') + 1)}}};
 }
 
+// Of a pool that would fit but for its accelerators' memory or driver.
+std::optional<Reason> against_cards(const std::vector<Pool>& pools, const ResourceRequest& resources) {
+  auto on_any_card = resources;
+  on_any_card.card = {};
+  const bool has_image = std::erase(on_any_card.labels, mounts_images_label) > 0;
+  std::optional<Reason> found;
+  for (const auto& pool : pools) {
+    if (!shape_in(pool, on_any_card)) continue;
+    if (has_image && std::ranges::count(pool.lacks, mounts_images_label) > 0)
+      return Reason(ReasonCode::driver_not_found, {{"vendor", pool.model}});
+    if (!has_card_memory(pool, resources)) {
+      found = Reason(ReasonCode::cards_too_small, {{"gib", (resources.card->memory_mib + 1'023) / 1'024}});
+    } else if (!has_driver_for(pool, resources)) {
+      const auto needed = std::ranges::max(resources.card->cuda, {}, &CudaNeed::version).version;
+      return Reason(ReasonCode::driver_too_old,
+                    {{"needed", cuda_version_text(needed)}, {"served", cuda_version_text(pool.card.cuda)}});
+    }
+  }
+  return found;
+}
+
 // A job without accelerators enters a pool that has them only by name: whoever did not know that can still name it.
 Reason no_pool(const std::vector<Pool>& pools, const ResourceRequest& resources) {
+  if (const auto reason = against_cards(pools, resources)) return *reason;
   auto anywhere = resources;
   anywhere.architectures.clear();
   for (auto& variant : anywhere.variants) variant.architectures.clear();

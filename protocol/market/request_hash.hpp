@@ -51,6 +51,10 @@ class FieldHash {
   void add(const Shared<T>& value) {
     add(*value);
   }
+  template <class T>
+  void add(const Rare<T>& value) {
+    if (*value != T{}) add(*value);
+  }
   template <HasFields T>
   void add(const T& value) {
     value.visit_fields([this](const auto&... field) { (this->add(field), ...); });

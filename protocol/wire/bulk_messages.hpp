@@ -14,6 +14,7 @@
 #include "hansa/types/ids.hpp"
 #include "hansa/types/run_files.hpp"
 #include "hansa/types/run_steps.hpp"
+#include "hansa/types/run_use.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "hansa/types/volume.hpp"
 
@@ -152,8 +153,9 @@ struct StepsGet {
   std::uint64_t request = 0;
   RunKey run;
   bool with_ended = false;  // an older origin would show them as running
+  bool wants_use = false;   // in place of the steps
 
-  HANSA_FIELDS(request, run, with_ended)
+  HANSA_FIELDS(request, run, with_ended, appended_group, wants_use)
   bool operator==(const StepsGet&) const = default;
 };
 
@@ -173,8 +175,9 @@ struct StepsData {
   std::uint64_t request = 0;
   RunSteps steps;
   std::string error;  // not empty: why nothing was done
+  Rare<RunUse> use = {};
 
-  HANSA_FIELDS(request, steps, error)
+  HANSA_FIELDS(request, steps, error, appended_group, use)
   bool operator==(const StepsData&) const = default;
 };
 

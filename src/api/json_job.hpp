@@ -20,6 +20,7 @@ struct JobForm {
   JobPayload payload;
   ArraySpec array;
   bool held = false;
+  bool as_guest = false;          // also at its own site
   bool names_time_limit = false;  // else the site sets one
   std::string idempotency_key;
   ScriptNeeds needs;

@@ -9,6 +9,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_cost.hpp"
 #include "src/api/json_mounts.hpp"
+#include "src/api/json_use.hpp"
 #include "src/api/json_views.hpp"
 #include "src/api/json_volume.hpp"
 #include "src/api/json_wishes.hpp"
@@ -36,6 +37,7 @@ Json request_json(const JobRequest& request) {
            {"requeue", request.requeue},
            {"bundle_bytes", request.bundle_bytes}};
   add_wishes(request, out);
+  if (const auto mib = resources.card->memory_mib; mib > 0) out["accelerator_memory_bytes"] = mib << 20;
   if (request.reclaimable.wished) {
     out["reclaimable"] = request.reclaimable.holds();
     out["least_notice_s"] = seconds(request.reclaimable.least_notice);
@@ -135,6 +137,7 @@ Json outcome_json(const Outcome& outcome) {
            {"steps", outcome.steps->size()},
            {"conflicts", outcome.conflicts}};
   add_worst_step(*outcome.steps, out);
+  if (outcome.use->exists()) out["use"] = use_summary_json(*outcome.use);
   return out;
 }
 

@@ -43,6 +43,11 @@ Json pool_json(const Pool& pool, const PoolDigest* digest) {
              {"wait_small_s", known(digest, &PoolDigest::wait_small_s)},
              {"wait_middle_s", known(digest, &PoolDigest::wait_middle_s)},
              {"wait_large_s", known(digest, &PoolDigest::wait_large_s)}};
+  if (pool.card.memory_mib > 0) {
+    shown["accelerator_memory_bytes"] = pool.card.memory_mib << 20;
+    shown["accelerator_gb"] = nominal_gib(pool.card.memory_mib);
+  }
+  if (pool.card.cuda > 0) shown["cuda"] = cuda_version_text(pool.card.cuda);
   if (digest != nullptr && digest->lent.units > 0) {
     shown["units_reclaimable"] = digest->lent.units;
     shown["notice_s"] = digest->lent.notice_s;

@@ -29,9 +29,16 @@ if(NOT HANSA_SANITIZE)
   target_link_options(hansa-loader PRIVATE -static -s -Wl,--gc-sections)
 endif()
 
+# `hansa check` runs it in jobs and images. It loads the vendors' libraries, so it is dynamic, and needs libc alone.
+add_executable(hansa-probe probe/main.cpp)
+target_include_directories(hansa-probe PRIVATE ${CMAKE_SOURCE_DIR})
+target_compile_options(hansa-probe PRIVATE -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS)
+target_link_options(hansa-probe PRIVATE -fno-sanitize=all -Wl,--as-needed)
+set_target_properties(hansa-probe PROPERTIES INSTALL_RPATH "")
+
 add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
   hansad/preflight.cpp hansad/daemon_link.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp hansad/image_saving.cpp
-  hansad/changed_prices.cpp hansad/daemon_sealed.cpp hansad/platform_mail.cpp hansad/storage_meter.cpp hansad/backup_schedule.cpp hansad/site_modules.cpp)
+  hansad/card_report.cpp hansad/changed_prices.cpp hansad/daemon_sealed.cpp hansad/platform_mail.cpp hansad/storage_meter.cpp hansad/backup_schedule.cpp hansad/site_modules.cpp)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_backup_names hansa_job_description hansa_clock hansa_config hansa_gateway hansa_home hansa_identity hansa_images
   hansa_placement hansa_planner hansa_platform hansa_sealed hansa_staging hansa_store hansa_streams hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
@@ -63,4 +70,4 @@ endforeach()
 
 hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-simulate)
 add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim)
-add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader)
+add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader hansa-probe)

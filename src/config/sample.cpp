@@ -19,6 +19,7 @@ constexpr std::string_view pool_words =
     "#   name, nodes (how many), model (of the accelerators)\n"
     "#   accelerators, cpus, memory_gb: of one node\n"
     "#   tflops (FP16), price (per hour), watts (under load): of one accelerator, or of one core in a CPU pool\n"
+    "#   gpu_memory_gb: of one accelerator; by default what the site measures\n"
     "#   architecture: x86_64, aarch64, ...; by default that of this machine\n"
     "# The process backend does not check these values against the machine. A site without pools submits jobs and\n"
     "# runs none. Under Slurm, each partition is a pool when none is declared.\n";

@@ -25,6 +25,7 @@
 #include "src/gateway/access/policy_access.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/gateway/callers/tokens.hpp"
+#include "src/gateway/site/card_access.hpp"
 #include "src/os/ip_range.hpp"
 
 namespace hansa {
@@ -75,8 +76,9 @@ struct GatewayOptions {
   GatewayLimits limits;
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;  // outlives the gateway; null: files at hosts can't be read here
-  VolumeHandler* volumes = nullptr;      // outlives the gateway; null: this daemon keeps none
-  TokenBook* tokens = nullptr;           // outlives the gateway; null: the token above is the only one
+  CardAccess cards = {};
+  VolumeHandler* volumes = nullptr;  // outlives the gateway; null: this daemon keeps none
+  TokenBook* tokens = nullptr;       // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   Withholding withholds = Withholding::nothing;

@@ -58,6 +58,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .bundle_files_max = options_.bundle_files_max,
                .policy = options_.policy,
                .run_files = options_.run_files,
+               .cards = options_.cards,
                .volumes = options_.volumes,
                .tokens = options_.tokens,
                .audit = options_.audit,

@@ -33,6 +33,12 @@ OptionValues option_values(const std::vector<SiteName>& sites) {
   return option_values(names);
 }
 
+OptionValues repeat_gpu_memory(const JobRequest& request, const JobPayload&) {
+  const auto mib = request.resources.card->memory_mib;
+  return mib == 0 ? OptionValues()
+                  : OptionValues{mib % 1'024 == 0 ? std::to_string(mib / 1'024) + "G" : std::to_string(mib) + "M"};
+}
+
 OptionValues repeat_pflops(const JobRequest& request, const JobPayload&) {
   return request.resources.pflops > 0 ? OptionValues{nlohmann::json(request.resources.pflops).dump()} : OptionValues{};
 }

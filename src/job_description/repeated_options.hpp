@@ -14,9 +14,9 @@ std::vector<NamedOption> options_to_submit_again(const JobRequest& request, cons
 using OptionValues = std::vector<std::string>;
 using RepeatOption = OptionValues(const JobRequest& request, const JobPayload& payload);
 
-RepeatOption repeat_pflops, repeat_pools, repeat_labels, repeat_prefer, repeat_speeds, repeat_deadline, repeat_max_cost,
-    repeat_within, repeat_datasets, repeat_mounts, repeat_output_datasets, repeat_workspace, repeat_idle,
-    repeat_on_partition, repeat_lease, repeat_reclaimable;
+RepeatOption repeat_pflops, repeat_gpu_memory, repeat_pools, repeat_labels, repeat_prefer, repeat_speeds,
+    repeat_deadline, repeat_max_cost, repeat_within, repeat_datasets, repeat_mounts, repeat_output_datasets,
+    repeat_workspace, repeat_idle, repeat_on_partition, repeat_lease, repeat_reclaimable;
 
 OptionValues option_values(bool is_set);
 OptionValues option_values(std::uint32_t number);

@@ -10,7 +10,9 @@
 #include <set>
 #include <utility>
 
+#include "hansa/types/gres.hpp"
 #include "hansa/types/host_list.hpp"
+#include "hansa/types/letter_case.hpp"
 #include "messages/options.hpp"
 #include "src/job_description/begin_time.hpp"
 
@@ -174,19 +176,20 @@ Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> Submit
   return success();
 }
 
-// "gpu:a100:2", "gpu:2", "gpu", "gpu:a100:2(S:0)"; other generic resources are passed on.
+// "gpu:a100:2", "gpu:2", "gpu", "gpu:a100:2(S:0)", "npu:2"; other generic resources are passed on.
 Status sbatch_gres(const std::string& value, SubmitForm& form) {
   std::string others;
   for (auto item : split(value, ',')) {
     item = item.substr(0, item.find('('));
     if (item.starts_with("gres/") || item.starts_with("gres:")) item.erase(0, 5);
-    const bool is_gpu = is_word(std::string_view(item).substr(0, item.find_first_of(":=")), "gpu");
-    if (!is_gpu) {
+    const auto kind = in_lower_case(item.substr(0, item.find_first_of(":=")));
+    if (!slurm::is_accelerator(kind)) {
       if (!is_word(item, "none")) others += (others.empty() ? "" : ",") + item;
       continue;
     }
     const auto amount = item.size() > 4 ? item.substr(4) : std::string("1");
     if (auto set = sbatch_gpus(amount, &SubmitForm::gpus_per_node, form); !set) return set;
+    if (kind != "gpu" && form.models.empty()) form.models = {kind};
   }
   form.passed_through.words.erase("gres");
   if (!others.empty()) give_to_slurm("gres", others, form);
@@ -200,8 +203,11 @@ std::vector<std::pair<std::string, std::string>> options_for_tres(const std::str
     auto plain = item.substr(item.starts_with("gres/") || item.starts_with("gres:") ? 5 : 0);
     std::replace(plain.begin(), plain.end(), '=', ':');
     const auto kind = plain.substr(0, plain.find(':'));
-    if (kind == "cpu" || kind == "gpu") {
-      options.emplace_back(kind + "s-per-task", plain == kind ? "1" : plain.substr(kind.size() + 1));
+    if (kind == "cpu" || slurm::is_accelerator(kind)) {
+      const auto amount = plain == kind ? "1" : plain.substr(kind.size() + 1);
+      const bool is_named_by_kind = kind != "cpu" && kind != "gpu" && amount.find(':') == std::string::npos;
+      options.emplace_back(kind == "cpu" ? "cpus-per-task" : "gpus-per-task",
+                           is_named_by_kind ? kind + ":" + amount : amount);
     } else {
       others += (others.empty() ? "" : ",") + item;
     }

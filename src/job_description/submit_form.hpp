@@ -77,7 +77,8 @@ struct SubmitForm {
   std::optional<std::uint64_t> memory_bytes;  // a node; of these three the last one given counts
   std::optional<std::uint64_t> memory_bytes_per_cpu;
   std::optional<std::uint64_t> memory_bytes_per_gpu;
-  bool whole_memory = false;  // all that each node has
+  std::optional<std::uint64_t> gpu_memory_bytes;  // of each accelerator
+  bool whole_memory = false;                      // all that each node has
   std::optional<double> pflops;
   std::vector<std::string> models;
   std::vector<VariantForm> variants;
@@ -120,6 +121,7 @@ struct SubmitForm {
   std::vector<DependencyWord> dependencies;
   std::uint64_t begin_after_s = 0;  // from now on
   bool held = false;
+  bool as_guest = false;
 
   bool in_folder = false;  // the current one, as with sbatch
   bool is_remote = false;  // the site can't read the user's files, so this command sends folder and mounts

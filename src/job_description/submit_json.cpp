@@ -105,6 +105,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   if (form.exclusive) json["exclusive"] = true;
   if (!form.pools.empty()) json["pools"] = form.pools;
   if (!form.pools.empty() && form.home_pools_only) json["home_pools_only"] = true;
+  if (form.gpu_memory_bytes) json["accelerator_memory_bytes"] = *form.gpu_memory_bytes;
   if (form.whole_memory) json["whole_memory"] = true;
   if (shape.spread != Spread{}) json["spread"] = spread_json(shape.spread);
   return json;
@@ -155,6 +156,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);
   if (!form.array.empty()) json["array"] = form.array;
   if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
+  if (form.as_guest) json["as_guest"] = true;
   if (form.held) json["held"] = true;
   if (!work.script.empty()) gateway::add_script(json, work.script);
   if (!work.arguments.empty()) json["arguments"] = work.arguments;

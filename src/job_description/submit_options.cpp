@@ -67,6 +67,16 @@ Status set_pools(const std::string& value, SubmitForm& form) {
   return set_field<&SubmitForm::pools>(value, form);
 }
 
+// A number alone would be MiB, as for --mem, and nobody means that.
+Status set_gpu_memory(const std::string& value, SubmitForm& form) {
+  const bool has_unit = !value.empty() && std::isdigit(static_cast<unsigned char>(value.back())) == 0;
+  const auto bytes = parse_memory(value);
+  if (!bytes) return bytes.error();
+  if (!has_unit && *bytes < (1u << 30)) return usage_error(tr("'{}' has no unit: write a size as in 80G", value));
+  form.gpu_memory_bytes = *bytes;
+  return success();
+}
+
 Status set_pflops(const std::string& value, SubmitForm& form) {
   auto amount = parse_amount(value);
   if (!amount) return amount.error();
@@ -171,6 +181,7 @@ const SubmitOption settings[] = {
      {"gpus", "SBATCH_GPUS", sbatch_accelerators<&SubmitForm::gpus>}},
     {{"gpu", 0, "MODEL[,MODEL…]", N_("acceptable models, most preferred first: a100,h800,ascend910b")},
      set_field<&SubmitForm::models>},
+    {{"gpu-memory", 0, "SIZE", N_("the least memory of each accelerator: 80G")}, set_gpu_memory, repeat_gpu_memory},
     {{"variant", 0, "MODEL:SETTING", N_("for one model, or cpu: image=REF, script=FILE or env=NAME=VALUE; repeatable")},
      add_variant},
     {{"arch", 0, "ARCH[,ARCH…]",
@@ -334,6 +345,8 @@ const SubmitOption settings[] = {
      }},
     {{"in-place", 0, "", N_("start in the current folder and leave the results there, as sbatch does")},
      set_field<&SubmitForm::in_folder>},
+    {{"as-guest", 0, "", N_("run as a guest also at this site: in its sandbox, and not under your account")},
+     set_field<&SubmitForm::as_guest>},
     {{"strict", 0, "",
       N_("refuse the submission if a link would be followed or a file left out, other than by .hansaignore")},
      set_field<&SubmitForm::strict>},

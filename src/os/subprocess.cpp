@@ -154,10 +154,13 @@ SubprocessEnd run_subprocess(Subprocess program, const std::function<bool(pid_t)
   return run(std::move(program), goes_on, 0);
 }
 
-// One that is stuck in a driver never ends, even when killed.
+SubprocessEnd run_without_waiting(Subprocess program, const std::function<bool(pid_t)>& goes_on) {
+  return run(std::move(program), goes_on, WNOHANG);
+}
+
 std::optional<std::string> printed_by(std::vector<std::string> words, std::chrono::milliseconds patience) {
   const auto is_in_time = [deadline = Steady::now() + patience](pid_t) { return Steady::now() < deadline; };
-  auto end = run({.words = std::move(words)}, is_in_time, WNOHANG);
+  auto end = run_without_waiting({.words = std::move(words)}, is_in_time);
   if (end.was_stopped) return std::nullopt;
   return std::move(end.out);
 }

@@ -46,6 +46,9 @@ struct SubprocessEnd {
 
 // Blocks until it has ended. Asks `goes_on` ten times a second: false kills the program with its process group.
 SubprocessEnd run_subprocess(Subprocess program, const std::function<bool(pid_t)>& goes_on);
+// The same for a program that may be stuck in a driver, where no signal ends it. It is given up a second after the
+// kill.
+SubprocessEnd run_without_waiting(Subprocess program, const std::function<bool(pid_t)>& goes_on);
 // The standard output of a program that may hang. Nothing if it takes too long; empty if it can't be started.
 std::optional<std::string> printed_by(std::vector<std::string> words, std::chrono::milliseconds patience);
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hansa/types/gres.hpp"
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
-#include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
 #include "src/replay/times.hpp"

@@ -3,10 +3,10 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 
+#include "hansa/types/gres.hpp"
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
-#include "src/backends/slurm/gres.hpp"
 #include "src/job_description/formats.hpp"
 #include "src/replay/readers.hpp"
 

@@ -56,11 +56,17 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
                       std::function<void(Result<RunFilesAnswer>)> answer) override;
   void read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
                       std::function<void(Result<FileSlices>)> answer) override;
+  void read_use(const Caller& caller, const JobName& job, std::function<void(Result<RunUse>)> answer) override;
   void list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) override;
   void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
                   std::function<void(Status)> answer) override;
 
  private:
+  template <class Answer>
+  using AskHost = std::function<void(const RunKey&, const SiteName&, std::function<void(Result<Answer>)>)>;
+  template <class Answer>
+  void ask_host_or_outcome(const Caller& caller, const JobName& job, const AskHost<Answer>& ask_host,
+                           Answer (*of_outcome)(const Outcome&), std::function<void(Result<Answer>)> answer);
   Parts parts_;
   RequestLimit limit_;
 

@@ -108,23 +108,35 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
                                    std::move(answer));
 }
 
-// Who sees a job sees its steps.
-void ApiService::list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) {
+// Who sees a job sees its steps and its use.
+template <class Answer>
+void ApiService::ask_host_or_outcome(const Caller& caller, const JobName& job, const AskHost<Answer>& ask_host,
+                                     Answer (*of_outcome)(const Outcome&), std::function<void(Result<Answer>)> answer) {
   auto viewer = caller;
   viewer.is_operator = true;
   auto found = find(viewer, job);
   if (!found || !sees_every_job(caller) || !sees_work_of(caller, found->placed.request->user))
     found = find(caller, job);
   if (!found) return answer(found.error());
-  if (!found->placed.accepted || found->placed.ended) {
-    return parts_.controller(caller, GetJob{.job = job}, [answer = std::move(answer)](const ApiReply& reply) {
-      if (!reply) return answer(reply.error());
-      const auto* view = std::get_if<JobView>(&*reply);
-      answer(view != nullptr && view->outcome ? *view->outcome->steps : RunSteps{});
-    });
-  }
-  parts_.staging->run_files().steps({.job = found->id, .epoch = found->placed.epoch}, found->placed.host,
-                                    std::move(answer));
+  if (found->placed.accepted && !found->placed.ended)
+    return ask_host({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, std::move(answer));
+  parts_.controller(caller, GetJob{.job = job}, [of_outcome, answer = std::move(answer)](const ApiReply& reply) {
+    if (!reply) return answer(reply.error());
+    const auto* view = std::get_if<JobView>(&*reply);
+    answer(view != nullptr && view->outcome ? of_outcome(*view->outcome) : Answer{});
+  });
+}
+
+void ApiService::list_steps(const Caller& caller, const JobName& job, std::function<void(Result<RunSteps>)> answer) {
+  ask_host_or_outcome<RunSteps>(
+      caller, job, std::bind_front(&staging::RunFiles::steps, &parts_.staging->run_files()),
+      [](const Outcome& outcome) { return *outcome.steps; }, std::move(answer));
+}
+
+void ApiService::read_use(const Caller& caller, const JobName& job, std::function<void(Result<RunUse>)> answer) {
+  ask_host_or_outcome<RunUse>(
+      caller, job, std::bind_front(&staging::RunFiles::use, &parts_.staging->run_files()),
+      [](const Outcome& outcome) { return RunUse{.summary = *outcome.use}; }, std::move(answer));
 }
 
 void ApiService::signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,

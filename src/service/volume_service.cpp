@@ -145,6 +145,7 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
     volume.files = stored->files;
     volume.samples = std::move(stored->samples);
   }
+  image_needs_.add_to(request, store_of(caller));
   if (auto settled = settle_outputs(caller, request); !settled) return settled.error();
   if (workspace_in(request.volumes) != nullptr) {
     if (auto settled = workspaces_.settle(caller, *request_of(caller.job), request); !settled) return settled.error();

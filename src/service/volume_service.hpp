@@ -15,6 +15,7 @@
 #include "src/os/fair_workers.hpp"
 #include "src/service/ask_controller.hpp"
 #include "src/service/dataset_catalogue.hpp"
+#include "src/service/image_needs.hpp"
 #include "src/service/run_index.hpp"
 #include "src/service/workspace_catalogue.hpp"
 #include "src/staging/volumes/volumes.hpp"
@@ -126,6 +127,7 @@ class VolumeService final : public VolumeHandler {
   void forget_storing(const std::string& key);
 
   const Parts parts_;
+  ImageNeeds image_needs_;
   DatasetCatalogue catalogue_;
   WorkspaceCatalogue workspaces_{catalogue_, parts_.directory, &volumes_, parts_.clock};
   std::atomic<bool> stopping_ = false;

@@ -85,6 +85,7 @@ class RunFolders {
   virtual std::string stdout_file(const RunKey& run) const = 0;
   virtual std::string stderr_file(const RunKey& run) const = 0;
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
+  virtual RunUse use_of(const RunKey&) const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::nothing_runs_here); }
 };
 
@@ -156,6 +157,7 @@ class BackendFolders final : public RunFolders {
   std::string stdout_file(const RunKey& run) const override { return backend_.stdout_file(run); }
   std::string stderr_file(const RunKey& run) const override { return backend_.stderr_file(run); }
   Result<RunSteps> steps_of(const RunKey& run) override { return backend_.steps_of(run); }
+  RunUse use_of(const RunKey& run) const override { return backend_.use_of(run); }
   Status signal(const RunKey& run, const RunSignal& signal) override { return backend_.signal(run, signal); }
 
  private:

@@ -44,6 +44,10 @@ class InternHash {
   void add_other(const Shared<T>& shared) {
     add(*shared);
   }
+  template <class T>
+  void add_other(const Rare<T>& rare) {
+    add(*rare);
+  }
   template <class Tag>
   void add_other(const Key128<Tag>& key) {
     for (const auto byte : key.bytes) add(byte);

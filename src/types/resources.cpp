@@ -7,6 +7,7 @@
 #include <map>
 
 #include "hansa/types/architecture.hpp"
+#include "hansa/types/letter_case.hpp"
 #include "messages/values.hpp"
 
 namespace hansa {
@@ -124,6 +125,24 @@ bool is_same_word(std::string_view a, std::string_view b) {
                     [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
+// Slurm's names for other accelerators than GPUs, as in --gres=npu:2, with parts of the models that they stand for.
+bool is_kind_of(std::string_view word, const Pool& pool) {
+  constexpr std::pair<std::string_view, std::string_view> parts[] = {
+      {"npu", "npu"}, {"npu", "ascend"}, {"npu", "huawei"},    {"npu", "atlas"}, {"npu", "910"},
+      {"npu", "310"}, {"dcu", "dcu"},    {"dcu", "hygon"},     {"dcu", "k100"},  {"dcu", "z100"},
+      {"dcu", "bw"},  {"mlu", "mlu"},    {"mlu", "cambricon"}, {"gcu", "gcu"},   {"gcu", "enflame"},
+      {"xpu", "xpu"}, {"xpu", "kunlun"}, {"xpu", "p800"},      {"xpu", "intel"}, {"tpu", "tpu"}};
+  return std::ranges::any_of(parts, [&](const auto& each) {
+    return is_same_word(word, each.first) && in_lower_case(pool.model).find(each.second) != std::string::npos;
+  });
+}
+
+bool is_model_of(std::string_view word, const Pool& pool) {
+  const auto dash = pool.model.find('-');
+  return is_same_word(word, pool.model) ||
+         (dash != std::string::npos && is_same_word(word, std::string_view(pool.model).substr(dash + 1)));
+}
+
 bool wants_accelerators(const ResourceRequest& request) {
   return request.per_node.accelerators > 0 || request.pflops > 0;
 }
@@ -220,9 +239,27 @@ Result<std::map<std::string, std::string>> split_pairs(std::string_view text) {
 bool names_model(std::string_view word, const Pool& pool) {
   if (word == pool.name) return true;
   if (pool.model.empty()) return is_same_word(word, "none") || is_same_word(word, "cpu");
-  const auto dash = pool.model.find('-');
-  return is_same_word(word, pool.model) ||
-         (dash != std::string::npos && is_same_word(word, std::string_view(pool.model).substr(dash + 1)));
+  if (is_model_of(word, pool) || is_kind_of(word, pool)) return true;
+  if (pool.card.memory_mib == 0) return false;
+  const auto size = "-" + std::to_string(nominal_gib(pool.card.memory_mib));
+  for (const auto& ending : {size + "g", size + "gb"}) {
+    const auto stem = word.substr(0, word.size() - std::min(word.size(), ending.size()));
+    if (is_same_word(word.substr(stem.size()), ending) && is_model_of(stem, pool)) return true;
+  }
+  return false;
+}
+
+bool has_card_memory(const Pool& pool, const ResourceRequest& request) {
+  return !pool.has_accelerators() || nominal_gib(pool.card.memory_mib) * 1'024 >= request.card->memory_mib;
+}
+
+bool has_driver_for(const Pool& pool, const ResourceRequest& request) {
+  const auto* variant = variant_for(pool, request);
+  const auto& needs = request.card->cuda;
+  auto need = std::ranges::find(needs, variant != nullptr ? variant->model : "", &CudaNeed::model);
+  if (need == needs.end()) need = std::ranges::find(needs, "", &CudaNeed::model);
+  return need == needs.end() || !wants_accelerators(request) ||
+         driver_serves(pool.card.cuda, *need, takes_compat(pool.model));
 }
 
 std::size_t preference_of(const Pool& pool, const ResourceRequest& request) {
@@ -254,7 +291,8 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
     shape = spread_over_nodes(pool, request);
   }
   if (!shape || shape->nodes > pool.nodes || !room_for_one_job(pool).covers(shape->per_node)) return std::nullopt;
-  if (lacks_a_label(pool, request)) return std::nullopt;
+  if (lacks_a_label(pool, request) || !has_card_memory(pool, request) || !has_driver_for(pool, request))
+    return std::nullopt;
   const auto whole = with_what_is_whole(*shape, pool, request);
   return pool.per_node.covers(whole.per_node) ? std::optional(with_sizing(whole, pool, request)) : std::nullopt;
 }
@@ -329,6 +367,9 @@ Result<Pool> parse_pool(std::string_view text) {
       good = parse_number(value, pool.per_node.cores);
     } else if (key == "memory_gb") {
       good = parse_number(value, memory_gb) && memory_gb < (1u << 24);
+    } else if (key == "gpu_memory_gb") {
+      good = parse_number(value, pool.card.memory_mib) && pool.card.memory_mib < (1u << 20);
+      pool.card.memory_mib *= 1024;
     } else if (key == "tflops") {
       good = parse_number(value, pool.tflops_per_unit) && pool.tflops_per_unit >= 0;
     } else if (key == "price") {
@@ -366,6 +407,8 @@ std::string describe(const ResourceRequest& request) {
     for (const auto& model : request.models) models += (models.empty() ? "" : " or ") + model;
     text += (text.empty() ? "" : " of ") + models;
   }
+  if (const auto mib = request.card->memory_mib; mib > 0)
+    text += " with " + std::to_string((mib + 1023) / 1024) + " GiB each";
   if (request.per_node.cores > 0) {
     text += (text.empty() ? "" : ", ") + std::to_string(request.per_node.cores) +
             (request.per_node.cores == 1 ? " core" : " cores");

@@ -8,6 +8,7 @@ export interface Card {
   model: string; // empty: a core
   pool?: string; // where only its name tells the memory: the job asks for it in place of the model
   gigabytes?: string; // on the card
+  isMeasured?: boolean; // then the job asks for that size
   perNode: number;
   cores: number; // of one unit, as is `mib`
   mib: number;
@@ -17,7 +18,7 @@ export interface Card {
   free: number;
 }
 
-// Sites do not announce a card's memory. These are the sizes in which its maker sells it.
+// For a site that does not announce a card's memory: the sizes in which its maker sells it.
 const modelsBySize = {
   "16": "t4",
   "24": "a10 a30 l4 3090 4090",
@@ -33,7 +34,8 @@ const modelsBySize = {
 const sizeInName = /[-_](\d+)gb?\b/i;
 
 // A name such as "a100-80g" knows better.
-function gigabytesOf({ pool, model }: Pool): string | undefined {
+function gigabytesOf({ pool, model, accelerator_gb }: Pool): string | undefined {
+  if (accelerator_gb) return String(accelerator_gb);
   const words = model.toLowerCase().split(/[-_ ]|rtx|ascend/);
   const sold = Object.entries(modelsBySize).find(([, all]) => all.split(" ").some((each) => words.includes(each)));
   return `${model} ${pool}`.match(sizeInName)?.[1] ?? sold?.[0];
@@ -48,7 +50,7 @@ export function cardsOnOffer(): Card[] {
       const perNode = pool.accelerators_per_node || pool.cores_per_node;
       const share = { cores: pool.cores_per_node / perNode, mib: pool.memory_bytes_per_node / 2 ** 20 / perNode };
       const named = model && !sizeInName.test(model) && sizeInName.test(pool.pool) ? pool.pool : undefined;
-      const kind = { model, pool: named, gigabytes: model && gigabytesOf(pool), currency, ...share };
+      const kind = { model, pool: named, gigabytes: model && gigabytesOf(pool), isMeasured: Boolean(pool.accelerator_gb), currency, ...share };
       const known = cards.get(JSON.stringify(kind));
       cards.set(JSON.stringify(kind), {
         ...(known && known.price <= price ? known : { ...kind, perNode, price }),
@@ -67,6 +69,7 @@ function shareOf(card: Card, units: number): Record<string, string> {
   const [cores, mib] = [card.cores, card.mib].map((each) => Math.floor((each * count) / nodes));
   return {
     gpu: card.pool ?? card.model,
+    "gpu-memory": card.isMeasured ? `${card.gigabytes}G` : "",
     nodes: nodes > 1 ? String(nodes) : "",
     ...(card.model ? { cpus: String(Math.max(1, cores)) } : { gpus: "" }),
     mem: mib === 0 ? "" : mib % 1024 === 0 ? `${mib / 1024}G` : `${mib}M`,

@@ -1,6 +1,6 @@
 // The operator's files: hansad.toml, templates, CDI specifications and the policy. A policy that is read decides
 // without trouble for any caller. The first byte says which.
-#include "src/backends/accelerators/cdi_spec.hpp"
+#include "src/backends/shared/accelerators/cdi_spec.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/site_config.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"

@@ -78,6 +78,17 @@ long_software() (
   python3 tests/integration/federation/real_conda.py
 )
 
+# the probe of hansa check beside NVIDIA's assembler and the headers of CUDA and HIP, and all imitated nodes
+long_cards() (
+  needs_micromamba
+  setup_tests; build; fetch_package_lists
+  sdk=$(mktemp -d); trap 'rm -rf "$sdk"' EXIT
+  micromamba create -qy --no-deps -p "$sdk/cuda" -c conda-forge cuda-nvcc-tools cuda-cudart-dev_linux-64
+  (cd "$sdk" && apt-get download libamdhip64-dev && dpkg -x ./*.deb hip)
+  tests/integration/cards/vendor_headers.py "$sdk"/{cuda/bin/ptxas,cuda/targets/x86_64-linux/include,hip/usr/include}
+  run_named --as-root 'cards.*'
+)
+
 # every benchmark, briefly
 long_bench() { bench --brief; }
 

@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "hansa/types/card_state.hpp"
 #include "hansa/types/guest_network.hpp"
 #include "hansa/types/guests/denial.hpp"
 #include "hansa/types/ids.hpp"
@@ -190,7 +191,8 @@ struct PoolAccess {
   bool operator==(const PoolAccess&) const = default;
 };
 
-// What a batch system says of its nodes and its queue, whenever that changed; from backends with a queue of their own.
+// What a batch system says of its nodes and its queue, whenever that changed. A backend without a queue of its own only
+// tells which accelerators take no jobs.
 struct LoadReported {
   // Who is on which nodes: runs of ours, and under keys of no store whatever else takes units there (jobs of the batch
   // system's own users; nodes that are down or drained). Nodes are counted as in the pool.
@@ -335,6 +337,10 @@ class Backend {
   virtual std::string machines_of(const RunKey&) const { return {}; }
   // Of a run that runs, also its steps that have ended. Any thread; both may wait some seconds for a batch system.
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
+  // What a running job has used so far. Any thread; may wait for a disk.
+  virtual RunUse use_of(const RunKey&) const { return {}; }
+  // The accelerators that the site can look at now. Any thread; returns at once.
+  virtual std::vector<CardState> cards() const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }
   // Starts an exec in a running job, for one stream. The caller owns the socket that leads there. Any thread; may wait.
   virtual Result<int> open_exec(const RunKey&) { return refusal(ReasonCode::reach_not_allowed); }

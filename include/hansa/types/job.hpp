@@ -21,6 +21,7 @@
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/resources.hpp"
 #include "hansa/types/run_steps.hpp"
+#include "hansa/types/run_use.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "hansa/types/time.hpp"
 #include "hansa/types/volume.hpp"
@@ -256,10 +257,11 @@ struct Outcome {
   Shared<RunSteps> steps = {};           // the latest that srun started; all have ended
   Rare<std::vector<Volume>> datasets{};  // that the host has made of the output folders
   WallTime noticed{};                    // when the run was told to leave
+  Rare<UseSummary> use{};
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
                appended_group, reason.coded, appended_group, conflicts, appended_group, steps, appended_group, datasets,
-               appended_group, noticed)
+               appended_group, noticed, appended_group, use)
   bool operator==(const Outcome&) const = default;
 };
 

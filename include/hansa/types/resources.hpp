@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hansa/types/cards.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
@@ -70,6 +71,7 @@ struct Pool {
   std::string architecture = {};        // "aarch64"; empty: x86_64
   double watts_per_unit = 0;            // under load, with its share of the node and of cooling; 0: unknown
   JobSizing sizing = {};
+  CardFacts card = {};
 
   bool has_accelerators() const { return per_node.accelerators > 0; }
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
@@ -77,7 +79,8 @@ struct Pool {
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
-               appended_group, architecture, appended_group, watts_per_unit, appended_group, sizing)
+               appended_group, architecture, appended_group, watts_per_unit, appended_group, sizing, appended_group,
+               card)
   bool operator==(const Pool&) const = default;
 };
 
@@ -122,9 +125,11 @@ struct ResourceRequest {
   // For a job that names no memory.
   bool memory_by_share = false;  // it gets its memory_share() of each node; a host decides that for its guests
   NodeResources home_node = {};  // and then at least its share of such a node
+  Rare<CardNeeds> card = {};
 
   HANSA_FIELDS(nodes, per_node, pflops, models, labels, time_limit, exclusive, pools, spread, whole_memory,
-               home_pools_only, appended_group, architectures, variants, appended_group, memory_by_share, home_node)
+               home_pools_only, appended_group, architectures, variants, appended_group, memory_by_share, home_node,
+               appended_group, card)
   bool operator==(const ResourceRequest&) const = default;
 };
 
@@ -158,8 +163,12 @@ std::uint32_t nodes_wanted(const ResourceRequest& request);
 // The request on `nodes` of a pool that could hold it, which are no fewer than it needs there.
 Shape shape_over(std::uint32_t nodes, const Pool& pool, const ResourceRequest& request);
 
-// Whether a user's word for a model ("a100", "nvidia-a100", the pool's own name) means this pool.
+// Whether a user's word for a model ("a100", "nvidia-a100", "a100-80g", the pool's own name) means this pool.
 bool names_model(std::string_view word, const Pool& pool);
+
+// Whether the pool's accelerators have the memory and the driver that the request needs.
+bool has_card_memory(const Pool& pool, const ResourceRequest& request);
+bool has_driver_for(const Pool& pool, const ResourceRequest& request);
 
 // The first of the request's variants that can run in the pool; null: none.
 const Variant* variant_for(const Pool& pool, const ResourceRequest& request);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/job.hpp"
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "protocol/market/admission.hpp"
 #include "protocol/market/usual_memory.hpp"
@@ -113,7 +114,8 @@ Reason Eligibility::reason_against(const JobRequest& request, const SiteName& si
   return {peers_.knows(site) ? ReasonCode::pools_unknown : ReasonCode::site_unknown, {{"site", site.value}}};
 }
 
-// Of the sites that the job names; of this one, for all, when it names none, and of one that lacks only an ability.
+// Of the sites that the job names; of this one, for all, when it names none, and of one that lacks only an ability, a
+// driver or larger accelerators.
 std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) const {
   const auto& named = request.wishes.sites;
   if (named.empty()) {
@@ -124,6 +126,8 @@ std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) cons
     std::vector reasons{reason_against(request, options_.site), others};
     auto plain = request;
     plain.wishes.host_labels.clear();
+    plain.resources.card = {};
+    if (plain.resources.per_node.accelerators > 0) std::erase(plain.resources.labels, mounts_images_label);
     for (const auto& [site, other] : capacity_.sites()) {
       if (reasons.size() == 2 && !why_not_there(plain, site, other.record))
         reasons.push_back(reason_against(request, site));

@@ -17,6 +17,7 @@
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/kubernetes/site_file.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
 namespace hansa::kubernetes {
@@ -127,6 +128,7 @@ BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& set
     abilities.pools.push_back(each.pool);
     if (each.default_image.empty()) abilities.labels.push_back(needs_image_label(each.pool.name));
   }
+  announce_cuda(settings, abilities.pools, abilities.labels);
   abilities.labels.emplace_back(sandbox_label);
   abilities.bounds_guests = true;
   abilities.pools_come_and_go = settings.pools.empty();

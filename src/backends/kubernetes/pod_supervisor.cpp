@@ -47,6 +47,14 @@ std::string PodSupervisor::machines_of(const RunKey& run) const {
   return granted ? host_list_of(granted->pods.size()) : "";
 }
 
+// A pod does not know the name of its node.
+void PodSupervisor::keep_use(const RunKey& run, const Report& report) {
+  auto use = UseReport::from_text(report.use);
+  use.node = report.node;
+  node_cards_.hear_running(run, use);
+  write_file_at(control_of(run).get(), use_file, use.to_text(), 0600);
+}
+
 Result<RunSteps> PodSupervisor::steps_of(const RunKey& run) {
   const std::lock_guard lock(steps_mutex_);
   return steps_.contains(run) ? steps_.at(run) : RunSteps{};
@@ -149,6 +157,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
     if (run.granted && instance != pod.instance) return;
     pod.instance = instance;
     pod.heard = now();
+    if (&pod == &run.pods.front() && report.use != pod.report.use) keep_use(known_.at(name).run, report);
     if (report.stage >= pod.report.stage || !run.granted) pod.report = report;
     if (report.is_terminating) pod.terminating_since = std::min(pod.terminating_since, now());
     if (report.started_ms > 0) pod.started_by = std::min(pod.started_by, now());

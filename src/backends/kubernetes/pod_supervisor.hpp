@@ -135,6 +135,7 @@ class PodSupervisor final : public ShimBackend {
   void drop(const RunKey& key);
   // Changes what is known of a pod, if it is still of a run, and looks at that run.
   void learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change);
+  void keep_use(const RunKey& run, const Report& report);
   void on_report(const std::string& name, const std::string& instance, const Report& report);
   void on_pods(const std::map<std::string, Json>& pods);
   void on_pod(const std::string& name, const Json& pod, bool is_gone);

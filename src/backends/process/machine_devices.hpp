@@ -26,6 +26,8 @@ class MachineDevices {
 
   // The same allocation with the machine's numbers instead of the node's.
   Allocation on_machine(Allocation allocation) const;
+  // Of a pool with accelerators, node by node.
+  const std::vector<std::uint32_t>& numbers_of(const std::string& pool) const { return pools_.at(pool).numbers; }
 
  private:
   struct PoolDevices {

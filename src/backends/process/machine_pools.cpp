@@ -4,22 +4,44 @@
 #include <map>
 
 #include "hansa/types/job.hpp"
+#include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 
 namespace hansa {
 namespace {
 
-Pool& pool_for_device(const FoundAccelerator& device, std::vector<Pool>& pools) {
-  if (const auto known = std::ranges::find(pools, device.model, &Pool::model); known != pools.end()) return *known;
-  const bool has_name = !device.chip.empty() && std::ranges::count(pools, device.chip, &Pool::name) == 0;
-  return pools.emplace_back(Pool{.name = has_name ? device.chip : device.model, .model = device.model, .nodes = 1});
+// For each device, the size in GiB that tells it from others of its model; 0 where they are all alike.
+std::vector<std::uint64_t> distinct_sizes(const std::vector<FoundAccelerator>& devices, const Cards& cards) {
+  std::vector<std::uint64_t> sizes(devices.size());
+  for (std::size_t i = 0; i < devices.size() && cards.size() == devices.size(); ++i) {
+    const auto size = nominal_gib(cards[i].memory_mib);
+    for (std::size_t other = 0; other < devices.size(); ++other) {
+      const auto of_other = nominal_gib(cards[other].memory_mib);
+      if (devices[other].model == devices[i].model && of_other != size && of_other > 0) sizes[i] = size;
+    }
+  }
+  return sizes;
 }
 
-void add_to_pools(const std::vector<FoundAccelerator>& devices, std::vector<Pool>& pools, ProcessSettings& own) {
+Pool& pool_for_device(const FoundAccelerator& device, std::uint64_t gib, std::vector<Pool>& pools) {
+  const auto ending = gib > 0 ? "-" + std::to_string(gib) + "g" : "";
+  const auto is_its = [&](const Pool& pool) { return pool.model == device.model && pool.name.ends_with(ending); };
+  if (const auto known = std::ranges::find_if(pools, is_its); known != pools.end()) return *known;
+  const bool has_name = !device.chip.empty() && std::ranges::count(pools, device.chip + ending, &Pool::name) == 0;
+  return pools.emplace_back(
+      Pool{.name = (has_name ? device.chip : device.model) + ending, .model = device.model, .nodes = 1});
+}
+
+void add_to_pools(const AcceleratorVendor& vendor, const CardPlace& place, std::vector<Pool>& pools,
+                  ProcessSettings& own) {
+  const auto devices = find_accelerators(vendor, place);
+  auto cards = find_cards(vendor, place);
+  if (cards.size() > 1) CardReader(vendor, place).read(cards);
+  const auto sizes = distinct_sizes(devices, cards);
   std::map<std::string, std::vector<std::uint32_t>> numbers;
   bool alternate = false;
   for (std::uint32_t number = 0; number < devices.size(); ++number) {
-    auto& pool = pool_for_device(devices[number], pools);
+    auto& pool = pool_for_device(devices[number], sizes[number], pools);
     ++pool.per_node.accelerators;
     numbers[pool.name].push_back(number);
     alternate = alternate || &pool != &pools.back();
@@ -46,9 +68,9 @@ std::uint64_t devices_needed(const AcceleratorVendor& vendor, const std::vector<
 
 }  // namespace
 
-std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const SurveyPlace& place) {
+std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const CardPlace& place) {
   std::vector<Pool> pools{whole};
-  for (const auto& vendor : accelerator_vendors()) add_to_pools(find_accelerators(vendor, place), pools, own);
+  for (const auto& vendor : accelerator_vendors()) add_to_pools(vendor, place, pools, own);
   std::uint32_t shares = 1;
   for (const auto& pool : pools) shares += pool.per_node.accelerators;
   const auto cores = std::max(1u, whole.per_node.cores / shares);
@@ -64,7 +86,7 @@ std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const 
 }
 
 std::vector<std::string> doubts_about_pools(const std::vector<Pool>& pools, const ProcessSettings& own,
-                                            const SurveyPlace& place) {
+                                            const CardPlace& place) {
   std::vector<std::string> doubts;
   if (own.pretend) return doubts;
   for (const auto& pool : pools) {

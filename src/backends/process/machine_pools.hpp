@@ -5,17 +5,17 @@
 #include <vector>
 
 #include "hansa/types/resources.hpp"
-#include "src/backends/accelerators/survey.hpp"
 #include "src/backends/process/process_settings.hpp"
+#include "src/backends/shared/accelerators/survey.hpp"
 
 namespace hansa {
 
-// `cpu`, and a pool for each model of accelerator. Each device gets an equal share of the cores and the memory of
-// `whole`, and so does `cpu`. Where a vendor's models alternate, `own` gets the numbers of their devices.
-std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const SurveyPlace& place = this_machine());
+// `cpu`, and a pool for each model and size of accelerator. Each device gets an equal share of the cores and the memory
+// of `whole`, and so does `cpu`. Where a vendor's models alternate, `own` gets the numbers of their devices.
+std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const CardPlace& place = this_machine());
 
 // One sentence for each pool with several nodes, and for each vendor with fewer devices than the pools need.
 std::vector<std::string> doubts_about_pools(const std::vector<Pool>& pools, const ProcessSettings& own,
-                                            const SurveyPlace& place = this_machine());
+                                            const CardPlace& place = this_machine());
 
 }  // namespace hansa

@@ -10,6 +10,7 @@
 #include "messages/health.hpp"
 #include "src/backends/process/machine_pools.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/sandbox.hpp"
@@ -123,8 +124,12 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   abilities.not_enforced = isolation.gaps();
   probe_sandbox(resolved, abilities);
   probe_mounts(resolved, *account, abilities);
+  auto cards = std::make_unique<CardWatch>(resolved, *devices);
+  auto pools = cards->measured_pools();
+  announce_cuda(resolved, pools, abilities.labels);
+  if (pools != settings.pools) abilities.pools = std::move(pools);
   auto supervisor = std::make_unique<RunSupervisor>(resolved, abilities, *account, folders, cgroups,
-                                                    std::move(*devices), std::move(isolation));
+                                                    std::move(*devices), std::move(cards), std::move(isolation));
   supervisor->earn_labels();
   return std::unique_ptr<Backend>(std::move(supervisor));
 }
@@ -174,6 +179,7 @@ static Reason try_process_job(const BackendSettings& settings) {
     apart.hidden.push_back(std::exchange(apart.state_folder, folder));
     apart.handler = &first;
     apart.takes_images = false;
+    apart.own.of<ProcessSettings>().pretend = true;  // the trial takes no card
     apart.own.of<ProcessSettings>().limits = false;  // cgroups are the daemon's to change
     const auto backend = make_process_backend(apart);
     if (!backend) return failed_trial(reason_of(backend.error()));
@@ -186,18 +192,21 @@ static Reason try_process_job(const BackendSettings& settings) {
 BackendKind process_backend() {
   auto keys = process_keys();
   for (auto& key : mount_keys()) keys.push_back(std::move(key));  // Slurm sites read them too
+  for (auto& key : card_keys()) keys.push_back(std::move(key));
   for (auto& key : sandbox_keys()) keys.push_back(std::move(key));
-  return {
-      .name = "process",
-      .summary = "ordinary processes on this machine, in the pools declared below",
-      .keys = std::move(keys),
-      .traits = process_traits,
-      .check = check_devices,
-      .set_up_new_site =
-          [](OwnSettings& own) { own.of<ProcessSettings>().private_ipc = own.of<SandboxSettings>().enabled = true; },
-      .machine_warnings = warnings_of_machine,
-      .try_job = try_process_job,
-      .make = make_process_backend};
+  return {.name = "process",
+          .summary = "ordinary processes on this machine, in the pools declared below",
+          .keys = std::move(keys),
+          .traits = process_traits,
+          .check = check_devices,
+          .set_up_new_site =
+              [](OwnSettings& own) {
+                own.of<ProcessSettings>().private_ipc = own.of<SandboxSettings>().enabled = true;
+                own.of<CardSettings>().skips_busy = true;
+              },
+          .machine_warnings = warnings_of_machine,
+          .try_job = try_process_job,
+          .make = make_process_backend};
 }
 
 }  // namespace hansa

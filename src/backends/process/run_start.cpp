@@ -85,6 +85,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
         limits_among(spec->launch.limits.value_or(""), "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
   isolation_.apply(settings_, command, *spec);
   hide_devices(command.allocation, *spec);
+  cards_->describe(spec->cards);
   play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
   bound_guest(command, *spec);
@@ -96,6 +97,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (has_busy_device(*spec)) return start_later(ordered);
   auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr);
   if (!wrapper) return fail_start(command.run, reason_of(wrapper.error()));
+  note_cards_of(command.run, *spec);
   if (scopes_) {
     scopes_->add({.process = wrapper->pid,
                   .name = scope_name(spec->run),

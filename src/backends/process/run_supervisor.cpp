@@ -11,23 +11,28 @@
 #include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
+#include "src/os/pattern.hpp"
 #include "src/os/step_log.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa {
 
 RunSupervisor::RunSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                             Cgroups cgroups, MachineDevices devices, JobIsolation isolation)
+                             Cgroups cgroups, MachineDevices devices, std::unique_ptr<CardWatch> cards,
+                             JobIsolation isolation)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
       cgroups_(std::move(cgroups)),
       devices_(std::move(devices)),
+      cards_(std::move(cards)),
       isolation_(std::move(isolation)),
       root_(open_folder(folders_.root())) {
   if (!cgroups_.scope_manager().empty()) scopes_ = std::make_unique<ScopeQueue>(cgroups_.scope_manager());
   loop_.start([this](std::uint64_t token) { on_ready(token); });
+  cards_->start([this] { loop_.post([this] { report_cards(); }); });
 }
 
 RunSupervisor::~RunSupervisor() {
+  cards_->stop();
   loop_.stop();
   for (const auto& [run, live] : live_) {
     if (is_trial(run)) ask_to_stop(run, StopRequest::cancelled);
@@ -57,6 +62,27 @@ Result<int> RunSupervisor::open_exec(const RunKey& run) {
   return refusal(is_running ? ReasonCode::stream_wrapper_unable : ReasonCode::stream_job_not_running);
 }
 
+void RunSupervisor::report_cards() {
+  auto faulty = cards_->faulty_cards();
+  if (!is_listened_to() || faulty == reported_cards_) return;
+  reported_cards_ = faulty;
+  tell(LoadReported{.uses = std::move(faulty)});
+}
+
+// The planner hears of a faulty card before it hears that the card is free.
+void RunSupervisor::hear_of_cards(const RunKey& run, const UseReport& report) {
+  if (cards_->job_ended(run, report)) report_cards();
+}
+
+void RunSupervisor::note_cards_of(const RunKey& run, const RunSpec& spec) {
+  if (spec.cards.vendor.empty()) return;
+  std::vector<std::uint32_t> numbers;
+  for (const auto& number :
+       find_matches("[0-9]+", spec.variable("HANSA_STEP_DEVICES") + spec.variable("SLURM_JOB_GPUS"), 0))
+    numbers.push_back(static_cast<std::uint32_t>(std::strtoul(number.c_str(), nullptr, 10)));
+  cards_->job_takes(run, spec.cards.vendor, std::move(numbers));
+}
+
 void RunSupervisor::keep(const RunKey& run, LiveRun live) {
   live.token = next_token_;
   next_token_ += 2;
@@ -70,6 +96,7 @@ void RunSupervisor::keep(const RunKey& run, LiveRun live) {
 void RunSupervisor::adopt(const RunKey& run, RunSight sight) {
   if (live_.contains(run)) return;
   const auto spec = RunSpec::from_text(read_file_at(control_of(run).get(), "spec").value_or("")).value_or(RunSpec{});
+  note_cards_of(run, spec);
   keep(run, {.wrapper = std::move(sight.wrapper),
              .told_started = true,
              .started = WallTime{sight.claim.made_at_ms},

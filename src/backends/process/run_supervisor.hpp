@@ -17,6 +17,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "src/backends/process/card_watch.hpp"
 #include "src/backends/process/cgroup_probe.hpp"
 #include "src/backends/process/job_isolation.hpp"
 #include "src/backends/process/machine_devices.hpp"
@@ -32,13 +33,14 @@ namespace hansa {
 class RunSupervisor final : public ShimBackend {
  public:
   RunSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                Cgroups cgroups, MachineDevices devices, JobIsolation isolation);
+                Cgroups cgroups, MachineDevices devices, std::unique_ptr<CardWatch> cards, JobIsolation isolation);
   ~RunSupervisor() override;  // wrappers and their jobs go on
 
   // Before any other call: runs a trial guest, and completes the abilities.
   void earn_labels();
 
   std::string machines_of(const RunKey&) const override { return machine_name(); }
+  std::vector<CardState> cards() const override { return cards_->cards(); }
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
   Result<int> open_exec(const RunKey& run) override;
@@ -84,6 +86,10 @@ class RunSupervisor final : public ShimBackend {
   void end_trial(const RunKey& run, const Reason& why_failed);
 
   // run_supervisor.cpp: what lives
+  void site_listens() override { report_cards(); }
+  void hear_of_cards(const RunKey& run, const UseReport& report) override;
+  void report_cards();
+  void note_cards_of(const RunKey& run, const RunSpec& spec);
   void keep(const RunKey& run, LiveRun live);
   void adopt(const RunKey& run, RunSight sight);
   void on_ready(std::uint64_t token);
@@ -101,6 +107,8 @@ class RunSupervisor final : public ShimBackend {
   const ProcessSettings& own_ = settings_.own.of<ProcessSettings>();
   Cgroups cgroups_;
   MachineDevices devices_;
+  std::unique_ptr<CardWatch> cards_;
+  std::vector<LoadReported::Use> reported_cards_;
   JobIsolation isolation_;
   Fd root_;                     // of all folders
   std::string disk_formatter_;  // empty: guests get no disks of their own

@@ -14,6 +14,7 @@
 #include "hansa/types/sessions/workspace.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
@@ -203,6 +204,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   const auto home = reachable ? spec.tmp_folder + "/home" : spec.work_folder;
   const bool has_own_home = is_personal(command) && !account->home.empty() && account->name != account_.name;
   if (reachable) spec.socket = spec.tmp_folder + "/.socket";
+  if (pool != nullptr && command.allocation.per_node.accelerators > 0) spec.cards = run_cards_in(*pool, settings_);
   spec.calls_folder = folders_.calls();
   spec.secret = random_name();
   if (!payload.script.empty()) spec.script = script_path(command, spec, reachable);

@@ -1,7 +1,6 @@
 #include "src/backends/shared/sandbox.hpp"
 
 #include "messages/health.hpp"
-#include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/guest_ids.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 
@@ -79,10 +78,6 @@ void describe_sandbox(const BackendSettings& settings, const StartRun& command, 
   isolation.own_sockets = own.has_own_sockets && command.network == GuestNetwork::host;
   isolation.own_steps = own.guards_cluster;
   isolation.of_account.push_back(spec.account_home);
-  for (const auto& pool : settings.pools) {
-    if (pool.name == command.allocation.pool && command.allocation.per_node.accelerators > 0)
-      isolation.vendor = vendor_of(pool.model).name;
-  }
   give_declared_folders(settings, command, spec);
 }
 

@@ -10,6 +10,7 @@
 
 #include "hansa/ports/backend.hpp"
 #include "hansa/ports/signatures.hpp"
+#include "hansa/types/cards.hpp"
 #include "hansa/types/resources.hpp"
 #include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/backends/shared/own_settings.hpp"
@@ -45,6 +46,7 @@ struct BackendSettings {
   ModuleSetup modules;
   std::vector<std::string> shared_paths;  // that the site declares to have in common with others
   bool takes_images = false;              // the operator allows them
+  CudaVersion cuda = 0;                   // by the operator's label
   // The most that [[lend]] rules promise in a pool. Only for BackendKind::batch_warnings, at a site that lends.
   std::function<Loan(const std::string& pool)> loan_in;
   DiskRules disk;

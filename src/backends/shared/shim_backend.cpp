@@ -105,6 +105,7 @@ Status ShimBackend::leave_signal(const RunKey& run, const RunSignal& signal) con
 
 void ShimBackend::tell(BackendEvent event) {
   if (const auto* failed = std::get_if<StartFailed>(&event)) {
+    hear_of_cards(failed->run, UseReport::read(control_of(failed->run).get()));
     forget_environment(failed->run);
     ::unlink((folders_.of(failed->run) + live_link).c_str());
     if (!failed->claim_lost) trials_.doubt();
@@ -159,6 +160,9 @@ RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
     outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);
     outcome.usage.batch_nodes = static_cast<std::uint32_t>(status.nodes);
   }
+  const auto report = UseReport::read(control_of(run).get());
+  if (report.use.summary.exists()) outcome.use = report.use.summary;
+  hear_of_cards(run, report);
   add_steps(std::move(steps), spec, outcome);
   return {.run = run, .outcome = std::move(outcome), .by_lease = by_lease(status)};
 }

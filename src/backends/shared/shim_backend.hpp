@@ -12,6 +12,7 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/shared/account.hpp"
+#include "src/backends/shared/cards/node_cards.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/disk/sweeper.hpp"
@@ -43,6 +44,8 @@ class ShimBackend : public Backend {
   std::string home_of(const RunKey& run) const final { return folders_.kept_home_of(run); }
   std::string stdout_file(const RunKey& run) const final { return files_of(run) + "/control/stdout"; }
   std::string stderr_file(const RunKey& run) const final { return files_of(run) + "/control/stderr"; }
+  RunUse use_of(const RunKey& run) const final { return UseReport::read(control_of(run).get()).use; }
+  std::vector<CardState> cards() const override { return node_cards_.all(); }
 
  protected:
   ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
@@ -79,6 +82,7 @@ class ShimBackend : public Backend {
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
   // Carries out the commands that came while it was not in_charge().
   void perform_waiting();
+  bool is_listened_to() const { return site_listens_; }
   bool has_waiting() const { return !waiting_.empty(); }
 
   BackendSettings settings_;  // only its pools change, and only the loop reads them
@@ -86,6 +90,7 @@ class ShimBackend : public Backend {
   RunLayout layout_;
   BackendAbilities abilities_;  // the trial of a guest completes them before the site asks
   GuestRoom guest_room_{settings_, folders_};
+  NodeCards node_cards_;
   EventLoop loop_;
   JobTrials trials_{loop_, settings_.handler, [this] { try_job(); }};
 
@@ -109,6 +114,8 @@ class ShimBackend : public Backend {
   virtual void end_run(const RunKey& run, StopRequest why) = 0;
   // Begins a trial, and later gives its verdict to `trials_`.
   virtual void try_job() = 0;
+  // The last report of a run that has ended or did not start. It comes before that event is told.
+  virtual void hear_of_cards(const RunKey& run, const UseReport& report) { node_cards_.hear_ended(run, report); }
   // The site hears events from now on. What it was told before, it may have missed.
   virtual void site_listens() {}
 

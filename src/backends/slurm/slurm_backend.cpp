@@ -9,6 +9,7 @@
 #include "hansa/types/job_number.hpp"
 #include "messages/guests.hpp"
 #include "messages/health.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/guests/guest_shares.hpp"
@@ -165,7 +166,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   auto known = slurm::parse_nodes(nodes.ok() ? nodes.out : "");
   const auto layout = layout_of(known);
   if (nodes.ok()) slurm::subtract_specialized(run_now(commands.node_details()).out, known);
-  auto pools = see_pools(settings.pools, known, own);
+  auto pools = MeasuredCards(folders.root()).added_to(see_pools(settings.pools, known, own), settings);
   pools.layout = layout;
   if (pools.pools.empty())
     return unreachable("no pools are declared, and sinfo lists no nodes" + (problem.empty() ? "" : ": " + problem) +
@@ -259,7 +260,8 @@ BackendKind slurm_backend() {
           .summary = "the Slurm cluster that this user can submit to; see [slurm]",
           .keys = slurm_keys(),
           .traits = slurm_traits,
-          .set_up_new_site = [](OwnSettings& own) { own.of<SandboxSettings>().enabled = true; },
+          .set_up_new_site =
+              [](OwnSettings& own) { own.of<SandboxSettings>().enabled = own.of<CardSettings>().skips_busy = true; },
           .batch_warnings = warnings_of_lending,
           .try_job = try_slurm_job,
           .make = make_slurm_backend};

@@ -7,14 +7,6 @@
 namespace hansa {
 namespace {
 
-enum class Taker : std::uint8_t { job = 1, closed_node, reservation, unseen_jobs };
-
-// A run key of no store, for what is not ours: never 0 in its upper bits, so that kinds do not meet.
-RunKey foreign_key(Taker kind, std::size_t pool, std::uint64_t number) {
-  const auto upper = (std::uint64_t{static_cast<std::uint8_t>(kind)} << 60) | (std::uint64_t{pool} << 44);
-  return {.job = {.store = {}, .number = upper | number}, .epoch = {1}};
-}
-
 // The names in "--reservation=a,b", wherever that stands in these lines.
 std::set<std::string> reservations_in(const std::vector<std::string>& lines) {
   constexpr std::string_view option = "--reservation=";

@@ -12,6 +12,14 @@
 
 namespace hansa {
 
+enum class Taker : std::uint8_t { job = 1, closed_node, reservation, unseen_jobs, faulty_cards };
+
+// A run key of no store, for what is not ours: never 0 in its upper bits, so that kinds do not meet.
+inline RunKey foreign_key(Taker kind, std::size_t pool, std::uint64_t number) {
+  const auto upper = (std::uint64_t{static_cast<std::uint8_t>(kind)} << 60) | (std::uint64_t{pool} << 44);
+  return {.job = {.store = {}, .number = upper | number}, .epoch = {1}};
+}
+
 // Instants from Slurm's wall times: the difference between the two clocks, kept while it stays about the same.
 class WallOffset {
  public:

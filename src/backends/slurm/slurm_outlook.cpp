@@ -46,6 +46,7 @@ void SlurmSupervisor::report_load() {
     const auto run = job.state == "SUSPENDED" ? run_of_slurm_job(job.name) : std::nullopt;
     if (run && runs_.contains(*run)) report.troubles[*run] = to_text(Reason(ReasonCode::slurm_suspended));
   }
+  add_avoided_nodes(report);
   report.offer = offer_;
   report.access = access_.of_pools(pools_, settings_.site);
   for (const auto& [key, run] : runs_) {

@@ -64,6 +64,7 @@ struct SlurmRun {
   WallTime started;
   std::int64_t beats = -1;
   Instant beat_at{};  // when the pulse was last seen to go on
+  Instant look_at_cards_at{};
   std::optional<Instant> unsettled_since;
   unsigned lingering = 0;  // answers in which Slurm ran it after its end
   bool asking = false;     // sacct or scontrol, about its end, which is not settled before they have answered

@@ -68,6 +68,11 @@ void lead_to_srun(const BackendSettings& settings, RunSpec& spec) {
   if (!spec.mounts.image.empty()) spec.set_variable("HANSA_STEP_SERVER", spec.tmp_folder + "/.step-server");
 }
 
+std::string scontrol_on_nodes(const SlurmSettings& slurm) {
+  if (const auto found = slurm.programs.find("scontrol"); found != slurm.programs.end()) return found->second;
+  return slurm.bin.empty() ? "scontrol" : slurm.bin + "/scontrol";
+}
+
 // For the wrapper, and for the srun stand-in: each task of a step has devices of its own.
 void name_device_variables(const std::string& model, RunSpec& spec) {
   std::string of_vendor;
@@ -174,6 +179,9 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
     spec->warn_signal = 0;  // Slurm signals the job's steps, on all of its nodes
   if (facts != settings_.pools.end() && command.allocation.per_node.accelerators > 0) {
     name_device_variables(facts->model, *spec);
+    const bool has_tasks_in_containers = !has_own_steps && !spec->mounts.empty();
+    if (has_tasks_in_containers || !gres_of(*pool, 1).starts_with("gpu"))
+      spec->cards.scontrol = scontrol_on_nodes(own_);
   }
   if (command.allocation.per_node.accelerators == 0) spec->without_accelerators = variables_without_accelerators();
   shorten_tmp(*spec, command.allocation.nodes.size() > 1 || command.may_grow);

@@ -28,7 +28,8 @@ SlurmUser SlurmSupervisor::user_of(const std::string& key, const Account& accoun
 void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,
                                       const std::optional<Submitter>& by) const {
   const auto with = [&](const PassedOptions& options) {
-    return commands_.submit(start.command, *pools_.find(start.command.allocation.pool), options, settings_.shim_path,
+    return commands_.submit(start.command, *pools_.find(start.command.allocation.pool),
+                            avoiding_faulty_nodes(options, start.command.allocation), settings_.shim_path,
                             folders_.control_of(start.command.run), by);
   };
   run.submission = with(start.options);

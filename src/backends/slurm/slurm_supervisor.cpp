@@ -292,6 +292,7 @@ void SlurmSupervisor::look_at_claimed(const RunKey& key, SlurmRun& run, const Sl
     if (job->id == holder && job->state == "RUNNING") hear_preemption(key, run, *job);
   }
   say_notice(key, run);
+  look_at_cards(key, run);
   if (run.stop != StopRequest::by_hand) say_stop(key, run);
   if (!slurm_runs_it(lines)) look_at_orphan(key, run, sight, lines);
 }

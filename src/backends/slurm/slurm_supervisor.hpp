@@ -24,6 +24,7 @@
 #include "src/backends/slurm/alarms.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/fence.hpp"
+#include "src/backends/slurm/measured_cards.hpp"
 #include "src/backends/slurm/node_execs.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 #include "src/backends/slurm/slurm_load.hpp"
@@ -108,6 +109,13 @@ class SlurmSupervisor final : public ShimBackend {
   void survey_if_changed();
   void offer_pools(SlurmPools pools);
 
+  // slurm_cards.cpp
+  void learn_cards(const UseReport& report);
+  void look_at_cards(const RunKey& key, SlurmRun& run);
+  void hear_of_cards(const RunKey& run, const UseReport& report) override;
+  void add_avoided_nodes(LoadReported& report) const;
+  PassedOptions avoiding_faulty_nodes(PassedOptions options, const Allocation& allocation) const;
+
   // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
   void poll();
   void ask_jobs();
@@ -141,6 +149,7 @@ class SlurmSupervisor final : public ShimBackend {
   Fence fence_{folders_.root(), layout_.boot()};
   Fence::State fence_told_ = Fence::State::watching;
   std::vector<Pool> declared_ = pools_.declared;
+  MeasuredCards measured_cards_{folders_.root()};
   std::optional<LoadReported::Offer> offer_;  // once it differs from that of the start
   std::map<RunKey, SlurmRun> runs_;
   // Jobs of Slurm, each with its run, because numbers come to mean other jobs.

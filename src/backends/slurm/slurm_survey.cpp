@@ -30,7 +30,7 @@ void SlurmSupervisor::survey_if_changed() {
 }
 
 void SlurmSupervisor::offer_pools(SlurmPools pools) {
-  const auto former = std::exchange(pools_, std::move(pools));
+  const auto former = std::exchange(pools_, measured_cards_.added_to(std::move(pools), settings_));
   if (former.pools == pools_.pools && former.labels == pools_.labels) return;
   auto labels = offer_ ? offer_->labels : abilities().labels;
   for (const auto& feature : former.labels) std::erase(labels, feature);

@@ -8,9 +8,9 @@
 #include <ctime>
 #include <map>
 
+#include "hansa/types/gres.hpp"
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/utf8.hpp"
-#include "src/backends/slurm/gres.hpp"
 
 namespace hansa::slurm {
 namespace {

@@ -6,9 +6,11 @@
 #include <cstdio>
 #include <cstring>
 
-#include "src/backends/wrapper/cards/cdi_devices.hpp"
+#include "src/backends/wrapper/cards/job_cards.hpp"
 #include "src/backends/wrapper/namespaces.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
+#include "src/backends/wrapper/root/job_view.hpp"
+#include "src/backends/wrapper/shared_container.hpp"
 #include "src/os/process_limits.hpp"
 #include "src/os/unix_socket.hpp"
 #include "src/os/words.hpp"
@@ -46,12 +48,20 @@ void take_environment_of_task(RunSpec& spec) {
   if (spec.variable("PATH").empty()) spec.set_variable("PATH", job.variable("PATH"));
 }
 
+std::string build_root_of_task(const RunSpec& spec) {
+  const PrivateView view(view_of(spec));
+  if ((spec.mounts.image.empty() || !view.empty()) && enter_user_namespace()) return std::strerror(errno);
+  if (!view.empty() && view.enter()) return std::strerror(errno);
+  return spec.mounts.image.empty() ? enter_host_root(spec) : enter_image(spec);
+}
+
 std::string enter_root_of_task(RunSpec& spec) {
-  if (spec.mounts.image.empty()) return enter_user_namespace() ? std::strerror(errno) : enter_host_root(spec);
   const auto sockets = spec.variable("PMIX_SERVER_TMPDIR");
-  spec.mounts.of_host.push_back({Bind::writable, sockets, sockets});
-  const auto problem = add_cdi_devices(spec.variable("SLURM_STEP_GPUS"), spec);
-  return problem.empty() ? enter_image(spec) : problem;
+  if (!spec.mounts.image.empty()) spec.mounts.of_host.push_back({Bind::writable, sockets, sockets});
+  spec.hidden.clear();  // only the script has the private view
+  if (const auto problem = JobCards(spec, true).give(); !problem.empty()) return to_text(problem);
+  const auto name = "/.container-" + spec.variable("SLURM_STEP_ID") + "-" + spec.variable("SLURM_NODEID");
+  return enter_shared_container(spec.tmp_folder + name, [&] { return build_root_of_task(spec); });
 }
 
 int fail_task(const std::string& what, const std::string& why, int code) {

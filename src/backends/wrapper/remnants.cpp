@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
 #include <memory>
 
 #include "src/backends/shared/run/process_handle.hpp"
@@ -99,6 +101,22 @@ std::vector<pid_t> processes_of(const RunMarks& marks) {
   const bool by_session = session_may_live(marks.wrapper);
   auto pids = all_processes();
   std::erase_if(pids, [&](pid_t pid) { return pid == ::getpid() || !belongs(pid, marks, by_session); });
+  return pids;
+}
+
+// The wrapper adopts orphans, so all of a run lies below it. Only some kernels tell of children.
+std::vector<pid_t> processes_below(const RunMarks& marks) {
+  if (!std::ifstream("/proc/thread-self/children")) return processes_of(marks);
+  std::vector<pid_t> pids{marks.wrapper.pid};
+  for (std::size_t next = 0; next < pids.size(); ++next) {
+    std::error_code gone;
+    std::filesystem::directory_iterator thread("/proc/" + std::to_string(pids[next]) + "/task", gone);
+    for (; !gone && thread != std::filesystem::directory_iterator(); thread.increment(gone)) {
+      std::ifstream children(thread->path() / "children");
+      for (pid_t child = 0; children >> child;) pids.push_back(child);
+    }
+  }
+  pids.erase(pids.begin());
   return pids;
 }
 

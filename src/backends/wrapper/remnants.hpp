@@ -36,6 +36,8 @@ bool is_srun(pid_t pid);
 std::vector<pid_t> all_processes();
 // Those that live now, without the caller.
 std::vector<pid_t> processes_of(const RunMarks& marks);
+// The descendants of the wrapper, without a look at the machine's other processes.
+std::vector<pid_t> processes_below(const RunMarks& marks);
 // Sends a signal to those of them that are wanted.
 void signal_some(const RunMarks& marks, int signal, const std::function<bool(pid_t)>& is_wanted);
 

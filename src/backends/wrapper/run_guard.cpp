@@ -233,7 +233,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
 }
 
 void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams,
-                     LimitWatch& limits, IdleWatch& idle, RunStatus& status) {
+                     LimitWatch& limits, IdleWatch& idle, UseWatch& use, RunStatus& status) {
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
@@ -254,6 +254,7 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     if (spec_.pulse_us == 0) give_sign_of_life(control_);
     if (spec_.pulse_us == 0) look_for_notice(status);
     keep_tmp_link(spec_);
+    use.tick();
     if (waits[2].revents != 0) socket.accept();
     if (waits[3].revents != 0) execs_.accept(leader_);
     on_signals(status);

@@ -28,6 +28,7 @@
 #include "src/backends/wrapper/job_notice.hpp"
 #include "src/backends/wrapper/limits/limit_watch.hpp"
 #include "src/backends/wrapper/run_socket.hpp"
+#include "src/backends/wrapper/use/use_watch.hpp"
 
 namespace hansa {
 
@@ -45,7 +46,7 @@ class RunGuard {
   // Returns when the leader, started at this boottime, has ended; it is not reaped yet. Fills ending, reason,
   // elapsed_us. Serves the socket and copies the streams meanwhile.
   void watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams, LimitWatch& limits,
-             IdleWatch& idle, RunStatus& status);
+             IdleWatch& idle, UseWatch& use, RunStatus& status);
 
  private:
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();

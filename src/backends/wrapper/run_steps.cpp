@@ -4,8 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <map>
 
 #include "hansa/types/utf8.hpp"
@@ -36,22 +34,6 @@ RunStep step_of(const ProcessEnvironment& environment, WallTime started) {
           .tasks = tasks,
           .cores = std::max(tasks, count("HANSA_STEP_CORES")),
           .started = started};
-}
-
-// The wrapper adopts orphans, so all of a run lies below it. Only some kernels tell of children.
-std::vector<pid_t> processes_below(const RunMarks& marks) {
-  if (!std::ifstream("/proc/thread-self/children")) return processes_of(marks);
-  std::vector<pid_t> pids{marks.wrapper.pid};
-  for (std::size_t next = 0; next < pids.size(); ++next) {
-    std::error_code gone;
-    std::filesystem::directory_iterator thread("/proc/" + std::to_string(pids[next]) + "/task", gone);
-    for (; !gone && thread != std::filesystem::directory_iterator(); thread.increment(gone)) {
-      std::ifstream children(thread->path() / "children");
-      for (pid_t child = 0; children >> child;) pids.push_back(child);
-    }
-  }
-  pids.erase(pids.begin());
-  return pids;
 }
 
 }  // namespace

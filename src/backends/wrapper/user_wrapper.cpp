@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "src/backends/shared/accelerators/use_file.hpp"
+
 namespace hansa {
 namespace {
 
@@ -42,7 +44,8 @@ bool share_control_folder(int control_folder, RunSpec spec) {
   // A blank takes the file's room before the run can fill the disk. The spec comes last: it says that all are there.
   return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
          write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
-         write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) && give(user_spec_file);
+         make(use_file, " ") && write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) &&
+         give(user_spec_file);
 }
 
 bool grant_claim(int control_folder) {

@@ -20,7 +20,6 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/cards/cdi_devices.hpp"
 #include "src/backends/wrapper/cards/job_cards.hpp"
 #include "src/backends/wrapper/exec/exec_port.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
@@ -140,7 +139,7 @@ bool is_unsettled(const RunSpec& spec, const RunStatus& status) {
 
 // A disk that is full delays the end, and loses nothing: the result waits here.
 void keep_status(int control_folder, const char* name, RunStatus status) {
-  status.ended_ms = wall_ms();
+  if (status.ended_ms == 0) status.ended_ms = wall_ms();
   const auto text = status.to_text();
   while (!write_file_at(control_folder, name, text, 0600)) {
     if (errno == ENOENT || errno == ESTALE) return;  // the folder was removed: nobody wants to know
@@ -168,12 +167,6 @@ void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   status.reason = image_lacks_it ? Reason(ReasonCode::image_lacks_program, {{"program", first_program(spec)}}) : reason;
 }
 
-Reason add_devices(RunSpec& spec) {
-  const auto wrong = add_cdi_devices(spec.variable("SLURM_JOB_GPUS"), spec);
-  give_accelerators(spec);
-  return wrong.empty() ? Reason() : Reason(ReasonCode::image_not_entered, {{"error", wrong}});
-}
-
 // From here on the claim is ours: whatever happens ends in a status.
 void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, GuestDisk& disk,
              MemoryKills& kills, RunStatus& status) {
@@ -182,15 +175,20 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (guard.must_not_start(status)) return;
   auto problem = refused.empty() ? Reason() : Reason(ReasonCode::scope_refused, {{"said", refused}});
+  if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
+  JobCards cards(spec);
+  UseWatch use(control_folder, spec, cards.known());
+  if (problem.empty()) problem = use.check_before_start();
+  if (!spec.cards.vendor.empty()) status.started_ms = wall_ms();
   if (problem.empty()) problem = disk.enter();
-  if (disk.logs_folder() >= 0 && guard.must_not_start(status)) return;  // large inputs take a while
+  // Large inputs take a while, and so may cards.
+  if ((disk.logs_folder() >= 0 || !spec.cards.vendor.empty()) && guard.must_not_start(status)) return;
   JobFiles files;
   RunSocket socket(spec);
   give_named_ports(spec);
-  if (problem.empty()) problem = add_devices(spec);
+  if (problem.empty()) problem = cards.give();
   if (problem.empty()) problem = prepare_folder(control_folder, spec, files);
   if (problem.empty() && disk.logs_folder() >= 0) problem = open_streams(disk.logs_folder(), spec, files);
-  if (problem.empty()) problem = divide_scope(spec.scope, spec.cgroups);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
   GuestInit init;
@@ -213,8 +211,9 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
   LimitWatch limits(spec, disk);
-  IdleWatch idle(spec, files.output.get());
-  guard.watch(launch.pid, started_us, socket, streams, limits, idle, status);
+  use.job_started(started_us);
+  IdleWatch idle(control_folder, spec, files.output.get());
+  guard.watch(launch.pid, started_us, socket, streams, limits, idle, use, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
   idle.settle(status);
@@ -226,6 +225,8 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   settle_setup(spec, status);
   if (status.ending == RunEnding::exited) read_memory_kills(kills, status);
   if (status.ending == RunEnding::exited) limits.blame(status);
+  if (!spec.cards.vendor.empty()) status.ended_ms = wall_ms();  // the wait for the cards is not the job's time
+  use.blame_cards(status);
 }
 
 void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, MemoryKills& kills,

@@ -123,6 +123,7 @@ void Daemon::Parts::replace_retired_key() {
 DaemonHealth Daemon::Parts::health() {
   DaemonHealth found{.problems = audit->problems()};
   for (const auto& queue : stalled_queues()) found.problems.push_back(problem_of(queue, clock.now().wall));
+  card_report->add_problems(clock.now().wall, found.problems);
   backups->report(found);
   config_changes.report(config_path, as_written, clock.now().wall, found);
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);

@@ -143,6 +143,7 @@ Status Daemon::Parts::open_backend() {
   if (!abilities.pools.empty()) config.pools = abilities.pools;
   if (abilities.pools_come_and_go || config.backend.traits().reloads_pools)
     policy.follow_pools([this] { return backend->abilities().pools; }, abilities.pools_come_and_go);
+  card_report = std::make_unique<CardReport>(*backend, config.pools, config.state);
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
   if (abilities.isolates_guests || !config.backend.traits().runs_programs)
     abilities.labels.emplace_back(isolates_label);
@@ -329,16 +330,16 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   trust->open_for(stored.documents);
   backups = std::make_unique<BackupSchedule>(config.site, config_path, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };
-  api =
-      std::make_unique<ApiService>(ApiService::Parts{.controller = controller_with_room(),
-                                                     .directory = directory.get(),
-                                                     .staging = staging.get(),
-                                                     .trust = trust.get(),
-                                                     .metrics = [this] { return metrics.text() + backups->metrics(); },
-                                                     .site = config.site,
-                                                     .audit = note,
-                                                     .health = [this] { return health(); },
-                                                     .backend = backend.get()});
+  api = std::make_unique<ApiService>(
+      ApiService::Parts{.controller = controller_with_room(),
+                        .directory = directory.get(),
+                        .staging = staging.get(),
+                        .trust = trust.get(),
+                        .metrics = [this] { return metrics.text() + backups->metrics() + card_report->metrics(); },
+                        .site = config.site,
+                        .audit = note,
+                        .health = [this] { return health(); },
+                        .backend = backend.get()});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();
@@ -360,6 +361,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                      .signatures = signatures.get()};
   options.policy = policy.access(config);
   options.run_files = api.get();
+  options.cards = {[this] { return backend->cards(); }, std::bind_front(&CardReport::note_check, card_report.get())};
   options.streams = job_streams.get();
   auto listed = templates::load_templates(config.platform.templates);
   if (!listed) return listed.error();

@@ -17,6 +17,7 @@
 #include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/bin/hansad/active_policy.hpp"
 #include "src/bin/hansad/backup_schedule.hpp"
+#include "src/bin/hansad/card_report.hpp"
 #include "src/bin/hansad/config_changes.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/image_fetcher.hpp"
@@ -95,6 +96,7 @@ struct Daemon::Parts {
   std::unique_ptr<FailedInvariants> failed_invariants;
   std::mutex volumes_mutex;  // held by the backend's threads while they use `volume_service`, which they outlive
   std::unique_ptr<Backend> backend;
+  std::unique_ptr<CardReport> card_report;
   std::unique_ptr<staging::BackendFolders> folders;
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
   Proxies proxies;

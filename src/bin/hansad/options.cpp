@@ -78,6 +78,7 @@ BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_fi
   if (config.backend.offer_modules) settings.module_paths = config.backend.module_paths;
   for (const auto& label : config.labels) {
     if (label.starts_with("path:/")) settings.shared_paths.push_back(label.substr(label.find('/')));
+    if (label.starts_with("cuda=")) settings.cuda = parse_cuda_version(label.substr(label.find('=') + 1));
   }
   settings.takes_images = config.images.enabled;
   settings.run_as = config.backend.run_as;

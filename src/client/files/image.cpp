@@ -152,7 +152,7 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) 
   return gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
 }
 
-static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack) {
+static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, const std::string& site = {}) {
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(label);
@@ -160,13 +160,13 @@ static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack) {
   if (!quote) return quote.error().kind != ErrorKind::refused;
   const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");
   return std::any_of(lines.begin(), lines.end(), [&](const nlohmann::json& line) {
-    return text_of(line, "reason_code") != to_word(lack) &&
+    return (site.empty() || text_of(line, "site") == site) && text_of(line, "reason_code") != to_word(lack) &&
            text_of(line, "reason_code") != to_word(ReasonCode::label_missing);
   });
 }
 
-bool runs_images(Daemon& daemon) {
-  return !is_older_than_images(daemon) && some_site_has(daemon, mounts_images_label, ReasonCode::images_not_run);
+bool runs_images(Daemon& daemon, const std::string& site) {
+  return !is_older_than_images(daemon) && some_site_has(daemon, mounts_images_label, ReasonCode::images_not_run, site);
 }
 
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch) {

@@ -11,8 +11,8 @@ namespace hansa::client {
 // Replaces the fields "image" of a job by volumes. For a quote no layer is fetched.
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
 
-// Whether any site of the federation runs jobs in images.
-bool runs_images(Daemon& daemon);
+// Whether that site runs jobs in images. Without a site, whether any of the federation does.
+bool runs_images(Daemon& daemon, const std::string& site = {});
 
 // Steps share their job's container, so what the script's srun lines ask of it holds for the job, if a site can do it.
 // An #SBATCH line that no site can honour is left out, like any other.

@@ -1,6 +1,7 @@
 #include <cstdio>
 
 #include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_use.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/job_facts.hpp"
 #include "src/client/text/json_read.hpp"
@@ -22,6 +23,21 @@ static void print_efficiency(const nlohmann::json& job) {
               percent(used_mib, asked_mib), asked_mib);
 }
 
+static void print_samples(const nlohmann::json& summary, bool is_running) {
+  const auto print_figure = [](const std::string& label, const nlohmann::json& figures, double unit, const char* sign) {
+    if (!figures.empty())
+      std::printf("%s: %.2f%s mean, %.2f%s peak\n", label.c_str(), number_of(figures, "mean") / unit, sign,
+                  number_of(figures, "peak") / unit, sign);
+  };
+  if (is_running) print_figure("CPU Load", object_of(summary, "cpu_percent"), 1, "%");
+  if (is_running) print_figure("Memory", object_of(summary, "memory_bytes"), 1 << 20, " MB");
+  for (int number = 0; const auto& card : list_of(summary, "accelerators")) {
+    const auto name = "GPU " + std::to_string(number++);
+    print_figure(name + " Utilization", object_of(card, "load_percent"), 1, "%");
+    print_figure(name + " Memory", object_of(card, "memory_bytes"), 1 << 20, " MB");
+  }
+}
+
 Outcome alias_seff(Context& context, const Args& args) {
   if (args.words.size() != 1) return usage_error("name one job");
   if (auto named = check_jobs(args.words); !named) return named.error();
@@ -37,6 +53,7 @@ Outcome alias_seff(Context& context, const Args& args) {
   line("Nodes", job_fact("NNodes", *job));
   line("Cores per node", text_of(object_of(*job, "request"), "cores_per_node"));
   has_run(*job) ? print_efficiency(*job) : print("Efficiency is measured when a job or a task has run to its end.\n");
+  print_samples(object_of(use_of_job(context.daemon, *job), "summary"), !has_run(*job));
   return 0;
 }
 

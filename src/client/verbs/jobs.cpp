@@ -11,6 +11,7 @@
 #include "src/client/command/local_users.hpp"
 #include "src/client/jobs/checkpoint_text.hpp"
 #include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_use.hpp"
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
@@ -230,6 +231,8 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   if (number_of(job, "array_tasks_waiting") > 0)
     add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
+  for (const auto& [label, text] : use_lines(object_of(job, "use")))
+    table.rows.push_back({Cell(label, Colour::faint), Cell(text)});
   add_line(table, N_("kept until"), show_time(text_of(job, "results_kept_until"), ""));
   add_cost(table, object_of(job, "cost"), object_of(job, "request"));
   for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
@@ -290,9 +293,15 @@ Outcome run_job(Context& context, const Args& args) {
   if (auto named = check_jobs(args.words); !named) return named.error();
   const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front())});
   if (!reply) return reply.error();
-  if (args.has("json")) return print(reply->body + "\n"), 0;
   auto job = parse_answer(reply->body);
   if (!job) return job.error();
+  const auto use = use_of_job(context.daemon, *job);
+  if (args.has("json")) {
+    auto whole = nlohmann::ordered_json::parse(reply->body);
+    if (!use.empty()) whole["use"] = use;
+    return print((use.empty() ? reply->body : whole.dump()) + "\n"), 0;
+  }
+  (*job)["use"] = use;
   const auto tasks = has_run(*job) ? Result<std::map<int, nlohmann::json>>(std::map<int, nlohmann::json>{})
                                    : tasks_of(context.daemon, *job);
   if (!tasks) return tasks.error();

@@ -92,6 +92,20 @@ std::vector<Cell> pool_row(const nlohmann::json& pool) {
           Cell::number(format_span(number_of(pool, "age_s")))};
 }
 
+// "80 GiB, CUDA 12.2"
+std::string card_facts_text(const nlohmann::json& pool) {
+  const auto size = text_of(pool, "accelerator_gb"), cuda = text_of(pool, "cuda");
+  return (size.empty() ? "" : size + " GiB") + (size.empty() || cuda.empty() ? "" : ", ") +
+         (cuda.empty() ? "" : "CUDA " + cuda);
+}
+
+// Only where a pool has measured its accelerators.
+void add_card_facts(const nlohmann::json& pools, Table& table) {
+  if (std::all_of(pools.begin(), pools.end(), [](const auto& pool) { return card_facts_text(pool).empty(); })) return;
+  if (!table.header.empty()) table.header.emplace_back(N_("EACH CARD"));
+  for (std::size_t i = 0; i < pools.size(); ++i) table.rows[i].emplace_back(card_facts_text(pools[i]));
+}
+
 // A peer that this site knows by name alone, as after its start.
 std::vector<Cell> unheard_row(const nlohmann::json& site) {
   return {Cell(site.is_string() ? site.get<std::string>() : "?"),
@@ -132,6 +146,7 @@ Outcome show(Context& context, const Args& args, const Listing& listing) {
   if (!answer) return answer.error();
   Table table{.header = args.has("noheader") ? std::vector<std::string>{} : listing.header, .rows = {}};
   for (const auto& item : list_of(*answer, listing.list)) table.rows.push_back(listing.row(item));
+  add_card_facts(list_of(*answer, listing.list), table);
   for (const auto& site : list_of(*answer, "not_heard")) table.rows.push_back(unheard_row(site));
   print(table.text(context.coloured));
   for (const auto& item : list_of(*answer, listing.list)) complain_of_closed_port(item);

@@ -67,6 +67,12 @@ const Option reclaim_options[] = {
     json_option,
     help_option,
 };
+const Option check_options[] = {
+    {"image", 0, "IMAGE", N_("an image with the vendor's toolkit, such as CANN or ROCm; NVIDIA needs none")},
+    {"wait", 0, "TIME", N_("how long each job may wait for room in its pool (default: 2m)")},
+    json_option,
+    help_option,
+};
 const Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
@@ -437,6 +443,10 @@ const Verb site_verbs[] = {
     {"reclaim", N_("take a pool back from reclaimable jobs (operators)"), "[options] POOL",
      "  hansa reclaim a100\n  hansa reclaim --for 2d a100\n  hansa reclaim --end a100\n", reclaim_options, run_reclaim,
      Words::anywhere, N_("Each job gets its notice once it has had its least run. Firm jobs stay.\n")},
+    {"check", N_("prove with real guest jobs that this site's pools and accelerators work (operators)"),
+     "[options] [POOL...]", "  hansa check\n  hansa check --image oci-archive:cann.tar 910b\n", check_options,
+     run_check, Words::anywhere,
+     N_("Each job loads the vendor's library, counts its cards, and checks a small computation or copy.\n")},
     {"drain", N_("stop accepting guests and new work at this site, now or at a planned time (operators)"), "[options]",
      "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n",
      drain_options, run_drain, Words::anywhere,

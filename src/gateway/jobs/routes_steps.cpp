@@ -1,10 +1,11 @@
-// The steps of a job, and signals to it.
+// The steps of a job, its use, and signals to it.
 #include <nlohmann/json.hpp>
 
 #include "messages/requests.hpp"
 #include "messages/run_files.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_job.hpp"
+#include "src/api/json_use.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
@@ -62,6 +63,15 @@ void list_steps(const RouteContext& context, HttpRequest request, const PathArgu
   if (context.run_files == nullptr) return respond(no_steps_here());
   context.run_files->list_steps(request.caller, *job, [respond = std::move(respond)](const Result<RunSteps>& steps) {
     respond(steps ? show_steps(*steps) : problem(steps.error()));
+  });
+}
+
+void show_use(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
+  const auto job = read_job_name(arguments.front(), context.site);
+  if (!job) return respond(problem(job.error()));
+  if (context.run_files == nullptr) return respond(no_steps_here());
+  context.run_files->read_use(request.caller, *job, [respond = std::move(respond)](const Result<RunUse>& use) {
+    respond(use ? HttpResponse{.body = to_text(use_json(*use))} : problem(use.error()));
   });
 }
 

@@ -148,6 +148,11 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->request.home.edit().folder.clear();
     form->request.bundle_bytes = 0;
   }
+  if (form->as_guest) {
+    auto& home = form->request.home.edit();
+    home.family_only = true;
+    home.runs_as_account = home.in_place = false;
+  }
   if (is_platform_user(form->request.user)) limit_organisation_job(reading.limits.platform, *form, parsed.notes);
   settle_software(value.contains("needs") && value["needs"].contains("modules"), *form);
   // What a job at another site passes on has left home already.

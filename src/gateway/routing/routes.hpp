@@ -22,6 +22,7 @@
 #include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/files/upload_parts.hpp"
 #include "src/gateway/http/http.hpp"
+#include "src/gateway/site/card_access.hpp"
 
 namespace hansa {
 class ImageAccess;
@@ -50,6 +51,7 @@ struct RouteContext {
   std::uint64_t bundle_files_max = 0;
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;
+  CardAccess cards = {};
   VolumeHandler* volumes = nullptr;
   TokenBook* tokens = nullptr;  // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};

@@ -5,17 +5,10 @@
 namespace hansa {
 namespace {
 
-// An end that the batch system says again a little differently is the same.
-constexpr Duration same_end = std::chrono::seconds(5);
-
 // A brief run takes no longer.
 constexpr Duration brief = std::chrono::seconds(3);
 // Of `ahead_max`: so many runs may stand in the batch system's line behind brief ones.
 constexpr std::size_t brief_factor = 8;
-
-bool is_same_end(Instant a, Instant b) {
-  return a > b ? a - b < same_end : b - a < same_end;
-}
 
 // What occupies units until `end`, whatever it is.
 Shared<JobRequest> until(Instant end, Instant now) {
@@ -79,7 +72,7 @@ void BatchPlanner::learn(const LoadReported& load, Instant now) {
   outlooks_ = load.pools;
   reserved_later_ = load.reserved_later;
   for (const auto& outlook : outlooks_) timetable_.set_limits(outlook.pool, outlook.limits);
-  learn_foreign(load, now);
+  timetable_.learn(load, now);
   learn_running(load, now);
   learn_waiting(load, now);
   learn_owners(load);
@@ -104,7 +97,6 @@ void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) 
   timetable_.take_loans_of(former);
   if (shares_ != nullptr) timetable_.follow_shares(*shares_);
   timetable_.close_nodes(closed_);
-  foreign_.clear();
   for (auto& [run, handed] : handed_) {
     if (handed.stand == Stand::in_line) {
       stand_in_line(run, handed);
@@ -118,25 +110,6 @@ void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) 
 NodeResources BatchPlanner::overhead_in(const std::string& pool) const {
   const auto found = std::ranges::find(pools(), pool, &Pool::name);
   return found == pools().end() ? NodeResources{} : found->sizing.overhead;
-}
-
-void BatchPlanner::learn_foreign(const LoadReported& load, Instant now) {
-  std::set<RunKey> there;
-  for (const auto& use : load.uses) {
-    if (!use.foreign) continue;
-    there.insert(use.run);
-    const auto known = foreign_.find(use.run);
-    if (known != foreign_.end() && known->second.allocation == use.allocation &&
-        is_same_end(known->second.end, use.end))
-      continue;
-    foreign_[use.run] = {use.allocation, use.end};
-    timetable_.occupy_for_others(use.run, use.allocation, std::max(now, use.end));
-  }
-  std::erase_if(foreign_, [&](const auto& entry) {
-    if (there.contains(entry.first)) return false;
-    timetable_.remove(entry.first);
-    return true;
-  });
 }
 
 void BatchPlanner::learn_running(const LoadReported& load, Instant now) {

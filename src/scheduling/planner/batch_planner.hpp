@@ -79,14 +79,9 @@ class BatchPlanner final : public Planner {
     Allocation allocation;  // where it was planned, and later where it runs
     Instant end = end_of_time;
   };
-  struct Foreign {
-    Allocation allocation;
-    Instant end;
-  };
 
   void replace_pools(const std::vector<Pool>& offered, Instant now);
   NodeResources overhead_in(const std::string& pool) const;
-  void learn_foreign(const LoadReported& load, Instant now);
   void learn_running(const LoadReported& load, Instant now);
   void learn_waiting(const LoadReported& load, Instant now);
   void learn_owners(const LoadReported& load);
@@ -106,7 +101,6 @@ class BatchPlanner final : public Planner {
   const ShareOrder* shares_ = nullptr;
   std::map<RunKey, QueueEntry> waiting_;
   std::map<RunKey, Handed> handed_;
-  std::map<RunKey, Foreign> foreign_;
   std::set<std::string> brief_kinds_;
   std::vector<LoadReported::Outlook> outlooks_;
   std::vector<LoadReported::Reserved> reserved_later_;

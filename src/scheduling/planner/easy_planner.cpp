@@ -104,6 +104,23 @@ void EasyPlanner::occupy_for_others(const RunKey& key, const Allocation& allocat
   states_[pool].promise.reset();
 }
 
+void EasyPlanner::learn(const LoadReported& load, Instant now) {
+  // A batch system tells the same end a little differently each time.
+  const auto is_same_end = [](Instant a, Instant b) {
+    return std::max(a, b) - std::min(a, b) < std::chrono::seconds(5);
+  };
+  auto gone = std::exchange(foreign_, {});
+  for (const auto& use : load.uses) {
+    if (!use.foreign) continue;
+    const auto known = gone.extract(use.run);
+    const bool is_known =
+        known && known.mapped().allocation == use.allocation && is_same_end(known.mapped().end, use.end);
+    foreign_[use.run] = is_known ? known.mapped() : use;
+    if (!is_known) occupy_for_others(use.run, use.allocation, std::max(now, use.end));
+  }
+  for (const auto& [key, use] : gone) remove(key);
+}
+
 void EasyPlanner::set_limits(const std::string& pool_name, const std::vector<PoolLimit>& limits) {
   const auto pool = pool_index(pool_name);
   if (pool == no_pool || ledgers_[pool].quota().limits == limits) return;

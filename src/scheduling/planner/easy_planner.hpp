@@ -51,6 +51,8 @@ class EasyPlanner final : public Planner, public LoanPlanner {
               Instant since) override;
   // Units that others than this site's runs take, until remove(). They do not count against the pool's limits.
   void occupy_for_others(const RunKey& key, const Allocation& allocation, Instant end);
+  // Follows the foreign uses alone.
+  void learn(const LoadReported& load, Instant now) override;
   void close_nodes(const std::vector<ClosedNodes>& closed) override;
   bool has_closed_nodes(const std::string& pool) const;
   void set_limits(const std::string& pool_name, const std::vector<PoolLimit>& limits);
@@ -282,7 +284,8 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   Instant now_{};               // of the last call
   WaitingLine line_;
   std::unordered_map<RunKey, Under, RunHash> running_;  // looked up only, never walked
-  std::map<RunKey, Shared<JobRequest>> growing_;        // of those that wait
+  std::map<RunKey, LoadReported::Use> foreign_;
+  std::map<RunKey, Shared<JobRequest>> growing_;  // of those that wait
   Lending lending_;
   std::map<RunKey, Claim> claims_;
   std::map<BidId, Hold> holds_;

@@ -1,6 +1,7 @@
 #include "src/scheduling/planner/pool_ledger.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "hansa/invariant.hpp"
@@ -119,13 +120,17 @@ bool PoolLedger::has_room(const Shape& shape) const {
   return fitting >= shape.nodes && quota_.allows(quota_use_ + PoolUse::of(shape));
 }
 
+// Within the smallest aligned group that has enough free, such as 4 to 7: neighbours share a switch or a socket.
 NodeShare PoolLedger::share_on(std::uint32_t node, std::uint32_t accelerators) const {
   NodeShare share{.node = node};
   const auto& users = nodes_[node].users;
-  for (std::uint32_t i = 0; i < users.size() && share.accelerators.size() < accelerators; ++i) {
-    if (users[i] == 0) share.accelerators.push_back(i);
+  for (std::size_t group = std::bit_ceil(std::max(1u, accelerators));; group *= 2) {
+    for (std::uint32_t i = 0; i < users.size() && share.accelerators.size() < accelerators; ++i) {
+      if (i % group == 0) share.accelerators.clear();
+      if (users[i] == 0) share.accelerators.push_back(i);
+    }
+    if (share.accelerators.size() == accelerators || group >= users.size()) return share;
   }
-  return share;
 }
 
 CommitmentId PoolLedger::take(Allocation allocation, Instant end, bool foreign) {

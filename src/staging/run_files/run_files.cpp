@@ -133,6 +133,20 @@ void RunFiles::steps(const RunKey& run, const SiteName& host, StepsAnswer answer
   ask_about_steps(host, StepsGet{.request = 0, .run = run, .with_ended = true}, std::move(answer));
 }
 
+// `hansa job` asks this on the side, so it must not wait long for a host.
+void RunFiles::use(const RunKey& run, const SiteName& host, AnswerTo<RunUse> answer) {
+  constexpr std::chrono::seconds patience(2);
+  if (host == options_.self)
+    return files_.ask_for<RunUse>(
+        {patience, timeout_.error}, [this, run] { return folders_.use_of(run); }, std::move(answer),
+        directory_.holder_of_run(run));
+  ask(host, StepsGet{.run = run, .wants_use = true}, patience, [answer = std::move(answer)](Result<BulkMessage> reply) {
+    if (!reply.ok()) return answer(reply.error());
+    const auto* data = std::get_if<StepsData>(&*reply);
+    answer(data != nullptr ? Result<RunUse>(*data->use) : corrupt(ReasonCode::host_answer_wrong));
+  });
+}
+
 void RunFiles::signal(const RunKey& run, const SiteName& host, const RunSignal& signal,
                       std::function<void(Status)> answer) {
   ask_about_steps(host, SignalSend{.request = 0, .run = run, .signal = signal},
@@ -185,7 +199,8 @@ void RunFiles::on_get(const SiteName& from, const FileGet& get) {
 }
 
 void RunFiles::on_get(const SiteName& from, const StepsGet& get) {
-  serve(from, get, steps_, work_for(get));
+  if (!get.wants_use) return serve(from, get, steps_, work_for(get));
+  serve(from, get, files_, [this, get] { return StepsData{.request = get.request, .use = folders_.use_of(get.run)}; });
 }
 
 void RunFiles::on_get(const SiteName& from, const SignalSend& get) {

@@ -33,6 +33,8 @@ class RunFiles {
             PageAnswer answer);
   void read(const RunKey& run, const SiteName& host, const std::vector<FileSlice>& slices, SlicesAnswer answer);
   void steps(const RunKey& run, const SiteName& host, StepsAnswer answer);
+  // An older host has no samples.
+  void use(const RunKey& run, const SiteName& host, AnswerTo<RunUse> answer);
   void signal(const RunKey& run, const SiteName& host, const RunSignal& signal, std::function<void(Status)> answer);
 
   // From peers. Only the origin of a run is answered about it.

@@ -21,7 +21,8 @@ function valueTicks(most: number): number[] {
 
 // At round times of the reader's day.
 function timeTicks(begin: number, end: number, most: number): number[] {
-  const step = ([5, 10, 15, 30, 60, 120, 180, 360].find((each) => each * minute * most >= end - begin) ?? 720) * minute;
+  const least = (end - begin) / most / minute;
+  const step = ([1, 5, 10, 15, 30, 60, 120, 180, 360].find((each) => each >= least) ?? Math.ceil(least / 720) * 720) * minute;
   const zone = new Date(end).getTimezoneOffset() * minute;
   const first = Math.ceil((begin - zone) / step) * step + zone;
   return Array.from({ length: Math.floor((end - first) / step) + 1 }, (_, i) => first + i * step);
@@ -37,12 +38,18 @@ function stretchesOf(points: Point[]): Point[][] {
   return stretches;
 }
 
-// `limit`: what the count can reach, if that is known.
-export function Chart({ title, points, limit = 0 }: { title: string; points: Point[]; limit?: number }) {
+interface ChartProps {
+  title: string;
+  points: Point[];
+  limit?: number; // what the count can reach, if that is known
+  isOfRun?: boolean; // its points have no gaps, however far apart they are
+}
+
+export function Chart({ title, points, limit = 0, isOfRun = false }: ChartProps) {
   const { box, width } = useWidth();
   const [pointed, point] = useState<Point>();
   const end = Math.max(Date.now(), points.at(-1)?.at ?? 0);
-  const begin = Math.min(end - 30 * minute, points[0]?.at ?? end);
+  const begin = Math.min(end - (isOfRun ? 5 : 30) * minute, points[0]?.at ?? end);
   const most = Math.max(0, ...points.map((each) => each.value));
   const values = valueTicks(Math.max(most, limit));
   const [right, bottom] = [width - margin.right, height - margin.bottom];
@@ -53,6 +60,7 @@ export function Chart({ title, points, limit = 0 }: { title: string; points: Poi
   const nearest = (left: number) =>
     points.reduce((best, each) => (Math.abs(x(each.at) - left) < Math.abs(x(best.at) - left) ? each : best), points[0]);
   const summary = t("chart", amount(points.at(-1)?.value ?? 0), amount(most));
+  const spansDays = end - begin > 2 * 1440 * minute;
   const marked = pointed ?? points.at(-1);
   return (
     <figure class="chart">
@@ -74,15 +82,15 @@ export function Chart({ title, points, limit = 0 }: { title: string; points: Poi
               </text>
             </g>
           ))}
-          {timeTicks(begin, end, (right - margin.left) / 60).map((at) => (
+          {timeTicks(begin, end, Math.max(1, (right - margin.left) / (spansDays ? 130 : 60))).map((at) => (
             <g class="time-tick">
               <path d={`M${x(at) + 0.5} ${bottom}v5`} />
               <text x={x(at)} y={bottom + 19}>
-                {clock(at)}
+                {spansDays ? moment(at) : clock(at)}
               </text>
             </g>
           ))}
-          {stretchesOf(points).map((stretch) => (
+          {(isOfRun ? [points] : stretchesOf(points)).map((stretch) => (
             <g>
               <path class="area" d={area(stretch)} />
               <path class="line" d={`M${line(stretch)}`} />

@@ -10,6 +10,7 @@ import { amount, budgetName, bytes, cost, moment, payersParts, retold, sentence,
 import type { Bid, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
+import { JobUse } from "./job_use";
 import { Log } from "./log";
 import { Phases, TaskCounts } from "./phases";
 import { Ports } from "./ports";
@@ -168,6 +169,7 @@ export function JobScreen({ id }: { id: string }) {
               <Results job={job} entries={entries} whyNone={whyNone} />
             </div>
           )}
+          <JobUse job={job} />
           <Placement {...answer.value} />
         </>
       )}

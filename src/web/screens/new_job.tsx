@@ -113,7 +113,7 @@ function Order({ job, budget, tasks, bid, limit }: Offered & Reading & { bid?: B
 function Form({ draft }: { draft: Draft }) {
   const { script, originalBase64, archive } = draft;
   const [isSending, setSending] = useState(false);
-  const ofCard = ["gpu", "cpus", "mem"];
+  const ofCard = ["gpu", "gpu-memory", "cpus", "mem"];
   const [hasMore] = useState(moreFields.some((field) => !ofCard.includes(field.option) && option(script, field.option)));
   const question = `${Boolean(archive)} ${script}`;
   const ask = () => offersFor(script, archive);

@@ -481,6 +481,15 @@ class Drains(State):
         return self.get("status")["draining"]
 
 
+class Checks(State):
+    def change(self):
+        self.call("note_check", "cpu", query="?passed=false")
+        wait_until(self.look, "status warns")
+
+    def look(self):
+        return "failed its last check" in json.dumps(self.get("status"))
+
+
 def name_of(state):
     return re.sub(r"(?<=.)([A-Z])", r" \1", type(state).__name__).lower()
 

@@ -1,12 +1,8 @@
 """A session stops when it is idle, and at no other time."""
-import os
 import unittest
-from pathlib import Path
 
 from fixtures import AtHome
 
-# Device 0 is idle, device 1 works, and device 2 can't be measured.
-NVIDIA_SMI = '#!/bin/sh\ncase $1 in --id=0) echo 0;; --id=1) echo 87;; --id=*) echo "[N/A]";; esac\n'
 TERMINAL = """exec python3 -uc '
 import os, pty, time
 pid, terminal = pty.fork()
@@ -17,19 +13,12 @@ while True: {}'"""
 class IdleSessions(AtHome):
     POOLS = ("name=cpu,nodes=1,cpus=12,memory_gb=8", "name=gpu,model=a100,nodes=1,accelerators=3,cpus=3,memory_gb=8")
 
-    @classmethod
-    def configure(cls):
-        tool = Path(cls.sites.away.folder, "nvidia-smi")
-        tool.write_text(NVIDIA_SMI)
-        tool.chmod(0o755)
-        os.environ["PATH"] = f"{tool.parent}:{os.environ['PATH']}"
-
     def start(self, script, options="--idle 4s"):
         return self.me.sbatch(script, f"--sites away -p cpu {options}")
 
     def test_only_the_sessions_without_work_input_or_changes_stop_after_a_warning(self):
-        on_gpus = [self.start("echo device $CUDA_VISIBLE_DEVICES; sleep 600", "--idle 4s --gpus 1") for _ in range(3)]
         kept = {"a batch job": self.start("sleep 600", ""),
+                "a card that can't be measured": self.start("sleep 600", "--idle 4s --gpus 1"),
                 "never": self.start("sleep 600", "--idle never"),
                 "detached work": self.start("env -i setsid sh -c 'while :; do :; done' & sleep 600"),
                 "typing": self.start(TERMINAL.format('os.write(terminal, b"a\\n"); time.sleep(0.5)')),
@@ -46,9 +35,6 @@ class IdleSessions(AtHome):
         self.assertEqual(self.home.state(silent), "COMPLETED")
         self.assertIn("stopped after 4 s without input or work", self.me.shell(f"hansa job {silent}"))
         self.assertEqual({name: self.home.state(job) for name, job in kept.items()}, dict.fromkeys(kept, "RUNNING"))
-        by_device = {self.me.shell(f"hansa logs {job} | grep ^device"): job for job in on_gpus}
-        self.home.wait_for(by_device.pop("device 0"), "COMPLETED")
-        self.assertEqual([self.home.state(job) for job in by_device.values()], ["RUNNING"] * 2)
 
 
 if __name__ == "__main__":

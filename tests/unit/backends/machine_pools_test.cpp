@@ -39,7 +39,7 @@ class MachinePools : public ::testing::Test {
   }
 
   const test::TemporaryFolder root;
-  const SurveyPlace place{root.path(), root.path()};
+  const CardPlace place{root.path(), root.path()};
   ProcessSettings own;
 };
 

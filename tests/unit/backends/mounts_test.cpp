@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "hansa/types/mount_path.hpp"
-#include "src/backends/accelerators/cdi_spec.hpp"
+#include "src/backends/shared/accelerators/cdi_spec.hpp"
 #include "src/backends/shared/account.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/wrapper/cards/cdi_devices.hpp"
@@ -44,7 +44,7 @@ class Mounts : public ::testing::Test {
   Mounts() {
     for (const auto* name : {"/image/usr/lib", "/work", "/scratch", "/cdi"})
       std::filesystem::create_directories(top_ + name);
-    spec_.mounts.cdi = {.folders = {top_ + "/cdi"}, .words = {"nvidia"}};
+    spec_.cards.cdi = {.folders = {top_ + "/cdi"}, .words = {"nvidia"}};
   }
   ~Mounts() override { std::filesystem::remove_all(top_); }
 
@@ -121,7 +121,7 @@ TEST_F(Mounts, TheOnlyKindOfAMachineGivesTheJobsDevicesAlone) {
 TEST_F(Mounts, AMissingDeviceOrABrokenSpecificationIsNamed) {
   EXPECT_EQ(add_cdi_devices("0", spec_), "");
   put("/cdi/npu.json", cdi_as_json);
-  spec_.mounts.cdi.kind = "made.up/npu";
+  spec_.cards.cdi.kind = "made.up/npu";
   EXPECT_NE(add_cdi_devices("0,2", spec_).find("device 2"), std::string::npos);
   put("/cdi/npu.json", "kind: x\r\ndevices: ]\r\n");
   EXPECT_NE(add_cdi_devices("0", spec_).find("npu.json: line 2"), std::string::npos);

@@ -92,6 +92,10 @@ class FakeRunFiles final : public RunFilesHandler {
     answer(std::move(read));
   }
 
+  void read_use(const Caller&, const JobName&, std::function<void(Result<RunUse>)> answer) override {
+    const UseSample sample{.at_s = 2, .cpu_percent = 95, .memory_mib = 300, .cards = {{87, 4'000}, {}}};
+    answer(RunUse{{{90, 95}, {280, 300}, {{"A100", 81'920, {80, 87}, {3'000, 4'000}}, {}}}, sample, {sample}});
+  }
   void list_steps(const Caller&, const JobName&, std::function<void(Result<RunSteps>)> answer) override {
     answer(RunSteps{{.number = 0, .name = "solver", .nodes = "n[1-2]", .tasks = 4, .cores = 8, .started = {}}});
   }

@@ -10,6 +10,7 @@
 #include "src/backends/kubernetes/cluster/pod_size.hpp"
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
 #include "src/os/replace_file.hpp"
 
 namespace hansa::kubernetes {
@@ -148,12 +149,27 @@ Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
   return found;
 }
 
+// By the labels of NVIDIA's GPU Feature Discovery. A size that the operator has declared stays.
+static void measure_cards(const ClusterFacts& facts, PodPool& pool) {
+  if (!facts.nodes || !pool.resource.starts_with("nvidia.com/")) return;
+  CardFacts weakest;
+  for (const auto& [name, node] : *facts.nodes) {
+    const auto driver = node.label("nvidia.com/cuda.driver-version.major");
+    if (is_node_of(pool, node))
+      add_card({std::strtoull(node.label(pool.resource + ".memory").c_str(), nullptr, 10),
+                cuda_of_driver(driver.empty() ? node.label("nvidia.com/cuda.driver.major") : driver)},
+               weakest);
+  }
+  pool.pool.card = {pool.pool.card.memory_mib > 0 ? pool.pool.card.memory_mib : weakest.memory_mib, weakest.cuda};
+}
+
 Result<FoundPools> PoolFinder::find_in(const ClusterFacts& facts) {
   auto found = declared_.empty() ? discover(facts) : complete_pools(declared_, settings_);
   if (!found) return found;
   for (auto& each : found->pools) {
     if (sidecars_.contains(each.pool.name)) each.admitted_sidecars = sidecars_.at(each.pool.name);
     size_pool(facts, each);
+    measure_cards(facts, each);
   }
   return found;
 }

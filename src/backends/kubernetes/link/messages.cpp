@@ -39,6 +39,7 @@ std::string Report::to_text(std::int64_t clock_us) const {
   out.add("terminating", is_terminating);
   out.add("status", status);
   out.add("steps", steps_as_text(steps));
+  out.add("use", use);
   out.add("lacks_room", lacks_room);
   out.add("idle", is_idle);
   return out.text();
@@ -54,6 +55,7 @@ Report Report::from(const FieldText& in) {
           .is_terminating = in.number("terminating") != 0,
           .status = std::string(in.find("status").substr(0, small_file_bytes_max)),
           .steps = steps_in_text(in.find("steps")),
+          .use = std::string(in.find("use").substr(0, small_file_bytes_max)),
           .lacks_room = in.number("lacks_room") != 0,
           .is_idle = in.number("idle") != 0};
 }

@@ -49,6 +49,7 @@ struct Report {
   bool is_terminating = false;  // Kubernetes ends the pod: the job is dead within its grace and `ending_margin_us`
   std::string status;           // once ended: the wrapper's RunStatus; empty: the job's container was killed
   RunSteps steps;
+  std::string use = {};     // the wrapper's file (use_file.hpp)
   bool lacks_room = false;  // of a filler: the claim is full
   bool is_idle = false;     // runs neither the script nor a task, so it owes no shard
 

@@ -10,6 +10,7 @@
 
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/kubernetes/pod/view_files.hpp"
+#include "src/backends/shared/accelerators/use_file.hpp"
 #include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -133,6 +134,7 @@ void Agent::exchange(Channel& channel) {
     if (eventfd_t count = 0; ::eventfd_read(report_changed_.get(), &count) == 0 || boottime_us() >= report_at) {
       std::unique_lock lock(mutex_);
       report_.steps = steps_in_text(read_file_at(control_.get(), "steps", Channel::piece_bytes).value_or(""));
+      report_.use = read_file_at(control_.get(), use_file, small_file_bytes_max).value_or("");
       const auto report = report_.to_text(boottime_us());
       lock.unlock();
       if (!channel.send(report)) return;

@@ -45,6 +45,8 @@ void leave_view_to_kubelet(RunSpec& spec) {
   std::error_code ignored;  // the wrapper says that it can't enter it
   std::filesystem::create_directories(spec.start_folder, ignored);
   spec.mounts = {.entrypoint = spec.mounts.entrypoint};
+  spec.cards.are_given = true;
+  spec.cards.must_be_unused = false;  // a cluster may share or divide its cards
   spec.launch.image_workdir.reset();
   spec.launch.is_root_inside = spec.launch.writes_image = {};
 }

@@ -16,9 +16,13 @@ namespace hansa {
 static constexpr std::string_view task_prolog = R"(#!/bin/sh
 echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
 echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"
+for node in $SLURM_HANSA_NODE_CARDS; do
+  [ "${node%=*}" != "$SLURMD_NODENAME" ] || of_node=${node#*=}
+done
+[ -z "$SLURM_JOB_GPUS" ] || of_node=
 for name in $SLURM_HANSA_DEVICE_VARIABLES; do
   eval "given=\$$name"
-  [ -n "$given" ] || echo "export $name=${CUDA_VISIBLE_DEVICES:-${SLURM_STEP_GPUS:--1}}"
+  [ -n "$given" ] || echo "export $name=${CUDA_VISIBLE_DEVICES:-${SLURM_STEP_GPUS:-${of_node:--1}}}"
 done
 if [ "$SLURM_PROCID" = 0 ] && [ -w "$SLURM_HANSA_STEP_FILE" ]; then
   cores=$((SLURM_CPUS_ON_NODE * SLURM_STEP_NUM_NODES))

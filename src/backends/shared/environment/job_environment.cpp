@@ -29,7 +29,8 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name == "HANSA_NOTICE" || name == "HANSA_IMAGE" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
+           name == "HANSA_NOTICE" || name == "HANSA_IMAGE" || name == "HANSA_GPU_IDS" ||
+           name == "SLURM_HANSA_NODE_CARDS" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
            name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
            name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
            (name.starts_with("BASH_FUNC_") && (variable.second.find("/.commands/") != std::string::npos ||

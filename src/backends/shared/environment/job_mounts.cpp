@@ -193,12 +193,6 @@ class MountChoice {
     const auto& pool = command_.allocation.pool;
     for (const auto& path : values_for_pool(own_.image_paths, pool))
       mounts_.drivers.push_back({path_is_within(path, "/dev") ? Bind::writable : Bind::read_only, path, path});
-    if (command_.allocation.per_node.accelerators == 0) return;
-    mounts_.cdi.folders = own_.cdi_folders;
-    for (const auto& kind : values_for_pool(own_.cdi_kinds, pool)) mounts_.cdi.kind = kind;
-    for (const auto word : vendor_of(place_.model).words) {
-      if (!word.empty()) mounts_.cdi.words.emplace_back(word);
-    }
   }
 
   const BackendSettings& settings_;

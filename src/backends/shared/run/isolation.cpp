@@ -19,7 +19,6 @@ void RunIsolation::add_to(FieldText& out) const {
   for (const auto& [name, member] : isolation_switches) out.add(name, this->*member);
   out.add("network", static_cast<std::int64_t>(network));
   out.add("call_filter", static_cast<std::int64_t>(call_filter));
-  out.add("vendor", vendor);
   out.add("guest", guest);
   for (const auto& range : reachable) out.add("reachable", range);
   out.add("network_helper", network_helper);
@@ -34,7 +33,6 @@ RunIsolation RunIsolation::from(const FieldText& in) {
                          .of_account = in.all("of_account"),
                          .read_only = in.all("read_only"),
                          .reachable = in.all("reachable"),
-                         .vendor = std::string(in.find("vendor")),
                          .guest = std::string(in.find("guest"))};
   for (const auto& [name, member] : isolation_switches) isolation.*member = in.number(name) != 0;
   return isolation;

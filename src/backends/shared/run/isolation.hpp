@@ -35,7 +35,6 @@ struct RunIsolation {
   std::vector<std::string> of_account = {};  // homes and sockets; hidden if they belong to the job's user
   std::vector<std::string> read_only = {};   // shown, also below what is hidden
   std::vector<std::string> reachable = {};   // as in GuestRights
-  std::string vendor = {};                   // of the accelerators in its own /dev; empty: it has none
   std::string guest = {};                    // "ana@wujiang", for GuestIds
 
   void add_to(FieldText& out) const;

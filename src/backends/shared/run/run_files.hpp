@@ -11,6 +11,7 @@
 //   status   how it ended; written once, by the wrapper, or by the daemon for a wrapper that was killed. Its room is
 //            reserved before the run starts, as the run may fill the disk
 //   steps    what srun started (src/os/step_log.hpp); written by the daemon when the run has ended
+//   use      what the run uses (use_file.hpp); rewritten by the wrapper for each sample
 //   stdout, stderr
 //
 // A wrapper is asked to end its run by SIGUSR1 (stop_request.hpp), which needs no room on a full disk.

@@ -26,9 +26,6 @@ void RunMounts::add_to(FieldText& out) const {
       for (const auto& field : {std::to_string(each.kind), each.source, each.path}) out.add(name, field);
     }
   }
-  for (const auto& folder : cdi.folders) out.add("cdi.folder", folder);
-  out.add("cdi.kind", cdi.kind);
-  for (const auto& word : cdi.words) out.add("cdi.word", word);
   out.add("mounts.layer", has_layer);
   for (const auto& word : entrypoint) out.add("mounts.entrypoint", word);
 }
@@ -43,7 +40,6 @@ RunMounts RunMounts::from(const FieldText& in) {
         (mounts.*member).push_back({static_cast<Bind::Kind>(kind), fields[at + 1], fields[at + 2]});
     }
   }
-  mounts.cdi = {.folders = in.all("cdi.folder"), .kind = std::string(in.find("cdi.kind")), .words = in.all("cdi.word")};
   mounts.has_layer = in.number("mounts.layer") != 0;
   mounts.entrypoint = in.all("mounts.entrypoint");
   return mounts;

@@ -23,13 +23,6 @@ struct Bind {
   bool operator==(const Bind&) const = default;
 };
 
-// Which specifications of the Container Device Interface describe a pool's accelerators.
-struct CdiChoice {
-  std::vector<std::string> folders = {};  // empty: the run has no accelerators
-  std::string kind = {};                  // "nvidia.com/gpu"; empty: found by `words`
-  std::vector<std::string> words = {};    // of the vendor
-};
-
 struct RunMounts {
   std::string image;    // its root folder; empty: the job sees the host's files
   std::string runtime;  // the path of bwrap or apptainer
@@ -39,7 +32,9 @@ struct RunMounts {
   std::vector<Bind> of_host;     // left out where the job's user does not find the source
   std::vector<Bind> drivers;     // devices and libraries for an image; they must exist
   std::vector<Bind> home_links;  // from the temporary home to what was brought from the user's
-  CdiChoice cdi;
+  // Folders that the wrapper adds to an image's cache of libraries, before and after the image's own.
+  std::vector<std::string> first_libraries;
+  std::vector<std::string> last_libraries;
 
   bool has_layer = false;               // above its image, into which it writes
   std::vector<std::string> entrypoint;  // of its image, if it asked for that

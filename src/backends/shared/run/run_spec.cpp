@@ -100,6 +100,7 @@ std::string RunSpec::to_text() const {
   out.add("hosts", hosts);
   out.add("account_home", account_home);
   isolation.add_to(out);
+  cards.add_to(out);
   mounts.add_to(out);
   limits.add_to(out);
   return out.text();
@@ -181,6 +182,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.results = in->all("result");
   spec.account_home = in->find("account_home");
   spec.isolation = RunIsolation::from(*in);
+  spec.cards = RunCards::from(*in);
   spec.mounts = RunMounts::from(*in);
   spec.limits = RunLimits::from(*in);
   return spec;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "src/backends/shared/run/isolation.hpp"
+#include "src/backends/shared/run/run_cards.hpp"
 #include "src/backends/shared/run/run_limits.hpp"
 #include "src/backends/shared/run/run_mounts.hpp"
 
@@ -53,6 +54,11 @@ struct RunView {
 
   // Processes, devices and network.
   RunIsolation isolation;
+  RunCards cards;
+  // The wrapper finds these on its node: devices that /dev must lack, and those that the job's user must be able to
+  // open.
+  std::vector<std::string> absent_devices;
+  std::vector<std::string> opened_devices;
   std::string hosts;  // further lines for its /etc/hosts
 
   // Limits.

@@ -11,7 +11,8 @@
 #include <utility>
 
 #include "hansa/types/sessions/workspace.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/backends/shared/accelerators/use_file.hpp"
+#include "src/backends/wrapper/use/sampler.hpp"
 
 namespace hansa {
 namespace {
@@ -57,15 +58,14 @@ bool Activity::has_worked() {
   return is_held_up || used_us * 20 >= looked_us_ - since_us || accelerators_are_busy();
 }
 
-// The tool is found by the wrapper's PATH, never by the job's.
+// A sample that is overdue says nothing: the vendor's tool may hang.
 bool Activity::accelerators_are_busy() const {
+  constexpr std::int64_t tool_patience_us = 10'000'000;
   if (spec_.variable("HANSA_GPUS") == "0") return false;
-  const auto devices = spec_.variable("CUDA_VISIBLE_DEVICES");
-  if (devices.empty()) return true;
-  std::string all_idle;
-  for (auto left = std::ranges::count(devices, ','); left >= 0; --left) all_idle += "0\n";
-  return printed_by({"nvidia-smi", "--id=" + devices, "--query-gpu=utilization.gpu", "--format=csv,noheader,nounits"},
-                    std::chrono::seconds(10)) != all_idle;
+  const auto latest = UseReport::read(control_).use.latest;
+  const auto age_us = boottime_us() - started_us_ - std::int64_t{latest.at_s} * 1'000'000;
+  return latest.cards.empty() || age_us > 2 * sample_period_us(spec_) + tool_patience_us ||
+         std::ranges::any_of(latest.cards, [](const CardSample& card) { return card.load_percent != 0; });
 }
 
 // Each once, as O_PATH: a job chooses what its input is, and the wrapper may be root.

@@ -10,7 +10,8 @@ namespace hansa {
 
 class Activity {
  public:
-  Activity(const RunSpec& spec, RunMarks marks) : spec_(spec), marks_(std::move(marks)) {}
+  Activity(int control_folder, const RunSpec& spec, RunMarks marks)
+      : control_(control_folder), spec_(spec), marks_(std::move(marks)) {}
 
   // Since the last call: 5 % of a core, a process that was kept waiting, or an accelerator that is busy or can't be
   // measured.
@@ -25,10 +26,12 @@ class Activity {
   bool accelerators_are_busy() const;
   std::vector<Fd> terminals() const;
 
+  const int control_;
   const RunSpec& spec_;
   const RunMarks marks_;
   std::map<pid_t, ProcessFacts> processes_;
-  std::int64_t looked_us_ = boottime_us();
+  const std::int64_t started_us_ = boottime_us();
+  std::int64_t looked_us_ = started_us_;
 };
 
 }  // namespace hansa

@@ -43,7 +43,7 @@ void wait_until_idle(Activity activity, std::int64_t idle_ms, int log) {
 
 }  // namespace
 
-IdleWatch::IdleWatch(const RunSpec& spec, int log) : idle_s_(spec.launch.idle_s.value_or(0)) {
+IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, int log) : idle_s_(spec.launch.idle_s.value_or(0)) {
   if (idle_s_ == 0 || std::strtol(spec.variable("SLURM_JOB_NUM_NODES").c_str(), nullptr, 10) > 1) return;
   const ProcessIdentity wrapper{::getpid(), process_facts(::getpid()).value_or(ProcessFacts{}).start_ticks,
                                 read_boot_id()};
@@ -51,7 +51,7 @@ IdleWatch::IdleWatch(const RunSpec& spec, int log) : idle_s_(spec.launch.idle_s.
   if (watcher_ != 0) return;
   ::setsid();  // it is no process of the job
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != wrapper.pid) ::_exit(1);
-  wait_until_idle({spec, {spec.run, wrapper, spec.cgroups}}, std::int64_t{idle_s_} * 1'000, log);
+  wait_until_idle({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, std::int64_t{idle_s_} * 1'000, log);
   ::_exit(0);
 }
 

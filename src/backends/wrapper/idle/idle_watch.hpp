@@ -10,7 +10,7 @@ namespace hansa {
 class IdleWatch {
  public:
   // Does nothing for a batch job, nor on several nodes, where it would not see all work. `log` gets the warning.
-  IdleWatch(const RunSpec& spec, int log);
+  IdleWatch(int control_folder, const RunSpec& spec, int log);
 
   // True once. SIGCHLD announces it.
   bool is_over();

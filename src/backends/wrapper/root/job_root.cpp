@@ -12,6 +12,7 @@
 #include <map>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/backends/wrapper/image/library_cache.hpp"
 #include "src/backends/wrapper/image/root_inside.hpp"
 #include "src/backends/wrapper/root/mount_tree.hpp"
 #include "src/backends/wrapper/root/new_root.hpp"
@@ -79,13 +80,18 @@ class JobRoot {
     for (const auto& each : mounts.of_host) want_if_there(each);
     want_in_place(Bind::read_only, spec_.tmp_folder + "/.mounts");  // a job may empty its $TMPDIR
     for (const auto& each : mounts.drivers) need(each, followed(each.path));
+    const LibraryCache libraries(spec_, scratch_, has_layer_);
+    for (const auto& each : libraries.mounts()) need(each, followed(each.path));
     for (const auto& each : mounts.brought) need(each, each.path);
     for (const auto& [path, each] : wanted_) {
       if (!tree_.add(each)) return path + ": " + std::strerror(EEXIST);
     }
     if (!missing_.empty()) return missing_;
     const auto built = tree_.build(scratch_);
-    if (built && has_image) return enter_container(mounts.runtime, *built, scratch_);
+    if (built && has_image) {
+      const auto problem = enter_container(mounts.runtime, *built, scratch_);
+      return problem.empty() ? libraries.rebuild() : problem;
+    }
     return built && (is_own_root_ ? enter_only_mounts(*built) : enter_mounts(*built)) ? "" : std::strerror(errno);
   }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/backends/wrapper/outbound_network.hpp"
 #include "src/os/machine_name.hpp"
 
@@ -20,6 +21,10 @@ constexpr std::pair<const char*, const char*> shared_folders[] = {{"/tmp", "/.tm
 // Sockets of services that start programs for an account, or sign for it.
 constexpr const char* account_services[] = {"/run/user",  "/run/dbus",        "/run/screen", "/run/tmux",
                                             "/run/munge", "/run/docker.sock", "/run/podman"};
+
+// A view with its own /dev makes these itself.
+constexpr std::string_view own_device_entries[] = {"/dev/pts",   "/dev/ptmx",   "/dev/fd",
+                                                   "/dev/stdin", "/dev/stdout", "/dev/stderr"};
 
 uid_t user_of_job(const RunSpec& spec) {
   return spec.switch_user ? spec.uid : ::geteuid();
@@ -96,6 +101,39 @@ void give_usual_devices(const RunSpec& spec, ViewChoice& choice) {
   if (spec.isolation.call_filter == CallFilter::lifted) layers.push_back({ViewLayer::shown, "/dev/fuse"});
 }
 
+// Shows all that the folder holds, except the absent devices.
+void show_other_devices(const RunSpec& spec, const std::string& folder, ViewLayers& layers) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+    const std::string path = entry->path();
+    const auto is_within = [&](const std::string& absent) { return path_is_within(absent, path); };
+    const bool is_made_anew = std::ranges::count(own_device_entries, path) > 0;
+    if (is_made_anew || std::ranges::count(spec.hidden, path) > 0) continue;
+    if (std::ranges::none_of(spec.absent_devices, is_within)) {
+      layers.push_back({ViewLayer::shown, path});
+    } else if (entry->is_directory(error)) {
+      show_other_devices(spec, path, layers);
+    }
+  }
+}
+
+void leave_out_absent_devices(const RunSpec& spec, ViewChoice& choice) {
+  if (spec.absent_devices.empty()) return;
+  choice.own_devices = true;
+  choice.layers.push_back({ViewLayer::hidden, "/dev"});
+  show_other_devices(spec, "/dev", choice.layers);
+}
+
+void copy_closed_devices(const RunSpec& spec, ViewChoice& choice) {
+  for (const auto& path : spec.opened_devices) {
+    struct stat facts {};
+    if (!spec.switch_user || ::stat(path.c_str(), &facts) != 0 || !S_ISCHR(facts.st_mode)) continue;
+    const bool is_in_group = facts.st_gid == spec.gid || std::ranges::count(spec.groups, facts.st_gid) > 0;
+    if ((facts.st_mode & (is_in_group ? S_IWGRP : S_IWOTH)) == 0)
+      choice.device_copies.push_back({path, facts.st_rdev, spec.uid});
+  }
+}
+
 // A nested container can mount /proc only if nothing covers a part of it.
 void hide_within_system(const RunSpec& spec, ViewLayers& layers) {
   for (const auto* path : {"/usr/home", "/usr/local/home", "/usr/local/run", "/usr/local/var", "/usr/scratch",
@@ -158,9 +196,13 @@ std::vector<std::string> cgroup_mounts() {
 }
 
 ViewChoice view_of(const RunSpec& spec) {
-  if (spec.hidden.empty()) return {};
   const auto& isolation = spec.isolation;
-  ViewChoice choice{.own_ipc = isolation.own_ipc, .own_proc = isolation.own_processes};
+  ViewChoice choice;
+  leave_out_absent_devices(spec, choice);
+  copy_closed_devices(spec, choice);
+  if (spec.hidden.empty()) return choice;
+  choice.own_ipc = isolation.own_ipc;
+  choice.own_proc = isolation.own_processes;
   auto& layers = choice.layers;
   const auto add = [&](ViewLayer::Kind kind, const std::vector<std::string>& paths) {
     for (const auto& path : paths) layers.push_back({kind, path});

@@ -175,15 +175,17 @@ std::string enter_container(const std::string& runtime, const std::vector<Bind>&
   if (!root.valid()) ::kill(child, SIGKILL);
   ::waitpid(child, nullptr, 0);
   if (!root.valid()) return complaint_of(runtime, output.get());
-  const bool has_joined = ::setns(user.get(), CLONE_NEWUSER) == 0 && ::setns(files.get(), CLONE_NEWNS) == 0 &&
-                          ::fchdir(root.get()) == 0 && ::chroot(".") == 0 &&
-                          ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
-  return has_joined ? "" : runtime + ": " + std::strerror(errno);
+  return join_namespaces(user, files, root) ? "" : runtime + ": " + std::strerror(errno);
 }
 
-int hand_out_namespaces() {
+bool join_namespaces(const Fd& user, const Fd& files, const Fd& root) {
+  return ::setns(user.get(), CLONE_NEWUSER) == 0 && ::setns(files.get(), CLONE_NEWNS) == 0 &&
+         ::fchdir(root.get()) == 0 && ::chroot(".") == 0 && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+}
+
+int hand_out_namespaces(int socket) {
   for (const char* path : {"/proc/self/ns/user", "/proc/self/ns/mnt", "/"}) {
-    if (!send_descriptor(0, Fd(::open(path, O_RDONLY)).get())) return 1;
+    if (!send_descriptor(socket, Fd(::open(path, O_RDONLY)).get())) return 1;
   }
   return 0;
 }

@@ -23,6 +23,8 @@ bool enter_only_mounts(const std::vector<Bind>& mounts);
 std::string enter_container(const std::string& runtime, const std::vector<Bind>& mounts, const std::string& scratch);
 
 inline constexpr std::string_view hand_out_option = "--hand-out-namespaces";
-int hand_out_namespaces();
+int hand_out_namespaces(int socket = 0);
+// False with errno set.
+bool join_namespaces(const Fd& user, const Fd& files, const Fd& root);
 
 }  // namespace hansa

@@ -74,6 +74,15 @@ bool complete_devices() {
   return ::mount("devpts", "/dev/pts", "devpts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=0666,max=512") == 0;
 }
 
+// The job's /dev allows no devices of its own, so the copy is made in another file system, for a moment at /proc/sys.
+// Where that is refused, the job keeps the machine's device.
+void mount_copy(const DeviceCopy& copy) {
+  constexpr const char *folder = "/proc/sys", *node = "/proc/sys/device";
+  if (::mount("none", folder, "tmpfs", MS_NOSUID | MS_NOEXEC, "size=4k") != 0) return;
+  if (::mknod(node, S_IFCHR | 0600, copy.device) == 0 && ::chown(node, copy.owner, 0) == 0) bind_path(node, copy.path);
+  ::umount2(folder, MNT_DETACH);
+}
+
 }  // namespace
 
 PrivateView::PrivateView(ViewChoice choice) : choice_(std::move(choice)) {
@@ -153,6 +162,7 @@ std::optional<ReasonId> PrivateView::enter() const {
   for (const auto& mount : mounts_) {
     if (const auto step = apply(mount)) return step;
   }
+  std::for_each(choice_.device_copies.begin(), choice_.device_copies.end(), mount_copy);
   if (choice_.own_devices && !complete_devices()) return ReasonCode::isolation_failed;
   for (const auto& mount : mounts_) {
     if (mount.kind == ViewLayer::hidden && mount.is_folder && !make_read_only(mount.path.c_str()))

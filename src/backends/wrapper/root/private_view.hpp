@@ -8,6 +8,8 @@
 // is gone with the job's last process; (3) the wrapper keeps seeing everything.
 #pragma once
 
+#include <sys/types.h>
+
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,12 +33,20 @@ struct ViewLayer {
   std::string source = {};
 };
 
+// A copy of a device that belongs to the job's user. Only root can make one.
+struct DeviceCopy {
+  std::string path;
+  dev_t device = 0;
+  uid_t owner = 0;
+};
+
 struct ViewChoice {
   std::vector<ViewLayer> layers = {};              // those whose path does not exist are left out
   std::vector<std::string> read_only_mounts = {};  // of the machine
   bool own_ipc = false;
   bool own_proc = false;     // for a job in a PID namespace
   bool own_devices = false;  // /dev is hidden, and gets terminals and the usual links
+  std::vector<DeviceCopy> device_copies = {};
 };
 
 class PrivateView {

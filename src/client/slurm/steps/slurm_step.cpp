@@ -42,7 +42,8 @@ void use_slurms_number(Args& args, StepVariables& variables) {
 // The script's values are those of the first node.
 void leave_devices_to_prolog(StepVariables& variables) {
   const auto names = from_environment("HANSA_SLURM_DEVICE_VARIABLES"), of_job = from_environment("SLURM_JOB_GPUS");
-  if (names.empty() || of_job.empty() || of_job == "NoDevFiles") return;
+  if (names.empty() || of_job == "NoDevFiles" || (of_job.empty() && !variables.contains("SLURM_HANSA_NODE_CARDS")))
+    return;
   for (const auto& name : split(names, ' ')) variables.erase(name);
   variables["SLURM_HANSA_DEVICE_VARIABLES"] = names;
 }

@@ -62,6 +62,10 @@ void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, 
     value.clear();
     for (const auto index : kept) value += (value.empty() ? "" : ",") + devices[index % of_job];
   }
+  // HIP counts within the devices that ROCR leaves.
+  if (!variables.contains("ROCR_VISIBLE_DEVICES") || variables["ROCR_VISIBLE_DEVICES"].empty()) return;
+  auto& of_hip = variables["HIP_VISIBLE_DEVICES"] = "0";
+  for (std::size_t index = 1; index < kept.size(); ++index) of_hip += "," + std::to_string(index);
 }
 
 // A step has all of the job's cores on its nodes, unless it or its job says how many a task needs (as in Slurm 24.11).

@@ -1,6 +1,8 @@
 // One specification of the Container Device Interface: what a vendor's devices need inside a container.
 #pragma once
 
+#include <sys/types.h>
+
 #include <map>
 #include <string>
 #include <string_view>
@@ -17,6 +19,9 @@ struct CdiEdits {
   std::vector<Bind> binds;
   std::vector<std::string> environment;  // "NAME=value"
   std::vector<std::string> library_folders;
+  std::vector<gid_t> groups;
+
+  void add(const CdiEdits& more);  // without what it has already
 };
 
 struct CdiSpec {

@@ -1,4 +1,4 @@
-#include "src/backends/accelerators/cdi_spec.hpp"
+#include "src/backends/shared/accelerators/cdi_spec.hpp"
 
 #include <yaml.h>
 
@@ -87,6 +87,8 @@ class CdiReader {
     }
     for (const int mount : items(all, "mounts")) add_mount(mount, edits);
     for (const int hook : items(all, "hooks")) add_hook(hook, edits);
+    for (const int group : items(all, "additionalGids"))
+      edits.groups.push_back(static_cast<gid_t>(std::strtoul(text(group).c_str(), nullptr, 10)));
     return edits;
   }
 
@@ -106,6 +108,18 @@ bool nests_deeply(std::string_view text) {
 }
 
 }  // namespace
+
+void CdiEdits::add(const CdiEdits& more) {
+  const auto add_new = [](auto& list, const auto& items) {
+    for (const auto& item : items) {
+      if (std::ranges::count(list, item) == 0) list.push_back(item);
+    }
+  };
+  add_new(binds, more.binds);
+  add_new(environment, more.environment);
+  add_new(library_folders, more.library_folders);
+  add_new(groups, more.groups);
+}
 
 CdiSpec parse_cdi(std::string_view text) {
   if (text.empty()) return {.problem = "it is empty or can't be read"};

@@ -1,0 +1,197 @@
+#include "src/backends/process/card_watch.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/mount_path.hpp"
+#include "src/backends/process/process_settings.hpp"
+#include "src/backends/shared/accelerators/card_access.hpp"
+#include "src/backends/shared/cards/card_settings.hpp"
+#include "src/backends/shared/cards/node_cards.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+#include "src/os/machine_name.hpp"
+
+namespace hansa {
+namespace {
+
+// A card that has appeared takes the first number that has no card.
+void add_new_cards(const Cards& present, Cards& known) {
+  for (const auto& card : present) {
+    const auto is_it = [&](const Card& each) {
+      return each.id == card.id || (!card.bus.empty() && each.bus == card.bus);
+    };
+    auto place = std::ranges::find_if(known, is_it);
+    if (place == known.end()) place = std::ranges::find(known, "", &Card::id);
+    if (place == known.end()) continue;
+    if (card.id != card.bus || place->id.empty()) place->id = card.id;  // a lost card of NVIDIA shows no UUID
+    place->bus = card.bus;
+    place->devices = card.devices;
+  }
+}
+
+}  // namespace
+
+CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices)
+    : devices_(std::move(devices)), skips_busy_(settings.own.of<CardSettings>().skips_busy), pools_(settings.pools) {
+  for (const auto& pool : pools_) {
+    if (!pool.has_accelerators() || settings.own.of<ProcessSettings>().pretend) continue;
+    const auto* vendor = &vendor_of(pool.model);
+    if (!vendors_.contains(vendor)) make_missing_devices(*vendor, this_machine());
+    const auto present = find_cards(*vendor, this_machine());
+    if (present.empty()) continue;
+    auto& cards = vendors_.try_emplace(vendor, Watched{.cards = present}).first->second.cards;
+    while (cards.size() <= std::ranges::max(devices_.numbers_of(pool.name)))
+      cards.push_back({.number = static_cast<std::uint32_t>(cards.size()), .id = {}});
+    readers_.try_emplace(vendor, *vendor, this_machine(), [this] { return !is_stopping_; });
+  }
+  for (const auto& [vendor, reader] : readers_) look_at(vendor);
+  for (auto& pool : pools_) measure(settings, pool);
+}
+
+CardWatch::~CardWatch() {
+  stop();
+}
+
+void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
+  const auto watched = vendors_.find(&vendor_of(pool.model));
+  if (!pool.has_accelerators() || watched == vendors_.end()) return;
+  const auto& vendor = *watched->first;
+  const auto& cards = watched->second.cards;
+  CardFacts facts;
+  for (const auto number : devices_.numbers_of(pool.name)) add_card({.memory_mib = cards[number].memory_mib}, facts);
+  if (pool.card.memory_mib == 0) pool.card.memory_mib = facts.memory_mib;
+  if (vendor.interface == CardInterface::nvidia) pool.card.cuda = cuda_of_driver(nvidia_driver_version(this_machine()));
+  if (!settings.takes_images || !values_for_pool(settings.own.of<MountSettings>().image_paths, pool.name).empty())
+    return;
+  Cards first{cards.front()};
+  describe_access(vendor, run_cards_in(pool, settings).cdi, cards, true, first);
+  if (!has_driver(vendor, first.front())) pool.lacks.emplace_back(mounts_images_label);
+}
+
+void CardWatch::start(std::function<void()> changed) {
+  if (!vendors_.empty()) thread_ = std::thread([this, changed = std::move(changed)] { run(changed); });
+}
+
+void CardWatch::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  wakes_.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+// More often while a card is out, so that it soon gets jobs again.
+void CardWatch::run(const std::function<void()>& changed) {
+  constexpr int pause_s = 5, usual_pauses = 6;
+  for (int pauses = 1;; ++pauses) {
+    std::unique_lock lock(mutex_);
+    if (wakes_.wait_for(lock, std::chrono::seconds(pause_s), [this] { return is_stopping_.load(); })) return;
+    lock.unlock();
+    if (pauses < usual_pauses && faulty_cards().empty()) continue;
+    pauses = 0;
+    for (const auto& [vendor, reader] : readers_) {
+      if (look_at(vendor)) changed();
+    }
+  }
+}
+
+// Returns whether a fault has come or gone.
+bool CardWatch::look_at(Vendor vendor) {
+  std::unique_lock lock(mutex_);
+  auto& watched = vendors_.at(vendor);
+  auto cards = watched.cards;
+  watched.jobs_ended_on.clear();
+  lock.unlock();
+  auto& reader = readers_.at(vendor);
+  add_new_cards(find_cards(*vendor, this_machine()), cards);
+  const bool is_known = reader.read(cards);
+  lock.lock();
+  bool has_changed = false;
+  for (auto& card : cards) {
+    const auto before = watched.cards[card.number].fault;
+    if (card.fault == CardFault::divided && !skips_busy_) card.fault = CardFault::none;
+    const bool may_be_filled =
+        is_known && skips_busy_ && card.fault == CardFault::none && !has_job(vendor, card.number);
+    if (may_be_filled && card.is_filled()) card.fault = CardFault::filled;
+    if (watched.jobs_ended_on.contains(card.number) && !card.is_broken()) card.fault = before;
+    has_changed = has_changed || card.fault != before;
+  }
+  watched.cards = std::move(cards);
+  watched.has_hung = reader.has_hung();
+  return has_changed;
+}
+
+bool CardWatch::has_job(Vendor vendor, std::uint32_t number) const {
+  return std::ranges::any_of(jobs_, [&](const auto& job) {
+    return job.second.first == vendor && std::ranges::count(job.second.second, number) > 0;
+  });
+}
+
+// While the vendor's tool hangs, each start would only wait for it.
+void CardWatch::describe(RunCards& cards) const {
+  const std::lock_guard lock(mutex_);
+  const auto watched = vendors_.find(find_vendor(cards.vendor));
+  cards.are_checked = watched != vendors_.end() && !watched->second.has_hung;
+  if (watched == vendors_.end()) return;
+  for (const auto& card : watched->second.cards) cards.ids.push_back(card.id);
+}
+
+void CardWatch::job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers) {
+  const std::lock_guard lock(mutex_);
+  if (vendors_.contains(find_vendor(vendor))) jobs_[run] = {find_vendor(vendor), std::move(numbers)};
+}
+
+bool CardWatch::job_ended(const RunKey& run, const UseReport& report) {
+  const std::lock_guard lock(mutex_);
+  const auto job = jobs_.extract(run);
+  if (!job) return false;
+  auto& watched = vendors_.at(job.mapped().first);
+  bool has_fault = false;
+  for (const auto number : job.mapped().second) {
+    if (number >= watched.cards.size()) continue;
+    auto& card = watched.cards[number];
+    const auto seen = std::ranges::find(report.cards, number, &Card::number);
+    if (seen != report.cards.end() && seen->fault != CardFault::none) card.fault = seen->fault;
+    has_fault = has_fault || card.fault != CardFault::none;
+    watched.jobs_ended_on.insert(number);
+  }
+  return has_fault;
+}
+
+// With each card's place among those of its pool.
+void CardWatch::for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& pool : pools_) {
+    const auto watched = pool.has_accelerators() ? vendors_.find(&vendor_of(pool.model)) : vendors_.end();
+    if (watched == vendors_.end()) continue;
+    for (std::size_t place = 0; const auto number : devices_.numbers_of(pool.name))
+      visit(pool, place++, watched->second.cards[number]);
+  }
+}
+
+std::vector<CardState> CardWatch::cards() const {
+  std::vector<CardState> states;
+  for_each_card([&](const Pool& pool, std::size_t, const Card& card) {
+    states.push_back(state_of(card, pool.name, machine_name()));
+    states.back().has_job = has_job(&vendor_of(pool.model), card.number);
+  });
+  return states;
+}
+
+// The keys belong to no store, so no run has them.
+std::vector<LoadReported::Use> CardWatch::faulty_cards() const {
+  std::vector<LoadReported::Use> uses;
+  for_each_card([&](const Pool& pool, std::size_t place, const Card& card) {
+    if (card.fault == CardFault::none) return;
+    const auto per_node = pool.per_node.accelerators;
+    const NodeShare share{static_cast<std::uint32_t>(place / per_node), {static_cast<std::uint32_t>(place % per_node)}};
+    uses.push_back(
+        {.run = {.job = {.store = {}, .number = place + 1, .task = static_cast<std::int32_t>(&pool - pools_.data())}},
+         .foreign = true,
+         .allocation = {pool.name, {.accelerators = 1}, {share}},
+         .is_down = true});
+  });
+  return uses;
+}
+
+}  // namespace hansa

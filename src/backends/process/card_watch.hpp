@@ -1,0 +1,73 @@
+// CardWatch: the health and use of this machine's cards, read in a thread of its own. Any thread.
+//
+// It watches the vendors of which the machine has a card at the start. A card keeps its number while the daemon runs,
+// also when it, or one before it, has gone.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "hansa/ports/backend.hpp"
+#include "src/backends/process/machine_devices.hpp"
+#include "src/backends/shared/accelerators/card_reader.hpp"
+#include "src/backends/shared/accelerators/use_file.hpp"
+#include "src/backends/shared/settings.hpp"
+
+namespace hansa {
+
+class CardWatch {
+ public:
+  // Reads the cards once before it returns.
+  CardWatch(const BackendSettings& settings, MachineDevices devices);
+  ~CardWatch();
+
+  // The pools with their cards' memory and driver. One whose driver can't be given to an image runs no images.
+  std::vector<Pool> measured_pools() const { return pools_; }
+  // `changed` is called in the watch's thread whenever a card has left the offer or returned.
+  void start(std::function<void()> changed);
+  void stop();
+
+  // Completes what a run's wrapper is told.
+  void describe(RunCards& cards) const;
+  // What a job's own processes hold does not count as foreign.
+  void job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers);
+  // Takes over the faults that the run's wrapper has seen. Returns whether any of its cards is faulty.
+  bool job_ended(const RunKey& run, const UseReport& report);
+
+  std::vector<CardState> cards() const;
+  std::vector<LoadReported::Use> faulty_cards() const;
+
+ private:
+  struct Watched {
+    Cards cards;  // by number; one that was never seen has no id
+    bool has_hung = false;
+    std::set<std::uint32_t> jobs_ended_on = {};  // since the reading began, which may still show their memory
+  };
+  using Vendor = const AcceleratorVendor*;
+
+  void measure(const BackendSettings& settings, Pool& pool) const;
+  void run(const std::function<void()>& changed);
+  bool look_at(Vendor vendor);
+  bool has_job(Vendor vendor, std::uint32_t number) const;
+  void for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const;
+
+  const MachineDevices devices_;
+  const bool skips_busy_;
+  std::vector<Pool> pools_;
+  std::map<Vendor, CardReader> readers_;
+  mutable std::mutex mutex_;
+  std::map<Vendor, Watched> vendors_;
+  std::map<RunKey, std::pair<Vendor, std::vector<std::uint32_t>>> jobs_;
+  std::condition_variable wakes_;
+  std::atomic<bool> is_stopping_{false};
+  std::thread thread_;
+};
+
+}  // namespace hansa

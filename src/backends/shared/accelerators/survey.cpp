@@ -1,0 +1,59 @@
+#include "src/backends/shared/accelerators/survey.hpp"
+
+#include "hansa/types/letter_case.hpp"
+#include "src/os/find_program.hpp"
+#include "src/os/pattern.hpp"
+#include "src/os/subprocess.hpp"
+
+namespace hansa {
+namespace {
+
+std::vector<std::string> products_by_tool(const AcceleratorVendor& vendor, const CardPlace& place) {
+  auto words = entries_of(vendor.naming.command);
+  if (!words.empty()) words.front() = find_program(words.front(), place.search_path);
+  if (words.empty() || words.front().empty()) return {};
+  const auto printed = printed_by(words, std::chrono::seconds(10)).value_or("");
+  // Hygon's toolkit has a rocm-smi of its own.
+  if (vendor.name == "AMD" && !find_matches("haiguang|hygon|[dh]cu\\[", printed, 0).empty()) return {};
+  return find_matches(vendor.naming.product, printed, 1);
+}
+
+// A render node alone may be a processor's graphics.
+std::vector<std::string> products_by_driver(const AcceleratorVendor& vendor, const CardPlace& place) {
+  std::vector<std::string> products;
+  for (const auto& card : find_cards(vendor, place)) {
+    if (vendor.files.pci_vendor == 0 || !card.bus.empty()) products.push_back(card.product);
+  }
+  return products;
+}
+
+// A product that is newer than the table keeps its words.
+std::string chip_of_product(const std::string& product, const AcceleratorVendor& vendor) {
+  auto name = chip_in(product, vendor);
+  if (!name.empty()) return name;
+  for (const auto& word : find_matches("[a-z0-9]+", in_lower_case(product.substr(0, 40)), 0)) {
+    if (word != vendor.words.front() && word + "-" != vendor.naming.model_prefix)
+      name += (name.empty() ? "" : "-") + word;
+  }
+  return name == "n-a" ? "" : name;
+}
+
+}  // namespace
+
+// The tool leaves out a card that is lost. That card keeps its number, and gets jobs again when it is back.
+std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor, const CardPlace& place) {
+  auto products = products_by_tool(vendor, place);
+  auto by_driver = products_by_driver(vendor, place);
+  if (products.empty() || (by_driver.size() > products.size() && !by_driver.back().empty()))
+    products = std::move(by_driver);
+  std::vector<FoundAccelerator> found;
+  for (const auto& product : products) {
+    const auto chip = chip_of_product(product, vendor);
+    auto model = std::string(vendor.naming.model_prefix) + chip;
+    if (model.ends_with('-')) model.pop_back();
+    found.push_back({model, chip});
+  }
+  return found;
+}
+
+}  // namespace hansa

@@ -1,0 +1,40 @@
+// UseRecorder: turns any number of samples into a summary and a series of a bounded length.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "hansa/types/run_use.hpp"
+
+namespace hansa {
+
+class UseRecorder {
+ public:
+  // It stands for the time since the sample before it.
+  void add(const UseSample& sample);
+  // The cards' products and sizes are left to the caller.
+  RunUse use() const;
+
+ private:
+  struct Figure {
+    double sum = 0, seconds = 0;
+    std::int32_t peak = not_measured;
+
+    MeanAndPeak result() const;
+  };
+  // Its figures are processor and memory, then load and memory of each card.
+  struct Span {
+    std::uint32_t end_s = 0;
+    std::vector<Figure> figures;
+
+    void add(const Span& later);
+  };
+  void append(const Span& span);
+
+  UseSample latest_;
+  Span whole_;
+  std::vector<Span> spans_;
+  std::uint32_t span_s_ = 1;  // doubles when there are too many
+};
+
+}  // namespace hansa

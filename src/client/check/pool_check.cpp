@@ -1,0 +1,133 @@
+#include "src/client/check/pool_check.hpp"
+
+#include "hansa/types/translation.hpp"
+#include "src/backends/shared/accelerators/vendors.hpp"
+#include "src/client/check/remedies.hpp"
+#include "src/client/text/json_read.hpp"
+#include "src/os/machine_name.hpp"
+
+namespace hansa::client {
+namespace {
+
+ProbeResult skipped(std::string why) {
+  return {.verdict = ProbeResult::skipped, .text = std::move(why)};
+}
+
+const char* runtime_of(const std::string& model) {
+  switch (model.empty() ? CardInterface::none : vendor_of(model).interface) {
+    case CardInterface::nvidia:
+      return "cuda";
+    case CardInterface::kfd:
+      return "hip";
+    case CardInterface::ascend:
+      return "acl";
+    case CardInterface::cambricon:
+      return "cnrt";
+    case CardInterface::none:
+      break;
+  }
+  return "none";
+}
+
+}  // namespace
+
+PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files, const nlohmann::json& pool)
+    : context_(context),
+      settings_(settings),
+      files_(files),
+      pool_(pool),
+      name_(text_of(pool, "pool")),
+      cards_per_node_(static_cast<std::uint32_t>(number_of(pool, "accelerators_per_node"))),
+      one_(std::min(1u, cards_per_node_)),
+      runtime_(runtime_of(text_of(pool, "model"))) {}
+
+// As a model, a pool's name means that pool alone.
+ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& image) const {
+  ProbeOptions options{{"sites", settings_.site}, {"pool", name_}, {"gpu", name_}};
+  if (cards > 0) options.emplace_back("gpus", std::to_string(cards));
+  if (!image.empty()) options.emplace_back("image", image);
+  return options;
+}
+
+ProbeResult PoolCheck::run_guest(std::uint32_t cards, const std::string& image) {
+  auto options = options_for(cards, image);
+  options.emplace_back("as-guest", "");
+  return ProbeJob(context_, options, {runtime_}).result(settings_.patience);
+}
+
+// On the daemon's own machine the probe runs without Hansa, on a card that has no job. Elsewhere it is an own user's
+// job.
+ProbeResult PoolCheck::outside_the_sandbox() {
+  for (const auto& card : settings_.cards) {
+    if (text_of(card, "pool") != name_ || text_of(card, "node") != machine_name() || flag_of(card, "has_job") ||
+        !text_of(card, "fault").empty())
+      continue;
+    std::vector<std::string> variables{"HANSA_GPUS=1", "HANSA_GPU_IDS="};
+    for (const auto& [name, with, without] : vendor_of(text_of(pool_, "model")).variables) {
+      if (!name.empty() && with != not_set)
+        variables.push_back(std::string(name) + "=" +
+                            (with == device_numbers ? text_of(card, "number") : std::string(with)));
+    }
+    return run_probe_here(runtime_, std::move(variables));
+  }
+  return ProbeJob(context_, options_for(one_, ""), {runtime_}).result(settings_.patience);
+}
+
+ProbeResult PoolCheck::in_an_image() {
+  if (!settings_.takes_images) return skipped(tr("this site runs no images"));
+  if (!settings_.image.empty()) return run_guest(one_, settings_.image);
+  if (runtime_ != "cuda" && runtime_ != "none")
+    return skipped(tr("name an image that has the vendor's toolkit with --image"));
+  const auto image = files_.small_image();
+  return image ? run_guest(one_, *image) : skipped(image.error().text);
+}
+
+ProbeResult PoolCheck::two_at_once(const std::string& image) {
+  if (number_of(pool_, "units") < 2) return skipped(tr("the pool has room for one job"));
+  auto options = options_for(one_, image);
+  options.emplace_back("as-guest", "");
+  ProbeJob holder(context_, options, {runtime_, "--hold"});
+  auto first = holder.result(settings_.patience);
+  if (first.verdict != ProbeResult::passed) return first;
+  auto second = run_guest(one_, image);
+  if (second.verdict == ProbeResult::passed && !first.ids.empty() && first.ids == second.ids &&
+      first.where == second.where)
+    return {.text = tr("both jobs had the card {}", first.ids), .call = "identity", .job = second.job};
+  return second;
+}
+
+ProbeResult PoolCheck::with_all_cards(const std::string& image) {
+  for (const auto& card : settings_.cards) {
+    if (text_of(card, "pool") == name_ && !text_of(card, "fault").empty())
+      return {.text = text_of(card, "fault"), .call = "start"};
+  }
+  return run_guest(cards_per_node_, image);
+}
+
+// A site may keep the toolkit in images alone. NVIDIA's driver needs none.
+bool PoolCheck::lacks_toolkit(const ProbeResult& result) const {
+  return result.call == "dlopen" && runtime_ != "cuda" && !settings_.image.empty();
+}
+
+void PoolCheck::run(const std::function<void(const CheckStep&)>& tell) {
+  bool works_outside = false;
+  const auto step = [&](const char* name, const char* title, ProbeResult result, bool is_in_image) {
+    if (!is_in_image && lacks_toolkit(result)) result = skipped(tr("the vendor's toolkit is only in the image"));
+    auto remedy = result.verdict == ProbeResult::passed ? "" : remedy_for(result, runtime_, is_in_image);
+    if (works_outside && one_ > 0 && result.verdict == ProbeResult::failed && result.call != "start")
+      remedy =
+          tr("The driver works outside the sandbox, so the fault lies in what Hansa gives to this job. {}", remedy);
+    tell({name, title, result, remedy});
+    return result.verdict == ProbeResult::passed;
+  };
+  if (one_ > 0) works_outside = step("outside", N_("outside the sandbox"), outside_the_sandbox(), false);
+  const auto image = step("plain", N_("as a guest"), run_guest(one_, ""), false) ? "" : settings_.image;
+  step("image", N_("in an image"), in_an_image(), true);
+  step("two", N_("two at once"), two_at_once(image), !image.empty());
+  if (cards_per_node_ > 1) step("all", N_("all cards of a node"), with_all_cards(image), !image.empty());
+  if (one_ > 0 && runtime_ == "none")
+    step("library", N_("the vendor's library"),
+         skipped(tr("the probe does not know this vendor, so the jobs used no card")), false);
+}
+
+}  // namespace hansa::client

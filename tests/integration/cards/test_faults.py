@@ -1,0 +1,92 @@
+"""A faulty card takes no jobs, its job is not blamed, and a tool that hangs holds nothing up."""
+import json
+import unittest
+
+import nodes
+from card_sites import OnANode, wait_until
+
+
+class OfAnyVendor:
+    def tearDown(self):
+        self.doCleanups()
+        self.node.heal()
+        self.wait_for_faults([])
+
+    def wait_for_faults(self, numbers):
+        def faulty():
+            return [card["number"] for card in json.loads(self.get("/v1/accelerators"))["accelerators"] if card["fault"]]
+        wait_until(lambda: faulty() == numbers, f"the faulty cards are {numbers}")
+
+    def test_none_of_twenty_jobs_fails_beside_a_dead_card_which_returns_when_it_is_healthy(self):
+        self.node.set(0, lost=True)
+        jobs = [self.start(self.guest, self.probe) for _ in range(20)]
+        self.assertEqual([self.state_at_end(self.guest, job) for job in jobs], ["COMPLETED"] * 20)
+        self.assertNotIn([0], [self.numbers_in(self.guest.shell(f"hansa logs {job}")) for job in jobs])
+        wait_until(lambda: f"accelerator 0 ({self.node.cards[0]['id']})" in self.status(), "status names the card")
+        self.assertRegex(self.get("/metrics"), r'hansa_accelerator_faulty\{[^}]*number="0"[^}]*\} 1\n')
+        pool, = self.pools()
+        wait_until(lambda: self.pools()[pool]["units_free"] == 7, "seven cards are offered")
+        self.node.heal()
+        self.assertEqual(len(self.numbers_in(self.output(self.guest, self.probe, "--gpus 8"))), 8)
+
+    def test_a_run_that_fails_after_its_card_gained_errors_is_a_failure_of_the_node(self):
+        script = f"{self.probe}; {self.sites.until_released(self.id())}; exit 1"
+        jobs = [self.start(self.guest, script) for _ in range(2)]
+        cards = [self.numbers_in(wait_until(lambda job=job: self.guest.run(f"hansa logs {job}").stdout, "it prints"))
+                 for job in jobs]
+        self.node.set(cards[0][0], errors=2)
+        self.sites.release(self.id())
+        self.assertEqual([self.state_at_end(self.guest, job) for job in jobs], ["NODE_FAIL", "FAILED"])
+        self.assertIn("has errors that it can't correct", " ".join(self.guest.shell(f"hansa job {jobs[0]}").split()))
+        self.wait_for_faults(cards[0])
+
+    def test_a_card_that_a_foreign_process_fills_is_passed_over(self):
+        self.node.set(0, used=self.node.total - 100)
+        self.assertNotEqual(self.numbers_in(self.output(self.guest, self.probe)), [0])
+        wait_until(lambda: "a process outside Hansa fills the accelerator 0" in self.status(), "status says why")
+
+
+class Nvidia(OfAnyVendor, OnANode):
+    NODE = nodes.Nvidia
+
+    def test_a_card_in_mig_mode_is_passed_over_unless_the_site_lacks_the_setting(self):
+        self.node.set(0, mig=True)
+        self.assertNotEqual(self.numbers_in(self.output(self.guest, self.probe)), [0])
+        self.host.drop_keys("skip_busy_accelerators")
+        self.addCleanup(self.restart_host)
+        self.addCleanup(self.host.set, "backend", "skip_busy_accelerators = true")
+        self.restart_host()
+        self.assertEqual(self.numbers_in(self.output(self.guest, self.probe)), [0])
+
+    def test_while_the_tool_hangs_jobs_start_and_end_and_the_wait_is_not_their_time(self):
+        with self.node.hanging_tool():
+            job = self.start(self.guest, "exit 3")
+            self.assertEqual(self.state_at_end(self.guest, job), "FAILED")
+            self.assertLess(self.job(self.guest, job)["outcome"]["elapsed_s"], 3)  # each wait is 3 s or more
+            self.restart_host()
+            self.assertEqual(len(self.numbers_in(self.output(self.guest, self.probe))), 1)
+
+    def test_owners_see_the_use_of_each_card_in_the_metrics(self):
+        self.node.set(5, load=40, used=1024)
+        wait_until(lambda: 'number="5",id="{}"}} 0.4\n'.format(self.node.cards[5]["id"]) in self.get("/metrics"),
+                   "the load is in the metrics")
+
+
+class Amd(OfAnyVendor, OnANode):
+    NODE = nodes.Amd
+
+
+class Hygon(OfAnyVendor, OnANode):
+    NODE = nodes.Hygon
+
+
+class Ascend(OfAnyVendor, OnANode):
+    NODE = nodes.Ascend
+
+
+class Cambricon(OfAnyVendor, OnANode):
+    NODE = nodes.Cambricon
+
+
+if __name__ == "__main__":
+    unittest.main()
