@@ -90,6 +90,7 @@ std::map<std::string, std::string> variables_to_send(const Work& work, const Sub
 
 Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   Json json{{"nodes", shape.nodes}, {"cores_per_node", shape.cores}};
+  if (form.gpu_memory_bytes && !form.pflops) json["accelerators_per_node"] = 1;
   if (shape.accelerators > 0) json["accelerators_per_node"] = shape.accelerators;
   if (shape.memory_bytes > 0) json["memory_bytes_per_node"] = shape.memory_bytes;
   if (form.pflops) json["pflops"] = *form.pflops;

@@ -244,7 +244,7 @@ bool names_model(std::string_view word, const Pool& pool) {
   const auto size = "-" + std::to_string(nominal_gib(pool.card.memory_mib));
   for (const auto& ending : {size + "g", size + "gb"}) {
     const auto stem = word.substr(0, word.size() - std::min(word.size(), ending.size()));
-    if (is_same_word(word.substr(stem.size()), ending) && is_model_of(stem, pool)) return true;
+    if (is_same_word(word.substr(stem.size()), ending) && (stem == pool.name || is_model_of(stem, pool))) return true;
   }
   return false;
 }

@@ -65,7 +65,7 @@ void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
   view.where = progress.where;
   view.age = now.instant - job.dealings->heard;
   view.queue = reason_of(progress.queue);
-  if (progress.expected_start > view.age && progress.expected_start < forever)
+  if (progress.expected_start > view.age && progress.expected_start < forever / 2)
     view.expected_start = {now.wall.unix_ms + (progress.expected_start - view.age) / std::chrono::milliseconds(1)};
   if (progress.phase == RunPhase::staging) view.staged_bytes = progress.staged_bytes;
   if (progress.phase != RunPhase::running) return;
@@ -216,7 +216,7 @@ Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) con
   view.started = run.record.outcome->started;
   view.queue = reason_of(planner_.facts_of(run.record.key));
   if (host_.is_queued(run)) {
-    if (const auto at = planner_.expected_start(run.record.key, now.instant)) {
+    if (const auto at = planner_.expected_start(run.record.key, now.instant); at && *at < end_of_time) {
       const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(*at - now.instant);
       view.expected_start = {now.wall.unix_ms + ahead.count()};
     }

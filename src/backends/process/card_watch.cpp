@@ -5,9 +5,11 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/shared/accelerators/card_access.hpp"
+#include "src/backends/shared/accelerators/tool_output.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/cards/node_cards.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 #include "src/os/machine_name.hpp"
 
 namespace hansa {
@@ -30,7 +32,7 @@ void add_new_cards(const Cards& present, Cards& known) {
 
 }  // namespace
 
-CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices)
+CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder)
     : devices_(std::move(devices)), skips_busy_(settings.own.of<CardSettings>().skips_busy), pools_(settings.pools) {
   for (const auto& pool : pools_) {
     if (!pool.has_accelerators() || settings.own.of<ProcessSettings>().pretend) continue;
@@ -44,7 +46,24 @@ CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices)
     readers_.try_emplace(vendor, *vendor, this_machine(), [this] { return !is_stopping_; });
   }
   for (const auto& [vendor, reader] : readers_) look_at(vendor);
+  remember_sizes(folder);
   for (auto& pool : pools_) measure(settings, pool);
+}
+
+void CardWatch::remember_sizes(const std::string& folder) {
+  constexpr const char* file = ".card-sizes";
+  if (vendors_.empty()) return;
+  const auto at = open_folder(folder);
+  const auto before = read_file_at(at.get(), file).value_or("");
+  std::string lines;
+  for (auto& [vendor, watched] : vendors_) {
+    for (auto& card : watched.cards) {
+      if (card.memory_mib == 0)
+        card.memory_mib = std::strtoull(value_after(card.id + " ", before).c_str(), nullptr, 10);
+      lines += card.id + " " + std::to_string(card.memory_mib) + "\n";
+    }
+  }
+  if (lines != before) write_file_at(at.get(), file, lines, 0600);
 }
 
 CardWatch::~CardWatch() {
@@ -138,7 +157,13 @@ void CardWatch::describe(RunCards& cards) const {
 
 void CardWatch::job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers) {
   const std::lock_guard lock(mutex_);
-  if (vendors_.contains(find_vendor(vendor))) jobs_[run] = {find_vendor(vendor), std::move(numbers)};
+  const auto watched = vendors_.find(find_vendor(vendor));
+  if (watched == vendors_.end()) return;
+  // After a restart the cards are read before their jobs are known.
+  for (auto& card : watched->second.cards) {
+    if (card.fault == CardFault::filled && std::ranges::count(numbers, card.number) > 0) card.fault = CardFault::none;
+  }
+  jobs_[run] = {watched->first, std::move(numbers)};
 }
 
 bool CardWatch::job_ended(const RunKey& run, const UseReport& report) {

@@ -24,8 +24,8 @@ namespace hansa {
 
 class CardWatch {
  public:
-  // Reads the cards once before it returns.
-  CardWatch(const BackendSettings& settings, MachineDevices devices);
+  // Reads the cards once before it returns. A file in `folder` keeps their sizes for a start at which they don't tell.
+  CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder);
   ~CardWatch();
 
   // The pools with their cards' memory and driver. One whose driver can't be given to an image runs no images.
@@ -53,6 +53,7 @@ class CardWatch {
   using Vendor = const AcceleratorVendor*;
 
   void measure(const BackendSettings& settings, Pool& pool) const;
+  void remember_sizes(const std::string& folder);
   void run(const std::function<void()>& changed);
   bool look_at(Vendor vendor);
   bool has_job(Vendor vendor, std::uint32_t number) const;

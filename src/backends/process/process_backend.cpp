@@ -124,7 +124,7 @@ static Result<std::unique_ptr<Backend>> make_process_backend(const BackendSettin
   abilities.not_enforced = isolation.gaps();
   probe_sandbox(resolved, abilities);
   probe_mounts(resolved, *account, abilities);
-  auto cards = std::make_unique<CardWatch>(resolved, *devices);
+  auto cards = std::make_unique<CardWatch>(resolved, *devices, folders.root());
   auto pools = cards->measured_pools();
   announce_cuda(resolved, pools, abilities.labels);
   if (pools != settings.pools) abilities.pools = std::move(pools);

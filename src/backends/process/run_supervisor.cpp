@@ -81,6 +81,7 @@ void RunSupervisor::note_cards_of(const RunKey& run, const RunSpec& spec) {
        find_matches("[0-9]+", spec.variable("HANSA_STEP_DEVICES") + spec.variable("SLURM_JOB_GPUS"), 0))
     numbers.push_back(static_cast<std::uint32_t>(std::strtoul(number.c_str(), nullptr, 10)));
   cards_->job_takes(run, spec.cards.vendor, std::move(numbers));
+  report_cards();
 }
 
 void RunSupervisor::keep(const RunKey& run, LiveRun live) {

@@ -8,10 +8,27 @@
 
 #include "messages/cards.hpp"
 #include "messages/site_files.hpp"
+#include "src/backends/shared/accelerators/vendors.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/telemetry/metric_text.hpp"
 
 namespace hansa {
+
+// Cards that others fill, or that are in MIG mode, are no fault of the site.
+static void add_state_of(const Pool& pool, const std::vector<CardState>& cards, std::vector<Reason>& found) {
+  const auto holds_for_all = [&](bool (*holds)(const CardState&)) {
+    return std::ranges::all_of(cards, [&](const auto& card) { return card.pool != pool.name || holds(card); });
+  };
+  const auto is_broken = [](const CardState& card) {
+    return card.fault.code == ReasonCode::card_lost || card.fault.code == ReasonCode::card_has_errors;
+  };
+  if (holds_for_all(is_broken)) {
+    found.push_back({ReasonCode::pool_has_no_healthy_card, {{"pool", pool.name}}});
+  } else if (vendor_of(pool.model).interface != CardInterface::none &&
+             holds_for_all([](const CardState& card) { return card.use == CardSample(); })) {
+    found.push_back({ReasonCode::cards_not_measured, {{"pool", pool.name}}});
+  }
+}
 
 CardReport::CardReport(const Backend& backend, std::vector<Pool> declared, const std::string& state_folder)
     : backend_(backend), declared_(std::move(declared)), path_(state_folder + "/checks") {
@@ -47,6 +64,7 @@ void CardReport::add_problems(WallTime now, std::vector<SiteProblem>& problems) 
   for (const auto& pool : pools()) {
     const bool has_cards =
         pool.has_accelerators() && (has_own_queue || std::ranges::count(cards, pool.name, &CardState::pool) > 0);
+    if (has_cards && !has_own_queue) add_state_of(pool, cards, found);
     const auto check = has_passed_.find(pool.name);
     if (check == has_passed_.end() ? has_cards : !check->second)
       found.push_back({check == has_passed_.end() ? ReasonCode::pool_never_checked : ReasonCode::pool_failed_check,
@@ -55,8 +73,9 @@ void CardReport::add_problems(WallTime now, std::vector<SiteProblem>& problems) 
   const auto before = std::exchange(since_, {});
   for (const auto& what : found) {
     const auto text = to_text(what);
-    problems.push_back(
-        {.what = what, .since = since_[text] = before.contains(text) ? before.at(text) : now, .is_warning = true});
+    problems.push_back({.what = what,
+                        .since = since_[text] = before.contains(text) ? before.at(text) : now,
+                        .is_warning = what.code != ReasonCode::pool_has_no_healthy_card});
   }
 }
 

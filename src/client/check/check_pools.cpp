@@ -29,7 +29,7 @@ Result<nlohmann::json> record_of_this_site(Daemon& daemon) {
 
 // The check changes its current folder.
 std::string with_absolute_path(const std::string& image) {
-  for (const std::string transport : {"oci:", "oci-archive:", "docker-archive:"}) {
+  for (const std::string transport : {"oci-archive:", "docker-archive:"}) {
     if (image.starts_with(transport))
       return transport + std::filesystem::absolute(image.substr(transport.size())).string();
   }
@@ -39,6 +39,8 @@ std::string with_absolute_path(const std::string& image) {
 
 Result<CheckSettings> settings_of(Context& context, const Args& args, const nlohmann::json& site) {
   const auto cards = read_json(context.daemon, "/v1/accelerators");  // also refuses all but operators
+  if (!cards && cards.error().kind == ErrorKind::not_found)
+    return refusal(tr("this site's daemon is too old for hansa check: upgrade it"));
   if (!cards) return cards.error();
   const auto patience_s = parse_time(args.last("wait").value_or("2m"));
   if (!patience_s) return patience_s.error();
@@ -70,17 +72,19 @@ nlohmann::ordered_json step_report(const CheckStep& step) {
 
 // A pool that was too busy for a step has neither passed nor failed.
 Result<nlohmann::ordered_json> check_pool(Context& context, const CheckSettings& settings, ProbeFiles& files,
-                                          const nlohmann::json& pool, bool is_quiet) {
+                                          const Interruptions& interruptions, const nlohmann::json& pool,
+                                          bool is_quiet) {
   const auto name = text_of(pool, "pool");
   if (!is_quiet) print(tr("pool {}\n", name));
   auto steps = nlohmann::ordered_json::array();
   bool has_failed = false, has_waited = false;
-  PoolCheck(context, settings, files, pool).run([&](const CheckStep& step) {
+  PoolCheck(context, settings, files, interruptions, pool).run([&](const CheckStep& step) {
     has_failed = has_failed || step.result.verdict == ProbeResult::failed;
     has_waited = has_waited || step.result.call == "wait";
     steps.push_back(step_report(step));
     if (!is_quiet) print_step(step);
   });
+  if (interruptions.has_come()) return internal_error(tr("The check is not complete.\n"));
   if (has_failed || !has_waited) {
     const auto noted = context.daemon.ask(
         {.method = "PUT", .target = "/v1/checks/" + escape(name) + "?passed=" + (has_failed ? "false" : "true")});
@@ -105,12 +109,17 @@ Outcome run_check(Context& context, const Args& args) {
     if (std::none_of(pools.begin(), pools.end(), [&](const auto& pool) { return text_of(pool, "pool") == name; }))
       return usage_error({ReasonCode::check_names_no_pool, {{"pool", name}}});
   }
+  // A mistake in the image's name is no fault of a pool.
+  if (nlohmann::ordered_json job{{"image", settings->image}}; !settings->image.empty()) {
+    if (auto sent = send_images(context.daemon, job, false); !sent) return sent.error();
+  }
+  const Interruptions interruptions;
   ProbeFiles files;
   if (auto entered = files.enter(); !entered) return entered.error();
   auto reports = nlohmann::ordered_json::array();
   for (const auto& pool : pools) {
     if (!args.words.empty() && std::ranges::count(args.words, text_of(pool, "pool")) == 0) continue;
-    const auto report = check_pool(context, *settings, files, pool, args.has("json"));
+    const auto report = check_pool(context, *settings, files, interruptions, pool, args.has("json"));
     if (!report) return report.error();
     reports.push_back(*report);
   }

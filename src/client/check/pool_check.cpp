@@ -31,10 +31,12 @@ const char* runtime_of(const std::string& model) {
 
 }  // namespace
 
-PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files, const nlohmann::json& pool)
+PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files,
+                     const Interruptions& interruptions, const nlohmann::json& pool)
     : context_(context),
       settings_(settings),
       files_(files),
+      interruptions_(interruptions),
       pool_(pool),
       name_(text_of(pool, "pool")),
       cards_per_node_(static_cast<std::uint32_t>(number_of(pool, "accelerators_per_node"))),
@@ -49,18 +51,30 @@ ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& imag
   return options;
 }
 
-ProbeResult PoolCheck::run_guest(std::uint32_t cards, const std::string& image) {
-  auto options = options_for(cards, image);
-  options.emplace_back("as-guest", "");
-  return ProbeJob(context_, options, {runtime_}).result(settings_.patience);
+// Such a job would only wait.
+std::optional<ProbeResult> PoolCheck::lack_of_healthy(std::uint32_t cards) const {
+  std::vector<std::string> faults;
+  for (const auto& card : settings_.cards) {
+    if (text_of(card, "pool") == name_ && !text_of(card, "fault").empty()) faults.push_back(text_of(card, "fault"));
+  }
+  if (faults.empty() || static_cast<double>(faults.size() + cards) <= number_of(pool_, "units")) return std::nullopt;
+  return ProbeResult{.text = faults.front(), .call = "start"};
 }
 
-// On the daemon's own machine the probe runs without Hansa, on a card that has no job. Elsewhere it is an own user's
-// job.
+ProbeResult PoolCheck::run_guest(std::uint32_t cards, const std::string& image) {
+  if (interruptions_.has_come()) return {};
+  if (const auto lack = lack_of_healthy(cards)) return *lack;
+  auto options = options_for(cards, image);
+  options.emplace_back("as-guest", "");
+  return ProbeJob(context_, options, {runtime_}).result(settings_.patience, interruptions_);
+}
+
+// On the daemon's own machine the probe runs without Hansa, on a card that has no job. If all are faulty, the driver's
+// error may say why. Elsewhere it is an own user's job.
 ProbeResult PoolCheck::outside_the_sandbox() {
   for (const auto& card : settings_.cards) {
     if (text_of(card, "pool") != name_ || text_of(card, "node") != machine_name() || flag_of(card, "has_job") ||
-        !text_of(card, "fault").empty())
+        (!text_of(card, "fault").empty() && !lack_of_healthy(1)))
       continue;
     std::vector<std::string> variables{"HANSA_GPUS=1", "HANSA_GPU_IDS="};
     for (const auto& [name, with, without] : vendor_of(text_of(pool_, "model")).variables) {
@@ -70,7 +84,7 @@ ProbeResult PoolCheck::outside_the_sandbox() {
     }
     return run_probe_here(runtime_, std::move(variables));
   }
-  return ProbeJob(context_, options_for(one_, ""), {runtime_}).result(settings_.patience);
+  return ProbeJob(context_, options_for(one_, ""), {runtime_}).result(settings_.patience, interruptions_);
 }
 
 ProbeResult PoolCheck::in_an_image() {
@@ -84,10 +98,11 @@ ProbeResult PoolCheck::in_an_image() {
 
 ProbeResult PoolCheck::two_at_once(const std::string& image) {
   if (number_of(pool_, "units") < 2) return skipped(tr("the pool has room for one job"));
+  if (const auto lack = lack_of_healthy(2)) return *lack;
   auto options = options_for(one_, image);
   options.emplace_back("as-guest", "");
   ProbeJob holder(context_, options, {runtime_, "--hold"});
-  auto first = holder.result(settings_.patience);
+  auto first = holder.result(settings_.patience, interruptions_);
   if (first.verdict != ProbeResult::passed) return first;
   auto second = run_guest(one_, image);
   if (second.verdict == ProbeResult::passed && !first.ids.empty() && first.ids == second.ids &&
@@ -113,11 +128,14 @@ void PoolCheck::run(const std::function<void(const CheckStep&)>& tell) {
   bool works_outside = false;
   const auto step = [&](const char* name, const char* title, ProbeResult result, bool is_in_image) {
     if (!is_in_image && lacks_toolkit(result)) result = skipped(tr("the vendor's toolkit is only in the image"));
+    // A pool of Kubernetes may take no job without an image.
+    if (!is_in_image && result.call == "submit" && !settings_.image.empty()) result = skipped(result.text);
     auto remedy = result.verdict == ProbeResult::passed ? "" : remedy_for(result, runtime_, is_in_image);
-    if (works_outside && one_ > 0 && result.verdict == ProbeResult::failed && result.call != "start")
+    if (works_outside && one_ > 0 && result.verdict == ProbeResult::failed && !result.job.empty() &&
+        result.call != "start")
       remedy =
           tr("The driver works outside the sandbox, so the fault lies in what Hansa gives to this job. {}", remedy);
-    tell({name, title, result, remedy});
+    if (!interruptions_.has_come()) tell({name, title, result, remedy});
     return result.verdict == ProbeResult::passed;
   };
   if (one_ > 0) works_outside = step("outside", N_("outside the sandbox"), outside_the_sandbox(), false);

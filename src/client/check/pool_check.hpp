@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
 #include "src/client/check/probe_files.hpp"
@@ -27,13 +28,15 @@ struct CheckStep {
 
 class PoolCheck {
  public:
-  PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files, const nlohmann::json& pool);
+  PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files, const Interruptions& interruptions,
+            const nlohmann::json& pool);
 
   // Tells each step as it ends.
   void run(const std::function<void(const CheckStep&)>& tell);
 
  private:
   ProbeOptions options_for(std::uint32_t cards, const std::string& image) const;
+  std::optional<ProbeResult> lack_of_healthy(std::uint32_t cards) const;
   ProbeResult run_guest(std::uint32_t cards, const std::string& image);
   ProbeResult outside_the_sandbox();
   ProbeResult in_an_image();
@@ -44,6 +47,7 @@ class PoolCheck {
   Context& context_;
   const CheckSettings& settings_;
   ProbeFiles& files_;
+  const Interruptions& interruptions_;
   const nlohmann::json& pool_;
   const std::string name_;
   const std::uint32_t cards_per_node_;

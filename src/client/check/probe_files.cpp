@@ -30,21 +30,21 @@ bool copy_c_library(const fs::path& root) {
   return !needed.empty() && std::ofstream(root / "etc/ld.so.cache").good();  // the host fills it, as in any image
 }
 
-Status run_umoci(std::vector<std::string> words) {
-  words.insert(words.begin(), "umoci");
-  const auto end = run_subprocess({.words = std::move(words)}, [](pid_t) { return true; });
+Status build_with(const std::vector<std::string>& words) {
+  const auto end = run_subprocess({.words = words}, [](pid_t) { return true; });
   if (end.code == 0) return success();
   return internal_error(
-      tr("umoci built no image: {}", end.start_error != 0 ? std::strerror(end.start_error) : end.err));
+      tr("{} built no image: {}", words.front(), end.start_error != 0 ? std::strerror(end.start_error) : end.err));
 }
 
 Result<std::string> build_small_image(const fs::path& folder) {
   const auto root = (folder / "root").string(), layout = (folder / "image").string(), image = layout + ":check";
   if (!copy_c_library(root)) return internal_error(tr("ldd names no C library for {}", helper_path(probe_name)));
-  auto built = run_umoci({"init", "--layout", layout});
-  if (built) built = run_umoci({"new", "--image", image});
-  if (built) built = run_umoci({"insert", "--rootless", "--image", image, root, "/"});
-  return built ? Result<std::string>("oci:" + layout) : built.error();
+  auto built = build_with({"umoci", "init", "--layout", layout});
+  if (built) built = build_with({"umoci", "new", "--image", image});
+  if (built) built = build_with({"umoci", "insert", "--rootless", "--image", image, root, "/"});
+  if (built) built = build_with({"tar", "-cf", layout + ".tar", "-C", layout, "."});
+  return built ? Result<std::string>("oci-archive:" + layout + ".tar") : built.error();
 }
 
 }  // namespace

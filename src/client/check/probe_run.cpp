@@ -70,9 +70,10 @@ ProbeJob::~ProbeJob() {
     static_cast<void>(daemon_.ask({.method = "POST", .target = "/v1/jobs/" + *id_ + "/cancel"}));
 }
 
-ProbeResult ProbeJob::result(std::chrono::seconds patience) {
+ProbeResult ProbeJob::result(std::chrono::seconds patience, const Interruptions& interruptions) {
   if (!id_) return {.text = id_.error().text, .call = "submit"};
   for (const auto deadline = Steady::now() + patience;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+    if (interruptions.has_come()) return must_be_cancelled_ = true, ProbeResult();
     const auto job = read_json(daemon_, "/v1/jobs/" + *id_);
     if (!job) return must_be_cancelled_ = true, ProbeResult{.text = job.error().text, .job = *id_};
     const bool is_pending = text_of(*job, "state") == "PENDING", has_ended = !object_of(*job, "outcome").empty();

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "src/client/command/interruptions.hpp"
 #include "src/client/command/verb.hpp"
 
 namespace hansa::client {
@@ -33,7 +34,7 @@ class ProbeJob {
   ~ProbeJob();
 
   // Waits until the probe has spoken or the job has ended. A job that has not started within `patience` is skipped.
-  ProbeResult result(std::chrono::seconds patience);
+  ProbeResult result(std::chrono::seconds patience, const Interruptions& interruptions);
 
  private:
   Daemon& daemon_;

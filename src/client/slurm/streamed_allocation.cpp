@@ -2,12 +2,12 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <sys/signalfd.h>
 #include <sys/wait.h>
 
 #include <set>
 
 #include "hansa/types/sessions/idle.hpp"
+#include "src/client/command/interruptions.hpp"
 #include "src/client/files/merge_results.hpp"
 #include "src/client/http/patience.hpp"
 #include "src/client/jobs/job_list.hpp"
@@ -25,31 +25,6 @@ namespace {
 std::string allocation_socket() {
   return from_environment("HANSA_STEPS") + ".owner";
 }
-
-// While it lives, the signals that would end this program only cut a wait short.
-class Interruptions {
- public:
-  Interruptions() {
-    sigset_t ending;
-    ::sigemptyset(&ending);
-    for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::sigaddset(&ending, signal);
-    ::sigprocmask(SIG_BLOCK, &ending, &before_);
-    signals_ = Fd(::signalfd(-1, &ending, SFD_CLOEXEC | SFD_NONBLOCK));
-  }
-  ~Interruptions() { ::sigprocmask(SIG_SETMASK, &before_, nullptr); }
-
-  // Waits so long, or for something to read. True if one came.
-  bool came_within(int ms, int other = -1) const {
-    pollfd waits[] = {{signals_.get(), POLLIN}, {other, POLLIN}};
-    ::poll(waits, 2, ms);
-    signalfd_siginfo signal{};
-    return ::read(signals_.get(), &signal, sizeof signal) > 0;
-  }
-
- private:
-  sigset_t before_{};
-  Fd signals_;
-};
 
 class AllocationClient {
  public:

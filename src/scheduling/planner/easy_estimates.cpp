@@ -64,6 +64,9 @@ std::optional<Estimate> EasyPlanner::estimate(const JobRequest& request, Instant
       last->estimate.order == order)
     return last->estimate;
   auto estimated = estimate(key, expected_run, order, now);
+  // Nobody knows when a faulty card will return.
+  const auto is_down = [](const auto& each) { return each.second.is_down; };
+  if (estimated.start >= end_of_time && std::ranges::any_of(foreign_, is_down)) return std::nullopt;
   last_estimate_ = KnownEstimate{std::move(key), expected_run, now, changes_, estimated};
   return estimated;
 }

@@ -49,7 +49,7 @@ export function Chart({ title, points, limit = 0, isOfRun = false }: ChartProps)
   const { box, width } = useWidth();
   const [pointed, point] = useState<Point>();
   const end = Math.max(Date.now(), points.at(-1)?.at ?? 0);
-  const begin = Math.min(end - (isOfRun ? 5 : 30) * minute, points[0]?.at ?? end);
+  const begin = Math.min(end - (isOfRun ? 1 : 30) * minute, points[0]?.at ?? end);
   const most = Math.max(0, ...points.map((each) => each.value));
   const values = valueTicks(Math.max(most, limit));
   const [right, bottom] = [width - margin.right, height - margin.bottom];

@@ -53,7 +53,7 @@ export function JobUse({ job }: { job: Job }) {
       {job.outcome ? (
         <Table heads={["name", "useMean", "usePeak"]} rows={measures} cells={cells} empty="use" />
       ) : (
-        <div class="columns">
+        <div class="columns pairs">
           {measures.map((measure) => (
             <Plot job={job} samples={live!.samples} measure={measure} />
           ))}

@@ -57,7 +57,7 @@ function Pools({ site }: { site: Site }) {
   const isOpen = takesJobs(site);
   const cells = (pool: Pool) => [
     pool.pool,
-    pool.model || t("cores"),
+    pool.accelerator_gb ? t("withRemark", pool.model, t("cardMemory", pool.accelerator_gb)) : pool.model || t("cores"),
     t("nodesOfPool", amount(pool.nodes), pool.cores_per_node, bytes(pool.memory_bytes_per_node)),
     <Meter value={isOpen ? (pool.units_free ?? 0) : 0} max={pool.units} />,
     isOpen && (pool.wait_small_s ?? Infinity) < 1e8 && wait(pool.wait_small_s!),

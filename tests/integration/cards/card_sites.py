@@ -80,9 +80,10 @@ class WithCards(unittest.TestCase):
 
     def cards_of_tasks(self, who, options):
         """Of each task of a step in an image, once it is sure that all share one mount namespace."""
-        image = self.image(folder=who.folder)
-        lines = who.output(f"srun --container-image={image} sh -c 'readlink /proc/self/ns/mnt; {self.probe}; sleep 2'",
-                           options).splitlines()
+        task = f"readlink /proc/self/ns/mnt; {self.probe}; sleep 2"
+        job = who.shell(f"sbatch --parsable --container-image={self.image(folder=who.folder)} {options}",
+                        input=f"#!/bin/sh\nsrun sh -c '{task}'\n")
+        lines = who.log(job).splitlines()
         self.assertEqual(len({line for line in lines if line.startswith("mnt:")}), 1, lines)
         return [self.numbers_in(line) for line in lines if line.startswith("{")]
 

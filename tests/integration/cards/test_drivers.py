@@ -1,6 +1,7 @@
 """An image gets NVIDIA's driver, a job goes only where that driver can run it, and a check names what is wrong."""
 import json
 import os
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -29,8 +30,9 @@ class OnNvidia(OnANode):
         return self.image(files, **variables)
 
     def refusal(self, options):
-        done = self.guest.run(f"hansa submit --test-only --time 5m --gpus 1 {options} --wrap true")
-        return " ".join((done.stdout + done.stderr).split()) if done.returncode else ""
+        done = self.guest.run(f"hansa submit --time 5m --gpus 1 {options} --wrap true")
+        self.guest.run("scancel --me")
+        return " ".join(done.stderr.split()) if done.returncode else ""
 
 
 class Drivers(OnNvidia):
@@ -93,6 +95,21 @@ class Drivers(OnNvidia):
             self.assertNotIn("Hansa gives", steps["plain"]["remedy"])
         self.restart_host()
         wait_until(lambda: "the pool a100 failed its last check" in self.status(), "status warns")
+
+    def test_a_mistyped_image_fails_no_pool(self):
+        before = self.status()
+        self.assertIn("typo.tar", self.host.hansa("check", "--image", "oci-archive:typo.tar").stderr)
+        self.assertEqual("failed its last" in self.status(), "failed its last" in before)
+
+    def test_an_interrupted_check_leaves_no_job_and_no_file(self):
+        self.hold(self.guest)
+        with tempfile.TemporaryDirectory() as folder:
+            check = subprocess.Popen([f"{self.host.programs}/hansa", "check", "a100"], stdout=subprocess.DEVNULL, env={
+                **os.environ, "TMPDIR": folder, "HANSA_SOCKET": f"{self.host.folder}/hansa.sock"})
+            wait_until(lambda: "8 accelerators" in self.host.hansa("queue").stdout, "the last step waits")
+            check.terminate()
+            self.assertEqual((check.wait(), os.listdir(folder)), (-signal.SIGTERM, []))
+        self.assertNotIn("hansa-check", self.host.hansa("queue").stdout)
 
     def test_only_operators_may_check(self):
         done = self.owner.run("hansa check")

@@ -1,5 +1,6 @@
 """A faulty card takes no jobs, its job is not blamed, and a tool that hangs holds nothing up."""
 import json
+import re
 import unittest
 
 import nodes
@@ -64,12 +65,39 @@ class Nvidia(OfAnyVendor, OnANode):
             self.assertEqual(self.state_at_end(self.guest, job), "FAILED")
             self.assertLess(self.job(self.guest, job)["outcome"]["elapsed_s"], 3)  # each wait is 3 s or more
             self.restart_host()
-            self.assertEqual(len(self.numbers_in(self.output(self.guest, self.probe))), 1)
+            self.assertEqual(len(self.numbers_in(self.output(self.guest, self.probe, "--gpu-memory 80G"))), 1)
+            self.assertIn("tell nothing of their state", self.status())
+        self.restart_host()
+
+    def test_a_restart_does_not_take_a_jobs_memory_for_that_of_a_foreign_process(self):
+        _, (number,) = self.hold(self.guest)
+        self.node.set(number, used=70000)
+        self.restart_host()
+        self.assertNotIn("fills", self.status())
+
+    def test_a_job_that_needs_the_faulty_card_is_promised_no_start_and_runs_when_it_is_back(self):
+        self.node.set(0, errors=1)
+        self.restart_host()
+        for who in (self.guest, self.owner):
+            self.assertNotIn("would run here", who.run("hansa submit --test-only --gpus 8 --wrap true").stdout)
+        jobs = {who: self.start(who, "true", "--gpus 8") for who in (self.guest, self.owner)}
+        self.assertEqual([self.job(*each)["expected_start"] for each in jobs.items()], [None, None])
+        self.node.heal()
+        self.assertEqual([self.state_at_end(*each) for each in jobs.items()], ["COMPLETED"] * 2)
+
+    def test_with_a_broken_driver_the_site_is_not_well_and_a_check_names_the_error(self):
+        self.addCleanup(self.node.build_driver)
+        self.node.build_driver("INIT_ERROR=803")
+        for number in range(8):
+            self.node.set(number, lost=True)
+        self.restart_host()
+        wait_until(lambda: self.host.hansa("status").returncode == 1, "the site is not well")
+        code, steps = self.check("a100")
+        self.assertEqual((code, steps["outside"]["code"], steps["plain"]["result"]), (1, 803, "failed"))
 
     def test_owners_see_the_use_of_each_card_in_the_metrics(self):
         self.node.set(5, load=40, used=1024)
-        wait_until(lambda: 'number="5",id="{}"}} 0.4\n'.format(self.node.cards[5]["id"]) in self.get("/metrics"),
-                   "the load is in the metrics")
+        wait_until(lambda: re.search(r'_load_ratio\{[^}]*number="5"[^}]*\} 0.4', self.get("/metrics")), "it is there")
 
 
 class Amd(OfAnyVendor, OnANode):

@@ -26,6 +26,11 @@ class OfAnyVendor:
                         devices = set(devices) & {card["device"] for card in self.node.cards}
                     self.assertCountEqual(devices, [self.node.cards[number]["device"] for number in numbers])
 
+    def test_a_job_without_cards_sees_none(self):
+        for who in (self.guest, self.owner):
+            seen = self.output(who, f"ls {self.node.pattern} 2>/dev/null; true", "--sites host")
+            self.assertEqual(seen, "")
+
     def test_a_job_shows_the_use_of_its_own_card_while_it_runs_and_afterwards(self):
         self.addCleanup(self.node.heal)
         self.hold(self.owner)

@@ -1,6 +1,7 @@
 #include "src/backends/shared/accelerators/survey.hpp"
 
 #include "hansa/types/letter_case.hpp"
+#include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/pattern.hpp"
 #include "src/os/subprocess.hpp"
@@ -21,7 +22,9 @@ std::vector<std::string> products_by_tool(const AcceleratorVendor& vendor, const
 // A render node alone may be a processor's graphics.
 std::vector<std::string> products_by_driver(const AcceleratorVendor& vendor, const CardPlace& place) {
   std::vector<std::string> products;
-  for (const auto& card : find_cards(vendor, place)) {
+  auto cards = find_cards(vendor, place);
+  if (vendor.interface == CardInterface::kfd) CardReader(vendor, place).read(cards);  // from files, without a tool
+  for (const auto& card : cards) {
     if (vendor.files.pci_vendor == 0 || !card.bus.empty()) products.push_back(card.product);
   }
   return products;

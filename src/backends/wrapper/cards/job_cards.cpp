@@ -1,6 +1,7 @@
 #include "src/backends/wrapper/cards/job_cards.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 
 #include "hansa/types/mount_path.hpp"
@@ -48,6 +49,14 @@ bool names_cards(std::string_view name) {
 void count_within_rocr(RunSpec& spec) {
   const auto count = card_numbers_in(spec.variable("ROCR_VISIBLE_DEVICES")).size();
   if (spec.cards.vendor == "AMD" && count > 0) spec.set_variable("HIP_VISIBLE_DEVICES", first_numbers(count));
+}
+
+// The daemon covers the cards for a job that has none. Ascend's library would still take the covers for cards.
+void remove_covered_cards(RunSpec& spec) {
+  std::ranges::copy_if(spec.hidden, std::back_inserter(spec.absent_devices), [](const std::string& path) {
+    std::error_code error;
+    return path_is_within(path, "/dev") && std::filesystem::is_character_file(path, error);
+  });
 }
 
 }  // namespace
@@ -105,6 +114,7 @@ void JobCards::follow_slurm() {
 }
 
 Reason JobCards::give() {
+  if (vendor_ == nullptr && !spec_.isolation.own_root) remove_covered_cards(spec_);
   if (vendor_ == nullptr || spec_.cards.are_given) return {};
   const bool has_image = !spec_.mounts.image.empty();
   std::erase_if(own_, [](const Card& card) { return card.devices.empty(); });
