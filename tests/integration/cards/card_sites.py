@@ -4,7 +4,6 @@ import os
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
 import unittest
@@ -12,7 +11,7 @@ from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("federation", "slurm")]
 from homes import may_mount  # noqa: E402
-from images import Image, needs_image_tools  # noqa: E402
+from images import Image, needs_image_tools, with_c_library  # noqa: E402
 from nodes import CARD_GROUP, own_machine, write  # noqa: E402
 from person import IS_ROOT, USER, Person  # noqa: E402
 from sites import PROGRAMS, Federation, UnixConnection, wait_until  # noqa: E402
@@ -42,9 +41,9 @@ class WithCards(unittest.TestCase):
 
     def image(self, files=None, folder=None, **variables):
         """With the probe, the C library and the vendor's toolkit, but no driver."""
-        listed = subprocess.check_output(["ldd", PROBE], text=True)
-        paths = [PROBE, *re.findall(r"(/\S+) \(0x", listed), *filter(None, [self.node.toolkit])]
-        content = {path[1:]: Path(path).read_bytes() for path in paths} | {"etc/ld.so.cache": "", **(files or {})}
+        content = with_c_library(PROBE) | {"etc/ld.so.cache": "", **(files or {})}
+        if self.node.toolkit:
+            content[self.node.toolkit[1:]] = Path(self.node.toolkit).read_bytes()
         with tempfile.NamedTemporaryFile(dir=folder or Path(self.host.folder).parent, delete=False) as file:
             os.chmod(file.name, 0o644)
             return Image(content, variables).archive(file.name)

@@ -5,6 +5,7 @@ import gzip
 import hashlib
 import io
 import json
+import re
 import shutil
 import socket
 import struct
@@ -49,6 +50,12 @@ def busybox():
     links = [f"bin/{name}" for name in sorted(names)] + ["usr/bin/env"]
     return tar_of([entry("bin/busybox", Path(shutil.which("busybox")).read_bytes()),
                    *(entry(link, type=tarfile.SYMTYPE, linkname="/bin/busybox") for link in links)])
+
+
+def with_c_library(program):
+    """The files that an image needs to run this program of the machine, by their paths."""
+    paths = [program, *re.findall(r"(/\S+) \(0x", subprocess.check_output(["ldd", program], text=True))]
+    return {path[1:]: Path(path).read_bytes() for path in paths}
 
 
 def digest_of(content):

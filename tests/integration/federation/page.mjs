@@ -153,7 +153,12 @@ await run({
     const whole = readFileSync(await downloaded("Download log"), "utf8");
     assert.deepEqual([whole.slice(0, 15), whole.split("\n").length], ["early needle\n1\n", 100_004]);
     await sees("Running", "h2");
+  },
+  async "a running job's use is plotted, and its means and peaks stay after the end"() {
+    await sees("CPU load (%)", ".chart");
+    await inspect("use");
     release("read");
+    await sees("Peak", "th");
   },
   async "an array is held, released and downloaded as a whole"() {
     const fields = { array: "1-9:2%2", placement: { sites: ["wujiang"], prefer: "cheapest" }, requeue: true };

@@ -109,8 +109,9 @@ test("a bare number lacks its unit", () => {
 
 test("a card's options never take more of a node than its price includes", () => {
   const card = { model: "a100", perNode: 8, cores: 100 / 8, mib: 1000_001 / 8 };
-  assert.deepEqual(page.optionsFor(card, "3"), { gpus: "3", gpu: "a100", nodes: "", cpus: "37", mem: "375000M" });
-  assert.deepEqual(page.optionsFor(card, "16"), { gpus: "16", gpu: "a100", nodes: "2", cpus: "100", mem: "1000001M" });
+  assert.deepEqual(page.optionsFor(card, "3"), { gpus: "3", gpu: "a100", "gpu-memory": "", nodes: "", cpus: "37", mem: "375000M" });
+  assert.deepEqual(page.optionsFor(card, "16"), { gpus: "16", gpu: "a100", "gpu-memory": "", nodes: "2", cpus: "100", mem: "1000001M" });
+  assert.equal(page.optionsFor({ ...card, gigabytes: "80", isMeasured: true }, "1")["gpu-memory"], "80G");
 });
 
 test("cards of one model with different memory are told apart, also in the job", () => {

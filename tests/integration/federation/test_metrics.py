@@ -69,8 +69,9 @@ class MetricsOfAFederation(unittest.TestCase):
             with open(os.path.join(MONITORING, name), encoding="utf-8") as file:
                 used |= set(re.findall(r"\bhansa_[a-z0-9_]+", file.read()))
         there = set(re.findall(r"^# TYPE (\w+)", scrape(self.home), flags=re.MULTILINE))
-        used = {name.removesuffix("_bucket") for name in used} - {"hansa_tls_certificate_expiry_timestamp_seconds"}
-        self.assertEqual(used - there, set(), "the one that is left out needs TLS")
+        used = {name.removesuffix("_bucket") for name in used}
+        self.assertEqual(used - there, {"hansa_tls_certificate_expiry_timestamp_seconds", "hansa_accelerator_faulty"},
+                         "these need TLS and cards, and the tests of those look for them")
 
     def test_a_job_that_goes_away_is_counted_at_both_ends(self):
         seen = {"hansa_ready": 1, 'hansa_sites{state="alive"}': 1, "hansa_sites_connected": 1}

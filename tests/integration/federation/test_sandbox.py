@@ -114,7 +114,7 @@ class UnderRoot(Sandboxed, Host):
     def test_a_guest_has_only_its_cards_and_counts_them_from_zero(self):
         said = [self.first_line(self.start("daemon", "cd /dev; echo nvidia* $CUDA_VISIBLE_DEVICES", *options))
                 for options in ([], ["--gpus", "1"], ["--gpus", "2"])]
-        self.assertEqual(said, ["nvidia*", "nvidia0 nvidiactl 0", "nvidia1 nvidia2 nvidiactl 0,1"])
+        self.assertEqual(said, ["nvidia*", "nvidia0 nvidiactl 0", "nvidia2 nvidia3 nvidiactl 0,1"])
 
 
 class UnderAnOrdinaryUser(Sandboxed, Host):

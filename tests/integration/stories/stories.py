@@ -12,10 +12,10 @@ sys.path.append(str(HERE.parents[2] / "src/python"))
 import hansa  # noqa: E402
 from companies import PlatformSite, until_stored, upload_image  # noqa: E402
 from entering import Entering, image_with_openssh  # noqa: E402
-from images import Image, closed_folder, squash  # noqa: E402
+from images import Image, closed_folder, squash, with_c_library  # noqa: E402
 from paying_sites import charge_of, charges, must, set_policy  # noqa: E402
 from person import Person  # noqa: E402
-from sites import DEADLINE_S, wait_until  # noqa: E402
+from sites import DEADLINE_S, PROGRAMS, wait_until  # noqa: E402
 
 MANUAL = HERE.parents[2] / "docs/users/backends.md"
 IMAGE = Image({"root/miniconda3/bin/python": "#!/bin/sh\necho trained"}, env={"PATH": "/root/miniconda3/bin:/bin"},
@@ -121,6 +121,21 @@ class Stories(Entering, HostedCompany):
         self.assertTrue(second.wait(DEADLINE_S).ok, self.told(second.id))
         second.fetch(self.me.home / "results")
         self.assertEqual((self.me.home / "results/said").read_text(), "own rows rows\n")
+
+    def test_the_company_sees_what_its_job_uses_while_it_runs_and_after_its_end(self):
+        job = self.running("timeout 3 sh -c 'while :; do :; done'")
+
+        def peak_of(use):
+            return ((use or {}).get("summary") or {}).get("cpu_percent", {}).get("peak")
+        self.wait(job, lambda: peak_of(self.firm.json(f"/v1/jobs/{job}/use")))
+        self.me.shell(f"hansa cancel {job}")
+        self.end_of(job)
+        self.assertGreater(peak_of(json.loads(self.me.shell(f"hansa job --json {job}"))["use"]), 0)
+
+    def test_the_hosts_operator_checks_a_pool(self):
+        image = Image(with_c_library(f"{PROGRAMS}/hansa-probe")).archive(self.me.home / "glibc.tar")
+        done = self.host.hansa("check", "--image", image, "cpu")
+        self.assertRegex(done.stdout, "in an image: passed\n.*two at once: passed\nThe check has passed", done.stderr)
 
     def test_a_member_uses_the_sshd_of_an_image_and_is_cut_off_when_the_company_removes_them(self):
         member = self.firm.invite("Bo")
