@@ -32,7 +32,7 @@ hansa_library(hansa_client LIGHT
     submit/brought_modules.cpp submit/job_survey.cpp submit/mount_proposal.cpp submit/project.cpp submit/project_file.cpp
     submit/project_plan.cpp submit/settled_findings.cpp verbs/prepare.cpp
     reach/forward.cpp reach/job_stream.cpp reach/run_in_job.cpp reach/shell.cpp reach/ssh_config.cpp
-    check/check_pools.cpp check/pool_check.cpp check/probe_files.cpp check/probe_run.cpp check/remedies.cpp
+    verbs/check_pools.cpp check/pool_check.cpp check/probe_files.cpp check/probe_run.cpp check/remedies.cpp
     jobs/job_use.cpp dispatch.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_accelerators hansa_stream_frames hansa_api_json hansa_bundle hansa_images hansa_step_log hansa_toml)

@@ -30,6 +30,7 @@ START_PROCESSES = """
     src/client/slurm/steps/pod_step src/client/slurm/steps/slurm_step src/client/slurm/steps/step_server
     src/client/slurm/steps/task_group src/os/subprocess
     src/backends/wrapper/idle/idle_watch src/client/slurm/streamed_allocation
+    src/backends/wrapper/shared_container src/backends/wrapper/use/use_watch
 """
 
 

@@ -87,31 +87,27 @@ void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
 }
 
 void CardWatch::start(std::function<void()> changed) {
-  if (!vendors_.empty()) thread_ = std::thread([this, changed = std::move(changed)] { run(changed); });
+  if (vendors_.empty()) return;
+  loop_.emplace([this, changed = std::move(changed)](Instant) { return tick(changed); });
+  loop_->post([] {});  // a loop ticks for the first time after a task
 }
 
 void CardWatch::stop() {
-  {
-    const std::lock_guard lock(mutex_);
-    is_stopping_ = true;
-  }
-  wakes_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  is_stopping_ = true;
+  if (loop_) loop_->stop();
 }
 
-// More often while a card is out, so that it soon gets jobs again.
-void CardWatch::run(const std::function<void()>& changed) {
-  constexpr int pause_s = 5, usual_pauses = 6;
-  for (int pauses = 1;; ++pauses) {
-    std::unique_lock lock(mutex_);
-    if (wakes_.wait_for(lock, std::chrono::seconds(pause_s), [this] { return is_stopping_.load(); })) return;
-    lock.unlock();
-    if (pauses < usual_pauses && faulty_cards().empty()) continue;
-    pauses = 0;
+// It reads the cards at every tick while one is out, so that this card soon gets jobs again.
+Instant CardWatch::tick(const std::function<void()>& changed) {
+  constexpr std::chrono::seconds pause(5);
+  constexpr int usual_pauses = 6;
+  if (++pauses_ >= usual_pauses || !faulty_cards().empty()) {
+    pauses_ = 0;
     for (const auto& [vendor, reader] : readers_) {
       if (look_at(vendor)) changed();
     }
   }
+  return Instant(std::chrono::microseconds(boottime_us())) + pause;
 }
 
 // Returns whether a fault has come or gone.

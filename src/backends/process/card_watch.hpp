@@ -1,17 +1,16 @@
-// CardWatch: the health and use of this machine's cards, read in a thread of its own. Any thread.
+// CardWatch: the health and use of this machine's cards, read in an event loop of its own. Any thread.
 //
 // It watches the vendors of which the machine has a card at the start. A card keeps its number while the daemon runs,
 // also when it, or one before it, has gone.
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
@@ -19,6 +18,7 @@
 #include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/accelerators/use_file.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/os/event_loop.hpp"
 
 namespace hansa {
 
@@ -54,7 +54,7 @@ class CardWatch {
 
   void measure(const BackendSettings& settings, Pool& pool) const;
   void remember_sizes(const std::string& folder);
-  void run(const std::function<void()>& changed);
+  Instant tick(const std::function<void()>& changed);
   bool look_at(Vendor vendor);
   bool has_job(Vendor vendor, std::uint32_t number) const;
   void for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const;
@@ -66,9 +66,9 @@ class CardWatch {
   mutable std::mutex mutex_;
   std::map<Vendor, Watched> vendors_;
   std::map<RunKey, std::pair<Vendor, std::vector<std::uint32_t>>> jobs_;
-  std::condition_variable wakes_;
+  int pauses_ = 0;  // since the last reading
   std::atomic<bool> is_stopping_{false};
-  std::thread thread_;
+  std::optional<EventLoop> loop_;
 };
 
 }  // namespace hansa
