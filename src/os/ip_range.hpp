@@ -16,6 +16,7 @@ namespace hansa {
 using IpAddress = std::array<std::uint8_t, 16>;
 
 inline std::optional<IpAddress> parse_ip_address(std::string_view text) {
+  if (text.find_first_of(".:") == std::string_view::npos) return std::nullopt;  // "db" would pass for ::ffff:db
   const auto as_ipv6 = (text.find(':') == std::string_view::npos ? "::ffff:" : "") + std::string(text);
   IpAddress address{};
   if (text.find('\0') != std::string_view::npos || ::inet_pton(AF_INET6, as_ipv6.c_str(), address.data()) != 1)

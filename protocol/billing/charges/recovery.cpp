@@ -45,7 +45,8 @@ bool Recovery::awaits(const SiteName& peer) const {
 std::vector<SiteName> Recovery::awaited() const {
   auto peers = site_.peers.all().value_or(std::vector<SiteName>());
   std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });
-  std::ranges::stable_partition(peers, [this](const SiteName& peer) { return !site_.peers.is_connected(peer); });
+  std::stable_partition(peers.begin(), peers.end(),
+                        [this](const SiteName& peer) { return !site_.peers.is_connected(peer); });
   return peers;
 }
 

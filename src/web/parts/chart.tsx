@@ -90,7 +90,7 @@ export function Chart({ title, points, limit = 0, isOfRun = false }: ChartProps)
               </text>
             </g>
           ))}
-          {(isOfRun ? [points] : stretchesOf(points)).map((stretch) => (
+          {(isOfRun && points.length > 0 ? [points] : stretchesOf(points)).map((stretch) => (
             <g>
               <path class="area" d={area(stretch)} />
               <path class="line" d={`M${line(stretch)}`} />

@@ -88,7 +88,8 @@ class SignIn(SigningIn):
             self.assertEqual(made["expires"], token.expires)
             unused = {"secret": token.json(path, {})["secret"]}
             ana.ask(token.path, method="DELETE")
-            self.assertEqual([works(person), works(Client(self.port, made["token"]))], [True, False])
+            # A link that somebody else has made is a reset, which also ends the member's other sign-ins.
+            self.assertEqual([works(person), works(Client(self.port, made["token"]))], [person is ana, False])
             self.assertEqual(refusal(visitor.ask("/v1/sign-in/link", unused)), (409, "link_over"))
 
     def test_a_token_expires(self):

@@ -197,8 +197,9 @@ const BadInput bad_inputs[] = {
     {"OnePool", "site = 'taihu'\n[pool]\nname = 'a'",
      ":2: 'pool' must be an array of tables: write [[pool]] before each"},
     {"PoolKey", "site = 'taihu'\n[[pool]]\nname = 'a'\ngpus = 8\nnodes = 1\ncpus = 1",
-     ":4: pool: unknown key 'gpus'; known are name, model, nodes, accelerators, cpus, memory_gb, tflops, price, watts, "
-     "architecture"},
+     ":4: pool: unknown key 'gpus'; known are name, model, nodes, accelerators, cpus, memory_gb, gpu_memory_gb, "
+     "tflops, "
+     "price, watts, architecture"},
     {"PoolValue", "site = 'taihu'\n[[pool]]\nname = 'a'\nnodes = 1\ncpus = -4", ":5: pool: '-4' is no value for cpus"},
     {"PoolWithoutModel", "site = 'taihu'\n[[pool]]\nname = 'a'\nnodes = 1\ncpus = 4\naccelerators = 8",
      ":2: pool a: accelerators need a model, as in model=nvidia-a100"},

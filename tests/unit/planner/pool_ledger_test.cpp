@@ -14,10 +14,10 @@ TEST(PoolLedger, PacksOntoTheFullestNodeThatFits) {
   ledger.take(*ledger.place(gpus(1, 3)), at(10));
   const auto second = ledger.place(gpus(1, 4));
   ASSERT_TRUE(second);
-  EXPECT_EQ(second->nodes, (std::vector<NodeShare>{{.node = 0, .accelerators = {3, 4, 5, 6}}}));
+  EXPECT_EQ(second->nodes, (std::vector<NodeShare>{{.node = 0, .accelerators = {4, 5, 6, 7}}}));
   ledger.take(*second, at(10));
   EXPECT_EQ(ledger.place(gpus(1, 2))->nodes.front().node, 1u);  // one accelerator is left on the first
-  EXPECT_EQ(ledger.place(gpus(1, 1))->nodes, (std::vector<NodeShare>{{.node = 0, .accelerators = {7}}}));
+  EXPECT_EQ(ledger.place(gpus(1, 1))->nodes, (std::vector<NodeShare>{{.node = 0, .accelerators = {3}}}));
 }
 
 TEST(PoolLedger, HasRoomExactlyForWhatItCanPlace) {

@@ -133,7 +133,7 @@ TEST(Reasons, AreFoundInEverySentenceOfAnOlderRelease) {
 
 TEST(Reasons, HaveNoEnglishInChineseButNamesOfProgramsAndSettings) {
   const std::regex other(
-      R"(\{.*?\}|hansad?( \w+)?|#HANSA|--[\w-]+( \w+)?|PATH|PMI|Pod|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|MiB|\w*[._][\w.]+)");
+      R"(\{.*?\}|hansad?( \w+)?|#HANSA|--[\w-]+( \w+)?|PATH|PMI|Pod|Slurm|sbatch|systemd|root|nobody|SIGTERM|NUL|UTF|[MG]iB|MIG|CUDA|Hansa|\w*[._][\w.]+)");
   for (std::size_t i = 0; i < static_cast<std::size_t>(first_local_code); ++i) {
     const std::string sentence(sentence_of(static_cast<ReasonId>(i), Language::zh));
     EXPECT_FALSE(std::regex_search(std::regex_replace(sentence, other, ""), std::regex("[A-Za-z]{2}"))) << sentence;
