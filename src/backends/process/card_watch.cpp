@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/backends/process/known_cards.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/shared/accelerators/card_access.hpp"
-#include "src/backends/shared/accelerators/tool_output.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/cards/node_cards.hpp"
 #include "src/backends/shared/mount_settings.hpp"
@@ -30,40 +30,54 @@ void add_new_cards(const Cards& present, Cards& known) {
   }
 }
 
+// An operator who changes the number of a vendor's cards has them counted anew.
+std::string key_of_cards(const AcceleratorVendor& vendor, const std::vector<Pool>& pools) {
+  std::uint64_t count = 0;
+  for (const auto& pool : pools) {
+    if (&vendor_of(pool.model) == &vendor) count += std::uint64_t{pool.nodes} * pool.per_node.accelerators;
+  }
+  return std::string(vendor.name) + "/" + std::to_string(count);
+}
+
+// While a card is absent the earlier order holds. A card that does not tell its size keeps the earlier one.
+Cards cards_at_start(const AcceleratorVendor& vendor, const Cards& earlier) {
+  make_missing_devices(vendor, this_machine());
+  auto present = find_cards(vendor, this_machine());
+  if (present.size() < earlier.size()) return earlier;
+  for (auto& card : present) {
+    if (const auto same = std::ranges::find(earlier, card.id, &Card::id); same != earlier.end())
+      card.memory_mib = same->memory_mib;
+  }
+  return present;
+}
+
 }  // namespace
 
 CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder)
     : devices_(std::move(devices)), skips_busy_(settings.own.of<CardSettings>().skips_busy), pools_(settings.pools) {
+  auto earlier = read_known_cards(folder);
   for (const auto& pool : pools_) {
     if (!pool.has_accelerators() || settings.own.of<ProcessSettings>().pretend) continue;
     const auto* vendor = &vendor_of(pool.model);
-    if (!vendors_.contains(vendor)) make_missing_devices(*vendor, this_machine());
-    const auto present = find_cards(*vendor, this_machine());
-    if (present.empty()) continue;
-    auto& cards = vendors_.try_emplace(vendor, Watched{.cards = present}).first->second.cards;
+    if (!vendors_.contains(vendor)) {
+      auto found = cards_at_start(*vendor, earlier[key_of_cards(*vendor, pools_)]);
+      if (found.empty()) continue;
+      vendors_[vendor].cards = std::move(found);
+    }
+    auto& cards = vendors_.at(vendor).cards;
     while (cards.size() <= std::ranges::max(devices_.numbers_of(pool.name)))
       cards.push_back({.number = static_cast<std::uint32_t>(cards.size()), .id = {}});
     readers_.try_emplace(vendor, *vendor, this_machine(), [this] { return !is_stopping_; });
   }
   for (const auto& [vendor, reader] : readers_) look_at(vendor);
-  remember_sizes(folder);
+  remember_cards(folder);
   for (auto& pool : pools_) measure(settings, pool);
 }
 
-void CardWatch::remember_sizes(const std::string& folder) {
-  constexpr const char* file = ".card-sizes";
-  if (vendors_.empty()) return;
-  const auto at = open_folder(folder);
-  const auto before = read_file_at(at.get(), file).value_or("");
-  std::string lines;
-  for (auto& [vendor, watched] : vendors_) {
-    for (auto& card : watched.cards) {
-      if (card.memory_mib == 0)
-        card.memory_mib = std::strtoull(value_after(card.id + " ", before).c_str(), nullptr, 10);
-      lines += card.id + " " + std::to_string(card.memory_mib) + "\n";
-    }
-  }
-  if (lines != before) write_file_at(at.get(), file, lines, 0600);
+void CardWatch::remember_cards(const std::string& folder) const {
+  KnownCards known;
+  for (const auto& [vendor, watched] : vendors_) known[key_of_cards(*vendor, pools_)] = watched.cards;
+  if (!known.empty()) write_known_cards(folder, known);
 }
 
 CardWatch::~CardWatch() {
@@ -81,8 +95,10 @@ void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
   if (vendor.interface == CardInterface::nvidia) pool.card.cuda = cuda_of_driver(nvidia_driver_version(this_machine()));
   if (!settings.takes_images || !values_for_pool(settings.own.of<MountSettings>().image_paths, pool.name).empty())
     return;
-  Cards first{cards.front()};
-  describe_access(vendor, run_cards_in(pool, settings).cdi, cards, true, first);
+  const auto present = find_cards(vendor, this_machine());
+  if (present.empty()) return;
+  Cards first{present.front()};
+  describe_access(vendor, run_cards_in(pool, settings).cdi, present, true, first);
   if (!has_driver(vendor, first.front())) pool.lacks.emplace_back(mounts_images_label);
 }
 

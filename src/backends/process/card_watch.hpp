@@ -1,6 +1,6 @@
 // CardWatch: the health and use of this machine's cards, read in an event loop of its own. Any thread.
 //
-// It watches the vendors of which the machine has a card at the start. A card keeps its number while the daemon runs,
+// It watches the vendors of which the machine has a card at the start, or had one at the last. A card keeps its number
 // also when it, or one before it, has gone.
 #pragma once
 
@@ -24,7 +24,7 @@ namespace hansa {
 
 class CardWatch {
  public:
-  // Reads the cards once before it returns. A file in `folder` keeps their sizes for a start at which they don't tell.
+  // Reads the cards once before it returns. A file in `folder` keeps them for the next start.
   CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder);
   ~CardWatch();
 
@@ -53,7 +53,7 @@ class CardWatch {
   using Vendor = const AcceleratorVendor*;
 
   void measure(const BackendSettings& settings, Pool& pool) const;
-  void remember_sizes(const std::string& folder);
+  void remember_cards(const std::string& folder) const;
   Instant tick(const std::function<void()>& changed);
   bool look_at(Vendor vendor);
   bool has_job(Vendor vendor, std::uint32_t number) const;

@@ -3,6 +3,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/backends/shared/accelerators/vendors.hpp"
 #include "src/client/check/remedies.hpp"
+#include "src/client/files/image.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/os/machine_name.hpp"
 
@@ -88,8 +89,10 @@ ProbeResult PoolCheck::outside_the_sandbox() {
 }
 
 ProbeResult PoolCheck::in_an_image() {
-  if (!settings_.takes_images) return skipped(tr("this site runs no images"));
   if (!settings_.image.empty()) return run_guest(one_, settings_.image);
+  // The pool alone says no when it lacks the driver, and that must show as a failure.
+  if (!runs_images(context_.daemon, settings_.site) && !runs_images(context_.daemon, settings_.site, name_))
+    return skipped(tr("this site runs no images"));
   if (runtime_ != "cuda" && runtime_ != "none")
     return skipped(tr("name an image that has the vendor's toolkit with --image"));
   const auto image = files_.small_image();

@@ -14,7 +14,6 @@ namespace hansa::client {
 struct CheckSettings {
   std::string site;
   std::string image;  // empty: a small one, where that is enough
-  bool takes_images = false;
   std::chrono::seconds patience{};
   nlohmann::json cards;  // of /v1/accelerators
 };

@@ -152,10 +152,12 @@ Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) 
   return gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
 }
 
-static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, const std::string& site = {}) {
+static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, const std::string& site = {},
+                          const std::string& pool = {}) {
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(label);
+  if (!pool.empty()) job["resources"]["pools"].push_back(pool);  // one with cards takes this job only by its name
   const auto quote = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
   if (!quote) return quote.error().kind != ErrorKind::refused;
   const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");
@@ -165,8 +167,9 @@ static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, cons
   });
 }
 
-bool runs_images(Daemon& daemon, const std::string& site) {
-  return !is_older_than_images(daemon) && some_site_has(daemon, mounts_images_label, ReasonCode::images_not_run, site);
+bool runs_images(Daemon& daemon, const std::string& site, const std::string& pool) {
+  return !is_older_than_images(daemon) &&
+         some_site_has(daemon, mounts_images_label, ReasonCode::images_not_run, site, pool);
 }
 
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch) {

@@ -12,7 +12,7 @@ namespace hansa::client {
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
 
 // Whether that site runs jobs in images. Without a site, whether any of the federation does.
-bool runs_images(Daemon& daemon, const std::string& site = {});
+bool runs_images(Daemon& daemon, const std::string& site = {}, const std::string& pool = {});
 
 // Steps share their job's container, so what the script's srun lines ask of it holds for the job, if a site can do it.
 // An #SBATCH line that no site can honour is left out, like any other.

@@ -46,7 +46,6 @@ Result<CheckSettings> settings_of(Context& context, const Args& args, const nloh
   if (!patience_s) return patience_s.error();
   return CheckSettings{.site = text_of(site, "site"),
                        .image = with_absolute_path(args.last("image").value_or("")),
-                       .takes_images = runs_images(context.daemon, text_of(site, "site")),
                        .patience = std::chrono::seconds(*patience_s),
                        .cards = list_of(*cards, "accelerators")};
 }

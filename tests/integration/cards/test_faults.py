@@ -69,6 +69,16 @@ class Nvidia(OfAnyVendor, OnANode):
             self.assertIn("tell nothing of their state", self.status())
         self.restart_host()
 
+    def test_a_fault_that_was_seen_before_the_tool_hung_still_makes_a_failure_that_of_the_node(self):
+        job = self.start(self.guest, f"{self.probe}; {self.sites.until_released(self.id())}; exit 1")
+        number, = self.numbers_in(wait_until(lambda: self.guest.run(f"hansa logs {job}").stdout, "it prints"))
+        self.node.set(number, errors=2, load=37)
+        wait_until(lambda: "37 % now" in self.guest.shell(f"hansa job {job}"), "the card was read")
+        with self.node.hanging_tool():
+            self.sites.release(self.id())
+            self.assertEqual(self.state_at_end(self.guest, job), "NODE_FAIL")
+        self.restart_host()
+
     def test_a_restart_does_not_take_a_jobs_memory_for_that_of_a_foreign_process(self):
         _, (number,) = self.hold(self.guest)
         self.node.set(number, used=70000)
@@ -103,6 +113,23 @@ class Nvidia(OfAnyVendor, OnANode):
 class Amd(OfAnyVendor, OnANode):
     NODE = nodes.Amd
 
+    def test_a_restart_while_a_card_is_absent_gives_no_card_to_a_second_job(self):
+        first, _ = self.hold(self.guest)
+        self.assertEqual(self.hold(self.guest)[1], [1])
+        self.cancel(self.guest, first)
+        self.node.set(0, lost=True)
+        self.restart_host()
+        self.wait_for_faults([0])
+        self.assertEqual(self.hold(self.guest, "--gpus 6")[1], [2, 3, 4, 5, 6, 7])
+
+    def test_a_daemon_that_starts_without_the_driver_offers_the_cards_only_once_they_are_back(self):
+        for number in range(8):
+            self.node.set(number, lost=True)
+        self.restart_host()
+        self.wait_for_faults(list(range(8)))
+        self.node.heal()
+        self.assertEqual(len(self.numbers_in(self.output(self.guest, self.probe, "--gpus 8"))), 8)
+
 
 class Hygon(OfAnyVendor, OnANode):
     NODE = nodes.Hygon
@@ -110,6 +137,15 @@ class Hygon(OfAnyVendor, OnANode):
 
 class Ascend(OfAnyVendor, OnANode):
     NODE = nodes.Ascend
+
+    @classmethod
+    def before_init(cls):
+        """The pool must have all eight cards, although the tool does not list this one."""
+        cls.node.set(2, lost=True)
+
+    def setUp(self):
+        self.node.heal()
+        self.wait_for_faults([])
 
 
 class Cambricon(OfAnyVendor, OnANode):

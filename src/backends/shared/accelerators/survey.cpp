@@ -47,8 +47,9 @@ std::string chip_of_product(const std::string& product, const AcceleratorVendor&
 std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor, const CardPlace& place) {
   auto products = products_by_tool(vendor, place);
   auto by_driver = products_by_driver(vendor, place);
-  if (products.empty() || (by_driver.size() > products.size() && !by_driver.back().empty()))
-    products = std::move(by_driver);
+  if (products.empty() || (by_driver.size() > products.size() && !by_driver.back().empty())) products = by_driver;
+  if (vendor.interface != CardInterface::none && by_driver.size() > products.size())
+    products.resize(by_driver.size(), std::string(products.back()));
   std::vector<FoundAccelerator> found;
   for (const auto& product : products) {
     const auto chip = chip_of_product(product, vendor);

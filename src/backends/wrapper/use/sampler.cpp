@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 #include <set>
+#include <utility>
 
 #include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/accelerators/use_file.hpp"
@@ -69,9 +70,15 @@ class Sampler {
   void answer(std::uint8_t question) {
     read_cards();
     write_report();
-    std::string bytes(1, static_cast<char>(question));
-    for (const auto& card : report_.cards) bytes += static_cast<char>(card.fault);
-    ::send(line_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    tell_faults(question);
+  }
+
+  void tell_faults(std::uint8_t question) {
+    std::string faults;
+    for (const auto& card : report_.cards) faults += static_cast<char>(card.fault);
+    if (std::exchange(told_faults_, faults) == faults && question == 0) return;
+    const auto bytes = static_cast<char>(question) + faults;
+    ::send(line_, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   }
 
   // Slurm starts the tasks of a step itself, so they are not below the wrapper.
@@ -108,6 +115,7 @@ class Sampler {
     ticks_ = ticks;
     sampled_us_ = now_us;
     read_cards();
+    tell_faults(0);
     for (const auto& card : report_.cards) sample.cards.push_back(card.use);
     recorder_.add(sample);
     write_report();
@@ -126,6 +134,7 @@ class Sampler {
   UseReport report_;
   CardReader reader_{vendor_of(spec_.cards.vendor), this_machine(), [this] { return is_wanted(); }};
   UseRecorder recorder_;
+  std::string told_faults_;
   std::int64_t started_us_ = 0, sampled_us_ = 0, next_us_ = 0;
   std::uint64_t ticks_ = process_facts(marks_.wrapper.pid).value_or(ProcessFacts{}).cpu_ticks;
 };

@@ -52,16 +52,16 @@ void UseWatch::send(const SamplerOrder& order) const {
 }
 
 const Card* UseWatch::ask_for_fault(int patience_ms) {
-  if (cards_.empty() || !spec_.cards.are_checked || !line_.valid()) return nullptr;
+  if (cards_.empty() || !line_.valid()) return nullptr;
   send({.question = ++question_});
   std::array<std::uint8_t, 1 + RunUse::cards_max> answer{};
   const auto deadline_us = boottime_us() + std::int64_t{patience_ms} * 1'000;
   while (answer.front() != question_) {  // an earlier question's answer may come late
     pollfd wait{.fd = line_.get(), .events = POLLIN};
     const auto left_ms = static_cast<int>(std::max<std::int64_t>(0, deadline_us - boottime_us()) / 1'000);
-    if (::poll(&wait, 1, left_ms) <= 0 || ::recv(line_.get(), answer.data(), answer.size(), 0) <= 0) return nullptr;
+    if (::poll(&wait, 1, left_ms) <= 0 || ::recv(line_.get(), answer.data(), answer.size(), 0) <= 0) break;
+    for (std::size_t i = 0; i < cards_.size(); ++i) cards_[i].fault = static_cast<CardFault>(answer[i + 1]);
   }
-  for (std::size_t i = 0; i < cards_.size(); ++i) cards_[i].fault = static_cast<CardFault>(answer[i + 1]);
   const auto faulty = std::ranges::find_if(cards_, [](const Card& card) { return card.fault != CardFault::none; });
   return faulty == cards_.end() ? nullptr : &*faulty;
 }
@@ -69,6 +69,7 @@ const Card* UseWatch::ask_for_fault(int patience_ms) {
 // A driver takes a moment to free the memory of the job before.
 Reason UseWatch::check_before_start() {
   constexpr int patience_ms = 3'000;
+  if (!spec_.cards.are_checked) return {};
   const auto* faulty = ask_for_fault(patience_ms);
   for (int tries = 0; tries < 2 && faulty != nullptr && faulty->fault == CardFault::filled; ++tries) {
     ::poll(nullptr, 0, 1'000);
@@ -90,7 +91,9 @@ void UseWatch::tick() {
 
 // A job may also hang on a broken card until its time is over.
 void UseWatch::blame_cards(RunStatus& status) {
-  constexpr int patience_ms = 5'000;
+  constexpr int patience_ms = 10'000;
+  // A run that began while the tool hung has the daemon's ids, but no check before its start.
+  if (!spec_.cards.are_checked && spec_.cards.ids.empty()) return;
   const bool has_failed =
       (status.ending == RunEnding::exited && status.code != 0) || status.ending == RunEnding::time_limit;
   const auto* faulty = has_failed ? ask_for_fault(patience_ms) : nullptr;

@@ -27,7 +27,7 @@ class UseWatch {
  private:
   void start_sampler(bool is_detached);
   void send(const SamplerOrder& order) const;
-  // The first faulty one; null if there is none, or no answer in time.
+  // The first faulty one; null if there is none. Without an answer in time, the last reading counts.
   const Card* ask_for_fault(int patience_ms);
 
   const int control_;
