@@ -213,6 +213,9 @@ int restore(const std::string& path, const std::string& folder) {
                done->parts);
   print_states(tr("\nThese return from peers, about half a minute after the start:\n"), Restores::from_peers,
                done->parts);
+  client::print(
+      tr("A change that no peer had received does not return. That holds for all of them at a site without peers, and "
+         "from the ban of your last peer on. Repeat those changes.\n"));
   print_states(tr("\nThe backup leaves out:\n"), Restores::nothing, done->parts);
   return done->complete ? 0 : fail(done->complete.error());
 }

@@ -5,7 +5,7 @@
 namespace hansa::sealed {
 
 Change change_by(const DatasetRestriction& restriction) {
-  DatasetSites record;
+  DatasetSites record{.sites = {}, .oldest_version = to_hex(restriction.oldest_version)};
   for (const auto& site : restriction.sites) record.sites += (record.sites.empty() ? "" : " ") + site.value;
   return {Kind::dataset_sites, to_hex(restriction.user) + "/" + restriction.name, 0, record};
 }
@@ -15,7 +15,8 @@ std::optional<DatasetRestriction> restriction_in(const Change& change) {
   const auto slash = change.id.find('/');
   const auto user = parse_hash(change.id.substr(0, slash));
   if (record == nullptr || !user) return std::nullopt;
-  DatasetRestriction restriction{*user, change.id.substr(slash + 1), {}};
+  const auto oldest = parse_hash(record->oldest_version);
+  DatasetRestriction restriction{*user, change.id.substr(slash + 1), {}, oldest ? *oldest : ContentHash()};
   std::istringstream sites(record->sites);
   for (SiteName site; sites >> site.value;) restriction.sites.push_back(site);
   return restriction;

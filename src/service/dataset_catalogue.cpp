@@ -115,7 +115,14 @@ Status DatasetCatalogue::set_sites(const DatasetRestriction& restriction) {
   if (!own.contains(restriction.name))
     return not_found({ReasonCode::dataset_not_found, {{"dataset", restriction.name}}});
   auto dataset = own.at(restriction.name);
-  dataset.sites = restriction.sites;
+  // A backup may have other files under that name, and those must gain no site.
+  auto sites = restriction.sites;
+  if (!dataset.sites.empty() &&
+      std::ranges::count(dataset.versions, restriction.oldest_version, &DatasetVersion::hash) == 0) {
+    std::erase_if(sites, [&](const SiteName& site) { return std::ranges::count(dataset.sites, site) == 0; });
+    if (sites.empty()) return success();
+  }
+  dataset.sites = sites;
   return save(restriction.user, dataset);
 }
 

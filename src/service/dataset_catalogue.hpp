@@ -20,6 +20,7 @@ struct DatasetRestriction {
   ContentHash user;
   std::string name;
   std::vector<SiteName> sites;
+  ContentHash oldest_version;  // tells it from an earlier data set of that name
 };
 
 class DatasetCatalogue {

@@ -133,8 +133,8 @@ Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDatase
   if (!volume) return volume.error();
   const auto before = catalogue_.find(volume_owner_of(caller), {added.name});
   auto dataset = add_version(caller, added, *volume);
-  if (dataset && before && dataset->sites != before->sites)
-    parts_.on_restricted({volume_owner_of(caller), added.name, dataset->sites});
+  if (dataset && dataset->sites != (before ? before->sites : std::vector<SiteName>()))
+    parts_.on_restricted({volume_owner_of(caller), added.name, dataset->sites, dataset->versions.front().hash});
   if (dataset && !added.volume) store.drop_draft(added.name);
   return dataset;
 }

@@ -18,7 +18,8 @@ inline bool has_url_password(std::string_view text) {
     if (has_password || (is_http && user.size() >= token_letters_min)) return true;
   }
   return text.find("://") != std::string_view::npos &&
-         (text.find("?password=") != std::string_view::npos || text.find("&password=") != std::string_view::npos);
+         (text.find("?password=") != std::string_view::npos || text.find("&password=") != std::string_view::npos ||
+          text.find(";password=") != std::string_view::npos);
 }
 
 }  // namespace hansa

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <filesystem>
 
 #include "messages/inputs.hpp"
 #include "src/bundle/files.hpp"
@@ -48,6 +49,16 @@ bool IgnoreFiles::ignores(const std::string& path, bool is_folder) {
     if (const auto ignored = rules_of(folder).decide(below, is_folder)) return *ignored;
     if (folder.empty()) return false;
   }
+}
+
+bool IgnoreFiles::keeps_back(const std::string& path) {
+  if (!path.starts_with(folder_ + '/')) return false;
+  std::error_code error;
+  for (auto part = path; part.size() > folder_.size(); part = parent_of(part)) {
+    if (ignores(part.substr(folder_.size() + 1), part != path || std::filesystem::is_directory(part, error)))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace hansa::staging

@@ -19,6 +19,8 @@ class IgnoreFiles {
 
   // The file nearest to `path` that has a matching rule decides. Asked about each folder before what is in it.
   bool ignores(const std::string& path, bool is_folder);
+  // Of an absolute path: whether it lies within the folder, and is ignored itself or with a folder on the way.
+  bool keeps_back(const std::string& path);
 
   // The first file that can't be used. It leaves nothing out.
   const Status& problem() const { return problem_; }

@@ -68,9 +68,10 @@ Status InputCredentials::tell() const {
     return success();
   }
   const auto text =
-      can_name_files_ ? tr("these files may hold keys, and stay here: {}. To send one, name it on the command line: {}",
-                           names, "--input " + staging::in_quotes(*found_.begin()))
-                      : tr("these files may hold keys, and stay here: {}. To send one, copy it to another name", names);
+      can_name_files_ && !staging::leads_out(*found_.begin())
+          ? tr("these files may hold keys, and stay here: {}. To send one, name it on the command line: {}", names,
+               "--input " + staging::in_quotes(*found_.begin()))
+          : tr("these files may hold keys, and stay here: {}. To send one, copy it to another name", names);
   if (is_strict_) return refusal(tr("{}. Nothing was submitted", text));
   remark(text);
   return success();

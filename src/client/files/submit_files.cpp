@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <system_error>
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "protocol/wire/limits.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
 #include "src/bundle/inputs/pack_inputs.hpp"
 #include "src/bundle/manifest_size.hpp"
 #include "src/bundle/paths.hpp"
@@ -92,6 +94,32 @@ void tell(const staging::PackedInputs& packed) {
   if (!text.empty()) remark(shown_as_utf8(text));
 }
 
+// A directive must not get past the current folder's .hansaignore, by a --workdir below it or by a link.
+class IgnoredInputs {
+ public:
+  explicit IgnoredInputs(const SubmitForm& form)
+      : has_directives_(form.workdir != form.only_typed().workdir || form.inputs != form.only_typed().inputs) {
+    for (const auto& input : form.inputs) note((fs::path(folder_) / input).lexically_normal());
+  }
+
+  bool withholds(const std::string& real) { return has_directives_ && note(real); }
+  void tell() const {
+    if (!found_.empty()) remark(tr("left out by .hansaignore: {}", some_paths({found_.begin(), found_.end()})));
+  }
+
+ private:
+  bool note(const std::string& path) {
+    if (path.ends_with('/') || !rules_.keeps_back(path)) return false;
+    found_.insert(path.substr(folder_.size() + 1));
+    return true;
+  }
+
+  const bool has_directives_;
+  const std::string folder_ = current_folder();
+  staging::IgnoreFiles rules_{folder_};
+  std::set<std::string> found_;
+};
+
 }  // namespace
 
 Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
@@ -105,12 +133,16 @@ Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
   auto options = limits_in(answer);
   options.links = link_policy(form.links);
   options.strict = form.strict;
-  options.withholds = std::bind_front(&InputCredentials::withholds, &credentials);
+  IgnoredInputs ignored(form);
+  options.withholds = [&](const std::string& path, const std::string& real) {
+    return ignored.withholds(real) || credentials.withholds(path, real);
+  };
   staging::NullSink nowhere;
   auto packed = choice->inputs.empty() ? staging::pack_folder(choice->base, options, nowhere)
                                        : staging::pack_inputs(choice->base, choice->inputs, options, nowhere);
   if (!packed) return packed.error();
   if (auto told = credentials.tell(); !told) return told.error();
+  ignored.tell();
   tell(*packed);
   return Bundle{.manifest = std::move(packed->manifest),
                 .base = std::move(choice->base),

@@ -7,7 +7,9 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/inputs/ignore_files.hpp"
 #include "src/bundle/inputs/pack_inputs.hpp"
+#include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/client/files/fetch_report.hpp"
@@ -24,6 +26,7 @@ struct PathInUse {
   std::vector<std::string> option;  // the words with which the user can name it
   bool is_typed = false;
   bool is_written = false;
+  bool is_kept_back = false;  // by .hansaignore, or as a credential
 };
 
 using PathsInUse = std::vector<PathInUse>;
@@ -64,10 +67,12 @@ void add_logs(const SubmitForm& form, const std::string& folder, PathsInUse& pat
 void add_variant_scripts(const SubmitForm& form, PathsInUse& paths) {
   for (const auto& variant : form.variants) {
     if (variant.script.empty()) continue;
+    const auto real = real_path(std::filesystem::absolute(variant.script));
     paths.push_back(
-        {.real = real_path(std::filesystem::absolute(variant.script)),
+        {.real = real,
          .option = {"--variant", variant.model + ":script=" + variant.script},
-         .is_typed = std::ranges::count(form.only_typed().variants, variant.script, &VariantForm::script) > 0});
+         .is_typed = std::ranges::count(form.only_typed().variants, variant.script, &VariantForm::script) > 0,
+         .is_kept_back = staging::holds_secrets(real) || staging::IgnoreFiles(real_path(".")).keeps_back(real)});
   }
 }
 
@@ -135,13 +140,16 @@ Error lack_of_consent(const Context& context, const PathsInUse& paths) {
 Result<Bundle> pack_with_consent(Context& context, const Project& project, const Work& work, const SubmitForm& form,
                                  const SubmitFolder& folder) {
   const auto own_folder = project.own_folder(work);
+  // The files of a home folder need their user's word even for a script that lies there.
+  const bool is_private = is_private_folder(own_folder);
   std::optional<Consent> consent;  // read only for a path outside
   const auto is_allowed = [&](const PathInUse& path) {
-    if (path.is_typed || path_is_within(path.real, own_folder)) return true;
+    const bool is_of_job =
+        path_is_within(path.real, own_folder) && !path.is_kept_back && (path.is_written || !is_private);
+    if (path.is_typed || is_of_job) return true;
     return covers(consent ? *consent : consent.emplace(project.recorded()), path.real, path.is_written);
   };
   const auto workdir = form.workdir.empty() ? PathInUse{.is_typed = true} : workdir_in_use(form);
-  // A whole home folder needs its user's word even for a script that lies in it.
   const bool may_read = workdir.is_typed || (is_allowed(workdir) && !is_private_folder(workdir.real));
   auto bundle = may_read ? pack_bundle(context.daemon, form) : Bundle{};
   if (!bundle) return bundle;

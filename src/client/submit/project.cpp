@@ -210,13 +210,8 @@ Consent Project::recorded() const {
 }
 
 bool Project::travels_anyway(const std::string& path) const {
-  if (!path_is_within(path, current_) || is_private_folder(current_)) return false;
-  staging::IgnoreFiles ignored(current_);
-  std::error_code error;
-  for (auto part = path; part != current_; part = staging::parent_of(part)) {
-    if (ignored.ignores(part.substr(current_.size() + 1), std::filesystem::is_directory(part, error))) return false;
-  }
-  return true;
+  return path_is_within(path, current_) && !is_private_folder(current_) &&
+         !staging::IgnoreFiles(current_).keeps_back(path);
 }
 
 std::string prepare_command(const Work& work) {

@@ -121,7 +121,20 @@ def obstacle(path: Path) -> str:
     return "leads to a folder that holds it" if path.is_symlink() and any(map(path.samefile, path.parents)) else ""
 
 
-def walk(folder: Path, stays: Callable[[Path], bool]) -> Iterator[Path]:
+def may_follow(link: Path, root: Path, stays: Callable[[Path], bool]) -> bool:
+    """Not to what stays behind under its own name. The user is told of a link that leaves the folder."""
+    target = link.resolve()
+    if root.resolve() not in target.parents:
+        warnings.warn(f"hansa: {str(target)!r} is sent from outside the folder, through the link {str(link)!r}")
+        return True
+    names = target.relative_to(root.resolve()).parts
+    if not any(stays(root.joinpath(*names[:count + 1])) for count in range(len(names))):
+        return True
+    warnings.warn(f"hansa: {str(link)!r} is not sent: it leads to what is left out")
+    return False
+
+
+def walk(folder: Path, stays: Callable[[Path], bool], root: Path | None = None) -> Iterator[Path]:
     """Each folder comes before what it holds. A link counts as what it leads to."""
     if not folder.is_dir():
         raise Error("usage", "bad_folder", f"{folder} is not a folder: name one that exists")
@@ -131,6 +144,8 @@ def walk(folder: Path, stays: Callable[[Path], bool]) -> Iterator[Path]:
         if why := obstacle(path):
             warnings.warn(f"hansa: {str(path)!r} is not sent: it {why}")
             continue
+        if path.is_symlink() and not may_follow(path, root or folder, stays):
+            continue
         yield path
         if path.is_dir():
-            yield from walk(path, stays)
+            yield from walk(path, stays, root or folder)

@@ -28,7 +28,7 @@ auto fields_of(Ban&) {
   return std::tie();
 }
 auto fields_of(DatasetSites& it) {
-  return std::tie(it.sites);
+  return std::tie(it.sites, it.oldest_version);
 }
 
 json write_record(std::monostate) {

@@ -56,7 +56,8 @@ struct Ban {
 };
 
 struct DatasetSites {
-  std::string sites;  // with spaces between them; empty for all
+  std::string sites;           // with spaces between them; empty for all
+  std::string oldest_version;  // its hash
 
   bool operator==(const DatasetSites&) const = default;
 };

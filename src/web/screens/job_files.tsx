@@ -55,7 +55,7 @@ function putInDraft(entries: Entry[], isFolder: boolean): void {
 
 async function addFiles(chosen: File[]): Promise<void> {
   const { files, notes } = await sortOut(chosen, true);
-  if (files.length === 0) return tell(t("folderEmpty"));
+  if (files.length === 0) return tell(notes.join(" ") || t("folderEmpty"));
   const { user } = state.me!;
   const progress = (uploading = { sent: 0, all: sum(files, (file) => file.size) });
   redraw();

@@ -132,6 +132,23 @@ class Refusals(OnALaptop):
         advice = self.advice_of("cd; hansa submit project/job.sh")
         self.assertEqual(self.arrives(f"cd; {advice}")[0], {"notes", "tool"})
 
+    def test_a_script_that_lies_in_the_home_folder_sends_none_of_it_unasked(self):
+        for files in (".", "private"):
+            self.script(f"#HANSA --input {files}")
+            self.assertIn("--input private", self.advice_of("cp job.sh ~; cd; hansa submit job.sh"))
+
+    def test_no_directive_gets_past_hansaignore(self):
+        write(self.project, {".hansaignore": "secret\nkeys/\n", "src/secret": "#!/bin/sh\necho MARK-secret\n",
+                             "src/main": "MARK-main\n", "keys/key": "MARK-key\n"})
+        (self.project / "link").symlink_to("src/secret")
+        for directive, sent in (("--workdir src", {"main"}), ("--workdir keys", set()), ("--input link", set())):
+            with self.subTest(directive=directive):
+                self.script(f"#HANSA {directive}")
+                found, said = self.arrives("hansa submit job.sh")
+                self.assertEqual((found, "left out by .hansaignore" in said), (sent, True))
+        self.script("#HANSA --variant cpu:script=src/secret")
+        self.assertIn("--variant", self.advice_of("hansa submit job.sh"))
+
     def test_a_typed_option_is_no_consent_to_a_directive_beside_it(self):
         (self.project / "data").symlink_to("../private")
         self.script("#HANSA --input data")
@@ -176,6 +193,15 @@ class AtANewSite(WithCredentials):
                 marks = self.run_line(f"hansa dataset get {name} ../{name} >&2; cd ../{name} && grep -rho 'MARK-.*' .").stdout
                 self.assertEqual(set(marks.split()), {"MARK-code", "MARK-.env.example"}, said)
                 self.assertIn(".env", said)
+
+    def test_a_data_set_names_a_link_that_leaves_its_folder_and_follows_none_to_an_ignored_file(self):
+        (self.project / "outside").symlink_to("../private")
+        (self.project / "inside").symlink_to("big/data")
+        self.variables["PYTHONPATH"] = str(ROOT / "src/python")
+        python = "import hansa; hansa.Site().add_dataset('linked', '.')"
+        for line in ("hansa dataset add linked .", f"{sys.executable} -Bc {shlex.quote(python)}"):
+            self.assertRegex(self.run_line(line).stderr, "sent from outside the folder, through.*outside'")
+        self.assertEqual(self.sites_hold("MARK-ignored"), "")
 
     def test_the_settings_of_a_repository_travel_when_they_hold_no_password(self):
         for line, travels in (("url = ssh://git@example.org/r", True), ("url = https://ana@example.org:8443/r", True),

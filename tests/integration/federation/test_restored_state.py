@@ -360,18 +360,25 @@ class DatasetSites(State):
     def prepare(self):
         self.restrict("narrowed", [])
         self.restrict("widened", ["hub"])
+        self.restrict("again", [])
+        self.restrict("replaced", ["hub"])
 
-    def restrict(self, name, sites):
-        self.call("put_dataset_file", name, body=b"file", by=self.ana, query="?path=file")
+    def restrict(self, name, sites, content=b"file"):
+        self.call("put_dataset_file", name, body=content, by=self.ana, query="?path=file")
         self.call("add_dataset", body={"name": name, "sites": sites}, by=self.ana)
 
     def change(self):
         for name, sites in (("narrowed", ["rogue"]), ("narrowed", ["hub", "away"]), ("widened", [])):
             self.restrict(name, sites)
+        for name, content in (("again", b"file"), ("replaced", b"public")):
+            self.ana.ask(f"/v1/datasets/{name}", method="DELETE")
+            self.restrict(name, ["away"], content)
 
     def look(self):
-        sites = {each["name"]: each["sites"] for each in self.get("datasets", self.ana)["datasets"]}
-        return sites["narrowed"], sites["widened"]
+        sets = {each["name"]: each for each in self.get("datasets", self.ana)["datasets"]}
+        has_private_file = sets["replaced"]["bytes"] == len(b"file")
+        assert sets["replaced"]["sites"] == (["hub"] if has_private_file else ["away"]), sets["replaced"]
+        return [sets[name]["sites"] for name in ("narrowed", "widened", "again")]
 
 
 class Workspaces(State):
