@@ -8,17 +8,23 @@
 namespace hansa::billing {
 namespace {
 
+// So often a daemon notes that it still serves an active rental.
+constexpr std::int64_t attendance_ms = 300'000;
+
+void add_missing_time(const RentalOffer& offer, WallTime begin, WallTime end, std::uint32_t nodes, Shortfall& to) {
+  to.node_ms.resize(std::max<std::size_t>(to.node_ms.size(), days_begun(offer, end)));
+  for (std::uint32_t day = 0; day < to.node_ms.size(); ++day) {
+    const auto from = std::max(begin, start_of_day(offer, day));
+    const auto until = std::min(end, start_of_day(offer, day + 1));
+    if (from < until) to.node_ms[day] += (until.unix_ms - from.unix_ms) * nodes;
+  }
+}
+
 // With the time since the last change of the missing nodes.
 Shortfall shortfall_until(const Rental& rental, WallTime now) {
-  const auto& offer = rental.offer();
   auto shortfall = rental.shortfall;
   if (!shortfall.since.known()) return {.since = now};
-  shortfall.node_ms.resize(std::max<std::size_t>(shortfall.node_ms.size(), days_begun(offer, now)));
-  for (std::uint32_t day = 0; day < shortfall.node_ms.size(); ++day) {
-    const auto from = std::max(shortfall.since, start_of_day(offer, day));
-    const auto until = std::min(now, start_of_day(offer, day + 1));
-    if (from < until) shortfall.node_ms[day] += (until.unix_ms - from.unix_ms) * shortfall.nodes;
-  }
+  add_missing_time(rental.offer(), shortfall.since, now, shortfall.nodes, shortfall);
   shortfall.since = std::max(now, shortfall.since);
   return shortfall;
 }
@@ -79,12 +85,32 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::close, .days = days}, out);
   }
 
+  // Without the daemon no job could start, so a node counts only as long as its run went on. A backup does not tell
+  // until when the daemon ran. False while the runs are still looked for.
+  bool count_absence(const Rental& rental) {
+    if (!rental.is_unattended || rental.shortfall.counted_by != books.site.store) return true;
+    auto ends = books.rented_nodes.ends_of_work(now.wall, rental);
+    if (!ends) return false;
+    std::ranges::sort(*ends, std::greater());
+    ends->resize(rental.offer().nodes.size() - rental.shortfall.nodes);
+    const WallTime missed{rental.shortfall.since.unix_ms + attendance_ms};
+    auto shortfall = shortfall_until(rental, now.wall);
+    for (const auto end : *ends) add_missing_time(rental.offer(), std::max(missed, end), now.wall, 1, shortfall);
+    books.rentals.set_shortfall(rental, std::move(shortfall), out);
+    return true;
+  }
+
   void count_missing_nodes(const Rental& rental) {
-    if (state_of(rental.contract, now.wall) != RentalState::active) return;
-    const auto missing = books.rented_nodes.missing_of(now.wall, rental);
-    if (missing == rental.shortfall.nodes) return;
+    const auto& nodes = books.rented_nodes;
+    const auto& before = rental.shortfall;
+    const bool is_active = state_of(rental.contract, now.wall) == RentalState::active;
+    const bool can_tell = is_active && (nodes.is_known() || nodes.is_closed);
+    const auto missing = can_tell ? nodes.missing_of(now.wall, rental) : before.nodes;
+    const bool is_due = is_active && now.wall.unix_ms >= before.since.unix_ms + attendance_ms;
+    if (missing == before.nodes && !is_due && before.counted_by == books.site.store) return;
     auto shortfall = shortfall_until(rental, now.wall);
     shortfall.nodes = missing;
+    shortfall.counted_by = books.site.store;
     books.rentals.set_shortfall(rental, std::move(shortfall), out);
   }
 
@@ -128,8 +154,8 @@ struct RentalHost {
       decide(rental);
       if (rental.is_draft && days_of(rental.contract) > 0) return offer_if_reserved(rental);
     }
-    if (!is_binding(rental.contract)) return;
-    if (nodes.is_known() || nodes.is_closed) count_missing_nodes(rental);
+    if (!is_binding(rental.contract) || !count_absence(rental)) return;
+    count_missing_nodes(rental);
     if (books.recovery.awaits(rental.offer().renter) && !is_hasty) return;
     if (nodes.is_known()) close_if_agreed(rental);
     charge_days(rental);
@@ -170,6 +196,10 @@ std::optional<WallTime> attend_to_rentals(Now now, Billing& books, Effects& out)
     const auto& offer = rental->offer();
     auto due = is_binding(rental->contract) ? start_of_day(offer, days_begun(offer, now.wall)) : offer.expires;
     if (due <= now.wall) due = {now.wall.unix_ms + rental_day_ms};  // it waits for a peer
+    if (is_binding(rental->contract) && now.wall >= offer.from) {
+      const WallTime attendance{rental->shortfall.since.unix_ms + attendance_ms};
+      due = std::min(due, attendance > now.wall ? attendance : WallTime{now.wall.unix_ms + attendance_ms});
+    }
     next = std::min(due, next.value_or(due));
   }
   return next;

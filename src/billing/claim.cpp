@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "hansa/types/lending/rental.hpp"
 #include "hansa/types/translation.hpp"
 #include "messages/billing.hpp"
+#include "protocol/billing/records/day_month.hpp"
 #include "protocol/billing/records/proof.hpp"
 #include "protocol/billing/records/voucher_rules.hpp"
 
@@ -37,11 +39,18 @@ bool is_objected_to(const Claim& claim, const ChargeRef& charge) {
          });
 }
 
+// A rental that was accepted under release 0.4.0 has all its days in the signed month.
+bool may_count_in(Month month, const Charge& charge) {
+  const auto awarded = charge.agreement.month;
+  return month == awarded || (is_rented_day(charge.run) && month == month_of_rented_day(charge.ended, awarded));
+}
+
 Status check_covered(const Claim& claim, const ClaimLine& line) {
-  const auto& agreement = line.charge.value.agreement;
+  const auto agreement = in_month(line.charge.value.agreement, line.month);
   if (organisation_of(agreement.budget) != claim.voucher.value.organisation)
     return refusal(tr("it belongs to another organisation"));
-  const bool is_in_time = agreement.month >= claim.first_month && agreement.month <= claim.last_month;
+  const bool is_in_time = may_count_in(line.month, line.charge.value) && agreement.month >= claim.first_month &&
+                          agreement.month <= claim.last_month;
   if (is_in_time && applies_to(claim.voucher.value, agreement, line.is_billed())) return success();
   return refusal(tr("the voucher does not cover its model, month, currency or site"));
 }
@@ -55,14 +64,14 @@ Result<std::map<RunKey, ClaimedRun>> subsidised_runs(const Claim& claim, const s
     auto page = charges.find(query);
     for (auto& row : page.rows) {
       const auto run = row.charge.value.run;
-      const auto month = row.charge.value.agreement.month;
+      const auto month = is_rented_day(run) ? row.month : row.charge.value.agreement.month;
       const bool is_wanted = runs.contains(run) || (month >= claim.first_month && month <= claim.last_month);
       if (row.subsidy.voucher != voucher || !is_wanted) continue;
       if (++lines > claim_lines_max) return refusal({ReasonCode::claim_too_large, {{"most", claim_lines_max}}});
       auto& kept = runs[run];  // after a restore, one holder may return a refund before another returns its run
       const auto place = row.charge.value.is_of_a_run() ? kept.begin() : kept.end();
       kept.insert(place, {std::move(row.charge), row.subsidy.amount,
-                          claim.voucher.value.covers_margin ? row.margin : Amount{}});
+                          claim.voucher.value.covers_margin ? row.margin : Amount{}, month});
     }
     query.cursor = page.next;
   } while (query.cursor != 0);

@@ -19,8 +19,9 @@ inline constexpr std::size_t claim_lines_max = 50'000;
 
 struct ClaimLine {
   SignedCharge charge;
-  Amount part;      // the voucher's
-  Amount margin{};  // by the platform's word; only where the voucher covers it
+  Amount part;                                 // the voucher's
+  Amount margin{};                             // by the platform's word; only where the voucher covers it
+  Month month = charge.value.agreement.month;  // in which it was booked; a rented day has its own
 
   bool is_billed() const { return !charge.value.agreement.signature.is_zero(); }
 };

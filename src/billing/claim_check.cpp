@@ -32,7 +32,7 @@ Status ClaimCheck::add_run(const Claim& claim, const ClaimedRun& run) {
   for (const auto& line : run)
     is_new = charges_.emplace(line.charge.value.id, crypto_.hash(line.charge.bytes)).second && is_new;
   if (!is_new) return refusal(tr("it is claimed twice"));
-  const auto year = year_of(first.agreement.month);
+  const auto year = year_of(run.front().month);
   auto& claimed = claimed_[{id_of(claim.voucher, crypto_), year}];
   claimed += claimed_for(run);
   const auto& cap = claim.voucher.value.cap;

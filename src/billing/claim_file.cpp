@@ -24,7 +24,7 @@ nlohmann::ordered_json claim_line_json(const Claim& claim, const ClaimLine& line
   const auto& charge = line.charge.value;
   const auto* bill = claim.bill_with(charge.id);
   nlohmann::ordered_json shown{{"run", file_name(charge.run)},
-                               {"month", format_month(charge.agreement.month)},
+                               {"month", format_month(line.month)},
                                {"model", charge.agreement.terms.model},
                                {"cause", word_of(charge.cause)},
                                {"amount", format_amount(charge.amount)},
@@ -70,9 +70,10 @@ Status read_claimed_lines(const nlohmann::json& lines, Claim& claim) {
     auto charge = from_bytes<SignedCharge>(signed_bytes_of(shown));
     const auto part = parse_amount(shown.at("voucher_part").get<std::string>());
     const auto margin = parse_amount(shown.value("margin", "0"));
-    if (!charge || !part || !margin) return not_a_claim();
+    const auto month = parse_month(shown.at("month").get<std::string>());
+    if (!charge || !part || !margin || !month) return not_a_claim();
     if (claim.runs.empty() || charge->value.is_of_a_run()) claim.runs.emplace_back();
-    claim.runs.back().push_back({std::move(*charge), *part, *margin});
+    claim.runs.back().push_back({std::move(*charge), *part, *margin, *month});
   }
   return success();
 }

@@ -86,14 +86,14 @@ void Budgets::open_month(const Agreement& agreement, Effects& out) {
 
 void Budgets::set_aside(const Reservation& reservation) {
   const auto& agreement = reservation.agreement;
-  if (!agreement.budget.empty()) set_aside_[agreement.budget][agreement.month] += reservation.amount;
+  if (!agreement.budget.empty()) set_aside_[agreement.budget][reservation.month()] += reservation.amount;
   if (agreement.family != 0) families_[agreement.family].set_aside += reservation.amount + reservation.promised.amount;
 }
 
 void Budgets::release(const Reservation& reservation) {
   const auto& agreement = reservation.agreement;
   const auto whole = reservation.amount + reservation.promised.amount;
-  if (!agreement.budget.empty()) set_aside_[agreement.budget][agreement.month] -= reservation.amount;
+  if (!agreement.budget.empty()) set_aside_[agreement.budget][reservation.month()] -= reservation.amount;
   if (agreement.family != 0) families_[agreement.family].set_aside -= whole;
   if (!whole.is_zero()) raised_.insert(agreement.budget);
 }
@@ -151,9 +151,21 @@ std::optional<Amount> Budgets::available(Now now, const std::string& name,
   if (name.empty()) return std::nullopt;
   if (find(name) == nullptr) return Amount{};
   auto used = keeps(MoneyRule::set_aside_counts) ? set_aside_in(name) : ByMonth();
-  for (const auto* each : freed) used[each->agreement.month] -= each->amount;
+  for (const auto* each : freed) used[each->month()] -= each->amount;
   const auto& record = records_.at(name);
   return left(now, record, std::move(used)) + record.budget.overdraft;
+}
+
+std::optional<Amount> Budgets::available_for(const std::string& name, ByMonth costs) const {
+  if (name.empty()) return std::nullopt;
+  if (find(name) == nullptr) return Amount{};
+  const auto& record = records_.at(name);
+  auto used = set_aside_in(name);
+  auto months = record.months;
+  for (const auto& [month, cost] : costs) months.try_emplace(month, BudgetMonth{.allowance = record.budget.monthly});
+  auto sum = record.added + record.budget.overdraft;
+  for (const auto& [month, use] : months) sum += std::min(use.allowance - use.charged - used[month], costs[month]);
+  return sum;
 }
 
 std::optional<Amount> Budgets::available_to_family(std::uint64_t family,

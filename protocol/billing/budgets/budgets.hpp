@@ -23,6 +23,8 @@ namespace hansa::billing {
 
 class Budgets {
  public:
+  using ByMonth = std::map<Month, Amount>;
+
   explicit Budgets(const Context& site) : site_(site) {}
   // Families that are not among `families` have no job any more, and are dropped.
   void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& families, Effects& out);
@@ -45,6 +47,8 @@ class Budgets {
   // What a new run may set aside if `freed` is released first; nothing where there is no limit.
   std::optional<Amount> available(Now now, const std::string& name,
                                   const std::vector<const Reservation*>& freed = {}) const;
+  // For costs in several months, of which each may use only its own allowance.
+  std::optional<Amount> available_for(const std::string& name, ByMonth costs) const;
   std::optional<Amount> available_to_family(std::uint64_t family, const std::vector<const Reservation*>& freed) const;
   // Budgets that have more available than at the last call; the empty name stands for jobs without one.
   std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
@@ -79,8 +83,6 @@ class Budgets {
   BudgetView view(Now now, const std::string& name) const;
 
  private:
-  using ByMonth = std::map<Month, Amount>;
-
   BudgetRecord& record_of(const std::string& name);
   void restore_currencies(const Documents& documents, const std::function<std::set<std::uint64_t>()>& alive,
                           Effects& out);

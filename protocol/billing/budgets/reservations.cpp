@@ -32,7 +32,7 @@ void Reservations::put(const Reservation& reservation, Effects& out) {
   count_rented(kept, +1);
   budgets_.vouchers().promise(kept.promised);
   budgets_.caps().hold(kept);
-  budgets_.open_month(kept.agreement, out);
+  budgets_.open_month(kept.as_booked(), out);
   budgets_.keep_currency(kept.agreement, kept.run.job.number, out);
   budgets_.set_aside(kept);
   if (keeps(MoneyRule::award_is_recorded)) reservation_table.put(file_name(kept.run), kept, out);
@@ -47,7 +47,7 @@ void Reservations::put_as_sold(Reservation reservation, Effects& out) {
 void Reservations::promise_voucher(const RunKey& run, Effects& out) {
   auto changed = all_.at(run);
   const auto most = worst_for_budget(changed.agreement.terms, changed.payers_terms());
-  changed.promise(budgets_.vouchers().for_run(changed.agreement, changed.is_shared(), most));
+  changed.promise(budgets_.vouchers().for_run(changed.as_booked(), changed.is_shared(), most));
   if (!changed.promised.amount.is_zero()) put(changed, out);
 }
 
@@ -89,8 +89,10 @@ void Reservations::free_cap_for(Now now, const RunKey& run, Effects& out) {
     for (const auto& [key, other] : all_) {
       if (lacking.amount.is_zero()) break;
       if (key == run || other.promised.voucher != lacking.voucher || other.promised.year != lacking.year) continue;
-      const auto part = std::min(
-          {lacking.amount, other.promised.amount, budgets_.available(now, other.agreement.budget).value_or(Amount{})});
+      const auto& budget = other.agreement.budget;
+      const auto available = is_rented_day(key) ? budgets_.available_for(budget, {{other.month(), lacking.amount}})
+                                                : budgets_.available(now, budget);
+      const auto part = std::min({lacking.amount, other.promised.amount, available.value_or(Amount{})});
       if (part <= Amount{}) continue;
       auto changed = other;
       changed.amount += part;

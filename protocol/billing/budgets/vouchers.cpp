@@ -72,12 +72,12 @@ std::vector<Subsidy> Vouchers::promised_away_from(const Reservation& reservation
   std::vector<Subsidy> parts;
   const auto organisation = organisation_of(reservation.agreement.budget);
   if (organisation.empty()) return parts;
-  const auto year = year_of(reservation.agreement.month);
+  const auto year = year_of(reservation.month());
   for (const auto* record : of(organisation)) {
     const auto& voucher = record->voucher.value;
     const auto all = promised_.find({record->id, year});
     if (all == promised_.end() || !counts(*record) ||
-        !applies_to(voucher, reservation.agreement, reservation.is_shared()))
+        !applies_to(voucher, reservation.as_booked(), reservation.is_shared()))
       continue;
     const auto own = reservation.promised.voucher == record->id ? reservation.promised.amount : Amount{};
     const auto wanted = part_of(voucher, reservation.amount + reservation.promised.amount);

@@ -114,7 +114,12 @@ Status check_covered(Now now, const Billing& books, const RentalOffer& offer, co
   if (!currencies_match(offer.day.price.currency, currency))
     return refusal({ReasonCode::other_currency, {{"theirs", offer.day.price.currency}, {"ours", currency}}});
   const auto sum = price_of_days(offer, offer.days);
-  const auto available = std::max(books.budgets.available(now, budget).value_or(amount_max), Amount{});
+  Budgets::ByMonth costs;
+  for (std::uint32_t day = 1; day <= offer.days; ++day)
+    costs[month_of_rented_day(start_of_day(offer, day), books.site.month_at(now.wall))] += offer.day.most();
+  const auto available = std::max(std::min(books.budgets.available(now, budget).value_or(amount_max),
+                                           books.budgets.available_for(budget, costs).value_or(amount_max)),
+                                  Amount{});
   if (sum <= available) return success();
   return refusal({ReasonCode::rental_not_covered,
                   {{"sum", format_money({sum, currency})},

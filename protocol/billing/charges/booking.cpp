@@ -8,6 +8,11 @@
 
 namespace hansa::billing {
 
+// A line for storage belongs to no run either, but names no rental.
+static bool is_of_rented_day(const RunKey& run, const Agreement& agreement) {
+  return is_rented_day(run) && !agreement.terms.rental.empty();
+}
+
 Charge correction_of(const Charge& charge, Amount difference, const std::string& text) {
   return {.run = charge.run,
           .job_name = charge.job_name,
@@ -44,7 +49,7 @@ void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
 // A guest's budget is its origin's, and must not count for one of that name here.
 ChargeRow Booking::as_written(const ChargeList& list, const SignedCharge& charge) const {
   const auto& line = charge.value;
-  const auto month = line.agreement.month;
+  const auto month = is_of_rented_day(line.run, line.agreement) ? lists_.month_of_day(line) : line.agreement.month;
   if (list.origin == site_.self)
     return {.charge = charge, .month = month, .user = line.user, .budget = line.agreement.budget};
   // An origin names the month, and may name any.
@@ -86,7 +91,8 @@ void Booking::write_row(Now now, const ChargeList& list, ChargeRow row, Effects&
   const auto& charge = row.charge.value;
   reservations_.release(charge.run, out);
   budgets_.selling().drop(charge.run, out);
-  budgets_.charge(now, charge.agreement, row, out);
+  const auto month = is_of_rented_day(charge.run, charge.agreement) ? row.month : charge.agreement.month;
+  budgets_.charge(now, in_month(charge.agreement, month), row, out);
   const bool is_limited = !row.budget.empty() || !charge.agreement.cost_caps.empty();
   // A statement lists free runs too.
   if ((is_limited && !charge.amount.is_zero()) || !organisation_of(row.budget).empty()) seal(now, {row}, out);
@@ -137,6 +143,7 @@ Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& ou
   row.booked.amount = std::clamp(charge.amount, Amount{}, allowed);
   const bool as_agreed = row.booked.amount == charge.amount && charge.agreement == agreed;
   row.fault = as_agreed ? ChargeFault::none : ChargeFault::beyond_terms;
+  if (is_of_rented_day(charge.run, agreed)) agreed.month = reserved ? reserved->month() : lists_.month_of_day(charge);
   sell_run(agreed, row);
   budgets_.selling().drop(charge.run, out);
   row.subsidy = budgets_.vouchers().for_run(agreed, true, row.resale(), reserved ? reserved->promised : Subsidy{});

@@ -44,6 +44,8 @@ class ChargeLists {
 
   // Hears each new charge that names a rental.
   std::function<void(const ChargeRow&, Effects&)> on_rented = [](const ChargeRow&, Effects&) {};
+  // In which month a line of a rented day counts.
+  std::function<Month(const Charge&)> month_of_day = [](const Charge& line) { return line.agreement.month; };
 
   const std::map<ListId, ListRecord>& all() const { return lists_; }
   const ListRecord& at(const ListId& id) const { return lists_.at(id); }

@@ -9,6 +9,7 @@
 #include "hansa/invariant.hpp"
 #include "hansa/types/billing_api.hpp"
 #include "protocol/billing/records/codec.hpp"
+#include "protocol/billing/records/day_month.hpp"
 #include "protocol/billing/records/proof.hpp"
 #include "protocol/effects.hpp"
 
@@ -59,7 +60,11 @@ struct Reservation {
   Amount amount;            // set aside; zero once written off
   Subsidy promised{};       // by a voucher
   Shared<Terms> sold_on{};  // none where the payer has the host's terms
+  Month day_month = 0;      // of a rented day
 
+  // As budgets and vouchers count it. The signed agreement of a rented day names the month of the acceptance.
+  Month month() const { return day_month != 0 ? day_month : agreement.month; }
+  Agreement as_booked() const { return in_month(agreement, month()); }
   const Terms& payers_terms() const { return sold_on->exists() ? *sold_on : agreement.terms; }
   bool is_shared() const { return !agreement.signature.is_zero(); }
   void promise(Subsidy part) {
@@ -68,7 +73,7 @@ struct Reservation {
   }
 
   HANSA_FIELDS(run, host, host_key, host_store, user, agreement, amount, appended_group, promised, appended_group,
-               sold_on)
+               sold_on, appended_group, day_month)
 };
 
 // What the descendants of a job were charged; under a --max-cost, the job itself too.

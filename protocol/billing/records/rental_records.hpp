@@ -11,14 +11,18 @@ struct Shortfall {
   std::uint32_t nodes = 0;  // are missing since then
   WallTime since{};
   std::vector<std::int64_t> node_ms{};  // before that, by day
+  StoreId counted_by{};                 // while its daemon runs, that store moves `since` forward every few minutes
 
-  HANSA_FIELDS(nodes, since, node_ms)
+  HANSA_FIELDS(nodes, since, node_ms, appended_group, counted_by)
+  bool operator==(const Shortfall&) const = default;
 };
 
 struct Rental {
   RentalContract contract;
   bool is_draft = false;  // it waits for Slurm's reservation, and the renter knows nothing of it
   Shortfall shortfall{};
+  bool follows_calendar = false;  // false for one that was accepted under release 0.4.0 (R9)
+  bool is_unattended = false;     // the daemon has restarted, and has not yet counted the time in which it was away
   // These follow from the contract.
   ContentHash id{};
   ContentHash version{};
@@ -29,7 +33,7 @@ struct Rental {
   // Its nodes are kept from others, now or later.
   bool holds_nodes(WallTime now) const { return !is_draft && days_of(contract) > 0 && now < end_of(contract); }
 
-  HANSA_FIELDS(contract, is_draft, shortfall)
+  HANSA_FIELDS(contract, is_draft, shortfall, appended_group, follows_calendar)
 };
 
 // Sums of the charges that name a rental. After a restore they come back before its contract.

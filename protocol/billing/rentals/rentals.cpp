@@ -11,15 +11,21 @@ std::string tally_key(const SiteName& renter, const std::string& rental) {
   return renter.value + "/" + rental;
 }
 
+Month month_in_rental(const Rental& rental, std::uint32_t day) {
+  const auto accepted = rental.acceptance.month;
+  return rental.follows_calendar ? month_of_rented_day(start_of_day(rental.offer(), day + 1), accepted) : accepted;
+}
+
 }  // namespace
 
 Rentals::Rentals(const Context& site, ChargeLists& lists, Reservations& reservations)
     : site_(site), reservations_(reservations) {
   lists.on_rented = [this](const ChargeRow& row, Effects& out) { count(row, out); };
+  lists.month_of_day = [this](const Charge& line) { return month_of_day(line); };
 }
 
 void Rentals::restore(const Documents& documents) {
-  for (auto& rental : rental_table.load(documents)) keep(std::move(rental));
+  for (auto& rental : rental_table.load(documents)) keep(std::move(rental)).is_unattended = true;
   for (const auto& tally : rental_tally_table.load(documents)) tallies_[tally.key] = tally;
 }
 
@@ -32,6 +38,7 @@ Rental& Rentals::keep(Rental rental) {
 }
 
 const Rental& Rentals::save(Now now, Rental rental, Effects& out) {
+  if (rental.acceptance.awards.empty()) rental.follows_calendar = true;  // it had no acceptance before this change
   const auto& kept = keep(std::move(rental));
   rental_table.put(to_hex(kept.id), kept, out);
   if (!is_host(kept)) set_days_aside(kept, out);
@@ -62,6 +69,7 @@ void Rentals::drop_draft(ContentHash id, Effects& out) {
 
 void Rentals::set_shortfall(const Rental& rental, Shortfall shortfall, Effects& out) {
   all_.at(rental.id).shortfall = std::move(shortfall);
+  all_.at(rental.id).is_unattended = false;
   rental_table.put(to_hex(rental.id), rental, out);
 }
 
@@ -80,12 +88,23 @@ void Rentals::set_days_aside(const Rental& rental, Effects& out) {
                                  .host = text.host,
                                  .host_key = text.host_key,
                                  .user = award.user,
-                                 .agreement = award.agreement},
+                                 .agreement = award.agreement,
+                                 .day_month = month_in_rental(rental, day)},
                                 out);
       // A restored site may not know yet what is left of the cap.
       if (award.run.job.store == site_.store) reservations_.promise_voucher(award.run, out);
     }
   }
+}
+
+// After a restore, charges return before their contract.
+Month Rentals::month_of_day(const Charge& line) const {
+  const auto& day = line.run.job;
+  for (const auto& [id, rental] : all_) {
+    if (rental.acceptance.job.store == day.store && rental.acceptance.job.number == day.number)
+      return month_in_rental(rental, static_cast<std::uint32_t>(day.task) - 1);
+  }
+  return month_of_rented_day(line.ended, line.agreement.month);
 }
 
 void Rentals::count(const ChargeRow& row, Effects& out) {

@@ -61,6 +61,7 @@ class Rentals {
   Rental& keep(Rental rental);
   const Rental& save(Now now, Rental rental, Effects& out);
   void set_days_aside(const Rental& rental, Effects& out);
+  Month month_of_day(const Charge& line) const;
   void count(const ChargeRow& row, Effects& out);
 
   const Context& site_;

@@ -125,16 +125,46 @@ std::uint32_t RentedNodes::missing_of(WallTime now, const Rental& rental) const 
   const bool has_left = std::ranges::any_of(rental.contract.acts, [](const Signed<RentalAct>& act) {
     return act.value.kind == RentalActKind::close && act.value.why == Withdrawal::by_host;
   });
-  auto nodes = is_closed || has_left ? NodeNumbers() : of(now, rental);
+  auto nodes = has_left ? NodeNumbers() : of(now, rental);
+  NodeNumbers busy;
   for (const auto& run : runs_in(now, pool)) {
-    if (run.rental() != rental.name()) take_nodes_out(nodes, numbers_in(*run.allocation));
+    const auto its = numbers_in(*run.allocation);
+    if (run.rental() == rental.name()) {
+      busy.insert(busy.end(), its.begin(), its.end());
+    } else {
+      take_nodes_out(nodes, its);
+    }
   }
+  const auto take_out_if_idle = [&](NodeNumbers closed) {
+    take_nodes_out(closed, busy);
+    take_nodes_out(nodes, closed);
+  };
+  if (is_closed) take_out_if_idle(nodes);
   for (std::size_t i = 0; load && i < load->uses.size(); ++i) {
     const auto& use = load->uses[i];
-    if (use.is_down && use.allocation.pool == pool) take_nodes_out(nodes, numbers_in(use.allocation));
+    if (!use.is_down || use.allocation.pool != pool) continue;
+    // Kubernetes keeps the pods of a dead node.
+    rents_whole_pools() ? take_nodes_out(nodes, numbers_in(use.allocation))
+                        : take_out_if_idle(numbers_in(use.allocation));
   }
   const auto rented = rental.offer().nodes.size();
   return static_cast<std::uint32_t>(rented - std::min(rented, nodes.size()));
+}
+
+std::optional<std::vector<WallTime>> RentedNodes::ends_of_work(WallTime now, const Rental& rental) const {
+  std::map<std::uint32_t, WallTime> by_node;
+  for (const auto& [key, run] : host_.runs()) {
+    const auto& outcome = *run.record.outcome;
+    if (run.record.agreement->terms.rental != rental.name()) continue;
+    if (!run.looked) return std::nullopt;
+    if (!outcome.started.known()) continue;
+    const auto end = !outcome.ended.known() && Host::occupies(run) ? now : outcome.ended;
+    for (const auto node : numbers_in(*run.record.allocation)) by_node[node] = std::max(by_node[node], end);
+  }
+  std::vector<WallTime> ends;
+  ends.reserve(by_node.size());
+  for (const auto& [node, end] : by_node) ends.push_back(end);
+  return ends;
 }
 
 }  // namespace hansa::billing

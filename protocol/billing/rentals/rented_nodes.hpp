@@ -47,8 +47,10 @@ class RentedNodes {
   // The whole nodes of Slurm's reservation, if it spans the offer's time.
   NodeNumbers reserved_for(Now now, const RentalOffer& offer) const;
   NodeNumbers of(WallTime now, const Rental& rental) const;
-  // Gone, down, or with another's run.
+  // Gone, with another's run, or without a run of the renter while none could start there.
   std::uint32_t missing_of(WallTime now, const Rental& rental) const;
+  // After a restart: for each node that had a run of the renter, until when. Nothing while the runs are looked for.
+  std::optional<std::vector<WallTime>> ends_of_work(WallTime now, const Rental& rental) const;
 
  private:
   std::optional<LoadReported::Reserved> reservation_of(const RentalOffer& offer) const;

@@ -1,5 +1,8 @@
 // `home` rents two of the four nodes of `away`. A day of their eight cores costs 192 CNY.
+#include <gmock/gmock.h>
+
 #include "protocol/billing/billing.hpp"
+#include "src/billing/claim_file.hpp"
 #include "tests/unit/billing/companies.hpp"
 
 namespace hansa::test {
@@ -87,6 +90,132 @@ TEST_F(Renting, HoursBeforeTheContractAndHoursOfADrainedHostAreFree) {
   ASSERT_TRUE(ask(away(), root, ActOnSite{SiteAct::drain}).ok());
   skip_to(0h);
   EXPECT_NEAR(lab().charged.millionths, yuan(48).millionths, 50'000);
+}
+
+TEST_F(Renting, ANodeOfADrainedHostIsChargedWhileItRunsTheRentersJob) {
+  plan.duration = 40h;
+  rent_and_begin();
+  submit(on_nodes(1, 50h));
+  pass(5s);
+  ASSERT_TRUE(ask(away(), root, ActOnSite{SiteAct::drain}).ok());
+  skip_to(0h);
+  EXPECT_NEAR(lab().charged.millionths, yuan(96).millionths, 50'000);
+}
+
+TEST_F(Renting, HoursWithoutTheHostsDaemonAreFreeAlsoIfItStoppedBeforeTheFirstDay) {
+  rent();
+  federation.crash(away(), &sim::SimSite::crash);
+  skip_to(0h);
+  skip_to(18h);
+  federation.start(away());
+  pass(5s);
+  skip_to(0h);
+  EXPECT_NEAR(lab().charged.millionths, yuan(48).millionths, 50'000);
+}
+
+TEST_F(Renting, ANodeWhoseJobOutlivesTheDaemonIsChargedAndAShortRestartCostsTheHostNothing) {
+  plan.duration = 60h;
+  rent_and_begin();
+  submit(on_nodes(1, 70h));
+  pass(5s);
+  skip_to(12h);
+  federation.crash(away(), &sim::SimSite::crash);
+  federation.start(away());
+  pass(5s);
+  skip_to(0h);
+  EXPECT_EQ(lab().charged, yuan(192));
+  federation.crash(away(), &sim::SimSite::crash);
+  skip_to(0h);
+  federation.start(away());
+  pass(1min);
+  EXPECT_NEAR(lab().charged.millionths, yuan(192 + 96).millionths, 500'000);
+}
+
+// The offer has the last day of the month of its acceptance, and two days of the next.
+struct RentingTwoMonths : Renting {
+  Month first = 0;
+
+  void SetUp() override {
+    Renting::SetUp();
+    first = this_month();
+    offer.from = billing::format_day({start_of_month(first + 1, 0).unix_ms - 1}, 0);
+  }
+  void pass_all_days() {
+    for (auto& site : federation.sites()) site->clock().skip(24h * 35);
+    pass(1min);
+  }
+  std::vector<Month> months_at(sim::SimSite& site) {
+    std::vector<Month> months;
+    for (const std::int32_t day : {1, 2, 3})
+      months.push_back(charges(site, {.number = rental(site).job, .task = day}).at(0).month - first);
+    return months;
+  }
+};
+
+TEST_F(RentingTwoMonths, EachDayIsBookedInItsOwnMonthAtBothSitesAlsoAfterTheirRestores) {
+  const auto of_home = home().back_up(), of_away = away().back_up();
+  rent();
+  pass_all_days();
+  for (auto* site : {&home(), &away()}) {
+    EXPECT_THAT(months_at(*site), ::testing::ElementsAre(0, 1, 1));
+    EXPECT_EQ(lab().charged_this_month, yuan(384));
+    restore(*site, site == &home() ? of_home : of_away);
+    EXPECT_THAT(months_at(*site), ::testing::ElementsAre(0, 1, 1));
+  }
+  EXPECT_EQ(lab().set_aside, yuan(0));
+}
+
+TEST_F(RentingTwoMonths, AVoucherPaysOnlyForDaysOfItsMonthsAndTheCityAcceptsTheirClaim) {
+  must(home(), SetCity{{.key = city.identity(), .name = "Suzhou"}});
+  must(home(), TopUp{acme, yuan(600), "first"});
+  auto text = voucher(50, 1000);
+  text.first_month = text.last_month = first + 1;
+  add(text);
+  must(away(), offer);
+  must(home(), AcceptRental{.name = "away-r1", .organisation = acme});
+  pass(1s);
+  pass_all_days();
+  EXPECT_EQ(budget().charged, yuan(192 + 96 + 96));
+  const auto bill = close_bill(away());
+  must(away(), SignBill{bill.name});
+  billing::Claim claim{.voucher = billing::sign_voucher(text, city), .first_month = first + 1, .last_month = first + 1};
+  claim.bills[{bill.list, 1}] = must(home(), SignBill{bill.name}).bills.at(0).bill;
+  const auto may_claim = [&](std::int32_t day) {
+    claim.runs = {
+        {{charges(home(), {.number = rental(home()).job, .task = day}).at(0).charge, yuan(96), {}, first + 1}}};
+    const auto read = billing::read_claim_file(billing::claim_file(claim, home_key), city);
+    return billing::ClaimCheck(city.identity(), {}, city).add(read.value()).ok();
+  };
+  EXPECT_TRUE(may_claim(2));
+  EXPECT_FALSE(may_claim(1));
+}
+
+TEST_F(RentingTwoMonths, ARentalThatAnEarlierReleaseHasStoredKeepsTheMonthOfItsAcceptance) {
+  rent();
+  for (auto* site : {&home(), &away()}) {
+    auto backup = site->back_up();
+    for (auto& [name, bytes] : backup.documents) {
+      if (name.starts_with(billing::rental_table.prefix))
+        bytes = billing::to_bytes(billing::Rental{billing::from_bytes<billing::Rental>(bytes)->contract});
+      if (!name.starts_with(billing::reservation_table.prefix)) continue;
+      auto reservation = billing::from_bytes<billing::Reservation>(bytes).value();
+      reservation.day_month = 0;
+      bytes = billing::to_bytes(reservation);
+    }
+    restore(*site, backup);
+  }
+  pass_all_days();
+  for (auto* site : {&home(), &away()}) EXPECT_THAT(months_at(*site), ::testing::ElementsAre(0, 0, 0));
+}
+
+TEST_F(RentingTwoMonths, ThisMonthsAllowanceCoversNoDayOfTheNext) {
+  must(home(), AddToBudget{"lab", yuan(-1000), "taken back"});
+  must(home(), SetBudget{.name = "lab", .monthly = yuan(1000)});
+  offer.from = billing::format_day(start_of_month(first + 1, 0), 0);
+  rent();
+  EXPECT_EQ(lab().set_aside, yuan(576));
+  must(away(), offer);
+  EXPECT_EQ(refusal_of(home(), AcceptRental{"away-r2", "lab"}), "rental_not_covered");
 }
 
 TEST_F(Renting, TheBudgetsJobsQueueThereByThemselvesAndCostNothing) {
