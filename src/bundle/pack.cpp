@@ -12,6 +12,7 @@
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/links_and_holes.hpp"
+#include "src/bundle/log_names.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
 
@@ -99,8 +100,8 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_chang
   return success();
 }
 
-Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& limits, ChunkSink& sink,
-                              bool may_share) {
+Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& limits, ChunkSink& sink, bool may_share,
+                              bool logs_may_grow) {
   PackedTree packed{{std::move(tree.found)}, {}};
   auto& entries = packed.manifest.entries;
   FilePacker packer(packed, sink, may_share && is_worth_sharing(entries));
@@ -113,7 +114,9 @@ Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& l
         continue;
       }
       auto file = open_regular(folder, entry.path);
-      auto read = file.ok() ? packer.pack(file->get(), entry) : Status(file.error());
+      auto read = !file.ok()                                     ? Status(file.error())
+                  : logs_may_grow && is_named_as_log(entry.path) ? pack_file(file->get(), entry, sink, true)
+                                                                 : packer.pack(file->get(), entry);
       if (!read.ok() && read.error().kind != ErrorKind::refused) return read.error();
       if (!read.ok()) {
         packed.refused.push_back({entry.path, reason_of(read.error())});

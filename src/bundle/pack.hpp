@@ -38,9 +38,9 @@ struct PackedTree {
   std::vector<Refused> refused;
 };
 // An Error only when the sink fails. What goes beyond limits.bytes_max is refused file by file. `may_share`: see
-// shared_chunks.hpp.
+// shared_chunks.hpp. With `logs_may_grow`, a log (log_names.hpp) is taken up to the size that it had at first.
 Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& limits, ChunkSink& sink,
-                              bool may_share = false);
+                              bool may_share = false, bool logs_may_grow = false);
 
 // Leaves out links that lead outside, until no other link changes its meaning by that.
 void leave_out_escaping_links(PackedTree& tree);

@@ -10,7 +10,7 @@ hansa_library(hansa_staging
     results/collect.cpp results/recollect.cpp results/result_collector.cpp results/result_puller.cpp
     results/deleted_files.cpp results/folder_records.cpp results/submission_folder.cpp results/unmerged_runs.cpp
     checkpoints/checkpoint_folder.cpp checkpoints/checkpoint_inputs.cpp checkpoints/checkpoint_outputs.cpp
-    checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp
+    checkpoints/checkpoint_puller.cpp checkpoints/checkpoint_watcher.cpp checkpoints/held_checkpoints.cpp checkpoints/torn_state.cpp
     run_files/log_reader.cpp run_files/peer_requests.cpp
     run_files/run_files.cpp run_files/run_folder.cpp run_files/run_stream.cpp
     volumes/disk_space.cpp volumes/user_volumes.cpp volumes/volume_cache.cpp volumes/volume_download.cpp

@@ -86,6 +86,7 @@ class RunFolders {
   virtual std::string stderr_file(const RunKey& run) const = 0;
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
   virtual RunUse use_of(const RunKey&) const { return {}; }
+  virtual WallTime killed_at(const RunKey&) const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::nothing_runs_here); }
 };
 
@@ -158,6 +159,7 @@ class BackendFolders final : public RunFolders {
   std::string stderr_file(const RunKey& run) const override { return backend_.stderr_file(run); }
   Result<RunSteps> steps_of(const RunKey& run) override { return backend_.steps_of(run); }
   RunUse use_of(const RunKey& run) const override { return backend_.use_of(run); }
+  WallTime killed_at(const RunKey& run) const override { return backend_.killed_at(run); }
   Status signal(const RunKey& run, const RunSignal& signal) override { return backend_.signal(run, signal); }
 
  private:

@@ -339,6 +339,8 @@ class Backend {
   virtual Result<RunSteps> steps_of(const RunKey&) { return RunSteps{}; }
   // What a running job has used so far. Any thread; may wait for a disk.
   virtual RunUse use_of(const RunKey&) const { return {}; }
+  // Of an ended run that had no chance to finish what it was writing; else unknown. Any thread; may wait for a disk.
+  virtual WallTime killed_at(const RunKey&) const { return {}; }
   // The accelerators that the site can look at now. Any thread; returns at once.
   virtual std::vector<CardState> cards() const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }

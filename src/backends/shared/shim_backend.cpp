@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <utility>
 #include <variant>
@@ -236,6 +237,13 @@ void ShimBackend::on(const StopStrayRuns& command) {
   strays_.stop(
       command, folders_.all(), [this](const RunKey& run) { return stop_stray(run); },
       [this](const RunKey& run) { return spare_stray(run); });
+}
+
+// A wrapper that died with its job has noted no time.
+WallTime ShimBackend::killed_at(const RunKey& run) const {
+  const auto status = RunStatus::from_text(read_file_at(control_of(run).get(), "status").value_or(""));
+  if (!status) return {};
+  return {status->killed_ms == 0 && status->signal == SIGKILL ? status->ended_ms : status->killed_ms};
 }
 
 }  // namespace hansa

@@ -45,6 +45,7 @@ class ShimBackend : public Backend {
   std::string stdout_file(const RunKey& run) const final { return files_of(run) + "/control/stdout"; }
   std::string stderr_file(const RunKey& run) const final { return files_of(run) + "/control/stderr"; }
   RunUse use_of(const RunKey& run) const final { return UseReport::read(control_of(run).get()).use; }
+  WallTime killed_at(const RunKey& run) const final;
   std::vector<CardState> cards() const override { return node_cards_.all(); }
 
  protected:

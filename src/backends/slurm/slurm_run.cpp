@@ -84,6 +84,7 @@ static void take_off_suspensions(RunStatus& status, const SlurmVerdict& verdict)
 void settle_status(RunStatus& status, const SlurmVerdict& verdict) {
   const auto state = verdict.state, log = verdict.log;
   status.unsettled = false;
+  if (status.ending == RunEnding::wrapper_killed) status.killed_ms = status.ended_ms;
   take_off_suspensions(status, verdict);
   // A job that ends within its GraceTime is COMPLETED or FAILED to Slurm.
   if ((verdict.preempted_s > 0 || state == "PREEMPTED") && status.ending != RunEnding::time_limit)

@@ -23,12 +23,20 @@ bool descends_from_group(pid_t pid, pid_t group) {
   return false;
 }
 
-bool has_handler(pid_t pid, int signal) {
-  constexpr std::string_view key = "\nSigCgt:";
+bool is_in_signal_set(std::string_view key, pid_t pid, int signal) {
   std::string status(small_file_bytes_max, '\0');
   const Fd file(::open(("/proc/" + std::to_string(pid) + "/status").c_str(), O_RDONLY | O_CLOEXEC));
   const auto at = ::read(file.get(), status.data(), status.size()) > 0 ? status.find(key) : std::string::npos;
   return at != std::string::npos && (std::strtoull(&status[at + key.size()], nullptr, 16) >> (signal - 1) & 1) != 0;
+}
+
+bool has_handler(pid_t pid, int signal) {
+  return is_in_signal_set("\nSigCgt:", pid, signal);
+}
+
+bool would_die_of(pid_t pid, int signal) {
+  return !has_handler(pid, signal) && !is_in_signal_set("\nSigIgn:", pid, signal) &&
+         !is_in_signal_set("\nSigBlk:", pid, signal);
 }
 
 // Slurm's srun answers TERM by killing its tasks, and passes other signals on a second time.
@@ -56,6 +64,8 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
   }
   std::ranges::copy_if(processes_, std::back_inserter(savers_),
                        [&](const auto& each) { return has_handler(each.pid, signal); });
+  was_fatal_ = std::ranges::all_of(
+      processes_, [&](const auto& each) { return !spec.warns_script && would_die_of(each.pid, signal); });
   // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
     signal_unless_srun(ProcessHandle(leader), leader, signal);

@@ -19,9 +19,12 @@ class JobNotice {
   bool has_survivors() const;
   // Whether one of them lives that has a handler for the signal.
   bool has_savers() const;
+  // Whether the signal ended all of them, wherever they were in their work.
+  bool was_fatal() const { return was_fatal_; }
 
  private:
   std::vector<ProcessIdentity> processes_, savers_;
+  bool was_fatal_ = false;
 };
 
 }  // namespace hansa

@@ -227,6 +227,7 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
   }
   if (now >= kill_at_) ending_ = true;  // the deadline of a notice
   if (ending_ && now >= std::min(kill_at_, lease_kill_at_)) {
+    if (status.killed_ms == 0) status.killed_ms = wall_ms();
     ::kill(-leader_, SIGKILL);
     kill_at_ = lease_kill_at_ = now + kill_again_us;
   }
@@ -266,6 +267,10 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     awake_at_ = std::max(awake_at_, now);
     if (now >= next_deadline()) on_time(now, status);
   }
+  // A stop does not count, because many jobs ask for their own requeue as soon as they have saved.
+  const bool died_of_signal = notice_ ? leader_died_of(spec_.notice_signal) && notice_->was_fatal()
+                                      : leader_died_of(SIGTERM) && status.ending != RunEnding::stopped;
+  if (died_of_signal && status.killed_ms == 0) status.killed_ms = notice_ ? status.noticed_ms : wall_ms();
   execs_.job_ended();
   // A batch system, or systemd at the end of the machine's run, signals the job and its wrapper one after the other:
   // the job may have died of it first.

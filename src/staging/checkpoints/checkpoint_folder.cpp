@@ -10,6 +10,7 @@
 #include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
+#include "src/bundle/log_names.hpp"
 #include "src/os/live_folder.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 
@@ -50,9 +51,12 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   if (stopped_) return std::nullopt;
   auto found = find(run_folder);
   if (!found.ok()) return std::nullopt;
-  const bool is_quiet = found->listing == seen_;
+  const bool is_quiet = only_logs_grew(seen_, found->listing);
+  // A growing log alone is no progress. Once it rests too, it may be the job's state.
+  const bool is_new = found->listing == seen_ ? found->listing != tried_ : !only_logs_grew(tried_, found->listing);
   seen_ = found->listing;
-  if (!is_quiet || found->listing.empty() || found->listing == tried_) return std::nullopt;
+  restless_looks_ = is_quiet ? 0 : restless_looks_ + 1;
+  if (!is_quiet || found->listing.empty() || !is_new) return std::nullopt;
   tried_ = found->listing;
   Sink sink(chunks_, &stopped_);
   auto state = pack_found_files(run_folder, std::move(found).value(), sink);
@@ -100,6 +104,13 @@ CheckpointFolder::Listing CheckpointFolder::list(int folder, const WalkedTree& t
   return listing;
 }
 
+bool CheckpointFolder::only_logs_grew(const Listing& before, const Listing& after) {
+  return std::ranges::equal(before, after, [](const auto& was, const auto& is) {
+    return was == is || (was.first == is.first && is_named_as_log(is.first) && was.second.inode == is.second.inode &&
+                         was.second.size <= is.second.size);
+  });
+}
+
 Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink) {
   auto& [folder, mode, tree, listing] = found;
   if (!tree.refused.empty()) return why_not_whole(tree.refused.front());
@@ -108,14 +119,15 @@ Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_fol
   auto files = take_unchanged(listing, tree);
   if (auto room = make_room_(bytes, size_of(tree.found)); !room.ok()) return room.error();
   const BundleLimits no_limit{.bytes_max = std::numeric_limits<std::uint64_t>::max(), .entries_max = files_max_};
-  auto packed = pack_found(folder.get(), std::move(tree), no_limit, sink);
+  auto packed = pack_found(folder.get(), std::move(tree), no_limit, sink, false, true);
   if (!packed.ok()) return packed.error();
   for (const auto& entry : packed->manifest.entries) {
     if (entry.kind == EntryKind::file) packed_[entry.path] = {listing[entry.path], entry.chunks};
   }
   if (!packed->refused.empty()) return refusal(packed->refused.front().why);
   const auto after = find(run_folder);
-  if (!after.ok() || after->listing != listing) return refusal({ReasonCode::checkpoint_changed, {{"folder", name_}}});
+  if (!after.ok() || !only_logs_grew(listing, after->listing))
+    return refusal({ReasonCode::checkpoint_changed, {{"folder", name_}}});
   files.entries.insert(files.entries.end(), packed->manifest.entries.begin(), packed->manifest.entries.end());
   return finish(std::move(files), mode, listing, sink);
 }

@@ -3,6 +3,7 @@
 // While the run goes on, look() is called now and then. It compares names, sizes and times with those of the last look:
 // a state is finished when nothing changed in between. Then it is packed, and of its files only those are read that
 // changed since the last packing. Whatever can't travel, or changes while it is read, makes the state no checkpoint.
+// Only logs may grow meanwhile.
 //
 // Threading: every method may be called from any thread; packing goes on in one at a time.
 #pragma once
@@ -43,6 +44,8 @@ class CheckpointFolder {
   Result<WholeState> pack(const std::string& run_folder, const std::atomic<bool>* cancelled = nullptr);
   // Ends a look() that is under way, and all later ones.
   void stop_looking() { stopped_ = true; }
+  // False for a job that saves so often that the last ten looks all found a change.
+  bool comes_to_rest() const { return restless_looks_ < 10; }
 
  private:
   struct Facts {
@@ -65,6 +68,7 @@ class CheckpointFolder {
 
   Result<Found> find(const std::string& run_folder) const;
   static Listing list(int folder, const WalkedTree& tree);
+  static bool only_logs_grew(const Listing& before, const Listing& after);
   Result<WholeState> pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink);
   Error why_not_whole(const Refused& first) const;
   Manifest take_unchanged(const Listing& listing, WalkedTree& tree);
@@ -75,6 +79,7 @@ class CheckpointFolder {
   ChunkStore& chunks_;
   const MakeRoom make_room_;
   std::atomic<bool> stopped_{false};
+  std::atomic<int> restless_looks_{0};
   std::mutex mutex_;                          // what follows
   Listing seen_;                              // at the last look
   Listing tried_;                             // when it was packed last, whole or not

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "messages/transfers.hpp"
+#include "src/bundle/paths.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/checkpoints/torn_state.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/store/holders.hpp"
 
@@ -61,7 +64,9 @@ Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, Che
   const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
   if (!whole) return not_found(ReasonCode::checkpoint_not_new);
   const std::lock_guard lock(watch.mutex);
-  if (watch.run_is_over) return not_found(ReasonCode::checkpoint_after_run);
+  // A torn file is at rest too, once its writer is dead.
+  if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
+    return not_found(ReasonCode::checkpoint_after_run);
   return hold_state(run, watch, *whole);
 }
 
@@ -98,13 +103,31 @@ std::shared_ptr<CheckpointWatch> CheckpointWatcher::end(const RunKey& run) {
   return found.mapped();
 }
 
-LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watch,
-                                        const std::atomic<bool>& cancelled) const {
+// With the watch's mutex.
+Status CheckpointWatcher::check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
+                                         const Manifest& inputs) const {
+  constexpr Duration rest_max = std::chrono::seconds(5);
+  const auto at = context_.seams.folders.killed_at(run);
+  if (!at.known()) return success();
+  const auto every = context_.options.checkpoint_every;
+  auto whole = context_.checkpoints.files_of(checkpoint_state_holders(run).at(watch.slots.newest()));
+  const KilledRun killed{.at = at,
+                         .rest = every > Duration{0} ? std::min(every, rest_max) : rest_max,
+                         .has_recent_copy = whole.ok() && watch.folder.comes_to_rest()};
+  if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
+  const auto* torn = find_torn_file(left, whole.ok() ? *whole : inputs, killed);
+  if (torn == nullptr) return success();
+  return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
+}
+
+LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
+                                        const Manifest& inputs) const {
   const auto folder = context_.seams.folders.folder_of(run);
   if (folder.ok() && folder->empty()) return {};  // a backend that keeps files itself
   auto whole = folder.ok() ? watch.folder.pack(*folder, &cancelled) : Result<WholeState>(folder.error());
   const std::lock_guard lock(watch.mutex);
-  auto kept = whole.ok() ? hold_state(run, watch, *whole) : Result<CheckpointState>(whole.error());
+  const auto sound = whole.ok() ? check_not_torn(run, watch, whole->files, inputs) : Status(whole.error());
+  auto kept = sound.ok() ? hold_state(run, watch, *whole) : Result<CheckpointState>(sound.error());
   if (kept.ok()) return {.state = std::move(kept).value(), .files = std::move(whole->files)};
   const auto holder = checkpoint_state_holders(run).at(watch.slots.newest());
   LastState last{.state = context_.checkpoints.state_of(holder).value_or(CheckpointState{}), .files = {}};

@@ -37,13 +37,17 @@ class CheckpointWatcher {
 
   // One that nobody looks at yet.
   std::shared_ptr<CheckpointWatch> make_watch(const RunKey& run, const std::string& folder) const;
-  // On a worker. The folder as the run left it, or else the last whole state that was kept.
-  LastState last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled) const;
+  // On a worker. The folder as the run left it, or else the last whole state that was kept. `inputs` have the
+  // state that the run went on from.
+  LastState last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
+                       const Manifest& inputs = {}) const;
 
  private:
   void look_later(const RunKey& run, Duration wait);
   void look(const RunKey& run, const std::shared_ptr<CheckpointWatch>& watch);
   Result<CheckpointState> keep_new_state(const RunKey& run, CheckpointWatch& watch) const;
+  Status check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
+                        const Manifest& inputs) const;
   Result<CheckpointState> hold_state(const RunKey& run, CheckpointWatch& watch, const WholeState& whole) const;
 
   const Context& context_;

@@ -45,7 +45,8 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   if (decoded.ok() && decoded->changes_only) wanted.unless_in = &decoded->inputs;
   if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);
   if (!command.checkpoint.empty())
-    collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled);
+    collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled,
+                                                decoded.ok() ? decoded->inputs : Manifest());
   if (const auto party = context_.seams.directory.organisation_of_run(command.run)) {
     wanted.reserve = [this, party, holder = collected_holder(command.run)](std::uint64_t bytes) {
       return context_.uploads.reserve({holder, *party, chunk_hash(holder), bytes});

@@ -73,6 +73,20 @@ sh -c 'trap "sleep 1; date >state/saved; exit" TERM; echo training; while :; do 
         self.owner_runs()
         self.await_log(job, "went on")
 
+    def test_a_save_that_the_signal_cuts_short_is_dropped_and_a_short_one_that_ends_in_time_is_kept(self):
+        script = """case $HANSA_CHECKPOINT_FROM in
+"") seq 1000 >state/a; echo first; sleep 600;;
+*run=1*) [ -e state/torn ] && exit 1
+  if [ ${HANSA_RUN##*[!0-9]} = 2 ]; then echo second; while :; do echo 1 | tee state/torn >state/a; sleep 0.1; done; fi
+  sh -c 'trap "" TERM; echo third; until [ -e $HANSA_NOTICE ]; do sleep 0.1; done; echo short >state/a'; true;;
+*) cat state/a;;
+esac"""
+        job = self.send("--reclaimable", "--checkpoint", "state", "--time", "1h", script=script)
+        for run in ("first", "second", "third"):
+            self.await_log(job, run)
+            self.owner_runs()
+        self.await_log(job, "short")
+
     def test_a_job_that_saves_nothing_new_becomes_firm(self):
         script = "mkdir -p state; [ -e state/a ] || echo a >state/a; " + self.sites.witnessed("a", "sleep 600")
         job = self.send("--reclaimable", "--checkpoint", "state", "--time", "1h", script=script)

@@ -226,6 +226,17 @@ class Stories(Entering, HostedCompany):
         self.assertEqual(self.output(job)[-2:], ["shard0", "shard1"])
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
 
+    def test_a_job_that_is_killed_while_it_saves_goes_on_from_the_copy_that_was_made_while_its_log_grew(self):
+        self.lend("3s")
+        job = self.submit('[ -z "$HANSA_CHECKPOINT_FROM" ] || exec wc -l state/last.pt\n'
+                          "trap 'while :; do echo part; sleep 0.02; done >state/last.pt' TERM; seq 9000 >state/last.pt\n"
+                          "while :; do date >>state/train.log; sleep 0.1; done", "--time 60 --reclaimable --checkpoint state")
+        self.wait(job, lambda: (json.loads(self.me.shell(f"hansa job --json {job}"))["checkpoint"] or {}).get("copy"))
+        must(self.host, "reclaim", "cpu")
+        self.wait(job, lambda: charges(self.home, job))
+        must(self.host, "reclaim", "cpu", "--end")
+        self.assertIn("9000", " ".join(self.output(job)))
+
     def test_a_cancel_cuts_a_notice_short(self):
         self.lend("10m")
         job = self.submit("trap 'echo heard' USR1; echo training; while :; do sleep 0.2; done",

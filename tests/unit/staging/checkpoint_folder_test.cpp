@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
+#include <fstream>
+
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/checkpoints/checkpoint_watch.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -49,6 +51,22 @@ TEST_F(CheckpointFolderTest, IsPackedOnceNothingChangedBetweenTwoLooks) {
   EXPECT_EQ(paths(*state), (std::vector<std::string>{"ckpt", "ckpt/step", "ckpt/weights"}));
   EXPECT_EQ(read_list(state->list, *chunks).value(), state->files);
   EXPECT_FALSE(folder.look(run.path())) << "it is known already";
+}
+
+TEST_F(CheckpointFolderTest, IsPackedWhileItsLogsGrowButNotForThemAlone) {
+  const auto append = [this] {
+    for (const std::string name : {"a.log", "loss.csv", "steps.jsonl", "events.out.tfevents.17.gpu1"})
+      std::ofstream(run.path("ckpt/" + name), std::ios::app) << "line\n";
+  };
+  CheckpointFolder folder("ckpt", 50, *chunks, [&](std::uint64_t, std::uint64_t) { return append(), success(); });
+  run.write("ckpt/weights", "w");
+  for (const bool is_packed : {false, true, false}) {
+    append();
+    EXPECT_EQ(folder.look(run.path()).has_value(), is_packed);
+  }
+  EXPECT_TRUE(folder.look(run.path())) << "the logs have come to rest";
+  run.write("ckpt/loss.csv", "l");
+  EXPECT_FALSE(folder.look(run.path())) << "a table that is written anew is no growing log";
 }
 
 TEST_F(CheckpointFolderTest, ReadsOnlyFilesThatChanged) {

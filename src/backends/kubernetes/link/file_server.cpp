@@ -14,6 +14,7 @@
 #include "src/backends/kubernetes/link/folder_entries.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/glob.hpp"
+#include "src/bundle/log_names.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -154,7 +155,7 @@ bool serve_files(Channel& channel, const std::function<ServedFolder(const std::s
   return false;
 }
 
-std::string stamp_of_folder(const std::string& path, std::int64_t changed_since) {
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since, bool logs_may_grow) {
   namespace files = std::filesystem;
   std::size_t count = 0, sum = 0;  // the order of names makes no difference
   std::error_code error;
@@ -164,6 +165,7 @@ std::string stamp_of_folder(const std::string& path, std::int64_t changed_since)
     ::lstat(at->path().c_str(), &facts);
     if (changed_since > 0 && (S_ISDIR(facts.st_mode) || nanoseconds_of(facts.st_ctim) < changed_since)) continue;
     ++count;
+    if (logs_may_grow && staging::is_named_as_log(at->path().native())) facts = {};
     sum += std::hash<std::string>{}(FileEntry::of(at->path(), facts).to_text() +
                                     std::to_string(nanoseconds_of(facts.st_ctim)));
   }

@@ -45,7 +45,8 @@ bool end_pulling(Channel& channel);
 bool has_room(int file, std::uint64_t free_bytes_min);
 
 // Changes whenever something in the folder does. With a time, only files count that have changed since.
-std::string stamp_of_folder(const std::string& path, std::int64_t changed_since = 0);
+// With `logs_may_grow`, only the names of logs count.
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since = 0, bool logs_may_grow = false);
 std::int64_t file_clock_now();
 
 }  // namespace hansa::kubernetes

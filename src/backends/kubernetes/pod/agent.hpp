@@ -46,7 +46,11 @@ class Agent {
   bool send_logs(Channel& channel);
   void keep_checkpoints();
   void mirror_workspace();
-  bool send_checkpoint(Channel& channel, const std::string& stamp) const;
+  struct CheckpointStamp {
+    std::string with_logs, without_logs;
+  };
+  CheckpointStamp stamp_of_checkpoint() const;
+  bool send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const;
   void confirm_checkpoint(std::int64_t round) const;
   // Of another pod than the first, only what has changed since then is its own.
   std::int64_t own_since() const;
@@ -65,7 +69,7 @@ class Agent {
   RunSpec spec_;
   std::set<std::string> mount_points_;
   std::string checkpoint_;  // its folder; empty: none
-  std::string first_stamp_;
+  CheckpointStamp first_stamp_;
   std::int64_t laid_out_at_ = 0;
 
   std::mutex mutex_;  // what follows

@@ -57,7 +57,7 @@ bool Agent::pull_inputs(Channel& channel) {
   write_hosts({});
   if (const auto folder = from_environment("HANSA_POD_CHECKPOINT"); !folder.empty()) {
     checkpoint_ = in_pod::work + ("/" + folder);
-    first_stamp_ = stamp_of_folder(checkpoint_, own_since());
+    first_stamp_ = stamp_of_checkpoint();
   }
   laid_out_at_ = file_clock_now();
   return end_pulling(channel) && Fd(::creat(in_pod::files_are_there, 0600)).valid();
@@ -92,7 +92,12 @@ bool Agent::send_logs(Channel& channel) {
   return channel.send({}) && channel.receive();
 }
 
-// A state is finished when two looks find it the same. Looking and sending take half of the time at most.
+Agent::CheckpointStamp Agent::stamp_of_checkpoint() const {
+  return {stamp_of_folder(checkpoint_, own_since()), stamp_of_folder(checkpoint_, own_since(), true)};
+}
+
+// A state is finished when two looks find it the same, but for its logs. Looking and sending take half of the time at
+// most.
 void Agent::keep_checkpoints() {
   if (checkpoint_.empty()) return;
   auto seen = first_stamp_, sent = first_stamp_;
@@ -103,16 +108,20 @@ void Agent::keep_checkpoints() {
     report_.is_idle = is_idle;
     const auto round = orders_.checkpoint_round;
     lock.unlock();
-    const auto stamp = stamp_of_folder(checkpoint_, own_since());
-    auto channel = std::exchange(seen, stamp) == stamp && stamp != sent ? dial(Purpose::checkpoint) : std::nullopt;
-    if (round > 0 && stamp == sent) confirm_checkpoint(round);
-    if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : "";  // the daemon may have taken it all the same
+    const auto stamp = stamp_of_checkpoint();
+    const auto before = std::exchange(seen, stamp);
+    const bool is_new = stamp.with_logs == before.with_logs ? stamp.with_logs != sent.with_logs
+                                                            : stamp.without_logs != sent.without_logs;
+    auto channel = is_new && stamp.without_logs == before.without_logs ? dial(Purpose::checkpoint) : std::nullopt;
+    if (round > 0 && !is_new) confirm_checkpoint(round);
+    // The daemon may have taken a state whose transfer failed.
+    if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : CheckpointStamp();
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(look_at_checkpoint_every, took);
   }
   persist(Purpose::checkpoint, [&](Channel& channel) {
-    const auto stamp = stamp_of_folder(checkpoint_, own_since());
-    return stamp == sent || send_checkpoint(channel, stamp);
+    const auto stamp = stamp_of_checkpoint();
+    return stamp.with_logs == sent.with_logs || send_checkpoint(channel, stamp);
   });
   confirm_checkpoint(last_round);
 }
@@ -145,13 +154,13 @@ std::int64_t Agent::own_since() const {
   return is_first_ ? 0 : unfetched_since();
 }
 
-bool Agent::send_checkpoint(Channel& channel, const std::string& stamp) const {
+bool Agent::send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const {
   set_patience(channel.socket(), 120);
   return serve_files(channel,
                      [&](const std::string&) {
                        return ServedFolder{checkpoint_, {}, own_since()};
                      }) &&
-         stamp_of_folder(checkpoint_, own_since()) == stamp && channel.send({}) && channel.receive();
+         stamp_of_checkpoint().without_logs == stamp.without_logs && channel.send({}) && channel.receive();
 }
 
 bool Agent::send_results(Channel& channel) const {

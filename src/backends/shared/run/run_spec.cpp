@@ -221,6 +221,7 @@ std::string RunStatus::to_text() const {
   out.add("where", where);
   out.add("nodes", nodes);
   out.add("noticed_ms", noticed_ms);
+  out.add("killed_ms", killed_ms);
   out.add("suspended_us", suspended_us);
   out.add("unsettled", unsettled);
   return out.text();
@@ -241,6 +242,7 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.reason = reason_in(*in, "reason");
   status.where = in->find("where");
   status.nodes = in->number("nodes");
+  status.killed_ms = in->number("killed_ms");
   status.noticed_ms = in->number("noticed_ms");
   status.suspended_us = in->number("suspended_us");
   status.unsettled = in->number("unsettled") != 0;

@@ -123,6 +123,7 @@ struct RunStatus {
   // other nodes). The daemon asks it and writes the status again.
   bool unsettled = false;
   std::int64_t noticed_ms = 0;    // wall time; 0: it got no notice
+  std::int64_t killed_ms = 0;     // wall time; 0: its programs ended by themselves
   std::int64_t suspended_us = 0;  // by the batch system; not part of `elapsed_us`
 
   std::string to_text() const;

@@ -1,0 +1,21 @@
+// Whether a run was killed in the middle of a save.
+//
+// No file says that it is complete, so one that was written just before the kill counts as torn. But a job that saves
+// all the time would lose its whole run by that rule. Its files count as torn only if they have also shrunk.
+#pragma once
+
+#include "hansa/types/bundle.hpp"
+#include "hansa/types/time.hpp"
+
+namespace hansa::staging {
+
+struct KilledRun {
+  WallTime at;
+  Duration rest;         // a file that has not changed for so long is complete
+  bool has_recent_copy;  // little work is lost if the job goes on from the last whole state
+};
+
+// The first such file of what the run has `left`, beside the last `whole` state; null when there is none.
+const ManifestEntry* find_torn_file(const Manifest& left, const Manifest& whole, const KilledRun& killed);
+
+}  // namespace hansa::staging
