@@ -230,6 +230,16 @@ long_day() {
   as_root env PATH="$PATH" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=900 python3 -B tests/integration/slurm/real_day.py
 }
 
+# the manual's training with PyTorch and with Lightning, reclaimed by hosts with and without Slurm
+long_training() (
+  needs_micromamba
+  setup_tests; build
+  torch=$(mktemp -d -p /var/tmp); trap 'as_root rm -rf "$torch"' EXIT; chmod 755 "$torch"
+  micromamba create -qy -p "$torch/env" -c conda-forge pytorch-cpu numpy 'libblas=*=*openblas' lightning tensorboard
+  as_root env HANSA_TORCH="$torch/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 \
+    python3 -B tests/integration/slurm/real_training.py
+)
+
 # every order of events in small worlds; needs 20 GB of memory
 long_model() { build_optimised model_explore; "$build_dir/tests/model_explore" --long; }
 
