@@ -32,7 +32,8 @@ endif()
 # `hansa check` runs it in jobs and images. It loads the vendors' libraries, so it is dynamic, and needs libc alone.
 add_executable(hansa-probe probe/main.cpp)
 target_include_directories(hansa-probe PRIVATE ${CMAKE_SOURCE_DIR})
-target_compile_options(hansa-probe PRIVATE -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS)
+target_compile_options(hansa-probe PRIVATE -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS
+  "$<$<CXX_COMPILER_ID:Clang>:-fno-sanitize-coverage=inline-8bit-counters$<COMMA>pc-table>")
 target_link_options(hansa-probe PRIVATE -fno-sanitize=all -Wl,--as-needed)
 set_target_properties(hansa-probe PROPERTIES INSTALL_RPATH "")
 
