@@ -50,7 +50,9 @@ await run({
     await inspect("running");
   },
   async "log and results come before the bids"() {
-    assert.deepEqual((await textsOf("h2")).slice(1), ["Log", "Results", "How its site was chosen"]);
+    const panels = (await textsOf("h2")).slice(1); // "Use" joins them when the job has been sampled
+    assert.deepEqual(panels.slice(0, 2), ["Log", "Results"]);
+    assert.equal(panels.at(-1), "How its site was chosen");
   },
   async "the picture of the federation shows what is free, and the job that moved"() {
     await follow("Sites");
