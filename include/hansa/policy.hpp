@@ -88,6 +88,8 @@ class Policy {
   virtual GuestRights rights_of(const SiteName&, std::string_view user) const {
     return {.may_use_cluster = !is_platform_user(user)};
   }
+  // Whether an organisation may leave the sandbox under an account that others have too.
+  virtual bool lets_organisations_share_account() const { return false; }
   // Whether this user may open streams into their jobs here.
   virtual bool may_reach(const SiteName&, std::string_view) const { return false; }
   // It has no other rule, so guests need not be counted, judged and audited one by one.

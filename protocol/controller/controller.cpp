@@ -65,6 +65,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
   if (options_.fair_shares) planner_.follow_shares(policy_.shares());
   policy_.shares().set_enabled(options_.fair_shares);
+  settle_sandbox_label();
 }
 
 void Controller::start(Now now, StoredState stored, Effects& out) {
@@ -211,9 +212,18 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   count_under_policy(now);
   if (policy_.lending().has_begun) queue_.put_waiting(now);
   reclaimer_.follow_all(now, out);
+  settle_sandbox_label();
   membership_.set_own_record(own_record());
   placement_.placer.look_again_at_all();
   settle(now, out);
+}
+
+// The backend's trial has earned the label, and the policy may take it away.
+void Controller::settle_sandbox_label() {
+  if (!parts_.abilities.guards_cluster || std::ranges::count(parts_.abilities.labels, sandbox_label) == 0) return;
+  condition_.organisations_meet = policy_.lets_organisations_meet();
+  std::erase(options_.labels, sandbox_label);
+  if (!condition_.organisations_meet) options_.labels.emplace_back(sandbox_label);
 }
 
 // All is counted anew under another policy. Organisations have a quota without one too.

@@ -313,6 +313,7 @@ class Controller final {
   void job_changed(Now now, const JobId& id, Effects& out);
   void add_queue_facts(Now now, Effects& out);
   void publish_digest(Now now, Effects& out);
+  void settle_sandbox_label();
   void count_under_policy(Now now);
   static void merge_awards(Effects& out);
   SiteRecord own_record() const;

@@ -282,6 +282,7 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
 void Controller::follow_offer(Now now, const LoadReported::Offer& offer) {
   for (const auto& label : std::exchange(parts_.abilities.labels, offer.labels)) std::erase(options_.labels, label);
   options_.labels.insert(options_.labels.end(), offer.labels.begin(), offer.labels.end());
+  settle_sandbox_label();
   publisher_ = DigestPublisher(planner_.pools(), options_.publisher);
   host_.bidder().expire(end_of_time);
   queue_.put_waiting(now);

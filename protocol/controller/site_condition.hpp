@@ -27,6 +27,7 @@ struct SiteCondition {
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
   std::vector<Reason> backend_warnings;
+  bool organisations_meet = false;  // under one account outside the sandbox
   Instant started_at{};
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }

@@ -64,7 +64,7 @@ bool Host::answer_after_restore(Now now, Run& run, const Revoke& message, Effect
   if (record.unconfirmed) {
     const bool is_move = message.mode == RevokeMode::if_not_started && !message.bid.is_zero();
     if (message.by_word) report_overlap(now, run, out);
-    message.after_restore || is_move ? ask_to_go_on(now, run, out) : discard(run, out);
+    message.after_restore || message.wants_outputs || is_move ? ask_to_go_on(now, run, out) : discard(run, out);
     return true;
   }
   if (!message.after_restore) return false;

@@ -232,7 +232,8 @@ void Origin::send_revoke(const Job& job, Effects& out) {
                               .bid = delegated.bid,
                               .mode = mode,
                               .requeues = job.record.earlier->requeue_wished && !job.record.cancel_wished,
-                              .after_restore = only_doubts_host(job.record)}});
+                              .after_restore = only_doubts_host(job.record),
+                              .wants_outputs = job.record.cancel_wished || job.record.earlier->requeue_wished}});
 }
 
 void Origin::send_duties(const Job& job, Effects& out) {

@@ -378,6 +378,7 @@ class Origin {
   void earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
   void last_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
   static void stop_awaiting_files(Job& job, Effects& out);
+  static void note_lost_files(Job& job, const SiteName& host);
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
   void outdate_folder(Job& job);
@@ -442,6 +443,8 @@ JobRequest changed(JobRequest request, const JobChange& change);
 bool has_begun(const JobRecord& record);
 // Whether the job waits for what this run left at this host.
 bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host);
+// Whether the job ended after a run that another was to follow.
+bool ended_between_runs(const JobRecord& record);
 bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host);
 // The host whose files or checkpoint the job waits for; null when there is none.
 const SiteName* awaited_host(const JobRecord& record);

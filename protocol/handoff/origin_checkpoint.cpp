@@ -18,7 +18,7 @@ bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const Site
   return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
 }
 
-// A job waits for files and for a checkpoint in the same way. With a writable mount it may wait for both.
+// A job waits for files and for a checkpoint in the same way. It may wait for both.
 const SiteName* awaited_host(const JobRecord& record) {
   if (record.earlier->awaited()) return &record.earlier->host;
   return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
@@ -115,11 +115,13 @@ void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
 // Acknowledged even when nobody waits for it any more: its host may let go.
 void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   auto* job = find_of(event.run);
+  // The run's files are about to change the same inputs. The last state is asked for after them.
+  if (job && awaits_files_of(job->record, event.run, event.host)) return;
   const bool running = job && runs_at(job->record, event.run, event.host);
   const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
                        std::holds_alternative<Pending>(job->record.state);
   const bool is_last = awaited && job->record.checkpoint->state.list == event.state.list;
-  const bool has_all = is_last && !job->record.earlier->awaited() && job->record.earlier->missing.empty();
+  const bool has_all = is_last && job->record.earlier->missing.empty();
   if (!running && (has_all || !outputs_are_wanted(job, event.run, event.host))) {
     out.send_durable.push_back({event.host, OutputsAck{.run = event.run}});
   }
@@ -148,6 +150,7 @@ void Origin::note_lost_run(Job& job) {
   auto& checkpoint = job.record.checkpoint.edit();
   const bool is_lost = !checkpoint.copy.exists();
   checkpoint.problem = is_lost ? Reason(ReasonCode::checkpoint_lost, {{"site", delegated->host.value}}) : Reason();
+  note_lost_files(job, delegated->host);
 }
 
 void Origin::note_unusable(Job& job, const Reason& why) {
@@ -210,19 +213,22 @@ void Origin::forget_checkpoints_of(Now now, const SiteName& host, Effects& out) 
 // Before the record is persisted as ended.
 void Origin::end_checkpoint(Job& job, Effects& out) {
   auto& record = job.record;
-  if (record.request->checkpoint.empty() || record.epoch == Epoch{}) return;
+  if (!record.request->hands_files_on() || record.epoch == Epoch{}) return;
   if (record.checkpoint->awaited()) {
     auto& checkpoint = record.checkpoint.edit();
     const auto run = run_key(record, checkpoint.epoch);
     checkpoint.stop_waiting();
     // Files of that run may still be on their way.
-    if (record.earlier->epoch != run.epoch) out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
+    if (!outputs_are_wanted(&job, run, checkpoint.host))
+      out.send_durable.push_back({checkpoint.host, OutputsAck{.run = run}});
   }
   drop_checkpoint(job, out);
 }
 
 void Origin::drop_checkpoint(const Job& job, Effects& out) {
-  out.staging.emplace_back(DropCheckpoint{.run = {.job = job.record.id, .epoch = job.record.epoch}, .payload = {}});
+  out.staging.emplace_back(DropCheckpoint{.run = {.job = job.record.id, .epoch = job.record.epoch},
+                                          .payload = {},
+                                          .keeps_copy = ended_between_runs(job.record)});
 }
 
 }  // namespace hansa

@@ -199,6 +199,8 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     to_ended(now, *job, message.outcome, from, out);
     if (message.outcome.outputs.is_zero()) {
       out.send_durable.push_back({from, OutputsAck{.run = message.run}});
+      // What earlier runs handed on still has to be sorted into results and other files.
+      if (job->record.request->hands_files_on() && !job->record.earlier->host.empty()) pull_outputs(*job, out);
     } else {
       pull_outputs(*job, out);
     }

@@ -2,10 +2,12 @@
 //
 // The last run's files come when the job has ended. A job that runs again is Pending until the files of the run before
 // are in its submission folder. That folder is then read anew, so the next run finds what it would find at home.
+// A job that hands its files on gets them among its inputs instead.
 //
 // Invariants: (1) no run is placed while the files of the one before are awaited; (2) OutputsAck leaves only when they
 // are home or given up; (3) the job's outcome tells what any of its runs left missing or in conflict.
 #include "hansa/types/missing_results.hpp"
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 #include "protocol/handoff/origin.hpp"
 
@@ -13,6 +15,26 @@ namespace hansa {
 
 static bool writes_back(const JobHome& home, bool ran_at_home) {
   return home.merges_results() && !(home.sees_users_files() && ran_at_home);
+}
+
+static bool hands_files_on(const JobRequest& request, bool ran_at_home) {
+  return request.hands_files_on() && !(request.home->in_place && ran_at_home);
+}
+
+// A later run may still make a named result, and the checkpoint has its own way home.
+static MissingResults lost_for_next_run(const JobRequest& request, MissingResults missing) {
+  if (!request.hands_files_on()) return missing;
+  missing.count -= std::erase_if(missing.named, [&](const MissingResult& one) {
+    return one.why.coded->code == ReasonCode::file_not_made || path_is_within(one.path, request.checkpoint);
+  });
+  return missing.named.empty() ? MissingResults{} : missing;
+}
+
+bool ended_between_runs(const JobRecord& record) {
+  const auto& outcome = *std::get<Ended>(record.state).outcome;
+  if (outcome.outputs.is_zero()) return outcome.state != FinalState::completed;
+  return record.earlier->epoch == record.epoch || runs_again(outcome, *record.request) ||
+         outcome.reason.coded->code == ReasonCode::requeued;
 }
 
 bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
@@ -35,7 +57,10 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
                    .outputs = ended ? ended->outcome->outputs : earlier.outputs};
   if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
   pull.saves_workspace = had_workspace(record);
-  if (writes_back(*record.request->home, pull.host == self_)) {
+  pull.ended_early = ended == nullptr || ended_between_runs(record);
+  if (const bool merges = writes_back(*record.request->home, pull.host == self_);
+      merges || hands_files_on(*record.request, pull.host == self_)) {
+    pull.writes_back = merges;
     pull.request = record.request;
     pull.submitted = record.submitted;
     pull.failed = ended != nullptr && ended->outcome->state == FinalState::failed;
@@ -81,9 +106,11 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
 // Before the job becomes Pending, in one commit with it. False: there is nothing to wait for.
 bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out) {
   const auto& request = *job.record.request;
-  if (!writes_back(*request.home, host == self_) && workspace_in(request.volumes) == nullptr) return false;
+  if (!writes_back(*request.home, host == self_) && !hands_files_on(request, host == self_) &&
+      workspace_in(request.volumes) == nullptr)
+    return false;
   auto& earlier = job.record.earlier.edit();
-  earlier.missing.add_all(outcome.missing);
+  earlier.missing.add_all(lost_for_next_run(request, outcome.missing));
   if (outcome.outputs.is_zero()) return false;
   earlier.epoch = job.record.epoch;
   earlier.host = host;
@@ -102,6 +129,10 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
   // A job that names a checkpoint is judged by that alone.
   if (event.changed_files && job.record.request->checkpoint.empty() && job.record.request->reclaimable.wished)
     job.record.request.edit().reclaimable.runs_in_vain = 0;
+  if (event.payload) {
+    job.record.request.edit().bundle_bytes = event.bundle_bytes;
+    out.persist.emplace_back(PutJobPayload{job.record.id, *event.payload});
+  }
   stop_awaiting_files(job, out);
   if (job.record.checkpoint->awaited()) {
     bring_checkpoint(job, out);
@@ -120,10 +151,28 @@ void Origin::stop_awaiting_files(Job& job, Effects& out) {
   out.staging.emplace_back(DropJobFiles{.job = run_key(job.record).job, .outputs_only = true});
 }
 
+// The next run does the lost run's work again, unless it starts from a checkpoint that the lost run wrote.
+void Origin::note_lost_files(Job& job, const SiteName& host) {
+  const auto& request = *job.record.request;
+  const auto& copy = job.record.checkpoint->copy;
+  if (!copy.exists() || copy.epoch != job.record.epoch) return;
+  auto& earlier = job.record.earlier.edit();
+  if (earlier.conflicts == 0) earlier.remark = Reason(ReasonCode::only_checkpoint_survived, {{"site", host.value}});
+  for (const auto& dataset : request.datasets->outputs) {
+    if (!path_is_within(dataset.folder, request.checkpoint))
+      earlier.missing.add({dataset.folder, {ReasonCode::file_of_run_given_up, {{"site", host.value}}}});
+  }
+}
+
 void Origin::go_without_files(Job& job, Effects& out) {
   if (!job.record.earlier->awaited()) return;
   auto& earlier = job.record.earlier.edit();
-  earlier.missing.add({"*", {ReasonCode::file_of_run_given_up, {{"site", earlier.host.value}}}});
+  const auto& request = *job.record.request;
+  if (request.hands_files_on() && !request.home->merges_results() && workspace_in(request.volumes) == nullptr) {
+    note_lost_files(job, earlier.host);
+  } else {
+    earlier.missing.add({"*", {ReasonCode::file_of_run_given_up, {{"site", earlier.host.value}}}});
+  }
   stop_awaiting_files(job, out);
 }
 

@@ -365,7 +365,7 @@ struct Revoke {
   bool by_word = false;        // a person gave the run up: if it has started, the host tells its operator
   bool requeues = false;       // the job runs again, from the last state of this run's checkpoint folder
   bool after_restore = false;  // either site has a new store, and nobody wants the run to end
-  bool wants_outputs = false;  // the origin has lost them
+  bool wants_outputs = false;  // with after_restore: it has lost them; else its user stops the run (H59)
 
   static constexpr std::size_t fields_in_version_1 = 3;
 

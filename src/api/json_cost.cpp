@@ -80,7 +80,9 @@ nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& qu
 
 std::string with_budget(std::string answer, const Submitted& submitted) {
   const auto& budget = submitted.request->home->budget;
-  if (budget.empty() && submitted.budget_warnings.empty() && submitted.deadline_warning.empty()) return answer;
+  if (budget.empty() && submitted.budget_warnings.empty() && submitted.deadline_warning.empty() &&
+      submitted.host_warning.empty())
+    return answer;
   auto whole = nlohmann::ordered_json::parse(answer);
   if (!budget.empty()) whole["budget"] = budget;
   const auto add = [&](const char* list, const Reason& warning) {
@@ -89,6 +91,7 @@ std::string with_budget(std::string answer, const Submitted& submitted) {
   };
   for (const auto& warning : submitted.budget_warnings) add("budget_warnings", warning);
   if (!submitted.deadline_warning.empty()) add("deadline_warnings", submitted.deadline_warning);
+  if (!submitted.host_warning.empty()) add("host_warnings", submitted.host_warning);
   return to_text(whole);
 }
 

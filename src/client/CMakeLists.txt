@@ -31,7 +31,7 @@ hansa_library(hansa_client LIGHT
     files/merge_results.cpp files/sent_jobs.cpp submit/submit_mounts.cpp
     submit/brought_modules.cpp submit/job_survey.cpp submit/mount_proposal.cpp submit/project.cpp submit/project_file.cpp
     submit/project_plan.cpp submit/settled_findings.cpp verbs/prepare.cpp
-    reach/forward.cpp reach/job_stream.cpp reach/run_in_job.cpp reach/shell.cpp reach/ssh_config.cpp
+    reach/forward.cpp reach/job_stream.cpp reach/lasting_stream.cpp reach/run_in_job.cpp reach/shell.cpp reach/ssh_config.cpp
     verbs/check_pools.cpp check/pool_check.cpp check/probe_files.cpp check/probe_run.cpp check/remedies.cpp
     jobs/job_use.cpp dispatch.cpp
   LINKS hansa_client_http

@@ -93,7 +93,7 @@ std::string_view sample_policy() {
 # Exceptions to backend.sandbox_guests.
 #[sandbox]
 #unfiltered = ["ana@wujiang"]   # may make namespaces and mounts, as Apptainer does
-#cluster = ["*@wujiang"]        # under Slurm: may have several nodes or PMI, without a sandbox
+#cluster = ["ana@wujiang"]      # under Slurm: may have several nodes or PMI, without a sandbox
 
 # Who may enter their own running jobs here, with hansa shell, hansa forward or a notebook. Without it nobody may.
 [reach]

@@ -58,4 +58,12 @@ inline bool open_volume_to(const std::string& folder, uid_t user) {
   return errno == ENOTSUP && ::chmod(parent.c_str(), 0711) == 0;
 }
 
+inline bool close_volume_to(const std::string& folder, uid_t user) {
+  const auto parent = folder.substr(0, folder.rfind('/'));
+  auto users = users_in_acl(parent);
+  if (users.erase(user) == 0) return true;
+  const auto acl = acl_to_enter(users);
+  return ::setxattr(parent.c_str(), access_acl_name, acl.data(), acl.size(), 0) == 0;
+}
+
 }  // namespace hansa

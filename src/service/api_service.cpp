@@ -11,7 +11,6 @@
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/service/operator_audit.hpp"
 #include "src/service/uploaders.hpp"
-#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {
@@ -129,7 +128,8 @@ void ApiService::attach_payload(ActOnJob& call) const {
   if (!payload) return;
   call.payload = std::move(*payload);
   const auto decoded = decode<JobPayload>(*call.payload);
-  if (decoded && !decoded->checkpoint.folder.empty()) call.payload = encode(staging::as_submitted(*decoded));
+  if (!decoded) return;
+  if (const auto first = parts_.staging->as_submitted(*id, *decoded); first != *decoded) call.payload = encode(first);
 }
 
 // Who did what to a site stays in its log, done or refused.
@@ -181,42 +181,41 @@ Result<JobPayload> ApiService::source_of(const Caller& caller, const JobName& jo
   if (!encoded) return not_found({ReasonCode::script_gone, {{"job", text_of(job)}}});
   auto payload = decode<JobPayload>(**encoded);
   if (!payload) return payload;
-  auto source = staging::as_submitted(std::move(*payload));
+  auto source = parts_.staging->as_submitted(found->id, std::move(*payload));
   parts_.staging->grant_inputs(uploader_of(caller), source.inputs);
   return source;
 }
 
-void ApiService::read_log(const Caller& caller, const JobName& job, bool stderr_stream, std::uint64_t offset,
-                          Duration wait, std::function<void(Result<LogPiece>)> answer) {
+void ApiService::read_log(const Caller& caller, const JobName& job, LogWish log, std::uint64_t offset, Duration wait,
+                          std::function<void(Result<LogPiece>)> answer) {
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
   if (found->placed.ended && parts_.staging->are_results_deleted(found->id))
     return answer(not_found(ReasonCode::results_discarded));
-  if (found->placed.ended && !found->placed.has_outputs) {
-    return answer(LogPiece{.offset = offset, .bytes = {}, .complete = true});
-  }
   // Where it goes is asked again soon, when it is nowhere yet.
   constexpr Duration placing = std::chrono::milliseconds(200);
   const staging::LogQuery query{.run = {.job = found->id, .epoch = found->placed.epoch},
-                                .stream = stderr_stream ? LogStream::err : LogStream::out,
+                                .stream = log.is_stderr ? LogStream::err : LogStream::out,
                                 .offset = offset,
-                                .wait = found->placed.accepted ? wait : std::min(wait, placing)};
+                                .wait = found->placed.accepted ? wait : std::min(wait, placing),
+                                .of_all_runs = log.of_all_runs,
+                                .is_over = found->placed.ended && !found->placed.has_outputs};
   auto admitted = limit_.follow_log(caller, answer);
   if (!admitted) return answer(admitted.error());
-  // A host that an award is still on its way to knows nothing of the run yet.
-  parts_.staging->read_log(query, found->placed.accepted ? found->placed.host : SiteName{}, std::move(*admitted));
+  parts_.staging->read_log(query, found->placed.files_at, std::move(*admitted));
 }
 
-void ApiService::output_manifest(const Caller& caller, const JobName& job,
+void ApiService::output_manifest(const Caller& caller, const JobName& job, OutputsWish wish,
                                  std::function<void(Result<JobOutputs>)> answer) {
   const auto found = find(caller, job);
   if (!found) return answer(found.error());
-  if (!found->placed.ended) return answer(refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}}));
+  const auto not_ended = refusal({ReasonCode::job_not_ended, {{"job", text_of(job)}}});
+  if (!found->placed.ended && wish == OutputsWish::final) return answer(not_ended);
   if (parts_.staging->are_results_deleted(found->id)) return answer(not_found(ReasonCode::results_discarded));
-  const auto earlier = found->placed.has_outputs ? Manifest{} : parts_.staging->results_of_all_runs(found->id);
-  if (!earlier) return answer(JobOutputs{.deleted = parts_.staging->deleted_files(found->id)});
-  const auto with_names = [files = parts_.staging, directory = parts_.directory, id = found->id,
-                           answer = std::move(answer)](Result<Manifest> manifest) {
+  const auto with_names = [files = parts_.staging, directory = parts_.directory, id = found->id, placed = found->placed,
+                           not_ended, answer = std::move(answer)](Result<Manifest> manifest) {
+    if (!manifest && !placed.ended) return answer(not_ended);
+    if (!manifest && !placed.has_outputs) return answer(JobOutputs{.deleted = files->deleted_files(id)});
     if (!manifest) return answer(manifest.error());
     JobOutputs outputs{.manifest = std::move(*manifest), .deleted = files->deleted_files(id)};
     const auto encoded = directory->payload_of(id);
@@ -227,7 +226,7 @@ void ApiService::output_manifest(const Caller& caller, const JobName& job,
     }
     answer(std::move(outputs));
   };
-  if (!found->placed.has_outputs) return with_names(earlier);
+  if (!found->placed.has_outputs) return parts_.staging->earlier_manifest(found->id, with_names);
   parts_.staging->output_manifest(found->id, with_names);
 }
 

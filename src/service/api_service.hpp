@@ -37,9 +37,9 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
   explicit ApiService(Parts parts) : parts_(std::move(parts)) {}
 
   void call(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) override;
-  void read_log(const Caller& caller, const JobName& job, bool stderr_stream, std::uint64_t offset, Duration wait,
+  void read_log(const Caller& caller, const JobName& job, LogWish log, std::uint64_t offset, Duration wait,
                 std::function<void(Result<LogPiece>)> answer) override;
-  void output_manifest(const Caller& caller, const JobName& job,
+  void output_manifest(const Caller& caller, const JobName& job, OutputsWish wish,
                        std::function<void(Result<JobOutputs>)> answer) override;
   void missing_chunks(const Caller& caller, std::vector<ContentHash> hashes,
                       std::function<void(Result<std::vector<ContentHash>>)> answer) override;

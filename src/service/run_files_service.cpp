@@ -68,7 +68,7 @@ bool is_others_workspace(const Caller& caller, const JobRequest& request, const 
 Result<ApiService::Found> ApiService::find_run(const Caller& caller, const JobName& name) const {
   auto found = find(caller, name);
   if (!found) return found;
-  if (!found->placed.accepted || found->placed.host.empty()) {
+  if (found->placed.files_at.empty()) {
     return refusal(found->placed.ended ? Reason(ReasonCode::job_never_ran) : Reason(ReasonCode::job_not_placed));
   }
   return found;
@@ -87,7 +87,7 @@ void ApiService::list_run_files(const Caller& caller, const JobName& job, RunFil
   // The streams are always shown: only the caller knows under which names.
   if (query.results || !patterns.empty()) patterns.emplace_back(staging::reserved_folder);
   parts_.staging->run_files().list(
-      {.job = found->id, .epoch = found->placed.epoch}, found->placed.host, patterns, query.after,
+      {.job = found->id, .epoch = found->placed.epoch}, found->placed.files_at, patterns, query.after,
       [known, caller, request = found->placed.request, results = query.results, answer = std::move(answer)](auto page) {
         if (!page) return answer(page.error());
         std::erase_if(page->files,
@@ -104,7 +104,7 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
     if (is_others_workspace(caller, *found->placed.request, slice.path))
       return answer(refusal(ReasonCode::workspace_private));
   }
-  parts_.staging->run_files().read({.job = found->id, .epoch = found->placed.epoch}, found->placed.host, slices,
+  parts_.staging->run_files().read({.job = found->id, .epoch = found->placed.epoch}, found->placed.files_at, slices,
                                    std::move(answer));
 }
 

@@ -122,6 +122,10 @@ RunIndex::Entry RunIndex::entry_for(const JobRecord& record) {
     placed.accepted = true;
     placed.has_outputs = !ended->outcome->outputs.is_zero();
   }
+  if (placed.host == 0 && record.earlier->epoch == record.epoch && !record.earlier->host.empty()) {
+    placed.host = number_of(record.earlier->host);
+    placed.has_left_host = true;
+  }
   return placed;
 }
 
@@ -156,10 +160,11 @@ std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {
   if (entry == nullptr) return std::nullopt;
   return Placed{.request = entry->request,
                 .epoch = entry->epoch,
-                .host = sites_[entry->host],
+                .host = entry->has_left_host ? SiteName{} : sites_[entry->host],
                 .accepted = entry->accepted,
                 .ended = entry->ended,
-                .has_outputs = entry->has_outputs};
+                .has_outputs = entry->has_outputs,
+                .files_at = entry->accepted || entry->has_left_host ? sites_[entry->host] : SiteName{}};
 }
 
 std::optional<JobName> RunIndex::next_task_with_results(JobName after) const {

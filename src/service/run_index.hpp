@@ -32,6 +32,7 @@ class RunIndex final : public staging::StagingDirectory {
     bool accepted = false;  // the host has it on record: it can be asked about the run
     bool ended = false;
     bool has_outputs = false;
+    SiteName files_at{};  // the host that has the folder of this epoch's run, also between two runs; empty: none
   };
   std::optional<Placed> find(const JobId& job) const;
   // A job whose last run is of a former store has its files under that store. Either id finds it.
@@ -79,6 +80,7 @@ class RunIndex final : public staging::StagingDirectory {
     bool accepted = false;
     bool ended = false;
     bool has_outputs = false;
+    bool has_left_host = false;  // `host` is that of the run before
   };
   struct RunHere {
     SiteNumber origin = 0;

@@ -84,7 +84,7 @@ void Engine::start(const DropJobFiles& command) {
   if (!command.inputs_only) result_puller_.drop(command.job);
   if (command.outputs_only) return;
   if (!command.inputs_only) result_puller_.drop_of_all_runs(command.job);
-  checkpoint_puller_.drop(command.job);
+  if (!command.inputs_only) checkpoint_puller_.drop(command.job);
   context_.bundles.drop(job_inputs_holder(command.job));
 }
 

@@ -16,8 +16,10 @@
 #include "src/bundle/shared_chunks.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/results/deleted_files.hpp"
+#include "src/staging/results/earlier_runs.hpp"
 #include "src/staging/results/folder_records.hpp"
 #include "src/staging/results/unmerged_runs.hpp"
+#include "src/staging/run_files/earlier_logs.hpp"
 #include "src/staging/store/holders.hpp"
 
 namespace hansa::staging {
@@ -167,7 +169,7 @@ void StagingService::keep_only(const std::vector<JobId>& jobs, const std::vector
     if (party) owners_->held().count(holder, *party, book.held(holder));
   };
   for (std::size_t i = 0; i < jobs.size() && !idle.empty(); ++i) {
-    for (const auto& holder : {file_name(jobs[i]), all_results_holder(jobs[i])}) {
+    for (const auto& holder : {file_name(jobs[i]), all_results_holder(jobs[i]), earlier_logs_holder(jobs[i])}) {
       if (idle.erase(holder) == 0) continue;
       count(*outputs_, holder, directory_.organisation_of_run({.job = jobs[i]}));
       set_owner(*outputs_, holder, jobs[i]);
@@ -224,6 +226,13 @@ void StagingService::put_chunk(const Uploader& uploader, const ContentHash& hash
   });
 }
 
+void StagingService::earlier_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer) {
+  engine_.with_chunk([this, job, answer = std::move(answer)] {
+    fetched_.forget(job);
+    answer(results_of_all_runs(job));
+  });
+}
+
 void StagingService::output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer) {
   engine_.with_chunk([this, job, answer = std::move(answer)] {
     fetched_.forget(job);  // the chunks that are asked for next are those of this list
@@ -239,8 +248,9 @@ void StagingService::delete_results(const JobId& job, std::function<void(Status)
   engine_.with_chunk([this, job, answer = std::move(answer)] {
     const auto mark = discarded_holder(job);
     const auto marked = outputs_->put(mark, Manifest{});
-    for (const auto& holder : {file_name(job), all_results_holder(job), first_inputs_holder(job), deleted_holder(job)})
+    for (const auto& holder : {file_name(job), all_results_holder(job), earlier_logs_holder(job), deleted_holder(job)})
       outputs_->drop(holder);
+    checkpoints_->drop(checkpoint_copy_holder(job));
     fetched_.forget(job);
     const bool is_kept = (marked.ok() || outputs_->put(mark, Manifest{}).ok()) && outputs_->sync({mark}).empty();
     answer(is_kept ? success() : Status(internal_error(ReasonCode::output_list_not_kept)));
@@ -251,8 +261,27 @@ bool StagingService::are_results_deleted(const JobId& job) const {
   return outputs_->get_encoded(discarded_holder(job)).ok();
 }
 
+Manifest StagingService::checkpoint_copy(const JobId& job) const {
+  if (auto kept = checkpoints_->files_of(checkpoint_copy_holder(job))) return std::move(*kept);
+  if (directory_.has_ended(job)) return {};
+  const auto payload = decode<JobPayload>(*directory_.payload_of(job).value_or(EncodedPayload()));
+  auto state = payload ? state_in(*payload, *chunks_) : payload.error();
+  return state ? std::move(*state) : Manifest{};
+}
+
+// A state that came with a run's files is at least as new as the copy. Each state lists the checkpoint folder itself.
 Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {
-  return outputs_->get(all_results_holder(job));
+  auto all = outputs_->get(all_results_holder(job));
+  auto copy = checkpoint_copy(job);
+  if (copy.empty()) return all;
+  if (!all) return copy;
+  const auto folder = std::ranges::min(copy.entries, {}, &ManifestEntry::path).path;
+  if (std::ranges::count(all->entries, folder, &ManifestEntry::path) == 0) append_entries(copy, *all);
+  return all;
+}
+
+JobPayload StagingService::as_submitted(const JobId& job, JobPayload payload) const {
+  return submitted_payload(*outputs_, job, std::move(payload));
 }
 
 Manifest StagingService::first_inputs(const JobId& job, const JobPayload& payload) const {

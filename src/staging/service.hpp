@@ -53,17 +53,21 @@ class StagingService {
   void put_chunk(const Uploader& uploader, const ContentHash& hash, std::string zstd,
                  std::function<void(Status)> answer);
   void output_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
+  // Of a job without outputs of a last run.
+  void earlier_manifest(const JobId& job, std::function<void(Result<Manifest>)> answer);
   // Of results that are home. Their room is free when it answers.
   void delete_results(const JobId& job, std::function<void(Status)> answer);
   bool are_results_deleted(const JobId& job) const;  // reads the disk
   // What the job deleted in its submission folder, while it is kept. Reads the disk.
   Manifest deleted_files(const JobId& job) const;
-  // Only of a job whose user's command merges the results, and compares them with what was sent. Both read the disk.
+  // What all runs have left, with the copy of the checkpoint while that is kept. Only of a job that hands its files on,
+  // or whose user's command merges the results. This and the next two read the disk.
   Result<Manifest> results_of_all_runs(const JobId& job) const;
+  JobPayload as_submitted(const JobId& job, JobPayload payload) const;
+  // What the user's command compares the results with.
   Manifest first_inputs(const JobId& job, const JobPayload& payload) const;
   void get_output_chunk(const JobId& job, const ContentHash& hash, std::function<void(Result<std::string>)> answer);
-  // `host`: where the run is; empty when nowhere yet. A run that ended without any output has no log to ask for:
-  // the caller answers that from its Outcome.
+  // `host`: where the run is; empty when nowhere yet.
   void read_log(const LogQuery& query, const SiteName& host, LogAnswer answer);
 
   // The files of a run where it is or was, while `host` keeps them.
@@ -83,6 +87,7 @@ class StagingService {
   };
   StagingService(StagingOptions options, StagingSeams seams, Opened opened);
   void set_owner(ManifestBook& book, const std::string& holder, const JobId& job);
+  Manifest checkpoint_copy(const JobId& job) const;
   Status keep_checkpoint(const JobId& job, const Manifest& inputs);
 
   const StagingOptions options_;

@@ -26,7 +26,7 @@ async function inPieces(size: number, pieceAt: (offset: number) => Promise<Blob>
 
 export function resultFile(job: string, path: string, size: number): RemoteFile {
   const read = async (most: number) => {
-    const answer = await request(`jobs/${job}/download?path=${encodeURIComponent(path)}`, { signal: null });
+    const answer = await request(`jobs/${job}/download?latest=1&path=${encodeURIComponent(path)}`, { signal: null });
     if (size <= most) return answer.blob();
     const body = answer.body!.getReader();
     return inPieces(most, async () => new Blob([(await body.read()).value ?? ""])).finally(() => body.cancel());

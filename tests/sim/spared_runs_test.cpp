@@ -58,6 +58,22 @@ TEST_F(SparedRuns, AGuestGoesOn) {
   expect_one_whole_run(id);
 }
 
+TEST_F(SparedRuns, AGuestThatIsCancelledDuringTheRestoreEndsWithItsHostsReport) {
+  for (const auto away : {1s, 20s, 90s}) {
+    const auto id = place(at(1));
+    federation.restore(site(1), backups[1]);
+    ASSERT_TRUE(act(JobAct::cancel, id));
+    pass(away);
+    federation.start(site(1));
+    pass(2min);
+    const auto& ended = std::get<Ended>(job(0, id).state);
+    EXPECT_EQ(ended.outcome->state, FinalState::cancelled);
+    EXPECT_EQ(ended.host, site(1).name());
+    EXPECT_GT(ended.outcome->usage.elapsed, away);
+    backups[1] = site(1).back_up();
+  }
+}
+
 TEST_F(SparedRuns, AnOwnJobGoesOn) {
   const auto id = place(at(0));
   restore(0);

@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -39,6 +40,10 @@ namespace hansa {
 // Whether only a batch system's own srun can start the job's steps.
 inline bool needs_cluster(const ResourceRequest& request, std::size_t nodes) {
   return nodes > 1 || std::find(request.labels.begin(), request.labels.end(), "pmi") != request.labels.end();
+}
+
+inline std::string account_holder(const SiteName& origin, const std::string& user) {
+  return party_of(user) + "@" + origin.value;
 }
 
 struct StartRun {
@@ -187,6 +192,8 @@ struct PoolAccess {
 
   // By origin and account: that of a local person, else StartRun::account.
   std::map<std::pair<std::string, std::string>, Closed> closed;
+  // While all accounts for organisations are in use: who has one, as account_holder() names them.
+  std::optional<std::set<std::string>> account_holders = {};
 
   bool operator==(const PoolAccess&) const = default;
 };
@@ -303,7 +310,11 @@ struct BackendAbilities {
   std::string reserves_for =
       {};                    // the accounts that a reservation of Slurm must admit; empty: there are no reservations
   bool spares_runs = false;  // they outlive the daemon's machine, and a former daemon is fenced
+  std::vector<std::string> organisation_accounts = {};  // each is given to one organisation at a time
 
+  bool gives_account_to(const std::string& user, const GuestRights& rights) const {
+    return !organisation_accounts.empty() && is_platform_user(user) && !rights.has_own_account;
+  }
   bool offers(GuestNetwork network) const {
     return network == GuestNetwork::host || std::find(networks.begin(), networks.end(), network) != networks.end();
   }

@@ -37,6 +37,7 @@ struct CollectOutputs {
   SiteName origin{};
   Shared<JobRequest> completed{};  // only of a run that completed and has output data sets
   bool has_workspace = false;
+  Shared<JobRequest> continued{};  // only if the job will run again
 
   bool operator==(const CollectOutputs&) const = default;
 };
@@ -53,6 +54,8 @@ struct PullOutputs {
   Reason earlier_remark{};         // on the results of the job's earlier runs
   std::vector<Volume> datasets{};  // by the word of the host
   bool saves_workspace = false;
+  bool writes_back = true;   // false if the run worked in its user's own files
+  bool ended_early = false;  // another run was to follow
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -92,10 +95,11 @@ struct WatchCheckpoint {
 
   bool operator==(const WatchCheckpoint&) const = default;
 };
-// Origin: the job has ended; nothing goes on from its checkpoint any more.
+// Origin: the job has ended; no run needs its checkpoint, or the files that were handed on, any more.
 struct DropCheckpoint {
   RunKey run;
-  EncodedPayload payload;  // attached by the shell
+  EncodedPayload payload;   // attached by the shell
+  bool keeps_copy = false;  // for its user to fetch, since the job ended between two runs
 
   bool operator==(const DropCheckpoint&) const = default;
 };
@@ -155,8 +159,10 @@ struct OutputsHome {
   MissingResults missing;  // what the host could not give, or this site not keep
   Reason remark{};         // files that were put beside those of the submission folder
   std::uint64_t conflicts = 0;
-  std::vector<Volume> datasets{};  // the new versions
-  bool changed_files = false;      // beside its logs, the run left something that a next one finds
+  std::vector<Volume> datasets{};           // the new versions
+  bool changed_files = false;               // beside its logs, the run left something that a next one finds
+  std::optional<EncodedPayload> payload{};  // with the files that the run hands on among its inputs
+  std::uint64_t bundle_bytes = 0;           // of those inputs
   bool operator==(const OutputsHome&) const = default;
 };
 

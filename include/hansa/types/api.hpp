@@ -271,6 +271,7 @@ struct Submitted {
   Shared<JobRequest> request{};  // of the last of them, as it was accepted
   std::vector<Reason> budget_warnings{};
   Reason deadline_warning{};
+  Reason host_warning{};  // some sites that may run the job can't do all that it asks for
 };
 
 struct QuoteLine {
@@ -527,6 +528,14 @@ struct JobOutputs {
   Manifest sent{};     // its inputs, if its user's command merges the results
 };
 
+// A job that has not ended has no final outputs. Its latest ones are what its earlier runs left.
+enum class OutputsWish : std::uint8_t { final, latest };
+
+struct LogWish {
+  bool is_stderr = false;
+  bool of_all_runs = false;  // one after the other; else of the current run
+};
+
 struct LogPiece {
   std::uint64_t offset = 0;
   std::string bytes;
@@ -540,9 +549,9 @@ class ApiHandler {
   // All may be called from the gateway's thread, return at once and answer from any thread.
   virtual void call(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) = 0;
 
-  virtual void read_log(const Caller& caller, const JobName& job, bool stderr_stream, std::uint64_t offset,
-                        Duration wait, std::function<void(Result<LogPiece>)> answer) = 0;
-  virtual void output_manifest(const Caller& caller, const JobName& job,
+  virtual void read_log(const Caller& caller, const JobName& job, LogWish log, std::uint64_t offset, Duration wait,
+                        std::function<void(Result<LogPiece>)> answer) = 0;
+  virtual void output_manifest(const Caller& caller, const JobName& job, OutputsWish wish,
                                std::function<void(Result<JobOutputs>)> answer) = 0;
   // Chunks of bundles: zstd frames named by the hash of their uncompressed bytes.
   virtual void missing_chunks(const Caller& caller, std::vector<ContentHash> hashes,

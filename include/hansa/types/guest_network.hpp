@@ -25,6 +25,8 @@ struct GuestRights {
   std::vector<std::string> reachable = {};  // "10.1.2.0/24", with the network `internet`
   bool unfiltered = false;                  // it may make namespaces and mounts
   bool may_use_cluster = true;              // without a sandbox, if it needs the batch system
+  bool may_use_cluster_apart = true;        // the same, if no other organisation has its account
+  bool has_own_account = false;             // the policy names an account for its organisation alone
 
   bool operator==(const GuestRights&) const = default;
 };

@@ -13,6 +13,9 @@ inline constexpr const char* mounts_folder_label = "hansa:same-path";
 inline constexpr const char* mounts_environments_label = "hansa:environments";
 inline constexpr const char* mounts_images_label = "hansa:images";
 
+// Where each run of a job that hands its files on sees its folder, since programs note paths in their checkpoints.
+inline constexpr const char* handed_on_folder = "/hansa-job";
+
 // The temporary home has links to what was brought from the user's home. Their targets begin so, and they are no
 // results.
 inline constexpr std::string_view home_link_mark = "/./";

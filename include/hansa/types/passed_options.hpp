@@ -64,9 +64,10 @@ struct PassedOptions : LaunchOptions {
   bool tasks_implied = false;  // clients send "ntasks" also when the user gave no number
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
   bool tasks_by_node = false;  // with a range of nodes, --ntasks-per-node alone leaves their number open
-  // The origin sets these two.
+  // The origin sets these three.
   std::optional<std::string> sent_from;  // the folder's path at home, at which the run may see its copy
   bool returns_home = false;             // it takes what the job leaves in its temporary home; older ones refuse that
+  bool hands_on = false;                 // it wants all that a run has changed if the job runs again (S46)
   // Options of sbatch that a host repeats by name, to its Slurm and in variables; and those of other releases.
   std::map<std::string, std::string> words;
 
@@ -90,6 +91,7 @@ struct PassedOptions : LaunchOptions {
     visit("ntasks-by-node", self.tasks_by_node);
     visit("sent-from", self.sent_from);
     visit("return-home", self.returns_home, "1");
+    visit("hand-on", self.hands_on, "1");
   }
   bool operator==(const PassedOptions&) const = default;
 

@@ -7,7 +7,8 @@
 namespace hansa {
 
 inline constexpr std::string_view ability_prefix = "hansa:";
-inline constexpr const char* merges_label = "hansa:merge";  // lists what a job deleted, for the write-back
+inline constexpr const char* merges_label = "hansa:merge";       // lists what a job deleted, for the write-back
+inline constexpr const char* hands_on_label = "hansa:hands-on";  // collects all files of a job that runs again
 inline constexpr const char* sponsor_votes_label = "hansa:sponsor-votes";
 inline constexpr const char* variants_label = "hansa:variants";
 inline constexpr const char* isolates_label = "hansa:isolates";  // a guest reaches no files or processes of another

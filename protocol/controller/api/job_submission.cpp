@@ -72,6 +72,8 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     if (quotas_.keeps_at_fewest(caller, whole.request->resources)) whole.request.edit().resources.spread.grows = false;
     mark_new_job(caller, whole.request);
     eligibility_.settle_memory(whole.request);
+    if (auto warning = eligibility_.settle_handing_on(whole.request); !warning.empty())
+      submitted.host_warning = std::move(warning);
     if (auto warnings = billing::choose_budget(now, billing_, caller, whole.request))
       submitted.budget_warnings = std::move(*warnings);
     auto id = origin_.submit(now, whole, out);

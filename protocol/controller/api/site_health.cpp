@@ -69,6 +69,8 @@ void SiteHealth::look_at_site(Problems& found) const {
   if (condition_.disk_full) found.push_back({.what = {ReasonCode::site_disk_full, {{"site", site}}}});
   if (!condition_.degraded.empty()) found.push_back({.what = said(condition_.degraded)});
   if (!condition_.backend_problem.empty()) found.push_back({.what = said(condition_.backend_problem)});
+  if (condition_.organisations_meet)
+    found.push_back({.what = ReasonCode::organisations_share_account, .is_warning = true});
   for (const auto& warning : condition_.backend_warnings) found.push_back({.what = warning, .is_warning = true});
   if (condition_.has_failed_trial() || condition_.awaits_trial()) found.push_back({.what = condition_.trial});
   if (condition_.trial.code == ReasonCode::trial_incomplete && condition_.backend_problem.empty())

@@ -27,6 +27,9 @@ class Eligibility {
   // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over,
   // but a module only if the user sends the job away.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
+  // For a new job that hands its files on. Returns a warning that names the older sites at which it may run. If there
+  // is none, the job also avoids those that join later.
+  Reason settle_handing_on(Shared<JobRequest>& request) const;
   // For a new job that names no memory: notes what it would have here.
   void settle_memory(Shared<JobRequest>& request) const;
   // What such a job gets on each node of a pool, in MiB; 0: it has no limit there, or names its own.

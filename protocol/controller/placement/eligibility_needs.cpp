@@ -6,6 +6,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/variants.hpp"
+#include "messages/lending.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
 
 namespace hansa {
@@ -150,6 +151,19 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   if (needs.pmi) add_label(narrower, "pmi");
   if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
   return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
+}
+
+Reason Eligibility::settle_handing_on(Shared<JobRequest>& request) const {
+  const auto hands_on = [](const std::vector<std::string>& labels) { return labels_meet(labels, {hands_on_label}); };
+  if (!request->hands_files_on() || !hands_on(options_.labels)) return {};
+  std::string older;
+  for (const auto& [site, other] : capacity_.sites()) {
+    if (!hands_on(other.record.labels) && !why_not_there(*request, site, other.record))
+      older += (older.empty() ? "" : ", ") + site.value;
+  }
+  if (!older.empty()) return {ReasonCode::older_hosts_keep_less, {{"sites", older}}};
+  if (!hands_on(request->wishes.host_labels)) request.edit().wishes.host_labels.emplace_back(hands_on_label);
+  return {};
 }
 
 std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const {

@@ -13,6 +13,8 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
   std::string account;
   if (policy_ && (origin != self_ || is_platform_user(request.user)))
     account = policy_->account_of(origin, request.user);
+  if (abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
+    account = abilities_.organisation_accounts.front();  // all are meant to have the same rights
   if (origin == self_ && request.home->runs_as_account) account = request.home->account;
   auto found = all.find({origin.value, account});
   if (found == all.end() && origin != self_) found = all.find({PoolAccess::any_guest, account});
@@ -24,15 +26,30 @@ const Policy& SitePolicy::rules() const {
   return whole_policy_ ? *whole_policy_ : defaults;
 }
 
+GuestRights SitePolicy::rights_of(const SiteName& origin, const std::string& user) const {
+  auto rights = rules().rights_of(origin, user);
+  if (!abilities_.organisation_accounts.empty()) rights.may_use_cluster = rights.may_use_cluster_apart;
+  return rights;
+}
+
+bool SitePolicy::lets_organisations_meet() const {
+  return abilities_.guards_cluster && abilities_.organisation_accounts.empty() &&
+         rules().lets_organisations_share_account();
+}
+
 bool SitePolicy::denies_cluster(const SiteName& origin, const JobRequest& request) const {
   return abilities_.guards_cluster &&
          (origin != self_ || is_platform_user(request.user) || request.home->family_only) &&
-         !rules().rights_of(origin, request.user).may_use_cluster;
+         !rights_of(origin, request.user).may_use_cluster;
 }
 
 std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const {
   if (std::ranges::count(request.resources.labels, reach_label) > 0 && !rules().may_reach(origin, request.user))
     return ReasonCode::reach_not_allowed;
+  if (const auto& holders = access_.account_holders;
+      holders && !holders->contains(account_holder(origin, request.user)) &&
+      abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
+    return ReasonCode::organisation_accounts_taken;
   const auto* closed = closed_to(origin, request);
   const bool lacks_cluster = denies_cluster(origin, request);
   if (closed == nullptr && !lacks_cluster) return std::nullopt;
@@ -42,7 +59,8 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
     const auto shape = shape_in(pool, request.resources);
     if ((!names.empty() && std::ranges::count(names, pool.name) == 0) || !shape) continue;
     if (lacks_cluster && needs_cluster(request.resources, shape->nodes)) {
-      why = ReasonCode::cluster_not_allowed;
+      const bool lacks_account = is_platform_user(request.user) && abilities_.organisation_accounts.empty();
+      why = lacks_account ? ReasonCode::cluster_needs_accounts : ReasonCode::cluster_not_allowed;
     } else if (closed == nullptr || !closed->contains(pool.name)) {
       open.push_back(pool.name);
     } else if (!why) {

@@ -229,7 +229,7 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
     if (!is_foreign && (!start->is_guest_at(self_) || abilities_.usual_network == GuestNetwork::host)) continue;
     if (is_foreign) start->account = rules().account_of(start->origin, request.user);
     start->network = rules().network_of(start->origin, request.user).value_or(abilities_.usual_network);
-    start->rights = rules().rights_of(start->origin, request.user);
+    start->rights = rights_of(start->origin, request.user);
   }
 }
 

@@ -77,6 +77,8 @@ class SitePolicy {
 
   // --- Pools that the batch system closes to a job's account. True if that is news.
   bool learn(const PoolAccess& access) { return std::exchange(access_, access) != access; }
+  // Whether a job of one organisation could read the files of another, because it may leave the sandbox.
+  bool lets_organisations_meet() const;
   // Those that a job of this site may use here; empty: any.
   PoolNames pools_at_home(const JobRequest& request) const;
 
@@ -104,6 +106,7 @@ class SitePolicy {
   // Takes the closed pools out of `names`. If none that fits would be left, it changes nothing and says why.
   std::optional<Reason> keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const;
   const Policy& rules() const;  // the defaults, for a site without rules
+  GuestRights rights_of(const SiteName& origin, const std::string& user) const;
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;

@@ -105,6 +105,10 @@ class PodPlanner {
 
   Status place_folder() {
     const auto& home = *command_.request->home;
+    if (payload_.passed_through.hands_on && is_free(handed_on_folder)) {
+      folder_ = handed_on_folder;
+      bring({Bind::writable, in_pod::work, folder_});
+    }
     if (!home.folder_travels()) return success();
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
     if (home.mounts.empty() && std::ranges::any_of(settings_.shared_paths, holds_folder)) return success();

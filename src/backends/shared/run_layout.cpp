@@ -82,7 +82,8 @@ bool clear_the_way(const BackendSettings& settings, const StartRun& command, con
   if (closed.empty()) return true;
   if (is_sandboxed(settings, command)) return spec.hidden.push_back(closed), true;
   const auto& home = *command.request->home;
-  const bool has_copy = home.sends_users_files() && (command.origin != settings.site || !home.in_place);
+  const bool has_copy = (home.sends_users_files() || command.request->hands_files_on()) &&
+                        (command.origin != settings.site || !home.in_place);
   if (!settings.own.of<MountSettings>().has_private_view || (command.volumes.empty() && !has_copy)) return false;
   spec.hidden.push_back(closed);
   return true;
@@ -239,6 +240,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.disk_bytes_max = static_cast<std::int64_t>(settings_.disk.run_bytes_max);
   spec.names_results = true;
   spec.results = payload.outputs;
+  if (payload.passed_through.hands_on) spec.results.insert(spec.results.end(), {"*", ".*"});
   if (workspace_in(command.request->volumes) != nullptr) spec.results.emplace_back(workspace_folder);
   if (!command.request->checkpoint.empty()) spec.results.push_back(command.request->checkpoint);
   return spec;

@@ -155,6 +155,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   if (!own.ssh.empty()) own.local_shim = *placed;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   if (!account) return account.error();
+  const auto of_organisations = resolve_organisation_accounts(own.organisation_accounts, *account);
+  if (!of_organisations) return of_organisations.error();
   resolved.commands_folder = place_commands(folders, *shim, true);
   if (account->switch_user) ::chmod(folders.calls().c_str(), 01733);  // for wrappers that are their job's user
   find_commands(own);
@@ -175,6 +177,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   auto abilities = abilities_of(pools, settings.disk, problem);
   abilities.spares_runs = settings.signatures != nullptr;
   abilities.reserves_for = account->switch_user ? "root," + account->name : account->name;
+  abilities.organisation_accounts = own.organisation_accounts;
+  for (const auto& name : own.organisation_accounts) abilities.reserves_for += "," + name;
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
   const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
   if (nodes.ok()) own.propagated = propagated_limits(configuration);
@@ -195,7 +199,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   } else {
     announce_no_sandbox(abilities);
   }
-  return std::unique_ptr<Backend>(std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools));
+  return std::unique_ptr<Backend>(
+      std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools, *of_organisations));
 }
 
 static Reason try_slurm_job(const BackendSettings& settings) {
@@ -205,6 +210,8 @@ static Reason try_slurm_job(const BackendSettings& settings) {
   const auto account = resolve_account(settings.run_as, settings.guest_user);
   const auto why = account ? why_root_is_powerless(nearest_existing(runs), *account) : reason_of(account.error());
   if (!why.empty()) return failed_trial(why);
+  if (const auto others = resolve_organisation_accounts(own.organisation_accounts, *account); !others)
+    return failed_trial(reason_of(others.error()));
   return try_in_own_folder(runs, [&](const std::string& folder) {
     const SlurmCommands commands(own, folder, settings.site);
     const auto nodes = run_now(commands.nodes(!settings.pools.empty()));

@@ -49,6 +49,7 @@ void SlurmSupervisor::report_load() {
   add_avoided_nodes(report);
   report.offer = offer_;
   report.access = access_.of_pools(pools_, settings_.site);
+  report.access.account_holders = accounts_.holders_if_all_taken();
   for (const auto& [key, run] : runs_) {
     if (run.submission && !run.failure.empty())
       report.waits.push_back({.run = key, .reason = first_error(run.failure)});

@@ -84,6 +84,12 @@ std::vector<BackendKey> slurm_policy_keys() {
        BackendKey::List{&SlurmSettings::lend_arguments,
                         {ReasonCode::allows_list, {{"example", R"(["--qos=low", "a100 --partition=low"])"}}},
                         [](std::string_view text) { return is_sbatch_option(text) || is_origin_line(text); }}},
+      {"slurm", "organisation_accounts",
+       "Local accounts for the organisations of platforms, under root's daemon. Each organisation has one to itself "
+       "while it has runs or results here, and may then use several nodes.",
+       BackendKey::List{&SlurmSettings::organisation_accounts,
+                        {ReasonCode::allows_list, {{"example", R"(["hansa-org1", "hansa-org2"])"}}},
+                        is_slurm_word}},
       {"slurm", "guard_sockets",
        "The daemon's socket refuses the processes of guests, and a run's socket answers only that run's processes.",
        BackendKey::Switch{&SlurmSettings::guard_sockets}},

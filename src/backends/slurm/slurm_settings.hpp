@@ -32,6 +32,7 @@ struct SlurmSettings {
   std::uint32_t ahead_max = 16;
   bool guard_sockets = true;
   std::string reach_address = {};  // a ReachAddress
+  std::vector<std::string> organisation_accounts = {};
 
   // No keys: the backend fills them in.
   std::uint64_t open_files = 0;                      // the soft limit that sbatch hands on to jobs; 0: the daemon's own

@@ -150,7 +150,7 @@ void SlurmSupervisor::start_untouched(const StartRun& command) {
   poll_soon();
 }
 
-Status SlurmSupervisor::prepare(const StartRun& command) {
+Status SlurmSupervisor::prepare(StartRun command) {
   if (!abilities().offers(command.network)) return refusal(ReasonCode::network_not_available);
   if (command.under_lease && preemption().suspends) return refusal(ReasonCode::slurm_keeps_no_lease);
   const bool has_own_steps = is_sandboxed(settings_, command);
@@ -158,6 +158,11 @@ Status SlurmSupervisor::prepare(const StartRun& command) {
     return refusal(ReasonCode::cluster_not_allowed);
   const auto payload = payload_of(command);
   if (!payload) return payload.error();
+  if (abilities_.gives_account_to(command.request->user, command.rights)) {
+    const auto taken = accounts_.take(command);
+    if (!taken) return taken.error();
+    command.account = *taken;
+  }
   auto spec = layout_.specify(command, *payload, false);
   if (!spec) return spec.error();
   const auto* pool = pools_.find(command.allocation.pool);

@@ -2,6 +2,8 @@
 #include <unistd.h>
 
 #include <cstring>
+#include <iterator>
+#include <sstream>
 #include <utility>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
@@ -23,6 +25,25 @@ static PassedOptions plainer(PassedOptions options) {
 
 SlurmUser SlurmSupervisor::user_of(const std::string& key, const Account& account, bool is_personal) const {
   return {key, account, is_personal && account.switch_user, closed_folder_on_the_way(account, folders_.root()).empty()};
+}
+
+OrganisationAccounts::Site SlurmSupervisor::site_of_accounts() {
+  const auto need = [this](const RunKey& run) {
+    return runs_.contains(run) || !settings_.disk.need ? FilesNeed::run : settings_.disk.need(run);
+  };
+  return {folders_, need, [this](const RunKey& run) { drop_work(run); }};
+}
+
+void SlurmSupervisor::ask_about_idle_accounts() {
+  const auto names = accounts_.accounts_in_doubt();
+  if (names.empty()) return;
+  std::string users;
+  for (const auto& name : names) users += (users.empty() ? "--user=" : ",") + name;
+  ask_in_round("squeue", commands_.command({"squeue", "--all", "--local", "--noheader", users, "-o", "%u"}),
+               [this, names](const std::string& text) {
+                 std::istringstream lines(text);
+                 accounts_.hear_of_batch_jobs(names, std::set(std::istream_iterator<std::string>(lines), {}));
+               });
 }
 
 void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,

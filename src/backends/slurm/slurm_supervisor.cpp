@@ -10,12 +10,14 @@ namespace hansa {
 static constexpr int rounds_apart = 10;
 
 SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account,
-                                 RunFolders folders, SlurmPools pools)
+                                 RunFolders folders, SlurmPools pools, const std::vector<Account>& of_organisations)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
       commands_(own_, settings_.state_folder, settings_.site),
       pools_(std::move(pools)),
+      accounts_(of_organisations, site_of_accounts()),
       interval_(own_.poll_min) {
   access_.add(user_of("", layout_.account(), false));
+  if (!of_organisations.empty()) access_.add(user_of(of_organisations.front().name, of_organisations.front(), false));
   loop_.start([this](std::uint64_t token) {
     if (token == Alarms::token) return alarms_.on_ready();
     runner_.on_ready(token);
@@ -114,7 +116,7 @@ void SlurmSupervisor::poll() {
     reservations_due_ = now() + own_.poll_max / 2;
     // The round does not wait for it: an account's probe, or Slurm's database, may be slow.
     access_.refresh([this](const CommandResult& result) {
-      if (result.ok() && load_.access != access_.of_pools(pools_, settings_.site)) poll_soon();
+      if (result.ok() && load_.access.closed != access_.of_pools(pools_, settings_.site).closed) poll_soon();
     });
     ++round_.open;
     runner_.run(commands_.reservations(), [this](const CommandResult& result) {
@@ -126,6 +128,7 @@ void SlurmSupervisor::poll() {
   ask_in_round("sinfo", commands_.nodes(), [this](const std::string& nodes) {
     state_.nodes = slurm::parse_nodes(nodes);
     survey_if_changed();
+    ask_about_idle_accounts();
     ask_jobs();
   });
 }

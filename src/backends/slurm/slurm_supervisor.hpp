@@ -26,6 +26,7 @@
 #include "src/backends/slurm/fence.hpp"
 #include "src/backends/slurm/measured_cards.hpp"
 #include "src/backends/slurm/node_execs.hpp"
+#include "src/backends/slurm/organisation_accounts.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 #include "src/backends/slurm/slurm_load.hpp"
 #include "src/backends/slurm/slurm_run.hpp"
@@ -35,7 +36,7 @@ namespace hansa {
 class SlurmSupervisor final : public ShimBackend {
  public:
   SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                  SlurmPools pools);
+                  SlurmPools pools, const std::vector<Account>& of_organisations);
   ~SlurmSupervisor() override;  // what Slurm has goes on
 
   void declare_pools(const std::vector<Pool>& declared) override;
@@ -50,7 +51,7 @@ class SlurmSupervisor final : public ShimBackend {
   // slurm_starts.cpp: from a command to a job in Slurm
   void on(const StartRun& command) override;
   void start_untouched(const StartRun& command);
-  Status prepare(const StartRun& command);
+  Status prepare(StartRun command);
   void submit(const RunKey& run);
   void submitted(const RunKey& run, const CommandResult& result);
   void remember_submission(const RunKey& run, std::uint64_t id);
@@ -64,6 +65,8 @@ class SlurmSupervisor final : public ShimBackend {
   void word_submission(SlurmRun& run, const SlurmStart& start, const std::optional<Submitter>& by) const;
   void choose_submitter(const RunKey& key, const SlurmStart& start);
   void submit_if_admitted(const RunKey& key);
+  OrganisationAccounts::Site site_of_accounts();
+  void ask_about_idle_accounts();
   Reason hand_to_user(const SlurmStart& start) const;
 
   // slurm_ends.cpp: stops, claims, ends
@@ -146,6 +149,7 @@ class SlurmSupervisor final : public ShimBackend {
   NodeExecs execs_{own_.reach_address};
   SlurmCommands commands_;
   SlurmPools pools_;
+  OrganisationAccounts accounts_;
   Fence fence_{folders_.root(), layout_.boot()};
   Fence::State fence_told_ = Fence::State::watching;
   std::vector<Pool> declared_ = pools_.declared;

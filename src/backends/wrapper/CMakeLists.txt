@@ -9,7 +9,8 @@ hansa_library(hansa_shim_core
     use/sampler.cpp use/use_recorder.cpp use/use_watch.cpp idle/activity.cpp idle/idle_watch.cpp
     image/image_layer.cpp image/library_cache.cpp image/root_inside.cpp image/setup_step.cpp
     sandbox/call_filter.cpp sandbox/guest_routes.cpp sandbox/sandbox_trial.cpp
-    exec/exec_command.cpp exec/exec_port.cpp exec/exec_stream.cpp exec/exec_server.cpp exec/job_entry.cpp
+    exec/exec_command.cpp exec/exec_port.cpp exec/exec_resumption.cpp
+    exec/exec_stream.cpp exec/exec_server.cpp exec/job_entry.cpp
   LINKS hansa_accelerators hansa_channel hansa_stream_frames hansa_run_files
   PRIVATE_LINKS seccomp)
 

@@ -32,7 +32,7 @@ static std::set<std::string> labels_of_this_machine() {
 
 void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here) {
   auto found = runs_jobs_here ? labels_of_this_machine() : std::set<std::string>();
-  found.insert({merges_label, sponsor_votes_label, variants_label});
+  found.insert({merges_label, hands_on_label, sponsor_votes_label, variants_label});
   for (const auto& label : found) {
     if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
   }

@@ -152,7 +152,7 @@ class PlatformMail::IdleSessions final : public AdapterState {
     const auto& session = sessions_.at(run);
     if (session.offset >= log_bytes_max) return;
     site_.options_.api().read_log({.user = session.job.user, .is_operator = true},
-                                  {session.job.origin, run.job.number, run.job.task}, false, session.offset, {},
+                                  {session.job.origin, run.job.number, run.job.task}, {}, session.offset, {},
                                   then(&IdleSessions::scan, run));
   }
   void scan(RunKey run, const Result<LogPiece>& piece) {

@@ -99,7 +99,7 @@ std::vector<std::string> unmatched(const Manifest& manifest, const std::vector<s
 }
 
 Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
-  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs"});
+  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs?latest=1"});
   if (!reply) return reply.error();
   const auto json = nlohmann::json::parse(reply->body, nullptr, false);
   if (wish.deleted && !json.contains("deleted"))

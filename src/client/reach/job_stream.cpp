@@ -35,16 +35,33 @@ bool write_patiently(int descriptor, std::string_view bytes) {
 Status JobStream::open(const std::string& job, const streams::StreamRequest& request) {
   const auto text = request.to_text();
   if (!streams::StreamRequest::from_text(text)) return usage_error(ReasonCode::stream_malformed);
-  const auto reply = daemon_.ask({.target = "/v1/jobs/" + escape(job) + "/stream", .wants_websocket = true});
+  const auto reply =
+      daemon_.emplace(address_).ask({.target = "/v1/jobs/" + escape(job) + "/stream", .wants_websocket = true});
   if (!reply) return reply.error();
   if (reply->status != 101) return refusal(ReasonCode::stream_needs_websocket);
-  socket_ = daemon_.socket();
+  socket_ = daemon_->socket();
   const timeval silence{.tv_sec = streams::websocket_silence_max.count(), .tv_usec = 0};
   ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &silence, sizeof silence);
+  messages_ = streams::WebSocketReader(streams::Sender::server);
   messages_.add(reply->body);
-  send(FrameKind::open, text);
+  send_bytes(websocket_message(streams::Sender::client, {FrameKind::open, text}));
   const auto first = receive();
-  return first ? success() : Status(first.error());
+  if (!first) return first.error();
+  const auto offsets = streams::StreamOffsets::from_text(first->payload);
+  if (!offsets || request.lasting_name.empty())
+    return request.resumes_at ? refusal(ReasonCode::stream_broken) : success();
+  // A command must not read input with a gap in it.
+  if (offsets->input < sent_.first_offset() || offsets->output < offsets_.output)
+    return refusal(ReasonCode::stream_broken);
+  is_lasting_ = true;
+  lost_bytes_ += offsets->output - offsets_.output;
+  offsets_ = *offsets;
+  return success();
+}
+
+// The exec of an older release would start a shell if the request named no command.
+Status JobStream::resume(const std::string& job, const std::string& lasting_name) {
+  return open(job, {.command = {"false"}, .lasting_name = lasting_name, .resumes_at = offsets_.output});
 }
 
 Result<streams::Frame> JobStream::receive() {
@@ -67,6 +84,7 @@ Result<int> JobStream::receive_all(const Sink& sink) {
   while (true) {
     const auto frame = receive();
     if (!frame) return frame.error();
+    offsets_.output += frame->size();
     if (frame->kind == FrameKind::exit) return static_cast<int>(streams::number_in(frame->payload.substr(0, 1)));
     if (!sink(*frame)) return 128 + SIGPIPE;
   }
@@ -81,16 +99,22 @@ bool JobStream::send_bytes(std::string_view bytes) const {
   return true;
 }
 
-bool JobStream::send(FrameKind kind, std::string_view payload) const {
+bool JobStream::send(FrameKind kind, std::string_view payload) {
+  if (is_lasting_) sent_.add({kind, payload});
+  has_input_ended_ = has_input_ended_ || kind == FrameKind::end;
   return send_bytes(websocket_message(streams::Sender::client, {kind, payload}));
 }
 
 // Pongs are sent unasked: the daemon's ping may wait behind output that nobody reads.
-void JobStream::send_all(int input, int signals) const {
+void JobStream::send_all(int input, int signals) {
   constexpr auto beat_ms = static_cast<int>(std::chrono::milliseconds(streams::websocket_beat).count());
-  pollfd waits[] = {
-      {.fd = socket_, .events = POLLRDHUP}, {.fd = input, .events = POLLIN}, {.fd = signals, .events = POLLIN}};
-  if (input < 0) send(FrameKind::end);
+  pollfd waits[] = {{.fd = socket_, .events = POLLRDHUP},
+                    {.fd = has_input_ended_ ? -1 : input, .events = POLLIN},
+                    {.fd = signals, .events = POLLIN}};
+  const auto unheard = sent_.since(offsets_.input);
+  for (std::string_view rest = unheard; const auto frame = streams::take_frame(rest);)
+    send_bytes(websocket_message(streams::Sender::client, *frame));
+  if (input < 0 && !has_input_ended_) send(FrameKind::end);
   while (true) {
     if (::poll(waits, 3, beat_ms) == 0) send_bytes(websocket_message(streams::Sender::client, streams::Opcode::pong));
     if (waits[0].revents != 0) return;

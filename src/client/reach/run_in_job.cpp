@@ -7,9 +7,11 @@
 
 #include <cerrno>
 #include <cstring>
+#include <random>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/reach/job_stream.hpp"
+#include "src/client/reach/lasting_stream.hpp"
 #include "src/client/text/output.hpp"
 #include "src/os/fd.hpp"
 #include "src/os/find_program.hpp"
@@ -84,10 +86,16 @@ Result<int> run_in_job(const DaemonAddress& address, const std::string& job, str
   }
   if (::fcntl(0, F_GETFD) < 0) how.reads_input = false;  // the connection would get its number
   JobStream stream(address);
-  if (auto opened = stream.open(job, request); !opened) return opened.error();
-  const auto code = carry_own_streams(stream, how);
+  if (how.outlives_breaks) request.lasting_name = std::to_string(std::random_device{}());
+  if (auto opened = stream.open(job, request); !opened) {
+    if (!how.outlives_breaks || !reattach(stream, address, job, request, opened.error())) return opened.error();
+  }
+  auto code = carry_own_streams(stream, how);
+  while (!code && stream.is_lasting() && reattach(stream, address, job, request, code.error()))
+    code = carry_own_streams(stream, how);
   if (!code) complain(code.error().text);
-  return code ? *code : exit_stream_broken;
+  // A script must not take output with a gap for a success.
+  return !code || (*code == 0 && stream.lost_bytes() > 0 && !how.has_terminal) ? exit_stream_broken : *code;
 }
 
 }  // namespace hansa::client

@@ -13,6 +13,7 @@ struct RunInJob {
   bool has_terminal = false;    // of the size and type of this one, which is raw meanwhile
   bool passes_signals = false;  // INT, TERM, QUIT, USR1 and USR2 go to the command, instead of ending the stream
   bool reads_input = true;
+  bool outlives_breaks = false;  // the command waits in a break, and this process attaches to it again
 };
 
 // The command's exit code, or 128 + its signal. An error means that the stream did not open.

@@ -26,6 +26,16 @@ std::string allocation_socket() {
   return from_environment("HANSA_STEPS") + ".owner";
 }
 
+// Each question waits a minute for a daemon that is away.
+template <class Ask>
+auto ask_through_break(const Ask& ask) {
+  auto answer = ask();
+  for (auto minutes = streams::break_max.count();
+       --minutes > 0 && !answer && answer.error().kind == ErrorKind::unreachable;)
+    answer = ask();
+  return answer;
+}
+
 class AllocationClient {
  public:
   AllocationClient(Context& context, const StreamedAllocation& wanted) : context_(context), wanted_(wanted) {}
@@ -89,7 +99,7 @@ class AllocationClient {
     const Interruptions interruptions;
     auto tell_at = std::chrono::steady_clock::now() + std::chrono::seconds(wanted_.at_once ? 10 : 3);
     for (int pause_ms = 20; !interruptions.came_within(pause_ms); pause_ms = std::min(pause_ms + 10, 2'000)) {
-      const auto reply = ask_for_news(context_.daemon, "/v1/jobs/" + job_, "");
+      const auto reply = ask_through_break([this] { return ask_for_news(context_.daemon, "/v1/jobs/" + job_, ""); });
       if (!reply) return reply.error();
       const auto job = nlohmann::json::parse(reply->body, nullptr, false);
       if (!object_of(job, "outcome").empty())
@@ -106,12 +116,14 @@ class AllocationClient {
     return revoked();
   }
 
-  // A child keeps that stream. Its input ends with this process, and the terminal's signals stay blocked in it.
+  // A child keeps that stream. Its input ends with this process, and it outlives a kill of this process's group.
+  // So it can tell the job at once that the client is gone, which a broken connection does not prove.
   Status become_owner(const Interruptions& interruptions) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return revoked();
     owner_ = Fd(ends[0]);
     if (const Fd far(ends[1]); ::fork() == 0) {
+      ::setsid();
       owner_.reset();
       ::dup2(far.get(), 0);
       ::dup2(far.get(), 1);
@@ -127,10 +139,12 @@ class AllocationClient {
     const Fd errors(::dup(2));
     ::dup2(Fd(::open("/dev/null", O_WRONLY)).get(), 2);
     const auto open = [this] {
-      return run_in_job(context_.daemon.address(), job_, {.command = {"hansa-srun", own_option}}, {});
+      return run_in_job(context_.daemon.address(), job_, {.command = {"hansa-srun", own_option}},
+                        {.outlives_breaks = true});
     };
     auto ended = open();
-    for (int pause_ms = 200; !ended && pause_ms < 1'000; pause_ms *= 2) {
+    for (int pause_ms = 200; !ended && ended.error().kind != ErrorKind::unreachable && pause_ms < 1'000;
+         pause_ms *= 2) {
       ::poll(nullptr, 0, pause_ms);
       ended = open();
     }
@@ -152,7 +166,7 @@ class AllocationClient {
     command.insert(command.end(), wanted_.program.begin(), wanted_.program.end());
     const bool has_terminal = wanted_.is_session && ::isatty(0) != 0 && (!wanted_.starter.empty() || ::isatty(1) != 0);
     return run_in_job(context_.daemon.address(), job_, {.command = command},
-                      {.has_terminal = has_terminal, .passes_signals = !has_terminal});
+                      {.has_terminal = has_terminal, .passes_signals = !has_terminal, .outlives_breaks = true});
   }
 
   // A job that ends by itself keeps its own state and reason.
@@ -164,7 +178,7 @@ class AllocationClient {
 
   Outcome await_results() const {
     const auto id = text_of(answer_, "id");
-    auto ended = wait_for(context_.daemon, {id});
+    auto ended = ask_through_break([&] { return wait_for(context_.daemon, {id}); });
     if (!ended || !flag_of(answer_, "remote")) return ended;
     auto merged = merge_results(context_.daemon, id);
     return merged && *ended != 0 ? ended : merged;
@@ -185,7 +199,7 @@ Outcome run_streamed_allocation(Context& context, const StreamedAllocation& want
 }
 
 Outcome hold_allocation() {
-  constexpr int patience_ms = 45'000;
+  constexpr int patience_ms = std::chrono::milliseconds(streams::break_max).count();
   const Fd listener = unix_socket_at(allocation_socket(), ::bind);
   pollfd wait{listener.get(), POLLIN};
   if (::listen(listener.get(), 1) != 0 || ::poll(&wait, 1, patience_ms) <= 0)

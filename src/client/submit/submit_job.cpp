@@ -52,18 +52,8 @@ void tell_what_stays(const SubmitForm& form) {
   if (names.size() > 1) remark(tr("the variables {} do not travel with the job: they are not UTF-8", list));
 }
 
-void tell_what_a_notice_loses(const SubmitForm& form) {
+void tell_if_no_result_is_named(const SubmitForm& form) {
   if (!form.least_notice_s || form.checkpoint.empty()) return;
-  const auto as_folder = [](const std::string& path) {
-    return std::filesystem::path(path + "/").lexically_normal().string();
-  };
-  const auto outside = std::ranges::find_if(
-      form.outputs, [&](const auto& glob) { return !as_folder(glob).starts_with(as_folder(form.checkpoint)); });
-  if (outside != form.outputs.end())
-    remark(
-        tr("warning: a reclaimed run keeps only its checkpoint, so {} comes home from the last run alone. Write "
-           "results that must add up below {}, and name them with --output",
-           *outside, form.checkpoint));
   if (form.outputs.empty() && form.manner.numbers)
     remark(
         tr("warning: with --checkpoint the job's files do not come home. Name its results with #HANSA --output, or "
@@ -97,6 +87,7 @@ void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
   const auto warnings = list_of(answer, "budget_warnings");
   auto all = warnings;
   for (const auto& warning : list_of(answer, "deadline_warnings")) all.push_back(warning);
+  for (const auto& warning : list_of(answer, "host_warnings")) all.push_back(warning);
   translate_reasons(all);
   for (const auto& warning : all) remark(text_of(warning, "text"));
   if (warnings.empty() && form.passed_through.account && !answer.contains("budget") && !form.manner.parsable)
@@ -225,7 +216,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (auto agreed = project->enforce_consent(context.daemon, work, form); !agreed) return agreed.error();
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
-  tell_what_a_notice_loses(form);
+  tell_if_no_result_is_named(form);
   SubmitMounts mounts(context.daemon, form);
   if (auto asked = mounts.ask_site(); !asked) return asked.error();
   const SubmitFolder folder(form);

@@ -30,7 +30,8 @@ struct Wish {
   // Only these take what there is of a job that has not ended.
   bool takes_part() const { return list || files.from_host || files.deleted || !files.only.empty(); }
   bool reads_host(const nlohmann::json& job) const {
-    return files.from_host || (takes_part() && !files.deleted && !flag_of(job, "outputs_home"));
+    const bool waits_again = text_of(job, "state") == "PENDING" && number_of(job, "epoch") > 0;
+    return files.from_host || (takes_part() && !files.deleted && !flag_of(job, "outputs_home") && !waits_again);
   }
 };
 
@@ -127,6 +128,8 @@ Outcome fetch_job(Daemon& daemon, const nlohmann::json& job, const Wish& wish) {
   MissingReport missing;
   if (!wish.takes_part()) missing.add(job);
   missing.say();
+  if (!wish.takes_part() && object_of(job, "outcome").empty())
+    return refusal(tr("{} has not ended: these are the files that its earlier runs left", text_of(job, "id")));
   const bool selects_nothing = !wish.files.only.empty() && total.files == 0;
   return total.left_out.empty() && !selects_nothing ? missing.exit_code() : 1;
 }

@@ -18,6 +18,7 @@ struct Piece {
   std::uint64_t next = 0;  // offset behind its bytes
   bool complete = false;
   bool empty = true;
+  bool is_unwanted = false;  // the reader has closed the pipe
 };
 
 // False: the pipe is closed, as whoever read this has enough. Anything else that hinders would cut the log off
@@ -42,7 +43,8 @@ Result<Piece> print_piece(Daemon& daemon, const std::string& log, std::uint64_t 
   if (!wants_more) return wants_more.error();
   return Piece{.next = at + reply->body.size(),
                .complete = !*wants_more || reply->headers["x-hansa-complete"] == "true",
-               .empty = !*wants_more || reply->body.empty()};
+               .empty = !*wants_more || reply->body.empty(),
+               .is_unwanted = !*wants_more};
 }
 
 // A log that is missing reads as an empty one.
@@ -57,8 +59,8 @@ void say_if_missing(const nlohmann::json& job) {
 Outcome run_logs(Context& context, const Args& args) {
   if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
-  const auto log =
-      "/v1/jobs/" + escape(args.words.front()) + "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout");
+  const auto log = "/v1/jobs/" + escape(args.words.front()) +
+                   "/logs?all_runs=1&stream=" + (args.has("stderr") ? "stderr" : "stdout");
   const bool follow = args.has("follow");
   std::uint64_t offset = 0;
   bool has_ended = false;
@@ -67,11 +69,13 @@ Outcome run_logs(Context& context, const Args& args) {
     if (!piece) return piece.error();
     offset = piece->next;
     if (!piece->empty || (!piece->complete && follow)) continue;
-    if (offset > 0) return 0;
+    if (offset > 0 && (!follow || piece->is_unwanted)) return 0;
     const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front())});
     if (!reply) return reply.error();
     const auto job = parse_answer(reply->body);
     if (!job) return job.error();
+    if (offset > 0 && (has_ended || !flag_of(object_of(*job, "request"), "requeue")))
+      return 0;  // else a run may follow
     if ((!follow || has_ended) && !object_of(*job, "array_counts").empty())
       remark(tr("an array has no log of its own: name a task, as in hansa logs {}_INDEX", args.words.front()));
     if (!piece->complete) return 0;

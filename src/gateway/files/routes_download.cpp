@@ -90,9 +90,9 @@ HttpResponse offer_results(Download download, const JobName& job, const Manifest
 }
 
 void download_of_job(ApiHandler& handler, const Caller& caller, const JobName& job, const std::string& path,
-                     const Respond& respond) {
+                     OutputsWish wish, const Respond& respond) {
   const Download download(handler, caller);
-  handler.output_manifest(caller, job, [download, job, path, respond](const Result<JobOutputs>& outputs) {
+  handler.output_manifest(caller, job, wish, [download, job, path, respond](const Result<JobOutputs>& outputs) {
     respond(outputs ? offer_results(download, job, outputs->manifest, path) : problem(outputs.error()));
   });
 }
@@ -117,7 +117,8 @@ class ArrayArchive : public std::enable_shared_from_this<ArrayArchive> {
       const auto* list = std::get_if<JobList>(&reply.value());
       if (list != nullptr) self->note_tasks(*list);
       if (list != nullptr && list->jobs.size() == most) return self->list_tasks(list->jobs.back().id.task);
-      if (self->tasks_.empty()) return download_of_job(self->handler_, self->caller_, self->array_, "", self->respond_);
+      if (self->tasks_.empty())
+        return download_of_job(self->handler_, self->caller_, self->array_, "", OutputsWish::final, self->respond_);
       self->add_task(0);
     });
   }
@@ -133,7 +134,7 @@ class ArrayArchive : public std::enable_shared_from_this<ArrayArchive> {
     if (index == tasks_.size()) return respond_(offer_archive(std::move(download_)));
     const JobName task{.site = array_.site, .number = array_.number, .task = tasks_[index]};
     handler_.output_manifest(
-        caller_, task, [self = shared_from_this(), task, index](const Result<JobOutputs>& outputs) {
+        caller_, task, OutputsWish::final, [self = shared_from_this(), task, index](const Result<JobOutputs>& outputs) {
           if (!outputs) return self->respond_(problem(outputs.error()));
           self->entries_ += outputs->manifest.entries.size();
           if (self->entries_ > array_archive_entries_max)
@@ -161,7 +162,9 @@ void download_results(const RouteContext& context, HttpRequest request, const Pa
   if (!job) return respond(problem(job.error()));
   const std::string path(request.parameter("path").value_or(""));
   const bool may_be_array = path.empty() && job->site == context.site && job->task == JobId::no_task;
-  if (!may_be_array) return download_of_job(context.handler, request.caller, *job, path, respond);
+  const auto wish = is_set(request, "latest") ? OutputsWish::latest : OutputsWish::final;
+  if (!may_be_array || wish == OutputsWish::latest)
+    return download_of_job(context.handler, request.caller, *job, path, wish, respond);
   std::make_shared<ArrayArchive>(context.handler, request.caller, *job, std::move(respond))->list_tasks(JobId::no_task);
 }
 

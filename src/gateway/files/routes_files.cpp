@@ -68,7 +68,8 @@ void read_log(const RouteContext& context, HttpRequest request, const PathArgume
   Duration wait{0};
   if (!read_number(request, "offset", offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
   if (!read_wait(request, wait)) return respond(bad_parameter("wait", ReasonCode::must_be_seconds));
-  context.handler.read_log(request.caller, *job, stream == "stderr", offset, wait,
+  context.handler.read_log(request.caller, *job,
+                           {.is_stderr = stream == "stderr", .of_all_runs = is_set(request, "all_runs")}, offset, wait,
                            [respond = std::move(respond)](Result<LogPiece> piece) {
                              respond(piece ? show_log(std::move(*piece)) : problem(piece.error()));
                            });
@@ -77,9 +78,11 @@ void read_log(const RouteContext& context, HttpRequest request, const PathArgume
 void get_outputs(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));
-  context.handler.output_manifest(request.caller, *job, [respond = std::move(respond)](Result<JobOutputs> outputs) {
-    respond(outputs ? HttpResponse{.body = to_text(outputs_json(*outputs))} : problem(outputs.error()));
-  });
+  const auto wish = is_set(request, "latest") ? OutputsWish::latest : OutputsWish::final;
+  context.handler.output_manifest(
+      request.caller, *job, wish, [respond = std::move(respond)](Result<JobOutputs> outputs) {
+        respond(outputs ? HttpResponse{.body = to_text(outputs_json(*outputs))} : problem(outputs.error()));
+      });
 }
 
 void get_chunk(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {

@@ -84,8 +84,8 @@ class ResultsCopy {
 
   // It tries to add the version first, so that a wrong name is refused before anything is copied.
   Result<UploadState> go_on(const std::string& dataset) const {
-    const auto outputs =
-        answer_to<JobOutputs>([&](auto tell) { context_.handler.output_manifest(caller_, job_, tell); });
+    const auto outputs = answer_to<JobOutputs>(
+        [&](auto tell) { context_.handler.output_manifest(caller_, job_, OutputsWish::final, tell); });
     if (!outputs) return outputs.error();
     const ResultsVolume volume(outputs->manifest);
     if (volume.index.files == 0) return refusal(ReasonCode::dataset_without_results);

@@ -71,6 +71,8 @@ Result<Submission> to_submission(JobForm form, const RouteContext& limits) {
   if (const auto& passed = form.payload.passed_through; passed.has("constraint"))
     submission.needs.features = feature_choices_in(passed.text("constraint"));
   if (form.request.home->has_folder()) form.payload.passed_through.returns_home = true;
+  form.payload.passed_through.hands_on = form.request.hands_files_on();
+  if (form.request.hands_files_on()) form.payload.passed_through.sent_from = handed_on_folder;
   auto payload = encode(form.payload);
   payload.shrink_to_fit();  // the encoder's spare room is more than a small job
   submission.payload = EncodedPayload(std::move(payload));

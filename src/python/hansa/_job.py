@@ -4,7 +4,7 @@ import math
 import os
 import time
 from pathlib import Path
-from typing import Iterator
+from typing import Any, Iterator
 
 from ._errors import Error
 from ._http import Answer, Api, escaped
@@ -45,9 +45,9 @@ class Job:
                 raise TimeoutError(f"{self.id} is still {status.state} after {timeout} s")
 
     def log(self, *, stderr: bool = False) -> str:
-        """What it has printed so far."""
+        """What it has printed so far, in all its runs."""
         text = bytearray()
-        while piece := self._read_log(stderr, len(text), wait_s=0):
+        while piece := self._read_log(stderr, len(text), wait_s=0, all_runs=1):
             text += piece
         if not text:
             self._status_of_one_job()
@@ -68,9 +68,9 @@ class Job:
             raise Error("usage", "log_of_array", f"{self.id} is an array, and each task has its own log: use job.task(INDEX)")
         return status
 
-    def _read_log(self, stderr: bool, offset: int, wait_s: int) -> bytes:
+    def _read_log(self, stderr: bool, offset: int, wait_s: int, **query: Any) -> bytes:
         return bytes(self._api.ask("GET", f"{self._route}/logs", read=Answer.read,
-                                   stream="stderr" if stderr else "stdout", offset=offset, wait=wait_s))
+                                   stream="stderr" if stderr else "stdout", offset=offset, wait=wait_s, **query))
 
     def _log_pieces(self, stderr: bool) -> Iterator[bytes]:
         """A log is that of one run, and a job that moves or is requeued gets another. So the job says when to stop."""
@@ -84,11 +84,17 @@ class Job:
             else:
                 offset = 0
 
-    def fetch(self, folder: str | os.PathLike[str] | None = None) -> Path:
-        """Waits, then writes results and logs to `folder`, by default the job's id. Each task gets a folder in it."""
+    def fetch(self, folder: str | os.PathLike[str] | None = None, *, latest: bool = False) -> Path:
+        """Waits, then writes results and logs to `folder`, by default the job's id. Each task gets a folder in it.
+
+        With `latest` it does not wait, and writes what the earlier runs of a job have left."""
         if "://" in str(folder):
             raise Error("usage", "bad_folder", f"{folder} is no local folder: use the command hansa fetch for object stores")
-        status, root = self.wait(), Path(self.id if folder is None else folder).expanduser().resolve()
+        root = Path(self.id if folder is None else folder).expanduser().resolve()
+        if latest and not self.status().raw["outcome"]:
+            self._api.ask("GET", f"{self._route}/download", read=lambda answer: unpack(answer, root), latest=1)
+            return root
+        status = self.wait()
         self._api.ask("GET", f"{self._route}/download", read=lambda answer: unpack(answer, root))
         missing = status.raw["outcome"].get("missing") or {}
         if status.ok and missing.get("count"):

@@ -19,7 +19,7 @@ from ._values import Balance, Dataset, Offer
 
 
 def warn_of_remarks(answer: dict[str, Any]) -> None:
-    texts = [each["text"] for each in answer.get("budget_warnings", []) + answer.get("deadline_warnings", [])]
+    texts = [each["text"] for kind in ("budget", "deadline", "host") for each in answer.get(f"{kind}_warnings", [])]
     for text in [*texts, *answer.get("warnings", []), *answer.get("notes", []), answer.get("secrets")]:
         if text:
             warnings.warn(f"hansa: {text}")

@@ -213,6 +213,35 @@ bool RulePolicy::rules_only_reach() const {
                                .reach_except = rules_.reach_except};
 }
 
+// The id of the only organisation whose members a pattern can match; empty if there is no such one.
+static std::string_view organisation_named_by(std::string_view pattern) {
+  const auto id = pattern.starts_with("org:") ? pattern.substr(4, organisation_id_size) : "";
+  return id.size() == organisation_id_size && id.find_first_of("*?[@") == id.npos ? id : "";
+}
+
+static bool may_match_organisations(std::string_view pattern) {
+  const auto literal = pattern.substr(0, pattern.find_first_of("*?["));
+  return literal.starts_with("org:") || (literal != pattern && std::string_view("org:").starts_with(literal));
+}
+
+static bool is_account_of_one_organisation(const PolicyRules& rules, const std::string& account, std::string_view id) {
+  return !id.empty() && account != rules.account_otherwise &&
+         std::ranges::all_of(rules.accounts, [&](const auto& rule) {
+           return rule.account != account || organisation_named_by(rule.guest) == id;
+         });
+}
+
+// A pattern stands in for the users that it matches: a rule of [accounts] that matches its text matches them too.
+bool RulePolicy::lets_organisations_share_account() const {
+  return rules_.cluster && std::ranges::any_of(*rules_.cluster, [&](const std::string& pattern) {
+           const auto at = pattern.find('@');
+           const auto account =
+               account_of({at == std::string::npos ? "*" : pattern.substr(at + 1)}, pattern.substr(0, at));
+           return may_match_organisations(pattern) &&
+                  !is_account_of_one_organisation(rules_, account, organisation_named_by(pattern));
+         });
+}
+
 // The cluster's network is more than `none` or `outbound` allow.
 GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user) const {
   const auto is_among = [&](const auto& guests) {
@@ -220,9 +249,12 @@ GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user)
   };
   const auto network = network_of(origin, user);
   const bool is_restricted = network == GuestNetwork::none || network == GuestNetwork::outbound;
-  return {.reachable = rules_.reachable,
-          .unfiltered = is_among(rules_.unfiltered),
-          .may_use_cluster = !is_restricted && (rules_.cluster ? is_among(*rules_.cluster) : !is_platform_user(user))};
+  return {
+      .reachable = rules_.reachable,
+      .unfiltered = is_among(rules_.unfiltered),
+      .may_use_cluster = !is_restricted && (rules_.cluster ? is_among(*rules_.cluster) : !is_platform_user(user)),
+      .may_use_cluster_apart = !is_restricted && (!rules_.cluster || is_among(*rules_.cluster)),
+      .has_own_account = is_account_of_one_organisation(rules_, account_of(origin, user), organisation_named_by(user))};
 }
 
 std::optional<GuestNetwork> RulePolicy::network_of(const SiteName& origin, std::string_view user) const {

@@ -21,6 +21,7 @@ class RulePolicy final : public Policy {
   std::optional<Reason> against_own_image(const JobRequest& request) const override;
   UserLimits limits_of(std::string_view user) const override;
   double weight_of(ShareKind kind, std::string_view name) const override;
+  bool lets_organisations_share_account() const override;
   std::string account_of(const SiteName& origin, std::string_view user) const override;
   bool may_reach(const SiteName& origin, std::string_view user) const override;
   bool rules_only_reach() const override;

@@ -72,6 +72,31 @@ JobPayload as_submitted(JobPayload payload) {
   return payload;
 }
 
+Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks) {
+  if (const auto* list = list_in(payload.inputs)) return read_list(*list, chunks);
+  Manifest state;
+  for (const auto& entry : payload.inputs.entries) {
+    if (is_below(payload.checkpoint.folder, entry.path)) state.entries.push_back(entry);
+  }
+  return state;
+}
+
+std::uint64_t bundle_bytes_of(const JobPayload& payload) {
+  auto bytes = payload.checkpoint.source.bytes;
+  for (const auto& entry : payload.inputs.entries) {
+    if (entry.path != list_entry && !is_below(payload.checkpoint.folder, entry.path)) bytes += entry.size_bytes;
+  }
+  return std::max<std::uint64_t>(bytes, 1);
+}
+
+std::optional<EncodedPayload> encode_for_award(const JobPayload& payload) {
+  constexpr std::size_t request_bytes_max = 64u << 10;
+  auto encoded = encode(payload);
+  if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
+    return std::nullopt;
+  return EncodedPayload(std::move(encoded));
+}
+
 JobPayload with_checkpoint(JobPayload payload, CheckpointInput state, const Manifest& files, const ManifestEntry& list,
                            const BundleLimits& limits) {
   payload = as_submitted(std::move(payload));

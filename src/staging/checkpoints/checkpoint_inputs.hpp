@@ -36,5 +36,11 @@ JobPayload with_checkpoint(JobPayload payload, CheckpointInput state, const Mani
                            const BundleLimits& limits);
 // Without any.
 JobPayload as_submitted(JobPayload payload);
+// The files of the state among the inputs. Empty without one.
+Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks);
+// For JobRequest::bundle_bytes. It counts the files of a state also if the inputs only name their list.
+std::uint64_t bundle_bytes_of(const JobPayload& payload);
+// Nothing if an award could not carry it.
+std::optional<EncodedPayload> encode_for_award(const JobPayload& payload);
 
 }  // namespace hansa::staging

@@ -24,7 +24,7 @@ Status list_outputs(ChunkStore& chunks, Manifest outputs, Collected& found) {
 }  // namespace
 
 Status add_to_outputs(const Context& context, const std::string& folder, const Manifest& state, Collected& found) {
-  Manifest others{.shared_chunks = found.manifest.shared_chunks};
+  Manifest others{.shared_chunks = found.manifest.shared_chunks, .changes = found.manifest.changes};
   Manifest part;
   for (const auto& entry : found.manifest.entries) {
     (is_below(folder, entry.path) ? part : others).entries.push_back(entry);

@@ -4,18 +4,13 @@
 #include <limits>
 
 #include "protocol/wire/codec.hpp"
-#include "protocol/wire/limits.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/checkpoints/checkpoint_outputs.hpp"
+#include "src/staging/results/earlier_runs.hpp"
+#include "src/staging/results/unmerged_runs.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
 namespace hansa::staging {
-namespace {
-
-// Room for what an award holds beside the payload.
-constexpr std::size_t payload_bytes_max = limits::control_frame_bytes_max - (64u << 10);
-
-}  // namespace
 
 void CheckpointPuller::give_up_replaced_by(const BringCheckpoint& command) {
   for (const auto& run : pulls_.runs_of(command.run.job)) {
@@ -35,19 +30,31 @@ void CheckpointPuller::start(const BringCheckpoint& command) {
 }
 
 void CheckpointPuller::drop(const JobId& job) {
-  for (const auto& run : pulls_.runs_of(job)) give_up(run);
-  context_.checkpoints.drop(checkpoint_arrival_holder(job));
-  context_.checkpoints.drop(checkpoint_copy_holder(job));
+  drop(DropCheckpoint{.run = {.job = job}});
 }
 
 void CheckpointPuller::drop(const DropCheckpoint& command) {
-  drop(command.run.job);
+  const auto& job = command.run.job;
   const auto payload = decode<JobPayload>(*command.payload);
-  if (!payload.ok() || payload->checkpoint.folder.empty()) return;
-  const auto holder = job_inputs_holder(command.run.job);
-  const auto inputs = as_submitted(*payload).inputs;
+  for (const auto& run : pulls_.runs_of(job)) give_up(run);
+  context_.checkpoints.drop(checkpoint_arrival_holder(job));
+  if (!command.keeps_copy) context_.checkpoints.drop(checkpoint_copy_holder(job));
+  if (!payload.ok()) return;
+  if (command.keeps_copy && !context_.outputs.get_encoded(discarded_holder(job))) keep_copy(command.run, *payload);
+  const auto holder = job_inputs_holder(job);
+  const auto inputs = submitted_payload(context_.outputs, job, *payload).inputs;
+  if (inputs == payload->inputs) return;
   if (inputs.empty()) return context_.bundles.drop(holder);
   (void)context_.bundles.put(holder, inputs);  // on a full disk the copy stays as long as the job
+}
+
+// A release that kept no copy has let its chunks go.
+void CheckpointPuller::keep_copy(const RunKey& run, const JobPayload& payload) const {
+  const auto state = state_in(payload, context_.chunks);
+  if (!state || state->empty() || !context_.chunks.missing(chunks_of(*state)).empty()) return;
+  const auto holder = checkpoint_copy_holder(run.job);
+  if (context_.checkpoints.has(holder) || context_.checkpoints.put(holder, *state, {.path = std::string(list_entry)}))
+    context_.count_checkpoint(holder, run, *state);
 }
 
 // --- What is missing ------------------------------------------------------------------------------------------------
@@ -121,17 +128,11 @@ Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const Checkpo
                                          .bytes = pull.manifest.size_bytes(),
                                          .written = pull.command.state.written},
                               .replaced = {}};
+  if (!pull.command.run_is_over) (void)drop_earlier_state(context_, pull.run, state.folder);  // else with the next copy
   auto limits = context_.options.input_limits;
   for (int attempt = 0; attempt < 2; ++attempt) {
     const auto next = with_checkpoint(*payload, state, pull.manifest, pull.list, limits);
-    auto encoded = encode(next);
-    if (encoded.size() <= payload_bytes_max) {
-      auto bytes = state.source.bytes;
-      for (const auto& entry : next.inputs.entries) {
-        if (entry.path != list_entry && !is_below(state.folder, entry.path)) bytes += entry.size_bytes;
-      }
-      return NextInputs{EncodedPayload(std::move(encoded)), std::max<std::uint64_t>(bytes, 1)};
-    }
+    if (auto encoded = encode_for_award(next)) return NextInputs{std::move(*encoded), bundle_bytes_of(next)};
     limits.entries_max = 0;  // then its list is named instead
   }
   return refusal(ReasonCode::checkpoint_no_room);

@@ -45,6 +45,7 @@ class CheckpointPuller final : public Puller<CheckpointPull> {
   void bring_home(const Op& op) override;
 
   Result<Missing> hold(CheckpointPull& pull) const;
+  void keep_copy(const RunKey& run, const JobPayload& payload) const;
   Result<NextInputs> next_inputs(const CheckpointPull& pull) const;
   void finish(const Op& op, const NextInputs& inputs);
   void fail(const Op& op, const Reason& problem);

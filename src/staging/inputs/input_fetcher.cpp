@@ -69,7 +69,8 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   if (!decoded.ok()) return decoded.error();
   auto& manifest = fetch.manifest;
   manifest = std::move(decoded->inputs);
-  fetch.is_folder_copy = decoded->changes_only || std::ranges::any_of(manifest.entries, is_of_mounts);
+  fetch.is_folder_copy =
+      decoded->changes_only || decoded->passed_through.hands_on || std::ranges::any_of(manifest.entries, is_of_mounts);
   if (const auto* list = list_in(manifest)) {  // of a checkpoint: it comes before what it names
     if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);

@@ -3,12 +3,12 @@
 #include "messages/run_files.hpp"
 #include "messages/transfers.hpp"
 #include "protocol/wire/codec.hpp"
-#include "protocol/wire/limits.hpp"
 #include "src/bundle/folder_changes.hpp"
 #include "src/bundle/mounts/mount_files.hpp"
 #include "src/bundle/mounts/unmerged_results.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/bundle/shared_chunks.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/clock.hpp"
 #include "src/staging/results/unmerged_runs.hpp"
 
@@ -119,7 +119,7 @@ Status read_copies(const Context& context, const ReadFolder& command, JobPayload
   if (home.is_remote) return add_earlier_results(context, command, payload.inputs, sink);
   const auto files = context.seams.users->read(home, context.options.input_limits, sink);
   if (!files) return files.error();
-  if (home.has_folder()) payload.inputs = {};
+  if (home.folder_travels()) payload.inputs = {};
   std::erase_if(payload.inputs.entries, is_of_mounts);
   append_entries(*files, payload.inputs);
   ask_for_changes(home, payload);
@@ -147,15 +147,13 @@ void SubmissionReader::start(const ReadFolder& command) {
 }
 
 Result<EncodedPayload> SubmissionReader::read(const ReadFolder& command, std::vector<ContentHash>& chunks) const {
-  constexpr std::size_t request_bytes_max = 64u << 10;
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload) return payload.error();
   if (auto copied = read_copies(context_, command, *payload); !copied) return copied.error();
   chunks = chunks_of(payload->inputs);
-  auto encoded = encode(*payload);
-  if (encoded.size() + request_bytes_max > limits::control_frame_bytes_max || !decode<JobPayload>(encoded))
-    return refusal(ReasonCode::folder_list_too_long);
-  return EncodedPayload(std::move(encoded));
+  auto encoded = encode_for_award(*payload);
+  if (!encoded) return refusal(ReasonCode::folder_list_too_long);
+  return std::move(*encoded);
 }
 
 }  // namespace hansa::staging

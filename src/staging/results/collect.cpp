@@ -147,6 +147,7 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   }
   std::erase_if(collected_.manifest.changes.deleted, [this](const std::string& path) { return is_of_dataset(path); });
   leave_out_surplus(tree.found);
+  if (wanted_.only_if_whole && !collected_.manifest.changes.left_out.empty()) return success();
   auto packed = pack_found(root->get(), std::move(tree), limits, sink_, true);
   if (!packed.ok()) return packed.error();
   collected_.manifest.shared_chunks = std::move(packed->manifest.shared_chunks);
@@ -229,8 +230,13 @@ void Collection::fit_list() {
 
 Result<Collected> Collection::finish() {
   auto& manifest = collected_.manifest;
+  if (wanted_.is_incomplete) {
+    manifest.changes.is_listed = true;
+    note_left_out(manifest.changes, "");
+  }
   // A manifest without entries is not sent.
-  if (manifest.empty() && (!manifest.changes.deleted.empty() || !wanted_.dataset_folders.empty()))
+  if (manifest.empty() &&
+      (!manifest.changes.deleted.empty() || !wanted_.dataset_folders.empty() || wanted_.is_incomplete))
     manifest.entries.push_back({.path = std::string(stdout_entry)});
   fit_list();
   for (const auto& one : leave_out_unsound(manifest, limits_, BundleUse::outputs)) miss(one.path, one.why.why());

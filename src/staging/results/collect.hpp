@@ -36,6 +36,8 @@ struct WantedOutputs {
   std::string sent_from{};              // their folder at home
   bool has_stream_files = false;        // the run made them where its user wants them
   bool with_home = false;               // also what it left in its temporary home
+  bool only_if_whole = false;           // no file is read if some would have to be left out
+  bool is_incomplete = false;           // the list says that the run changed other files too
   // Of an organisation: how many of so many bytes fit into its share, and what is said of the others.
   std::function<std::uint64_t(std::uint64_t bytes)> reserve{};
   Reason beyond_share{};

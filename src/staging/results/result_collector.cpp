@@ -4,12 +4,24 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/staging/checkpoints/checkpoint_outputs.hpp"
 #include "src/staging/results/folder_records.hpp"
+#include "src/staging/results/handed_on.hpp"
 #include "src/staging/store/holders.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 
 namespace hansa::staging {
+
+// Sockets, and links that lead out of the folder, count as missing only among the results. Mounts have absolute paths.
+static void forget_special_files(MissingResults& missing, const PathFilter& is_result) {
+  std::erase_if(missing.named, [&](const MissingResult& one) {
+    const auto code = one.why.coded->code;
+    return (code == ReasonCode::file_kind_refused || code == ReasonCode::link_leaves_folder) &&
+           !one.path.starts_with('/') && !is_result(one.path);
+  });
+  missing.count = missing.named.size();
+}
 
 ResultCollector::ResultCollector(const Context& context, CheckpointWatcher& watcher, Recollector& recollector)
     : context_(context),
@@ -56,7 +68,11 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   make_datasets(collection, wanted);
   if (command.has_workspace) wanted.dataset_folders.emplace_back(workspace_folder);
   StoreSink sink(context_.chunks, collection);
-  auto found = collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
+  const bool hands_on =
+      decoded.ok() && decoded->passed_through.hands_on && command.continued->hands_files_on() && !command.in_place;
+  auto found = hands_on
+                   ? collect_for_next_run(command, *decoded, wanted, sink)
+                   : collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
   found->missing.add_all(collection.datasets.missing);
   if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
@@ -68,6 +84,31 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   found->hash = {};
   found->bytes = 0;
   return found;
+}
+
+// All that the run has changed, or else only its named results (handed_on.hpp).
+Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& command, const JobPayload& payload,
+                                                        WantedOutputs wanted, ChunkSink& sink) const {
+  const auto& checkpoint = command.checkpoint;
+  const auto sent = without_folder(payload.inputs, std::string(list_entry));
+  wanted.unless_in = &sent;
+  wanted.layout = layout_of(context_.options, command.run);
+  if (!checkpoint.empty()) wanted.dataset_folders.push_back(checkpoint);
+  const auto collect_by = [&](const std::vector<std::string>& globs, bool only_if_whole) {
+    wanted.globs = globs;
+    wanted.only_if_whole = only_if_whole;
+    return collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
+  };
+  const auto named = named_results(*command.continued, payload);
+  auto found = collect_by({"*", ".*"}, true);
+  if (!found) return found;
+  if (found->manifest.changes.left_out.empty() &&
+      with_changes(payload, found->manifest, checkpoint, context_.options.input_limits)) {
+    forget_special_files(found->missing, selected_by(named));
+    return found;
+  }
+  wanted.is_incomplete = true;
+  return collect_by(named, false);
 }
 
 // A folder that becomes no volume comes home as any result does, as far as it can.

@@ -36,6 +36,8 @@ class ResultCollector {
 
   void try_to_collect(const Op& op);
   Result<Collected> collect(Collection& collection) const;
+  Result<Collected> collect_for_next_run(const CollectOutputs& command, const JobPayload& payload, WantedOutputs wanted,
+                                         ChunkSink& sink) const;
   void make_datasets(Collection& collection, WantedOutputs& wanted) const;
   Status hold(const Collection& collection, Collected& found) const;
   void collected(const Op& op, const Result<Collected>& result);

@@ -10,10 +10,12 @@
 #include "src/bundle/paths.hpp"
 #include "src/staging/results/deleted_files.hpp"
 #include "src/staging/results/folder_records.hpp"
+#include "src/staging/results/handed_on.hpp"
 #include "src/staging/results/log_lines.hpp"
 #include "src/staging/results/submission_folder.hpp"
 #include "src/staging/results/surplus.hpp"
 #include "src/staging/results/unmerged_runs.hpp"
+#include "src/staging/run_files/earlier_logs.hpp"
 #include "src/staging/store/sink_and_source.hpp"
 #include "src/staging/volumes/output_volumes.hpp"
 #include "src/staging/workspaces/workspace_saves.hpp"
@@ -31,7 +33,7 @@ MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
 
 // Of a folder or a mount, the results hold only what has changed.
 bool has_changed_files(const ResultPull& pull) {
-  const bool has_folder = pull.command.request->home->has_folder();
+  const bool has_folder = pull.command.request->home->has_folder() || (pull.hands_on() && pull.handed_on.is_whole);
   return std::ranges::any_of(pull.manifest.entries, [&](const ManifestEntry& entry) {
     return entry.size_bytes > 0 && (is_of_mounts(entry) || (has_folder && !is_reserved(entry.path)));
   });
@@ -59,7 +61,10 @@ ResultPuller::ResultPuller(const Context& context, Downloads& downloads, Recolle
 }
 
 void ResultPuller::start(const PullOutputs& command) {
-  if (command.outputs.is_zero()) return context_.seams.handler.on_event(OutputsHome{command.run, {}});
+  if (command.outputs.is_zero()) {
+    if (command.request->hands_files_on() && !command.ended_early) (void)keep_final_results(context_, command, {});
+    return context_.seams.handler.on_event(OutputsHome{command.run, {}});
+  }
   const auto op = pulls_.begin(command.run);
   if (op == nullptr) return;
   op->host = command.host;
@@ -82,8 +87,8 @@ void ResultPuller::drop(const JobId& job) {
 }
 
 void ResultPuller::drop_of_all_runs(const JobId& job) {
-  for (const auto& holder :
-       {deleted_holder(job), all_results_holder(job), first_inputs_holder(job), discarded_holder(job)})
+  for (const auto& holder : {deleted_holder(job), all_results_holder(job), first_inputs_holder(job),
+                             earlier_logs_holder(job), discarded_holder(job)})
     context_.outputs.drop(holder);
 }
 
@@ -99,6 +104,10 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (!encoded.ok()) return Missing{pull.outputs};
   auto manifest = decode<Manifest>(*encoded);
   if (!manifest.ok()) return manifest.error();
+  if (const auto& checkpoint = pull.command.request->checkpoint; !checkpoint.empty()) {
+    if (auto dropped = drop_earlier_state(context_, pull.run, checkpoint); !dropped) return dropped.error();
+  }
+  if (pull.hands_on()) narrow_to_fit(pull, *manifest);
   pull.missing = {};
   const auto left_out = leave_out_unsound(*manifest, leave_out_surplus(pull, *manifest), BundleUse::outputs);
   const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
@@ -112,6 +121,21 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (missing.empty() || !is_here(pull)) return missing;
   recollector_.recollect(pull.run);
   return context_.chunks.missing(missing);
+}
+
+// The checkpoint is the first to make room, since it is brought again under limits of its own.
+void ResultPuller::narrow_to_fit(ResultPull& pull, Manifest& changes) const {
+  const auto fits = [&](Manifest files) {
+    leave_out_surplus(pull, files);
+    return files.entries.size() == changes.entries.size();
+  };
+  const auto& request = *pull.command.request;
+  if (fits(changes)) return;
+  changes = without_folder(std::move(changes), request.checkpoint);
+  if (fits(changes)) return;
+  const auto named = named_results(request, {.outputs = wanted_by(pull.run.job).globs});
+  changes = files_where(std::move(changes), selected_by(named));
+  note_left_out(changes.changes, "");
 }
 
 // Returns the limits that the rest has to keep. What ran here was counted when it was collected.
@@ -150,9 +174,7 @@ WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
 void ResultPuller::bring_home(const Op& op) {
   const auto keep = [this, op] {
     leave_out_lost(*op);
-    if (op->command.request->home->is_remote) {
-      if (auto added = add_unmerged_run(context_, op->run, op->manifest); !added) return added;
-    }
+    if (auto added = add_to_earlier_runs(*op); !added) return added;
     const auto holder = file_name(op->run.job);
     if (const auto owner = context_.seams.directory.owner_of(op->run.job)) context_.outputs.set_owner(holder, *owner);
     context_.count_results(holder, op->run, op->manifest);
@@ -160,6 +182,18 @@ void ResultPuller::bring_home(const Op& op) {
   };
   pulls_.in_background(op, context_.file_workers(op->run), keep,
                        [this, op](const Status& status) { kept(op, status); });
+}
+
+Status ResultPuller::add_to_earlier_runs(ResultPull& pull) const {
+  const auto& command = pull.command;
+  if (auto kept = command.ended_early ? keep_logs(context_, pull.run, pull.manifest) : success(); !kept) return kept;
+  if (!command.request->hands_files_on())
+    return command.request->home->is_remote ? add_unmerged_run(context_, pull.run, pull.manifest) : success();
+  if (!command.ended_early) return keep_final_results(context_, command, pull.manifest);
+  auto handed_on = hand_on(context_, command, pull.manifest);
+  if (!handed_on) return handed_on.error();
+  pull.handed_on = std::move(*handed_on);
+  return success();
 }
 
 // What can't be had is named and left out, so that what is listed can be read.
@@ -199,6 +233,7 @@ void ResultPuller::kept(const Op& op, const Status& status) {
                         [this, op] { write_to_folder(op); });
   }
   if (op->may_pass(status.error())) return pulls_.retry(op, [this, op] { bring_home(op); });
+  op->handed_on = {};  // its files were not synced
   miss_all(op->manifest, status.error(), wanted_by(op->run.job), op->missing);
   finish(op);
 }
@@ -213,7 +248,7 @@ bool ResultPuller::awaits_interrupted(const ResultPull& pull) {
 
 void ResultPuller::write_to_folder(const Op& op) {
   const auto& home = *op->command.request->home;
-  if (!home.merges_results() || home.is_remote) return finish(op);
+  if (!op->command.writes_back || !home.merges_results() || home.is_remote) return finish(op);
   if (awaits_interrupted(*op)) return pulls_.retry(op, [this, op] { write_to_folder(op); });
   const auto write = [this, op, &home]() -> Result<WrittenBack> {
     auto payload = decode<JobPayload>(*context_.seams.directory.payload_of(op->run.job).value_or(EncodedPayload()));
@@ -272,8 +307,15 @@ void ResultPuller::finish(const Op& op) {
   if (!op->datasets && !op->command.datasets.empty() && context_.seams.volumes != nullptr) return bring_datasets(op);
   pulls_.end(op);
   context_.bundles.drop(pull_holder(op->run));
+  const auto& handed_on = op->handed_on;
+  if (handed_on.lacks_results) {
+    op->missing.add({"*", ReasonCode::file_not_handed_on});
+  } else if (!handed_on.is_whole) {
+    op->remark.add({ReasonCode::folder_not_handed_on, {{"site", op->host.value}}});
+  }
   context_.seams.handler.on_event(OutputsHome{op->run, op->missing, op->remark, op->conflicts,
-                                              op->datasets.value_or(std::vector<Volume>()), has_changed_files(*op)});
+                                              op->datasets.value_or(std::vector<Volume>()), has_changed_files(*op),
+                                              handed_on.payload, handed_on.bundle_bytes});
 }
 
 }  // namespace hansa::staging

@@ -10,6 +10,7 @@
 #include <set>
 #include "hansa/ports/staging.hpp"
 #include "src/staging/results/collect.hpp"
+#include "src/staging/results/earlier_runs.hpp"
 #include "src/staging/results/recollect.hpp"
 #include "src/staging/transfer/puller.hpp"
 
@@ -21,6 +22,9 @@ struct ResultPull : Pull {
   std::uint64_t conflicts = 0;
   std::optional<std::vector<Volume>> datasets;  // once they were brought
   Reason remark;                                // on files that were put beside those of the submission folder
+  HandedOn handed_on;
+
+  bool hands_on() const { return command.ended_early && command.request->hands_files_on(); }
 };
 
 class ResultPuller final : public Puller<ResultPull> {
@@ -39,6 +43,8 @@ class ResultPuller final : public Puller<ResultPull> {
   void bring_home(const Op& op) override;
 
   BundleLimits leave_out_surplus(ResultPull& pull, Manifest& results) const;
+  void narrow_to_fit(ResultPull& pull, Manifest& changes) const;
+  Status add_to_earlier_runs(ResultPull& pull) const;
   WantedOutputs wanted_by(const JobId& job) const;
   void leave_out_lost(ResultPull& pull) const;
   bool take_earlier_outputs(ResultPull& pull) const;

@@ -6,6 +6,7 @@
 
 #include "src/bundle/inputs/appended_names.hpp"
 #include "src/bundle/stream_path.hpp"
+#include "src/staging/results/handed_on.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -61,6 +62,10 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   const auto& job = command.run.job;
   const auto& home = *command.request->home;
   const StreamFacts facts{job, command.request->name, command.request->user, command.host.value};
+  if (command.request->hands_files_on()) {  // its work folder is no copy of the user's
+    for (auto* files : {&payload.inputs, &results})
+      *files = files_where(std::move(*files), std::not_fn(is_of_work_folder));
+  }
   const bool appends = payload.passed_through.appends();
   WriteBack plan{.folder = home.folder,
                  .job = std::to_string(job.number) + (job.task == JobId::no_task ? "" : "_" + std::to_string(job.task)),

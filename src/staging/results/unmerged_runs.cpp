@@ -26,12 +26,16 @@ std::string discarded_holder(const JobId& job) {
   return "discarded-" + file_name(job);
 }
 
+Status keep_results(const Context& context, const std::string& holder, const RunKey& run, const Manifest& results) {
+  context.count_results(holder, run, results);
+  return keep_unmerged(context, holder, run.job, results);
+}
+
 Status add_unmerged_run(const Context& context, const RunKey& run, const Manifest& results) {
   const auto holder = all_results_holder(run.job);
   const auto earlier = context.outputs.get(holder);
   const auto all = earlier && *earlier != results ? results_of_both(*earlier, results) : results;
-  context.count_results(holder, run, all);
-  return keep_unmerged(context, holder, run.job, all);
+  return keep_results(context, holder, run, all);
 }
 
 Status keep_first_inputs(const Context& context, const JobId& job, const Manifest& inputs) {

@@ -14,6 +14,7 @@
 #include "src/bundle/manifest_check.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/staging/clock.hpp"
+#include "src/staging/run_files/earlier_logs.hpp"
 #include "src/staging/run_files/run_stream.hpp"
 #include "src/staging/store/holders.hpp"
 
@@ -69,14 +70,34 @@ void LogReader::read(const LogQuery& asked, const SiteName& host, LogAnswer answ
   query.bytes_max = std::clamp(query.bytes_max, 1u, options_.bytes_max);
   query.wait = std::clamp(query.wait, Duration{0}, options_.wait_max);
   const auto question = [this, query, host](Followers* followers, LogAnswer reply) {
-    const auto home = sources_.outputs.get(file_name(query.run.job));
-    if (home.ok()) return reply(read_stored(*home, query));
-    if (host.empty() || host == options_.self) return read_here(*followers, query, std::move(reply));
-    read_elsewhere(query, host, std::move(reply));
+    read_job(*followers, query, host, std::move(reply));
   };
   // Longer than a request to the host takes.
   adapter_.ask<LogPiece>({query.wait + 3 * options_.answer_slack, host_is_silent(options_.self)}, question,
                          std::move(answer));
+}
+
+void LogReader::read_job(Followers& followers, LogQuery query, const SiteName& host, LogAnswer answer) {
+  const EarlierLogs earlier(sources_.outputs, query.run.job);
+  const auto* stored = earlier.of_run(query.run.epoch, query.stream);
+  const auto reply = [offset = query.offset, answer = std::move(answer)](Result<LogPiece> piece) {
+    if (piece) piece->offset = offset;
+    answer(std::move(piece));
+  };
+  for (const auto* log : earlier.of_all_runs(query.stream)) {
+    if (!query.of_all_runs && log != stored) continue;
+    if (query.offset < log->size_bytes) return reply(read_entry(*log, query));
+    query.offset -= log->size_bytes;
+  }
+  if (query.is_over || (stored != nullptr && sources_.directory.has_ended(query.run.job)))
+    return reply(LogPiece{.complete = true});
+  if (stored != nullptr) {  // the job waits for its next run, and so does the reader
+    query.run.epoch = {};
+    return read_here(followers, query, reply);
+  }
+  if (const auto home = sources_.outputs.get(file_name(query.run.job))) return reply(read_stored(*home, query));
+  if (host.empty() || host == options_.self) return read_here(followers, query, reply);
+  read_elsewhere(query, host, reply);
 }
 
 void LogReader::on_get(const SiteName& from, const LogGet& get) {
@@ -150,12 +171,16 @@ Result<LogPiece> LogReader::read_stored(const Manifest& manifest, const LogQuery
   if (entry == manifest.entries.end() || query.offset >= entry->size_bytes) return piece;
   // Streams share no chunks. The host of one that does has not sent the chunk that the entry names.
   if (manifest.is_shared(*entry)) return corrupt(ReasonCode::host_list_damaged);
-  const auto chunk = sources_.chunks.read(entry->chunks.at(query.offset / chunk_bytes_max));
+  auto read = read_entry(*entry, query);
+  if (read) read->complete = query.offset + read->bytes.size() >= entry->size_bytes;
+  return read;
+}
+
+Result<LogPiece> LogReader::read_entry(const ManifestEntry& log, const LogQuery& query) {
+  const auto chunk = sources_.chunks.read(log.chunks.at(query.offset / chunk_bytes_max));
   if (!chunk.ok()) return chunk.error();
   const auto begin = std::min<std::uint64_t>(query.offset % chunk_bytes_max, chunk->size());
-  piece.bytes = chunk->substr(begin, query.bytes_max);
-  piece.complete = query.offset + piece.bytes.size() >= entry->size_bytes;
-  return piece;
+  return LogPiece{.offset = query.offset, .bytes = chunk->substr(begin, query.bytes_max)};
 }
 
 // All answers of a host share its link. So a party has only a few large pieces on their way, and its other readers get

@@ -23,6 +23,8 @@ struct LogQuery {
   std::uint64_t offset = 0;
   std::uint32_t bytes_max = 256u << 10;
   Duration wait{0};
+  bool of_all_runs = false;  // the logs of the job's earlier runs come first
+  bool is_over = false;      // the job has ended, and no host has a log of it that is still to come home
 };
 using LogAnswer = std::function<void(Result<LogPiece>)>;
 
@@ -57,6 +59,7 @@ class LogReader {
   struct Followers;
 
   // All in the adapter's actor.
+  void read_job(Followers& followers, LogQuery query, const SiteName& host, LogAnswer answer);
   void read_here(Followers& followers, const LogQuery& query, LogAnswer answer);
   void read_elsewhere(const LogQuery& query, const SiteName& host, LogAnswer answer);
   void ask(const LogQuery& query, const SiteName& host, LogAnswer answer);
@@ -64,6 +67,7 @@ class LogReader {
   Result<std::optional<LogPiece>> look(const LogQuery& query);
   Result<std::optional<LogPiece>> try_read(const LogQuery& query);
   Result<std::optional<LogPiece>> read_file_stream(int file, const LogQuery& query, bool ended);
+  Result<LogPiece> read_entry(const ManifestEntry& log, const LogQuery& query);
   Result<LogPiece> read_stored(const Manifest& manifest, const LogQuery& query);
 
   const LogOptions options_;

@@ -1,5 +1,7 @@
 #include "src/streams/frames/frames.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <charconv>
 
 #include "messages/streams.hpp"
@@ -59,6 +61,21 @@ std::optional<TerminalSize> TerminalSize::from_text(std::string_view text) {
   return size;
 }
 
+std::string StreamOffsets::to_text() const {
+  std::string text;
+  for (const auto offset : {input, output}) append_number(text, offset, 8);
+  return text;
+}
+
+std::optional<StreamOffsets> StreamOffsets::from_text(std::string_view text) {
+  if (text.size() < 16) return std::nullopt;
+  return StreamOffsets{number_in(text.substr(0, 8)), number_in(text.substr(8, 8))};
+}
+
+static bool is_lasting_name(std::string_view name) {
+  return name.size() <= 32 && std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) != 0; });
+}
+
 std::string StreamRequest::to_text() const {
   std::string text;
   const auto add = [&](const char* name, const std::string& value) { text += name + value + '\0'; };
@@ -69,6 +86,8 @@ std::string StreamRequest::to_text() const {
   if (terminal) add("terminal=", terminal->to_text());
   if (for_sshd) add("sshd=", "1");
   if (only_looks) add("look=", "1");
+  if (!lasting_name.empty()) add("lasting=", lasting_name);
+  if (resumes_at) add("resume=", std::to_string(*resumes_at));
   return text;
 }
 
@@ -88,6 +107,10 @@ std::optional<StreamRequest> StreamRequest::from_text(std::string_view text) {
     if (name == "terminal") request.terminal = TerminalSize::from_text(value);
     if (name == "sshd") request.for_sshd = true;
     if (name == "look") request.only_looks = true;
+    if (name == "lasting") request.lasting_name = value;
+    if (name == "resume" && std::from_chars(value.begin(), value.end(), request.resumes_at.emplace()).ec != std::errc())
+      return std::nullopt;
+    if (name == "lasting" && !is_lasting_name(value)) return std::nullopt;
     if (name == "port" && !is_port_name(value) && !is_port_number(value)) return std::nullopt;
     if (name == "terminal" && !request.terminal) return std::nullopt;
   }
@@ -95,6 +118,7 @@ std::optional<StreamRequest> StreamRequest::from_text(std::string_view text) {
 }
 
 std::string StreamRequest::purpose() const {
+  if (port.empty() && resumes_at) return "resumed command";
   return !port.empty() ? "port " + port : for_sshd ? "ssh" : terminal ? "terminal" : "command";
 }
 

@@ -4,6 +4,7 @@
 // On a socket a frame is its kind, the size of its payload in 4 bytes with the highest first, and the payload.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,7 +18,7 @@ namespace hansa::streams {
 // Numbers are sent: append only. A reader skips a kind that it does not know.
 enum class FrameKind : std::uint8_t {
   open = 1,    // the client's first: a StreamRequest
-  opened = 2,  // the exec's first
+  opened = 2,  // the exec's first; of a lasting stream, a StreamOffsets
   data = 3,
   error_data = 4,  // a command's standard error
   end = 5,         // no more data in this direction
@@ -32,10 +33,14 @@ inline constexpr std::size_t frame_head_bytes = 5;
 inline constexpr std::size_t payload_bytes_max = 128u << 10;
 inline constexpr std::size_t piece_bytes = 60u << 10;  // of data, read at once
 
+// How long a lasting stream waits for its client. Sites may need a minute to find each other after a break of two.
+inline constexpr std::chrono::minutes break_max{3};
+
 struct Frame {
   FrameKind kind = FrameKind::alive;
   std::string_view payload;
 
+  std::size_t size() const { return frame_head_bytes + payload.size(); }
   bool is_last() const { return kind == FrameKind::exit || kind == FrameKind::failed; }
 };
 
@@ -59,14 +64,25 @@ struct TerminalSize {
   bool operator==(const TerminalSize&) const = default;
 };
 
+// Where both directions of a lasting stream go on (sent_frames.hpp).
+struct StreamOffsets {
+  std::uint64_t input = 0;
+  std::uint64_t output = 0;
+
+  std::string to_text() const;
+  static std::optional<StreamOffsets> from_text(std::string_view text);
+};
+
 struct StreamRequest {
-  std::string port = {};                      // a number, or a name of --port; empty: a command
-  std::vector<std::string> command = {};      // a program and its arguments; or else
-  std::string line = {};                      // for the job's shell; without both, that shell reads the input
-  std::vector<std::string> variables = {};    // "NAME=value", beside the job's
-  std::optional<TerminalSize> terminal = {};  // nothing: pipes
-  bool for_sshd = false;                      // needs an account that may log in
-  bool only_looks = false;                    // whether the job listens on the port
+  std::string port = {};                         // a number, or a name of --port; empty: a command
+  std::vector<std::string> command = {};         // a program and its arguments; or else
+  std::string line = {};                         // for the job's shell; without both, that shell reads the input
+  std::vector<std::string> variables = {};       // "NAME=value", beside the job's
+  std::optional<TerminalSize> terminal = {};     // nothing: pipes
+  bool for_sshd = false;                         // needs an account that may log in
+  bool only_looks = false;                       // whether the job listens on the port
+  std::string lasting_name = {};                 // of a command that outlives a break: up to 32 letters and digits
+  std::optional<std::uint64_t> resumes_at = {};  // attaches to that command, and starts none
 
   // Words "NAME=value", each ended by a NUL.
   std::string to_text() const;

@@ -11,8 +11,9 @@ import type { OriginalJob } from "./original";
 // The `key` guards a double click. The original goes last, so that a refusal leaves it in its queue.
 export async function submitJob(path: string, body: unknown, key: string, original: OriginalJob): Promise<void> {
   const answer = await post<Submitted>(path, body, { "Idempotency-Key": key }, fetchingMs);
-  const { id, budget_warnings = [], deadline_warnings = [] } = answer;
-  const warnings = [...budget_warnings, ...deadline_warnings].map(({ code, values }) => sentence(code, values));
+  const { id, budget_warnings = [], deadline_warnings = [], host_warnings = [] } = answer;
+  const reasons = [...budget_warnings, ...deadline_warnings, ...host_warnings];
+  const warnings = reasons.map(({ code, values }) => sentence(code, values));
   const remarks = [...warnings, await original.settle()].filter(Boolean);
   if (remarks.length > 0) tell(remarks.join(t("clauseMark")));
   location.hash = `#/jobs/${id}`;

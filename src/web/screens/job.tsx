@@ -134,13 +134,20 @@ function Placement({ job, note }: Why) {
   );
 }
 
+// A job that may run again has no time of start while it waits, but may have the log and files of an earlier run.
+function mayHaveRun(job: Job): boolean {
+  return job.epoch > 0 && job.request.requeue;
+}
+
 // Only its origin knows the bids for a job.
 async function readJob(id: string): Promise<Why & Outputs> {
   const job = await get<Job>(`jobs/${id}`);
   const why = job.origin === state.me!.site ? await get<Why>(`jobs/${id}/why`) : { job, note: null };
   const hasResults = why.job.outputs_home && !job.array_counts && isMine(job);
+  const hasLatest = !why.job.outcome && mayHaveRun(job) && isMine(job);
   return {
     ...why,
+    ...(hasLatest && (await get<Outputs>(`jobs/${id}/outputs?latest=1`).catch(() => ({})))),
     ...(hasResults && (await get<Outputs>(`jobs/${id}/outputs`).catch((error: Error) => ({ whyNone: error.message })))),
   };
 }
@@ -162,7 +169,7 @@ export function JobScreen({ id }: { id: string }) {
             <div class="columns wide-narrow">
               <Log
                 id={job.id}
-                run={job.started ? job.epoch : null}
+                run={job.started || mayHaveRun(job) ? job.epoch : null}
                 hasEnded={Boolean(job.outcome)}
                 usualStream={job.state !== "COMPLETED" && hasErrors ? "stderr" : "stdout"}
               />

@@ -50,7 +50,7 @@ export function Log(props: { id: string; run: number | null; hasEnded: boolean; 
   const stream = chosen || props.usualStream;
   const [part, setPart] = useState("");
   const [isSaving, setSaving] = useState(false);
-  const path = `jobs/${id}/logs?stream=${stream}`;
+  const path = `jobs/${id}/logs?stream=${stream}&all_runs=1`;
   const tail = useTask<Tail>(run === null ? null : `${path} ${run}`, (signal, show) => follow(path, signal, show));
   const matches = useTask<Matches>(part ? `${path} ${run} ${hasEnded} ${part}` : null, async (signal, show) => {
     await pause(300);

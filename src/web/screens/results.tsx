@@ -11,8 +11,9 @@ import { moment, sentence, t } from "../text";
 import type { Entry, Job, Schemas } from "../types";
 
 export function DownloadAll({ job }: { job: Job }) {
+  const route = `jobs/${job.id}/download${job.outcome || job.array_counts ? "" : "?latest=1"}`;
   return (
-    <button onClick={() => download(`jobs/${job.id}/download`, `${job.id}.tar`).catch(report)}>
+    <button onClick={() => download(route, `${job.id}.tar`).catch(report)}>
       <Icon of="download" /> {t("downloadAll")}
     </button>
   );
@@ -82,11 +83,13 @@ function HostFiles({ job }: { job: Job }) {
 export function Results({ job, entries, whyNone }: Outputs & { job: Job }) {
   const [asksHost, askHost] = useState(false);
   const files = entries?.filter(isShown).map((each) => resultFile(job.id, each.path, each.size_bytes ?? 0)) ?? [];
+  const whyEmpty = entries && job.outcome ? "noResults" : "resultsLater";
   return (
     <Panel title="results" tools={files.length > 0 && <DownloadAll job={job} />}>
       {job.submission.folder && <p>{t("resultsIn", job.submission.folder)}</p>}
       <Losses job={job} />
-      {!!entries?.length && (
+      {!job.outcome && files.length > 0 && <p class="faint">{t("latestFiles")}</p>}
+      {job.outcome && !!entries?.length && (
         <>
           <KeptUntil job={job} />
           <div class="row">
@@ -104,7 +107,7 @@ export function Results({ job, entries, whyNone }: Outputs & { job: Job }) {
       {whyNone ? (
         <p class="faint">{whyNone}</p>
       ) : (
-        <Table heads={["file", "size"]} rows={files} cells={fileCells} empty={entries ? "noResults" : "resultsLater"} />
+        <Table heads={["file", "size"]} rows={files} cells={fileCells} empty={whyEmpty} />
       )}
       {job.started && (
         <details onToggle={(event) => askHost(event.currentTarget.open)}>

@@ -55,12 +55,11 @@ class Lending(PayingSites):
         script = "[ -e state/first ] && exec touch out/last; echo 1 | tee state/first out/first; echo saved; sleep 600"
         command = f"--parsable --sites away --reclaimable --checkpoint state --wrap 'mkdir -p out; {script}'"
         done = me.run(f"hansa submit --output state --output out {command}")
-        self.assertIn("so out comes home from the last run alone", done.stderr)
         job = done.stdout.strip()
         self.await_log(job, "saved")
         self.owner_runs()
         me.shell(f"hansa wait {job} && hansa fetch {job}")
-        self.assertRegex(me.shell("find . -name first -o -name last | sort"), r"^\S*out/last\n\S*state/first$")
+        self.assertRegex(me.shell("find . -name first -o -name last | sort"), r"^\S*out/first\n\S*out/last\n\S*state/first$")
         self.assertNotIn("warning", me.run(f"hansa submit --test-only --output ./state/first {command}").stderr)
         self.assertIn("files do not come home", me.run(f"hansa-sbatch --test-only {command}").stderr)
 

@@ -80,6 +80,17 @@ class Versions(unittest.TestCase):
         self.fails(self.old, self.new)
         self.fails(self.new, self.old)
 
+    def test_a_job_that_may_continue_at_a_release_before_0_5_is_warned_and_keeps_its_named_results(self):
+        script = "[ -e state/a ] && exec cp out last; echo 1 | tee out >state/a; echo saved; sleep 600"
+        done = self.new.hansa("submit", "--parsable", "--sites", "old", "--checkpoint", "state", "--output", "out",
+                              "--output", "last", "--wrap", script)
+        self.assertEqual("older release (old)" in done.stderr, RELEASE < "0.5", done.stderr)
+        job = done.stdout.strip()
+        wait_until(lambda: "saved" in self.new.hansa("logs", job).stdout, "the first run has saved")
+        subprocess.run([f"{PROGRAMS}/hansa-scontrol", "requeue", job], check=True,
+                       env={"HANSA_SOCKET": f"{self.new.folder}/hansa.sock"})
+        must(self.new, "wait", job)
+
     def test_a_job_is_entered_only_where_its_host_knows_streams(self):
         job = self.new.submit("--sites", "old", "--wrap", self.federation.until_released("entered"))
         self.new.wait_for(job, "RUNNING")

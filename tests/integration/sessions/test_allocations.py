@@ -59,6 +59,37 @@ class Allocations(unittest.TestCase):
                             "until [ -s ~/id ]; do sleep 0.1; done; kill -9 $!; cat ~/id")
         self.sites.home.wait_for(job, "FAILED")
 
+    def test_a_client_that_is_killed_with_its_group_in_a_break_ends_its_allocation_afterwards(self):
+        job, client = self.me.shell("setsid srun -M away sh -c 'echo $SLURM_JOB_ID; exec sleep 600' >~/id 2>/dev/null & "
+                                    "until [ -s ~/id ]; do sleep 0.1; done; cat ~/id; echo $!").split()
+        self.sites.away.kill()
+        self.me.shell(f"kill -9 -{client}")
+        self.sites.away.start()
+        self.sites.home.wait_for(job, "FAILED")
+
+    def test_restarts_of_both_daemons_lose_and_repeat_neither_input_nor_output(self):
+        self.me.shell("touch ~/out; { until [ -e ~/enough ]; do seq $RANDOM; sleep 0.05; done | tee ~/in | "
+                      "srun -M away sh -c 'echo once >>starts; cat; exit 3' >~/out; echo $? >~/code; } >~/said 2>&1 &")
+        out, said = self.me.home / "out", self.me.home / "said"
+        wait_until(lambda: out.stat().st_size, "the program answers")
+        home, away = self.sites.home, self.sites.away
+        for count, (site, end) in enumerate(((home, home.stop), (away, away.stop), (home, home.kill), (away, away.kill)), 1):
+            end()
+            site.start()
+            wait_until(lambda count=count: said.read_text().count("no output was lost") >= count, "the client is back")
+        self.me.shell("touch ~/enough; until [ -s ~/code ]; do sleep 0.1; done; cmp ~/in ~/out")
+        self.assertEqual(self.me.shell("cat starts ~/code").split(), ["once", "3"])
+
+    def test_a_program_that_ends_in_a_break_still_gives_its_output_and_exit_code(self):
+        self.me.shell("cat >job.sh", input=f"echo begun; {self.sites.until_released('a')}; "
+                                           f"echo last; {self.sites.witnessed('b', 'exit 4')}")
+        self.me.shell("{ salloc -M away sh job.sh; echo exit $?; } >~/out 2>/dev/null & until [ -s ~/out ]; do sleep 0.1; done")
+        self.sites.home.stop()
+        self.sites.release("a")
+        wait_until(lambda: self.sites.starts_of("b"), "the program ends")
+        self.sites.home.start()
+        self.assertEqual(self.me.shell("until grep -q exit ~/out; do sleep 0.1; done; cat ~/out"), "begun\nlast\nexit 4")
+
     def test_a_wait_tells_its_reason_and_leaves_no_job_when_it_is_interrupted(self):
         self.me.run("salloc -M closed 2>~/said & until grep -q 'closed: .*operator' ~/said; do sleep 0.1; done; kill $!; wait")
         wait_until(lambda: self.me.shell("squeue -h") == "", "the job is cancelled")

@@ -52,7 +52,7 @@ class HostedCompany(PlatformSite):
         cls.host = cls.sites.sites["taihu"] = cls.make_host()
         cls.host.set("billing", 'currency = "CNY"')
         cls.host.set("limits", "checkpoint_every_s = 1")
-        Path(cls.host.folder, "policy.toml").write_text('[reach]\nusers = ["*"]\n[prices]\ncpu = 360\n[sandbox]\ncluster = ["*"]\n')
+        Path(cls.host.folder, "policy.toml").write_text('[reach]\nusers = ["*"]\n[prices]\ncpu = 360\n')
         cls.home.set("volumes", "workspace_save_s = 1")
         cls.home.know(cls.host)
         cls.host.know(cls.home)
@@ -237,6 +237,20 @@ class Stories(Entering, HostedCompany):
         must(self.host, "reclaim", "cpu", "--end")
         self.assertIn("9000", " ".join(self.output(job)))
 
+    def test_a_job_that_names_its_files_goes_on_with_its_whole_folder_at_the_same_path(self):
+        self.lend("10m")
+        job = self.submit("[ -e state/best ] || { mkdir tiles; echo first >tiles/1; echo $PWD/tiles/1 >state/best\n"
+                          "  trap exit TERM; echo training; while :; do sleep 0.1; done; }\n"
+                          "cp $(cat state/best) tiles/2; pwd",
+                          "--time 60 --reclaimable --checkpoint state --output-dataset tiles=tiles")
+        self.wait(job, lambda: "training" in self.log(job))
+        must(self.host, "reclaim", "cpu")
+        self.wait(job, lambda: "tiles/1" in self.me.run(f"hansa fetch --list {job}").stdout)
+        must(self.host, "reclaim", "cpu", "--end")
+        log = self.output(job)
+        self.assertEqual((log[0], log[-1]), ("training", "/hansa-job"))
+        self.assertEqual(self.me.shell("hansa dataset get tiles tiles >&2; cat tiles/*").split(), ["first", "first"])
+
     def test_a_cancel_cuts_a_notice_short(self):
         self.lend("10m")
         job = self.submit("trap 'echo heard' USR1; echo training; while :; do sleep 0.2; done",
@@ -262,6 +276,18 @@ class Stories(Entering, HostedCompany):
         self.host.start()
         self.assertLessEqual(int(self.output(job)[-1]), 1)
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
+
+    def test_srun_goes_on_through_a_restart_of_its_host(self):
+        self.me.shell(f"mkfifo ~/keys; {{ srun -M taihu -p cpu -t 9 --container-image {self.image} "
+                      "sh -c 'echo begun; read key; echo got $key' <>~/keys; echo exit $?; } >~/shown 2>&1 &")
+        shown = self.me.home / "shown"
+        wait_until(lambda: shown.exists() and re.search("begun|exit", shown.read_text()), "the program runs")
+        self.host.kill()
+        self.me.shell("echo more 1<>~/keys")
+        self.host.start()
+        wait_until(lambda: "exit" in shown.read_text(), "srun ends")
+        self.assertEqual(re.findall(r"begun|got \w+|exit \d+", shown.read_text()), ["begun", "got more", "exit 0"],
+                         shown.read_text())
 
     def test_the_hosts_operator_cancels_a_guest_which_keeps_its_results_and_pays_nothing(self):
         job = self.submit("echo half >model; echo begun; exec sleep 600", "--requeue")

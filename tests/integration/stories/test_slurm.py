@@ -1,13 +1,16 @@
 """The stories at a real Slurm."""
+import re
 import subprocess
 import unittest
+from pathlib import Path
 
 import rental_story
 import stories
 from cluster import TESTBED
 from images import needs_image_tools
+from paying_sites import must, set_policy
 from person import needs_root
-from sites import Site, at_site
+from sites import Site, at_site, wait_until
 
 
 @needs_root
@@ -22,11 +25,59 @@ class SlurmHost:
         subprocess.run([*at_site(cls.sites.folder, "taihu"), TESTBED / "up", slurm, "alpha"], check=True, stdout=subprocess.DEVNULL)
         host = Site(cls.sites.folder, "taihu", [], ["--backend", "slurm"])
         host.set("slurm", f'conf = "{slurm}/alpha/slurm.conf"\npoll_max_ms = 500')
+        host.set("slurm", 'organisation_accounts = ["games", "man"]')
         return host
 
 
 class AtSlurm(SlurmHost, stories.Stories):
     pass
+
+
+class CompaniesAtSlurm(SlurmHost, stories.HostedCompany):
+    def start(self, firm, script, *options):
+        done = firm.hansa("submit", "--parsable", "--sites", "taihu", "--pool", "cpu", "--time", "10m", "--export", "NONE",
+                          *options, "--wrap", script)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.addCleanup(firm.hansa, "cancel", done.stdout.strip())
+        return done.stdout.strip()
+
+    def funded(self, name):
+        firm = self.company(name)
+        must(self.home, "org", "top-up", "10000", "--org", name, "--reference", name)
+        return firm
+
+    def await_text(self, firm, verb, job, text):
+        return wait_until(lambda: re.search(text, firm.hansa(verb, job).stdout), f"{verb} {job} says {text}")
+
+    def test_each_company_has_an_account_to_itself_and_the_next_holder_finds_nothing_of_the_last(self):
+        second, third = self.funded("Second"), self.funded("Third")
+        self.me.shell("mkdir data; echo secret >data/rows; hansa dataset add data data")
+        keeping = self.start(self.firm, "echo secret | tee model; echo at $(id -un) $PWD $HANSA_DATASET_DATA; sleep 600",
+                             "--dataset", "data", "--nodes", "2")
+        account, folder, data = self.await_text(self.firm, "logs", keeping, r"at (\w+) (\S+) (\S+)\n").groups()
+        self.host.stop()
+        self.host.start()
+        look = f"cat {folder}/model {Path(folder).parent}/control/stdout {data}/rows; echo as $(srun id -un); sleep 600"
+        beside = self.await_text(second, "logs", self.start(second, look, "--nodes", "2"), r"as (\w+) \1\n")
+        waiting = self.start(third, look, "--nodes", "2")
+        self.await_text(third, "why", waiting, "other organisations have all")
+        self.firm.hansa("cancel", keeping)
+        after = self.await_text(third, "logs", waiting, rf"as {account} {account}\n")
+        self.assertNotEqual(beside[1], account)
+        for seen in (beside, after):
+            self.assertEqual(seen.string.count("Permission denied"), 3, seen.string)
+
+    def test_without_such_accounts_the_reason_names_the_setting_and_a_shared_account_costs_the_label(self):
+        self.host.stop()
+        self.host.drop_keys("organisation_accounts")
+        self.host.start()
+        job = self.start(self.firm, "true", "--nodes", "2")
+        self.await_text(self.firm, "why", job, "set slurm.organisation_accounts")
+        for guests, has_label in (("*@wujiang", False), ("ana@wujiang", True)):
+            set_policy(self.host, f'[sandbox]\ncluster = ["{guests}"]\n')
+            self.assertEqual("hansa:sandbox" in must(self.host, "sites", "--json").split('"wujiang"')[0], has_label)
+            self.assertEqual("read each other's files" in self.host.hansa("status").stdout, not has_label)
+        self.assertIsNone(self.job(job)["started"])
 
 
 class RentedAtSlurm(SlurmHost, rental_story.RentalStory):

@@ -129,6 +129,18 @@ TEST(PolicyFile, AllButOrganisationsMayUseTheClusterUnlessItSaysOtherwise) {
   EXPECT_TRUE(may("sandbox.cluster = ['org:*']", member));
 }
 
+TEST(PolicyFile, OrganisationsShareAnAccountOutsideTheSandboxUnlessEachThatMayLeaveItHasItsOwn) {
+  const auto share = [](const std::string& guests, const std::string& accounts = "") {
+    const auto text = "sandbox.cluster = ['" + guests + "']\n[accounts]\n" + accounts;
+    return make_policy(*parse_policy(text, "policy.toml"))->lets_organisations_share_account();
+  };
+  for (const char* guests : {"*", "*@hub", "o*", "org:*", "org:0123abcd:*"}) EXPECT_TRUE(share(guests)) << guests;
+  for (const char* guests : {"ana@hub", "student-*", "or"}) EXPECT_FALSE(share(guests)) << guests;
+  EXPECT_TRUE(share("org:*", "'org:*' = 'firms'"));
+  EXPECT_FALSE(share("org:0123abcd:*@hub", "'org:0123abcd:*' = 'acme'"));
+  EXPECT_TRUE(share("org:0123abcd:*", "'org:0123abcd:*' = 'acme'\n'org:4567abcd:*' = 'acme'"));
+}
+
 TEST(PolicyFile, NobodyIsMappedToRoot) {
   EXPECT_THAT(why("[accounts]\n'*' = 'root'\n"), HasSubstr("other than root"));
   const auto rules = parse_policy("[accounts]\notherwise = 'no-such-user-here'\n", "policy.toml");

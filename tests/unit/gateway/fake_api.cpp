@@ -382,9 +382,9 @@ Result<FakeApi::Job*> FakeApi::find(const JobName& name) {
   return &found->second;
 }
 
-void FakeApi::read_log(const Caller&, const JobName& name, bool stderr_stream, std::uint64_t offset, Duration wait,
+void FakeApi::read_log(const Caller&, const JobName& name, LogWish log, std::uint64_t offset, Duration wait,
                        std::function<void(Result<LogPiece>)> answer) {
-  later([this, name, stderr_stream, offset, wait, answer = std::move(answer)] {
+  later([this, name, stderr_stream = log.is_stderr, offset, wait, answer = std::move(answer)] {
     std::unique_lock lock(mutex_);
     if (auto job = find(name); !job) {
       lock.unlock();
@@ -400,7 +400,8 @@ void FakeApi::read_log(const Caller&, const JobName& name, bool stderr_stream, s
   });
 }
 
-void FakeApi::output_manifest(const Caller&, const JobName& name, std::function<void(Result<JobOutputs>)> answer) {
+void FakeApi::output_manifest(const Caller&, const JobName& name, OutputsWish,
+                              std::function<void(Result<JobOutputs>)> answer) {
   later([this, name, answer = std::move(answer)] {
     std::unique_lock lock(mutex_);
     auto job = find(name);

@@ -2,6 +2,7 @@
 
 #include "messages/streams.hpp"
 #include "src/streams/frames/port_names.hpp"
+#include "src/streams/frames/sent_frames.hpp"
 #include "src/streams/frames/websocket.hpp"
 #include "src/streams/relay/lane_message.hpp"
 
@@ -9,6 +10,30 @@ namespace hansa::streams {
 namespace {
 
 using namespace std::string_literals;
+
+TEST(SentFrames, AreSentAgainFromAnyFrameAndOnlyWholeOnesAreForgotten) {
+  SentFrames sent(100'000);
+  std::string all;
+  for (std::size_t size = 0; size < 1'000; ++size) {
+    const std::string payload(size, static_cast<char>(size));
+    sent.add({FrameKind::data, payload});
+    EXPECT_EQ(sent.since(all.size()), frame_of(FrameKind::data, payload));
+    all += frame_of(FrameKind::data, payload);
+  }
+  const auto kept = sent.since(0);
+  EXPECT_EQ(kept, all.substr(sent.first_offset()));
+  EXPECT_TRUE(kept.size() >= 100'000 && kept.size() < 200'000) << kept.size();
+  std::string_view rest = kept;
+  while (take_frame(rest)) continue;
+  EXPECT_EQ(rest, "");
+}
+
+TEST(LastingStream, HasANameThatLeadsNowhereElseAndAnOffsetThatIsANumber) {
+  const StreamRequest request{.lasting_name = "a1", .resumes_at = 7};
+  EXPECT_EQ(StreamRequest::from_text(request.to_text()), request);
+  for (const char* word : {"lasting=../a", "resume=", "resume=-1"})
+    EXPECT_FALSE(StreamRequest::from_text(word)) << word;
+}
 
 TEST(StreamBytes, StayAsTheyWereReleased) {
   EXPECT_EQ(frame_of(FrameKind::data, "hi"), "\3\0\0\0\2hi"s);

@@ -43,8 +43,8 @@ class MountChoice {
     const auto& folder = command_.request->home->folder;
     if (depends_on_path() && command_.origin != settings_.site && !(can_mount() && is_free(folder)))
       return refusal({ReasonCode::mount_refused, {{"path", folder}}});
-    if (takes_own_path()) {
-      place_.work_folder = folder;
+    if (takes_own_path() || takes_lasting_path()) {
+      place_.work_folder = takes_own_path() ? folder : handed_on_folder;
       bring({Bind::writable, spec_.work_folder, place_.work_folder});
     }
     if (auto added = add_users_mounts(); !added) return added;
@@ -88,6 +88,11 @@ class MountChoice {
     if (depends_on_path() || !home.mounts.empty()) return true;
     const auto is_covered = [&](const std::string& path) { return path_is_within(path, home.folder); };
     return (own_.has_private_view || has_mounts()) && std::ranges::none_of(own_.guest_folders, is_covered);
+  }
+
+  bool takes_lasting_path() const {
+    return payload_.passed_through.hands_on && spec_.submit_folder.empty() && can_mount() &&
+           is_free(handed_on_folder) && (own_.has_private_view || has_mounts());
   }
 
   std::string users_home() const { return users_home_of(command_, payload_); }

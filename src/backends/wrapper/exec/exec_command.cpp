@@ -127,7 +127,7 @@ void serve_command(ExecStream& stream, const streams::StreamRequest& request, st
   if (command == 0) become_command(request, theirs, variables);
   for (auto& each : theirs) each.reset();
   target.on_control = [&](streams::Frame frame) { control_command(frame, command, terminal); };
-  stream.send(streams::FrameKind::opened);
+  stream.say_opened();
   while (stream.move(target)) {
     const auto code = exit_code_of_command(command, target.wake);
     if (!code || (!terminal.valid() && (target.output.valid() || target.error.valid()))) continue;

@@ -45,6 +45,7 @@ pid_t fork_for_exec(int connection) {
   if (const char* step = enter_job(spec, leader, request->for_sshd)) stream.fail_at(step);
   const pid_t exec = ::fork();
   if (exec < 0) stream.fail_at("fork");
+  if (exec == 0 && request->port.empty()) stream.begin_or_resume(*request, spec.tmp_folder);
   if (exec == 0)
     request->port.empty() ? serve_command(stream, *request, std::move(variables))
                           : port.serve(stream, request->only_looks);

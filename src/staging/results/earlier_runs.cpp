@@ -1,0 +1,72 @@
+#include "src/staging/results/earlier_runs.hpp"
+
+#include "protocol/wire/codec.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
+#include "src/bundle/shared_chunks.hpp"
+#include "src/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/staging/results/handed_on.hpp"
+#include "src/staging/results/unmerged_runs.hpp"
+#include "src/staging/run_files/earlier_logs.hpp"
+
+namespace hansa::staging {
+namespace {
+
+Result<JobPayload> stored_payload(const Context& context, const JobId& job) {
+  return decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
+}
+
+}  // namespace
+
+Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, const Manifest& changes) {
+  if (auto added = add_unmerged_run(context, command.run, changes); !added) return added.error();
+  const auto payload = stored_payload(context, command.run.job);
+  if (!payload) return HandedOn{};  // the job has ended meanwhile
+  if (auto kept = keep_first_inputs(context, command.run.job, as_submitted(*payload).inputs); !kept)
+    return kept.error();
+  const auto apply = [&](const Manifest& files) {
+    return with_changes(*payload, files, command.request->checkpoint, context.options.input_limits);
+  };
+  auto next = changes.changes.left_out.empty() ? apply(changes) : std::nullopt;
+  const bool is_whole = next.has_value();
+  if (!next) next = apply(files_where(changes, selected_by(named_results(*command.request, *payload))));
+  if (!next) return HandedOn{.is_whole = false, .lacks_results = true};
+  return HandedOn{.payload = encode_for_award(*next), .bundle_bytes = bundle_bytes_of(*next), .is_whole = is_whole};
+}
+
+Status keep_final_results(const Context& context, const PullOutputs& command, const Manifest& of_last_run) {
+  const auto holder = all_results_holder(command.run.job);
+  const auto earlier = context.outputs.get(holder);
+  if (!earlier)
+    return command.request->home->is_remote ? add_unmerged_run(context, command.run, of_last_run) : success();
+  const auto payload = stored_payload(context, command.run.job);
+  return keep_results(context, holder, command.run,
+                      final_results(payload ? *payload : JobPayload{.outputs = {"*", ".*"}},
+                                    without_folder(*earlier, command.request->checkpoint), of_last_run));
+}
+
+Status drop_earlier_state(const Context& context, const RunKey& run, const std::string& checkpoint) {
+  const auto holder = all_results_holder(run.job);
+  const auto all = context.outputs.get(holder);
+  if (!all) return success();
+  const auto rest = without_folder(*all, checkpoint);
+  return rest == *all ? success() : keep_results(context, holder, run, rest);
+}
+
+Status keep_logs(const Context& context, const RunKey& run, const Manifest& results) {
+  EarlierLogs logs(context.outputs, run.job);
+  logs.add(run.epoch, results);
+  return keep_results(context, earlier_logs_holder(run.job), run, logs.manifest());
+}
+
+JobPayload submitted_payload(const ManifestBook& outputs, const JobId& job, JobPayload payload) {
+  payload = as_submitted(std::move(payload));
+  const auto first = outputs.get(first_inputs_holder(job));
+  // A job with a laptop's folder is submitted again with the folder as its runs have left it.
+  const auto& options = payload.passed_through;
+  if (!first || (options.has(merged_by_user_option) && !options.hands_on)) return payload;
+  payload.inputs = files_where(std::move(payload.inputs), std::not_fn(is_of_work_folder));
+  append_entries(files_where(*first, is_of_work_folder), payload.inputs);
+  return payload;
+}
+
+}  // namespace hansa::staging
