@@ -163,15 +163,15 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
   checkpoints_.erase(run.record.key);
   const bool makes_datasets =
       run.record.outcome->state == FinalState::completed && !run.record.request->datasets->outputs.empty();
-  out.staging.emplace_back(
-      CollectOutputs{.run = run.record.key,
-                     .payload = {},
-                     .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
-                     .in_place = run.record.origin == self_ && run.record.request->home->in_place,
-                     .origin = makes_datasets ? run.record.origin : SiteName(),
-                     .completed = makes_datasets ? run.record.request : Shared<JobRequest>(),
-                     .has_workspace = workspace_in(run.record.request->volumes) != nullptr,
-                     .continued = goes_on_elsewhere(run) ? run.record.request : Shared<JobRequest>()});
+  out.staging.emplace_back(CollectOutputs{
+      .run = run.record.key,
+      .payload = {},
+      .checkpoint = goes_on_elsewhere(run) ? run.record.request->checkpoint : "",
+      .in_place = run.record.origin == self_ && run.record.request->home->in_place,
+      .origin = makes_datasets ? run.record.origin : SiteName(),
+      .completed = makes_datasets ? run.record.request : Shared<JobRequest>(),
+      .has_workspace = workspace_in(run.record.request->volumes) != nullptr,
+      .continued = run.record.outcome->state != FinalState::completed ? run.record.request : Shared<JobRequest>()});
   arm(now, run);
   touch(run.record.key);
 }

@@ -443,7 +443,7 @@ JobRequest changed(JobRequest request, const JobChange& change);
 bool has_begun(const JobRecord& record);
 // Whether the job waits for what this run left at this host.
 bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host);
-// Whether the job ended after a run that another was to follow.
+// Whether the job ended with work left for another run, as any that hands its files on does unless it completes.
 bool ended_between_runs(const JobRecord& record);
 bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host);
 // The host whose files or checkpoint the job waits for; null when there is none.

@@ -107,7 +107,9 @@ void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
   if (arrival == arrivals_.end()) return;
   auto& job = *known;
   if (job.record.checkpoint->epoch != event.run.epoch) return;
-  arrival->second.bytes = event.bytes;
+  const auto& checkpoint = *job.record.checkpoint;
+  // The state may come among the run's other files.
+  arrival->second.bytes = job.record.earlier->awaited() ? std::min(event.bytes, checkpoint.state.bytes) : event.bytes;
   arrival->second.sign = now.instant;
   arm(now, job);
 }

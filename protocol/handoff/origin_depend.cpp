@@ -198,8 +198,8 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
   if (!job) return ReasonCode::none;
   if (job->record.held) return ReasonCode::held;
   if (const auto withheld = withheld_.find(id); withheld != withheld_.end()) return withheld->second;
-  if (job->record.earlier->awaited()) return ReasonCode::staging_out;
   if (job->record.checkpoint->awaited()) return ReasonCode::checkpoint;
+  if (job->record.earlier->awaited()) return ReasonCode::staging_out;
   if (begins_.contains(id)) return ReasonCode::begin_time;
   switch (dependency_state(*job)) {
     case DependencyState::waiting:

@@ -32,7 +32,7 @@ static MissingResults lost_for_next_run(const JobRequest& request, MissingResult
 
 bool ended_between_runs(const JobRecord& record) {
   const auto& outcome = *std::get<Ended>(record.state).outcome;
-  if (outcome.outputs.is_zero()) return outcome.state != FinalState::completed;
+  if (record.request->hands_files_on()) return outcome.state != FinalState::completed;
   return record.earlier->epoch == record.epoch || runs_again(outcome, *record.request) ||
          outcome.reason.coded->code == ReasonCode::requeued;
 }

@@ -271,12 +271,14 @@ Manifest StagingService::checkpoint_copy(const JobId& job) const {
 
 // A state that came with a run's files is at least as new as the copy. Each state lists the checkpoint folder itself.
 Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {
-  auto all = outputs_->get(all_results_holder(job));
+  auto all =
+      earlier_changes(*outputs_, job, decode<JobPayload>(*directory_.payload_of(job).value_or(EncodedPayload())));
   auto copy = checkpoint_copy(job);
   if (copy.empty()) return all;
   if (!all) return copy;
   const auto folder = std::ranges::min(copy.entries, {}, &ManifestEntry::path).path;
-  if (std::ranges::count(all->entries, folder, &ManifestEntry::path) == 0) append_entries(copy, *all);
+  const auto is_of_state = [&](const ManifestEntry& entry) { return is_below(folder, entry.path); };
+  if (std::ranges::none_of(all->entries, is_of_state)) append_entries(copy, *all);
   return all;
 }
 

@@ -54,7 +54,7 @@ export async function* piecesOf(path: string, signal: AbortSignal | null): Async
     const { bytes, complete } = await read(path, signal, offset);
     yield bytes;
     offset += bytes.byteLength;
-    if (complete || bytes.byteLength < tailBytes) return;
+    if (complete || bytes.byteLength === 0) return;
   }
 }
 

@@ -37,7 +37,7 @@ struct CollectOutputs {
   SiteName origin{};
   Shared<JobRequest> completed{};  // only of a run that completed and has output data sets
   bool has_workspace = false;
-  Shared<JobRequest> continued{};  // only if the job will run again
+  Shared<JobRequest> continued{};  // only if the run did not complete the job
 
   bool operator==(const CollectOutputs&) const = default;
 };
@@ -55,7 +55,7 @@ struct PullOutputs {
   std::vector<Volume> datasets{};  // by the word of the host
   bool saves_workspace = false;
   bool writes_back = true;   // false if the run worked in its user's own files
-  bool ended_early = false;  // another run was to follow
+  bool ended_early = false;  // the run left work for another
 
   bool operator==(const PullOutputs&) const = default;
 };

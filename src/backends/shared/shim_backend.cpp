@@ -201,12 +201,6 @@ void ShimBackend::drop_folder(const RunKey& run) {
   if (auto folder = folders_.set_aside(run)) sweeper_.sweep(std::move(*folder));
 }
 
-void ShimBackend::drop_work(const RunKey& run) {
-  for (const char* part : {"work", "home"}) {
-    if (auto folder = folders_.set_aside(run, part)) sweeper_.sweep(std::move(*folder));
-  }
-}
-
 void ShimBackend::watch_disk_of(const RunKey& run, const RunSpec& spec) {
   guest_room_.watch(run, spec);
   if (spec.limits.apply()) sweeper_.look_soon();

@@ -74,7 +74,6 @@ class ShimBackend : public Backend {
   HostClaim claim_for_host(const RunKey& run);
   Fd control_of(const RunKey& run) const { return open_folder(folders_.control_of(run)); }
   void drop_folder(const RunKey& run);
-  void drop_work(const RunKey& run);  // its control folder stays
   bool is_bounded(const StartRun& command) const {
     return abilities_.bounds_guests && command.is_guest_at(settings_.site);
   }

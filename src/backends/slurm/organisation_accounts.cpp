@@ -101,7 +101,6 @@ bool OrganisationAccounts::clear(const Slot& slot) const {
   for (const auto& run : site_.folders.all()) {
     if (user_of(run) != slot.account.uid) continue;
     if (::chmod(site_.folders.of(run).c_str(), 0700) != 0 && errno != ENOENT) return false;
-    site_.delete_files(run);
   }
   return std::ranges::all_of(slot.volumes,
                              [&](const auto& folder) { return close_volume_to(folder, slot.account.uid); });

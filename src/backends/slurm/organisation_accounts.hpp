@@ -2,7 +2,7 @@
 //
 // A job on several nodes has no sandbox, so only its account keeps it from other organisations' files. An organisation
 // keeps its account until another needs one, and at least while it has runs or results that are not home. Before the
-// account changes hands, its runs' files are deleted, and their logs and cached volumes are closed to it.
+// account changes hands, the folders and cached volumes of its runs are closed to it. The daemon can still read them.
 //
 // Each account has a record in the folder .accounts among the runs, so that the next daemon knows its holder.
 // Threading: one thread, of the daemon that is in charge of the runs.
@@ -30,7 +30,6 @@ class OrganisationAccounts {
   struct Site {
     RunFolders folders;
     std::function<FilesNeed(const RunKey&)> need;
-    std::function<void(const RunKey&)> delete_files;
   };
 
   OrganisationAccounts(const std::vector<Account>& accounts, Site site);

@@ -31,7 +31,7 @@ OrganisationAccounts::Site SlurmSupervisor::site_of_accounts() {
   const auto need = [this](const RunKey& run) {
     return runs_.contains(run) || !settings_.disk.need ? FilesNeed::run : settings_.disk.need(run);
   };
-  return {folders_, need, [this](const RunKey& run) { drop_work(run); }};
+  return {folders_, need};
 }
 
 void SlurmSupervisor::ask_about_idle_accounts() {

@@ -10,6 +10,7 @@
 
 #include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/wrapper/open_saves.hpp"
 #include "src/os/replace_file.hpp"
 
 namespace hansa {
@@ -39,6 +40,14 @@ bool would_die_of(pid_t pid, int signal) {
          !is_in_signal_set("\nSigBlk:", pid, signal);
 }
 
+bool would_cut_a_save(const std::vector<ProcessIdentity>& processes, const RunSpec& spec) {
+  const std::string folder(spec.variable("HANSA_CHECKPOINT"));
+  std::set<std::string> of_dying, of_surviving;
+  for (const auto& each : processes)
+    (would_die_of(each.pid, spec.notice_signal) ? of_dying : of_surviving).merge(open_saves_of(each.pid, folder));
+  return !std::ranges::includes(of_surviving, of_dying);
+}
+
 // Slurm's srun answers TERM by killing its tasks, and passes other signals on a second time.
 void signal_unless_srun(const ProcessHandle& process, pid_t pid, int signal) {
   if (!process.valid() || is_srun(pid)) return;
@@ -66,6 +75,7 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
                        [&](const auto& each) { return has_handler(each.pid, signal); });
   was_fatal_ = std::ranges::all_of(
       processes_, [&](const auto& each) { return !spec.warns_script && would_die_of(each.pid, signal); });
+  has_cut_a_save_ = !spec.warns_script && would_cut_a_save(processes_, spec);
   // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
     signal_unless_srun(ProcessHandle(leader), leader, signal);

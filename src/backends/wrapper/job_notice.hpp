@@ -21,10 +21,13 @@ class JobNotice {
   bool has_savers() const;
   // Whether the signal ended all of them, wherever they were in their work.
   bool was_fatal() const { return was_fatal_; }
+  // Whether it ended the only writer of a file in the checkpoint folder, as it can beside a script that traps it.
+  bool has_cut_a_save() const { return has_cut_a_save_; }
 
  private:
   std::vector<ProcessIdentity> processes_, savers_;
   bool was_fatal_ = false;
+  bool has_cut_a_save_ = false;
 };
 
 }  // namespace hansa

@@ -268,8 +268,9 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     if (now >= next_deadline()) on_time(now, status);
   }
   // A stop does not count, because many jobs ask for their own requeue as soon as they have saved.
-  const bool died_of_signal = notice_ ? leader_died_of(spec_.notice_signal) && notice_->was_fatal()
-                                      : leader_died_of(SIGTERM) && status.ending != RunEnding::stopped;
+  const bool died_of_signal =
+      notice_ ? notice_->has_cut_a_save() || (leader_died_of(spec_.notice_signal) && notice_->was_fatal())
+              : leader_died_of(SIGTERM) && status.ending != RunEnding::stopped;
   if (died_of_signal && status.killed_ms == 0) status.killed_ms = notice_ ? status.noticed_ms : wall_ms();
   execs_.job_ended();
   // A batch system, or systemd at the end of the machine's run, signals the job and its wrapper one after the other:

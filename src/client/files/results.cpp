@@ -99,7 +99,10 @@ std::vector<std::string> unmatched(const Manifest& manifest, const std::vector<s
 }
 
 Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
-  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs?latest=1"});
+  const auto target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs";
+  auto reply = daemon.ask({.target = target});
+  const bool is_latest = !reply && reply.error().kind == ErrorKind::refused && number_of(job, "epoch") > 0;
+  if (is_latest) reply = daemon.ask({.target = target + "?latest=1"});
   if (!reply) return reply.error();
   const auto json = nlohmann::json::parse(reply->body, nullptr, false);
   if (wish.deleted && !json.contains("deleted"))
@@ -108,7 +111,7 @@ Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, c
   if (!manifest) return manifest.error();
   name_streams(*manifest, {text_of(json, "stdout_path"), text_of(json, "stderr_path")}, job, wish.folder);
   if (auto kept = keep_only(*manifest, wish.only); !kept) return kept.error();
-  ResultFiles files;
+  ResultFiles files{.is_latest = is_latest};
   files.manifest = std::move(*manifest);
   return files;
 }

@@ -31,6 +31,7 @@ struct ResultFiles {
   bool at_host = false;  // else home
   std::map<std::string, std::string> host_paths;  // at the host: of those that have another path there
   std::vector<std::string> remarks;               // what is not listed, and why
+  bool is_latest = false;                         // the job has not ended, and its earlier runs left these
 };
 
 struct Fetched {

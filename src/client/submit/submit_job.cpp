@@ -52,6 +52,17 @@ void tell_what_stays(const SubmitForm& form) {
   if (names.size() > 1) remark(tr("the variables {} do not travel with the job: they are not UTF-8", list));
 }
 
+void tell_if_site_hands_nothing_on(Daemon& daemon, const SubmitForm& form) {
+  if (!form.least_notice_s || (form.in_folder && !form.names_files())) return;
+  const auto told = daemon.ask({.target = "/v1/version"});
+  const auto version = told ? text_of(nlohmann::json::parse(told->body, nullptr, false), "version") : "";
+  if (version == "0.4.0")
+    remark(
+        tr("warning: at this site's release ({}), a reclaimed run keeps only the folder of --checkpoint: write results "
+           "that must add up into it",
+           version));
+}
+
 void tell_if_no_result_is_named(const SubmitForm& form) {
   if (!form.least_notice_s || form.checkpoint.empty()) return;
   if (form.outputs.empty() && form.manner.numbers)
@@ -219,6 +230,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   tell_if_no_result_is_named(form);
   SubmitMounts mounts(context.daemon, form);
   if (auto asked = mounts.ask_site(); !asked) return asked.error();
+  tell_if_site_hands_nothing_on(context.daemon, form);
   const SubmitFolder folder(form);
   auto bundle = pack_with_consent(context, *project, work, form, folder);
   if (!bundle) return bundle.error();

@@ -64,6 +64,9 @@ Status fetch_into(Daemon& daemon, const nlohmann::json& job, const Wish& wish, c
     fetched->remarks.push_back(
         tr("warning: a shell, an editor or git may run these files by itself, so read them first: {}",
            some_paths(running)));
+  if (files->is_latest && !wish.takes_part() && task.empty())
+    fetched->left_out.push_back(
+        tr("{} has not ended: these are the files that its earlier runs left", text_of(job, "id")));
   total.add(task, *files, *fetched);
   return success();
 }
@@ -83,6 +86,8 @@ Status for_each_task(const Tasks& tasks, const Wish& wish, LeftTasks& left, Take
     const auto host = text_of(task, "host");
     if (!flag_of(task, "outputs_home") && !wish.takes_part()) {
       left.add(id, why_not_yet(task));
+      // Its earlier runs may have left files.
+      if (flag_of(object_of(task, "request"), "requeue") && number_of(task, "epoch") > 0) (void)take(number, task);
       continue;
     }
     if (wish.reads_host(task) && away.contains(host)) {
@@ -128,8 +133,6 @@ Outcome fetch_job(Daemon& daemon, const nlohmann::json& job, const Wish& wish) {
   MissingReport missing;
   if (!wish.takes_part()) missing.add(job);
   missing.say();
-  if (!wish.takes_part() && object_of(job, "outcome").empty())
-    return refusal(tr("{} has not ended: these are the files that its earlier runs left", text_of(job, "id")));
   const bool selects_nothing = !wish.files.only.empty() && total.files == 0;
   return total.left_out.empty() && !selects_nothing ? missing.exit_code() : 1;
 }

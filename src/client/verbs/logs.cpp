@@ -54,13 +54,21 @@ void say_if_missing(const nlohmann::json& job) {
   missing.say();
 }
 
+// The runs of a reclaimable job belong together, and a job between two runs has only the logs of earlier ones.
+bool usually_shows_all_runs(Daemon& daemon, const std::string& name) {
+  const auto job = read_json(daemon, "/v1/jobs/" + escape(name));
+  return job && (object_of(*job, "request").contains("reclaimable") ||
+                 (number_of(*job, "epoch") > 0 && job->value("started", nlohmann::json()).is_null()));
+}
+
 }  // namespace
 
 Outcome run_logs(Context& context, const Args& args) {
   if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
+  const bool all_runs = args.has("all-runs") || usually_shows_all_runs(context.daemon, args.words.front());
   const auto log = "/v1/jobs/" + escape(args.words.front()) +
-                   "/logs?all_runs=1&stream=" + (args.has("stderr") ? "stderr" : "stdout");
+                   "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout") + (all_runs ? "&all_runs=1" : "");
   const bool follow = args.has("follow");
   std::uint64_t offset = 0;
   bool has_ended = false;
@@ -69,7 +77,7 @@ Outcome run_logs(Context& context, const Args& args) {
     if (!piece) return piece.error();
     offset = piece->next;
     if (!piece->empty || (!piece->complete && follow)) continue;
-    if (offset > 0 && (!follow || piece->is_unwanted)) return 0;
+    if (offset > 0 && (!follow || !all_runs || piece->is_unwanted)) return 0;
     const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front())});
     if (!reply) return reply.error();
     const auto job = parse_answer(reply->body);

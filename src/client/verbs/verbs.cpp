@@ -83,6 +83,7 @@ const Option drain_options[] = {
 };
 const Option logs_options[] = {
     {"follow", 'f', "", N_("keep printing until the job has ended")},
+    {"all-runs", 0, "", N_("begin with the logs of earlier runs, as for a reclaimable job")},
     {"stderr", 'e', "", N_("print standard error instead of standard output")},
     help_option,
 };

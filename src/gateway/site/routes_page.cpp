@@ -52,10 +52,10 @@ void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&,
   const auto language = request.parameter("language").value_or("en");
   if (language != "en" && language != "zh")
     return respond(bad_parameter("language", {ReasonCode::must_be_one_of, {{"words", "en, zh"}}}));
-  json sentences;
+  nlohmann::ordered_json::object_t sentences;  // by area, since similar sentences compress better side by side
   for (const auto& entry : all_messages())
-    sentences[std::string(entry.word)] = language == "zh" ? entry.chinese : entry.english;
-  respond({.body = sentences.dump(), .is_constant = true});
+    sentences.emplace_back(std::string(entry.word), language == "zh" ? entry.chinese : entry.english);
+  respond({.body = nlohmann::ordered_json(sentences).dump(), .is_constant = true});
 }
 
 void read_script(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {

@@ -44,10 +44,10 @@ class Job:
             if time.monotonic() >= deadline:
                 raise TimeoutError(f"{self.id} is still {status.state} after {timeout} s")
 
-    def log(self, *, stderr: bool = False) -> str:
-        """What it has printed so far, in all its runs."""
+    def log(self, *, stderr: bool = False, all_runs: bool = False) -> str:
+        """What it has printed so far. With `all_runs`, the logs of its earlier runs come first."""
         text = bytearray()
-        while piece := self._read_log(stderr, len(text), wait_s=0, all_runs=1):
+        while piece := self._read_log(stderr, len(text), wait_s=0, all_runs=int(all_runs)):
             text += piece
         if not text:
             self._status_of_one_job()

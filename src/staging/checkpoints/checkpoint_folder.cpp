@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <limits>
 
+#include "hansa/types/mount_path.hpp"
 #include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/inputs/link_rewrite.hpp"
@@ -114,7 +115,8 @@ bool CheckpointFolder::only_logs_grew(const Listing& before, const Listing& afte
 Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink) {
   auto& [folder, mode, tree, listing] = found;
   if (!tree.refused.empty()) return why_not_whole(tree.refused.front());
-  make_own_links_relative(work_folder_in_job(run_folder) + "/" + name_, tree.found);
+  for (const auto& seen_at : {work_folder_in_job(run_folder), std::string(handed_on_folder)})
+    make_own_links_relative(seen_at + "/" + name_, tree.found);
   const auto bytes = size_of(tree.found);
   auto files = take_unchanged(listing, tree);
   if (auto room = make_room_(bytes, size_of(tree.found)); !room.ok()) return room.error();

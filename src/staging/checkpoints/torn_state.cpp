@@ -25,10 +25,12 @@ const ManifestEntry* find_torn_file(const Manifest& left, const Manifest& whole,
   for (const auto& entry : left.entries) {
     if (entry.kind != EntryKind::file || is_named_as_log(entry.path)) continue;
     const auto* same = earlier[entry.path];
-    if (entry.modified_ns.value_or(0) / 1'000'000 <= rested_ms || (same != nullptr && same->chunks == entry.chunks))
-      continue;
+    if (same != nullptr && same->chunks == entry.chunks) continue;
     const auto bytes_before = same != nullptr ? same->size_bytes : least_bytes[without_digits(entry.path)];
-    if (killed.has_recent_copy || entry.size_bytes < bytes_before - bytes_before / 10) return &entry;
+    const bool has_shrunk = entry.size_bytes < bytes_before - bytes_before / 10;
+    const bool is_fresh = entry.modified_ns.value_or(0) / 1'000'000 > rested_ms;
+    // A save can also stall, for example while it gathers weights from other nodes.
+    if (killed.has_recent_copy ? is_fresh || has_shrunk : is_fresh && has_shrunk) return &entry;
   }
   return nullptr;
 }

@@ -11,18 +11,32 @@
 namespace hansa::staging {
 namespace {
 
+// Among the options of a payload whose inputs have the changes of a run.
+constexpr const char* handed_on_option = "handed-on";
+
 Result<JobPayload> stored_payload(const Context& context, const JobId& job) {
   return decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
 }
 
 }  // namespace
 
+// A backup has the inputs, but not the book of outputs. After a restore, every input therefore counts as changed.
+Result<Manifest> earlier_changes(const ManifestBook& outputs, const JobId& job, const Result<JobPayload>& payload) {
+  auto all = outputs.get(all_results_holder(job));
+  if (all || !payload || !payload->passed_through.has(handed_on_option)) return all;
+  return without_folder(files_where(payload->inputs, is_of_work_folder), payload->checkpoint.folder);
+}
+
 Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, const Manifest& changes) {
-  if (auto added = add_unmerged_run(context, command.run, changes); !added) return added.error();
-  const auto payload = stored_payload(context, command.run.job);
-  if (!payload) return HandedOn{};  // the job has ended meanwhile
+  auto payload = stored_payload(context, command.run.job);
+  const auto earlier = earlier_changes(context.outputs, command.run.job, payload);
+  const auto all = earlier ? results_of_both(*earlier, changes) : changes;
+  if (auto kept = keep_results(context, all_results_holder(command.run.job), command.run, all); !kept)
+    return kept.error();
+  if (!payload || context.seams.directory.has_ended(command.run.job)) return HandedOn{};
   if (auto kept = keep_first_inputs(context, command.run.job, as_submitted(*payload).inputs); !kept)
     return kept.error();
+  payload->passed_through.words[handed_on_option] = "1";
   const auto apply = [&](const Manifest& files) {
     return with_changes(*payload, files, command.request->checkpoint, context.options.input_limits);
   };
@@ -35,10 +49,10 @@ Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, con
 
 Status keep_final_results(const Context& context, const PullOutputs& command, const Manifest& of_last_run) {
   const auto holder = all_results_holder(command.run.job);
-  const auto earlier = context.outputs.get(holder);
+  const auto payload = stored_payload(context, command.run.job);
+  const auto earlier = earlier_changes(context.outputs, command.run.job, payload);
   if (!earlier)
     return command.request->home->is_remote ? add_unmerged_run(context, command.run, of_last_run) : success();
-  const auto payload = stored_payload(context, command.run.job);
   return keep_results(context, holder, command.run,
                       final_results(payload ? *payload : JobPayload{.outputs = {"*", ".*"}},
                                     without_folder(*earlier, command.request->checkpoint), of_last_run));
@@ -60,6 +74,7 @@ Status keep_logs(const Context& context, const RunKey& run, const Manifest& resu
 
 JobPayload submitted_payload(const ManifestBook& outputs, const JobId& job, JobPayload payload) {
   payload = as_submitted(std::move(payload));
+  payload.passed_through.words.erase(handed_on_option);
   const auto first = outputs.get(first_inputs_holder(job));
   // A job with a laptop's folder is submitted again with the folder as its runs have left it.
   const auto& options = payload.passed_through;

@@ -20,6 +20,8 @@ struct HandedOn {
   bool lacks_results = false;  // not even those fit
 };
 
+// What the runs of a job have changed so far. `not_found` before the first has come home.
+Result<Manifest> earlier_changes(const ManifestBook& outputs, const JobId& job, const Result<JobPayload>& payload);
 // Keeps the changes of a run that ended early, and makes the inputs of the next run.
 Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, const Manifest& changes);
 // The job has ended with these results. Of the earlier runs' files, only those stay that belong to them.

@@ -90,7 +90,9 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
 Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& command, const JobPayload& payload,
                                                         WantedOutputs wanted, ChunkSink& sink) const {
   const auto& checkpoint = command.checkpoint;
-  const auto sent = without_folder(payload.inputs, std::string(list_entry));
+  // Without a next run no state is named, and all of the checkpoint folder counts as changed.
+  const auto sent =
+      without_folder(without_folder(payload.inputs, std::string(list_entry)), command.continued->checkpoint);
   wanted.unless_in = &sent;
   wanted.layout = layout_of(context_.options, command.run);
   if (!checkpoint.empty()) wanted.dataset_folders.push_back(checkpoint);
@@ -103,7 +105,7 @@ Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& co
   auto found = collect_by({"*", ".*"}, true);
   if (!found) return found;
   if (found->manifest.changes.left_out.empty() &&
-      with_changes(payload, found->manifest, checkpoint, context_.options.input_limits)) {
+      with_changes(payload, found->manifest, command.continued->checkpoint, context_.options.input_limits)) {
     forget_special_files(found->missing, selected_by(named));
     return found;
   }

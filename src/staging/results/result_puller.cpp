@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
@@ -37,6 +38,15 @@ bool has_changed_files(const ResultPull& pull) {
   return std::ranges::any_of(pull.manifest.entries, [&](const ManifestEntry& entry) {
     return entry.size_bytes > 0 && (is_of_mounts(entry) || (has_folder && !is_reserved(entry.path)));
   });
+}
+
+// A host before release 0.5.0 collects the folder of a data set only if --output names it too.
+void miss_uncollected_datasets(ResultPull& pull, const WantedOutputs& wanted) {
+  const auto& request = *pull.command.request;
+  for (const auto& dataset : request.datasets->outputs) {
+    if (!path_is_within(dataset.folder, request.checkpoint) && !selected_by(wanted.globs)(dataset.folder))
+      pull.missing.add({dataset.folder, {ReasonCode::file_of_run_given_up, {{"site", pull.host.value}}}});
+  }
 }
 
 Result<WrittenBack> write_back_once(const Context& context, const RunKey& run, const JobHome& home, WriteBack plan,
@@ -131,7 +141,8 @@ void ResultPuller::narrow_to_fit(ResultPull& pull, Manifest& changes) const {
   };
   const auto& request = *pull.command.request;
   if (fits(changes)) return;
-  changes = without_folder(std::move(changes), request.checkpoint);
+  if (!context_.seams.directory.has_ended(pull.run.job))
+    changes = without_folder(std::move(changes), request.checkpoint);
   if (fits(changes)) return;
   const auto named = named_results(request, {.outputs = wanted_by(pull.run.job).globs});
   changes = files_where(std::move(changes), selected_by(named));
@@ -154,6 +165,14 @@ BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results
   }
   surplus.tell(pull.missing, results.changes);
   return limits;
+}
+
+// The last state of the checkpoint folder is usually the largest part of what a run hands on.
+void ResultPuller::on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) {
+  if (const auto op = pulls_.find(run);
+      op && op->hands_on() && op->progress.add(bytes, context_.options.progress_every))
+    context_.seams.handler.on_event(CheckpointProgress{run, op->progress.bytes_here});
+  Puller::on_arrived(run, hash, bytes, is_last);
 }
 
 void ResultPuller::refuse(const Op& op, const Error& why) {
@@ -308,6 +327,7 @@ void ResultPuller::finish(const Op& op) {
   pulls_.end(op);
   context_.bundles.drop(pull_holder(op->run));
   const auto& handed_on = op->handed_on;
+  if (handed_on.payload && !op->manifest.changes.is_listed) miss_uncollected_datasets(*op, wanted_by(op->run.job));
   if (handed_on.lacks_results) {
     op->missing.add({"*", ReasonCode::file_not_handed_on});
   } else if (!handed_on.is_whole) {

@@ -12,6 +12,7 @@
 #include "src/staging/results/collect.hpp"
 #include "src/staging/results/earlier_runs.hpp"
 #include "src/staging/results/recollect.hpp"
+#include "src/staging/transfer/progress.hpp"
 #include "src/staging/transfer/puller.hpp"
 
 namespace hansa::staging {
@@ -23,6 +24,7 @@ struct ResultPull : Pull {
   std::optional<std::vector<Volume>> datasets;  // once they were brought
   Reason remark;                                // on files that were put beside those of the submission folder
   HandedOn handed_on;
+  TransferProgress progress;
 
   bool hands_on() const { return command.ended_early && command.request->hands_files_on(); }
 };
@@ -38,6 +40,7 @@ class ResultPuller final : public Puller<ResultPull> {
   void drop_of_all_runs(const JobId& job);
 
  private:
+  void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;
   Result<Missing> plan(ResultPull& pull) override;
   void refuse(const Op& op, const Error& why) override;
   void bring_home(const Op& op) override;

@@ -1,5 +1,6 @@
 """A job without a submission folder hands its files from run to run, and its user can fetch them in between."""
 import unittest
+from pathlib import Path
 
 from paying_sites import must, set_policy
 from person import Person
@@ -83,7 +84,7 @@ class Continuing(unittest.TestCase):
         for size in ("1K", "5M"):
             job = self.reclaimed("--checkpoint state", f"head -c {size} /dev/urandom >state/weights; touch notes")
             latest = ["notes", "state/half", "state/weights", "stdout"]
-            wait_until(lambda job=job: self.home.job(job)["checkpoint"]["copy"], "the checkpoint is home")
+            wait_until(lambda job=job: (self.home.job(job)["checkpoint"] or {}).get("copy"), "the checkpoint is home")
             self.assertEqual(self.fetched(job), latest)
             self.assertIn("first half", self.log(job))
             self.assertEqual(self.me.run(f"hansa fetch {job}").returncode, 1, "a script must not take them for the results")
@@ -100,6 +101,40 @@ class Continuing(unittest.TestCase):
         job = self.reclaimed("--checkpoint state", "true")
         self.me.run(f"hansa cancel {job}; hansa wait {job}")
         self.assertEqual(self.fetched(job), ["state/half", "stdout"])
+
+    def test_a_later_run_that_fails_or_is_cancelled_adds_its_files_to_those_of_the_earlier_one(self):
+        for end in ("exit 3", "scancel $SLURM_JOB_ID; sleep 600"):
+            job = self.reclaimed("--checkpoint state", "touch first state/old", f"mv state/old state/new; touch second; {end}")
+            must(self.away, "reclaim", "--end", "cpu")
+            self.me.run(f"hansa wait {job}")
+            self.assertEqual(self.fetched(job), ["first", "second", "state/half", "state/new", "stdout"])
+
+    def test_the_waiting_tasks_of_an_array_give_their_files_too(self):
+        job = self.me.shell("hansa submit --parsable --sites away --reclaimable --array 1-2 "
+                            "--wrap 'touch of$SLURM_ARRAY_TASK_ID; echo saved; sleep 600'")
+        self.addCleanup(self.me.run, f"hansa cancel {job}")
+        wait_until(lambda: all("saved" in self.log(f"{job}_{task}") for task in (1, 2)), "both have saved")
+        must(self.away, "reclaim", "cpu")
+        wait_until(lambda: self.fetched(job) == ["1/of1", "1/stdout", "2/of2", "2/stdout"], "their files are home")
+
+    def test_a_save_that_the_signal_cuts_short_beside_a_trap_does_not_replace_the_whole_one(self):
+        job = self.reclaimed("--checkpoint state", "seq 90000 >state/weights",
+                             "[ ! -e tried ] || exec wc -l state/weights; touch tried; trap 'exit 0' TERM\n"
+                             "perl -e '$| = 1; warn qq(saving); print qq(part) while sleep 1' >state/weights")
+        must(self.away, "reclaim", "--end", "cpu")
+        wait_until(lambda: "saving" in self.log(job), "the second run saves")
+        must(self.away, "reclaim", "cpu")
+        self.finish(job)
+        self.assertIn("90000", self.log(job))
+
+    def test_without_the_lists_of_results_as_after_a_restore_the_handed_on_files_can_still_be_fetched(self):
+        job = self.reclaimed("", "true")
+        wait_until(lambda: "Policy" in self.home.job(job)["reason"], "the job looks for its next host")
+        self.home.stop()
+        for listed in Path(self.home.folder, "state/outputs").iterdir():
+            listed.unlink()
+        self.home.start().sees(self.away)
+        self.assertEqual(self.fetched(job), ["state/half"])
 
     def test_a_plain_requeue_starts_clean(self):
         job = self.me.shell("hansa submit --parsable --sites away --requeue --wrap "

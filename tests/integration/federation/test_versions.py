@@ -81,6 +81,7 @@ class Versions(unittest.TestCase):
         self.fails(self.new, self.old)
 
     def test_a_job_that_may_continue_at_a_release_before_0_5_is_warned_and_keeps_its_named_results(self):
+        self.upgrade(3, RELEASED_PROGRAMS)
         script = "[ -e state/a ] && exec cp out last; echo 1 | tee out >state/a; echo saved; sleep 600"
         done = self.new.hansa("submit", "--parsable", "--sites", "old", "--checkpoint", "state", "--output", "out",
                               "--output", "last", "--wrap", script)

@@ -33,6 +33,7 @@ class Allocations(unittest.TestCase):
         cls.sites.start()
 
     def setUp(self):
+        self.sites.home.sees(self.sites.away, self.sites.closed)
         self.me = Person(self.sites.home)
 
     def test_a_shell_goes_to_the_site_that_has_the_accelerator_with_its_terminal_and_ctrl_c(self):

@@ -55,7 +55,7 @@ class AtSlurm(ClusterTest):
         self.shell(f"{there} hansa-scancel --signal USR2 {job.split('-')[-1]}")
         self.assertIn("told", self.words_of(job))
 
-    def test_a_company_gets_one_node_and_more_only_by_policy(self):
+    def test_a_company_gets_one_node_and_avoids_a_host_that_gives_it_more_under_a_shared_account(self):
         operator = Client(self.port, self.other.hansa("token", "create", "--user", "chief", "--role", "operator").stdout.strip())
         ana = Member.by_link(self.port, operator.json("/v1/invitations", {"name": "Ana"}))
         made = ana.json("/v1/organisations", {"name": "Alpha", "contact": "office@example.org"})
@@ -67,7 +67,7 @@ class AtSlurm(ClusterTest):
         Path(self.site.folder, "policy.toml").write_text('[sandbox]\ncluster = ["*@beta"]\n', encoding="utf-8")
         self.site.process.send_signal(signal.SIGHUP)
         sites.wait_until(lambda: "event=reloaded" in self.site.log(), "the policy is in force")
-        self.assertEqual(self.words_of(self.submit("srun echo task", "--nodes", "2", by=ana)), ["task", "task"])
+        sites.wait_until(lambda: "sandbox" in ana.hansa("quote", "--sites", "alpha", "--time", "5m").stderr, "the host is avoided")
 
 
 if __name__ == "__main__":

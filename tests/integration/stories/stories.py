@@ -241,14 +241,14 @@ class Stories(Entering, HostedCompany):
         self.lend("10m")
         job = self.submit("[ -e state/best ] || { mkdir tiles; echo first >tiles/1; echo $PWD/tiles/1 >state/best\n"
                           "  trap exit TERM; echo training; while :; do sleep 0.1; done; }\n"
-                          "cp $(cat state/best) tiles/2; pwd",
-                          "--time 60 --reclaimable --checkpoint state --output-dataset tiles=tiles")
+                          "cp $(cat state/best) tiles/2; srun pwd",
+                          TWO_NODES + " --time 60 --reclaimable --checkpoint state --output-dataset tiles=tiles")
         self.wait(job, lambda: "training" in self.log(job))
         must(self.host, "reclaim", "cpu")
         self.wait(job, lambda: "tiles/1" in self.me.run(f"hansa fetch --list {job}").stdout)
         must(self.host, "reclaim", "cpu", "--end")
         log = self.output(job)
-        self.assertEqual((log[0], log[-1]), ("training", "/hansa-job"))
+        self.assertEqual((log[0], log[-2:]), ("training", ["/hansa-job"] * 2))
         self.assertEqual(self.me.shell("hansa dataset get tiles tiles >&2; cat tiles/*").split(), ["first", "first"])
 
     def test_a_cancel_cuts_a_notice_short(self):

@@ -67,17 +67,24 @@ class CompaniesAtSlurm(SlurmHost, stories.HostedCompany):
         for seen in (beside, after):
             self.assertEqual(seen.string.count("Permission denied"), 3, seen.string)
 
+    def test_on_several_nodes_a_job_that_continues_has_its_lasting_path_without_an_image_too(self):
+        job = self.start(self.firm, "srun pwd", "--nodes", "2", "--checkpoint", "state")
+        self.assertEqual(self.output(job), ["/hansa-job"] * 2)
+
     def test_without_such_accounts_the_reason_names_the_setting_and_a_shared_account_costs_the_label(self):
         self.host.stop()
         self.host.drop_keys("organisation_accounts")
         self.host.start()
-        job = self.start(self.firm, "true", "--nodes", "2")
+        job = self.start(self.firm, "srun id -un", "--nodes", "2")
         self.await_text(self.firm, "why", job, "set slurm.organisation_accounts")
         for guests, has_label in (("*@wujiang", False), ("ana@wujiang", True)):
             set_policy(self.host, f'[sandbox]\ncluster = ["{guests}"]\n')
             self.assertEqual("hansa:sandbox" in must(self.host, "sites", "--json").split('"wujiang"')[0], has_label)
             self.assertEqual("read each other's files" in self.host.hansa("status").stdout, not has_label)
         self.assertIsNone(self.job(job)["started"])
+        members = self.job(job)["user"].rpartition(":")[0] + ":*"
+        set_policy(self.host, f'[sandbox]\ncluster = ["{members}"]\n[accounts]\n"{members}" = "lp"\n')
+        self.assertEqual(self.output(job), ["lp", "lp"])
 
 
 class RentedAtSlurm(SlurmHost, rental_story.RentalStory):

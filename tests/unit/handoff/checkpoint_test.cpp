@@ -28,7 +28,8 @@ class OriginCheckpoint : public ::testing::Test, public OriginKit {
   Effects& fail(const RunKey& from, const CheckpointState& left) {
     Outcome outcome{.state = FinalState::node_fail, .checkpoint = left};
     outcome.outputs.bytes[0] = 1;
-    return hear(taihu, Finished{.run = from, .outcome = outcome});
+    hear(taihu, Finished{.run = from, .outcome = outcome});
+    return did([&] { origin.step(now, OutputsHome{.run = from}, out); });
   }
   std::vector<BringCheckpoint> brought() const { return all_of_type<BringCheckpoint>(out.staging); }
   const Checkpoint& checkpoint(const JobId& id) const { return *record(id).checkpoint; }

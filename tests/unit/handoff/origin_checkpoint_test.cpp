@@ -21,11 +21,15 @@ TEST_F(CheckpointAtOrigin, AJobThatLostItsNodeWaitsForItsCheckpointAndThenGoesOn
   EXPECT_TRUE(pending(id));
   EXPECT_FALSE(origin.is_placeable(id));
   EXPECT_EQ(origin.waiting_reason(id), ReasonCode::checkpoint);
+  expect_send<FinishedAck>(out, taihu);
+  did([&] { origin.step(now, CheckpointHome{.run = died, .host = taihu, .payload = EncodedPayload("early")}, out); });
+  EXPECT_TRUE(out.persist.empty()) << "the run's files would overwrite it";
+  did([&] { origin.step(now, OutputsHome{.run = died, .payload = EncodedPayload("files"), .bundle_bytes = 9}, out); });
+  EXPECT_EQ(*std::get<PutJobPayload>(out.persist.at(0)).payload, "files");
   const auto bring = all_of_type<BringCheckpoint>(out.staging).at(0);
   EXPECT_EQ(bring.run, died);
   EXPECT_EQ(bring.host, taihu);
   EXPECT_EQ(bring.folder, "ckpt");
-  expect_send<FinishedAck>(out, taihu);
   EXPECT_TRUE(durable<OutputsAck>(out, taihu).empty()) << "its host must keep them until they are home";
   hear(taihu, Finished{.run = died, .outcome = died_with_outputs()});
   EXPECT_TRUE(durable<OutputsAck>(out, taihu).empty());
@@ -48,6 +52,7 @@ TEST_F(CheckpointAtOrigin, ACheckpointIsAskedForAgainAfterARestartAndNotWaitedFo
   const auto id = started();
   const auto died = run(id);
   hear(taihu, Finished{.run = died, .outcome = died_with_outputs()});
+  did([&] { origin.step(now, OutputsHome{.run = died}, out); });
   restart();
   EXPECT_EQ(all_of_type<BringCheckpoint>(out.staging).size(), 1u);
   EXPECT_FALSE(origin.is_placeable(id));
@@ -66,7 +71,9 @@ TEST_F(CheckpointAtOrigin, AJobThatIsCancelledWhileItsCheckpointTravelsStaysCanc
   const auto id = started();
   const auto died = run(id);
   hear(taihu, Finished{.run = died, .outcome = died_with_outputs()});
+  did([&] { origin.step(now, OutputsHome{.run = died}, out); });
   cancel(id);
+  EXPECT_TRUE(all_of_type<DropCheckpoint>(out.staging).at(0).keeps_copy);
   EXPECT_EQ(final_state(id), FinalState::cancelled);
   did([&] { origin.step(now, CheckpointHome{.run = died, .host = taihu, .payload = EncodedPayload("new")}, out); });
   EXPECT_EQ(final_state(id), FinalState::cancelled);

@@ -23,7 +23,11 @@ struct TornState : ::testing::Test {
 TEST_F(TornState, AFileThatWasWrittenJustBeforeTheKillIsTornWhateverItsSize) {
   EXPECT_TRUE(is_torn(saved("state/last.pt", 1'000, 99)));
   EXPECT_TRUE(is_torn(saved("state/new.pt", 2'000, 100)));
-  EXPECT_FALSE(is_torn(saved("state/last.pt", 10, 94)));
+  EXPECT_FALSE(is_torn(saved("state/last.pt", 990, 94)));
+}
+
+TEST_F(TornState, ASaveThatStalledLongBeforeTheKillIsTornIfItHasShrunk) {
+  EXPECT_TRUE(is_torn(saved("state/last.pt", 10, 80)));
 }
 
 TEST_F(TornState, NeitherALogNorAFileOfTheWholeCopyIsTorn) {

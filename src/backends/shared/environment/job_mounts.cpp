@@ -78,6 +78,12 @@ class MountChoice {
            std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
   }
 
+  // A job that continues gets a view for its path alone, also on several nodes: its checkpoints may name that path.
+  bool is_worth_a_mount() const {
+    const bool continues = command_.request->reclaimable.wished || payload_.passed_through.hands_on;
+    return own_.has_private_view || has_mounts() || (continues && command_.is_guest_at(settings_.site));
+  }
+
   // In a path that the sites share, the folder itself is there, with the files that did not travel.
   bool takes_own_path() const {
     const auto& home = *command_.request->home;
@@ -87,12 +93,12 @@ class MountChoice {
       return false;
     if (depends_on_path() || !home.mounts.empty()) return true;
     const auto is_covered = [&](const std::string& path) { return path_is_within(path, home.folder); };
-    return (own_.has_private_view || has_mounts()) && std::ranges::none_of(own_.guest_folders, is_covered);
+    return is_worth_a_mount() && std::ranges::none_of(own_.guest_folders, is_covered);
   }
 
   bool takes_lasting_path() const {
     return payload_.passed_through.hands_on && spec_.submit_folder.empty() && can_mount() &&
-           is_free(handed_on_folder) && (own_.has_private_view || has_mounts());
+           is_free(handed_on_folder) && is_worth_a_mount();
   }
 
   std::string users_home() const { return users_home_of(command_, payload_); }
