@@ -73,8 +73,10 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
   }
   std::ranges::copy_if(processes_, std::back_inserter(savers_),
                        [&](const auto& each) { return has_handler(each.pid, signal); });
-  was_fatal_ = std::ranges::all_of(
-      processes_, [&](const auto& each) { return !spec.warns_script && would_die_of(each.pid, signal); });
+  // A leader with a handler may save, and then end itself by the same signal.
+  was_fatal_ = !has_handler(leader, signal) && std::ranges::all_of(processes_, [&](const auto& each) {
+    return !spec.warns_script && would_die_of(each.pid, signal);
+  });
   has_cut_a_save_ = !spec.warns_script && would_cut_a_save(processes_, spec);
   // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))

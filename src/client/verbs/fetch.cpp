@@ -66,7 +66,7 @@ Status fetch_into(Daemon& daemon, const nlohmann::json& job, const Wish& wish, c
            some_paths(running)));
   if (files->is_latest && !wish.takes_part() && task.empty())
     fetched->left_out.push_back(
-        tr("{} has not ended: these are the files that its earlier runs left", text_of(job, "id")));
+        tr("the final results, since {} has not ended. You have the files of its earlier runs", text_of(job, "id")));
   total.add(task, *files, *fetched);
   return success();
 }

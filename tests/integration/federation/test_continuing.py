@@ -127,6 +127,17 @@ class Continuing(unittest.TestCase):
         self.finish(job)
         self.assertIn("90000", self.log(job))
 
+    def test_a_program_that_saves_and_then_ends_itself_by_the_signal_keeps_that_save(self):
+        job = self.reclaimed("--checkpoint state", "seq 90000 >state/weights",
+                             "[ ! -e tried ] || exec cat state/weights; touch tried\n"
+                             "trap 'echo pruned >state/weights; trap - TERM; kill $$' TERM; echo training\n"
+                             "while :; do sleep 0.1 || :; done")
+        must(self.away, "reclaim", "--end", "cpu")
+        wait_until(lambda: "training" in self.log(job), "the second run trains")
+        must(self.away, "reclaim", "cpu")
+        self.finish(job)
+        self.assertIn("pruned", self.log(job))
+
     def test_without_the_lists_of_results_as_after_a_restore_the_handed_on_files_can_still_be_fetched(self):
         job = self.reclaimed("", "true")
         wait_until(lambda: "Policy" in self.home.job(job)["reason"], "the job looks for its next host")
