@@ -1,6 +1,6 @@
 // At the origin: what the runs of a job that runs again have left. Its user can read it at any time (S49).
 //
-// The files lie in the book of outputs as those of unmerged_runs.hpp do, and the logs under a holder of their own.
+// The folder state/outputs has one manifest for their files (unmerged_runs.hpp), and one for their logs.
 // Each function waits for the disk, and may be repeated.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The logs of a job's runs that ended early, as one manifest in the book of outputs.
+// The logs of a job's runs that ended early, as one manifest in the folder state/outputs.
 //
 // Each run has the two entries EPOCH/stdout and EPOCH/stderr, also if they are empty. The oldest run comes first.
 #pragma once
