@@ -173,6 +173,12 @@ class SalesRun final : public sim::Federation {
   sim::SalesChecker checker_;
 };
 
+TEST(SalesSeeds, AVoucherKeepsItsCapWhenABackupPromisesWhatAnotherRunHasUsedSince) {
+  sim::SalesCounts counts;
+  for (const auto seed : {1874U, 2750U}) SalesRun(seed, counts).play();
+  EXPECT_GT(counts["runs with a voucher"], 0U);
+}
+
 TEST(SalesSeeds, EachMonthCompaniesAndTheCityPayWhatHostsAndThePlatformGet) {
   const auto setting = [](const char* name, std::uint64_t usual) -> std::uint64_t {
     const auto* text = std::getenv(name);

@@ -80,7 +80,7 @@ void Booking::write(Now now, const ChargeList& list, const Charge& charge, Effec
 
 void Booking::write_own(Now now, const ChargeList& list, ChargeRow row, Effects& out) {
   reservations_.free_cap_for(now, row.charge.value.run, out);
-  row.subsidy = subsidy_of_own(row);
+  row.subsidy = beside_awaited_parts(subsidy_of_own(row));
   row.late_month = budgets_.closings().late_month(organisation_of(row.budget), row.month);
   write_row(now, list, std::move(row), out);
 }

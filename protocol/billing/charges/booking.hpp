@@ -55,6 +55,7 @@ class Booking {
   Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
   std::vector<SiteName> holders() const;
   Subsidy part_after_restore(const Subsidy& part) const;
+  Subsidy beside_awaited_parts(const Subsidy& part) const;
   void recover(Now now, const Charge& sealed, Effects& out);
   void keep(const BookedPart& part, Effects& out);
   void keep(Now now, const OutsideChanges& changes, Effects& out);

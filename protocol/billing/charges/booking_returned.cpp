@@ -37,7 +37,11 @@ std::optional<BookedPart> Booking::take_part(ChargeRef charge, Effects& out) {
 
 // A host's refund that made room in the cap may still be on its way.
 Subsidy Booking::part_after_restore(const Subsidy& part) const {
-  if (budgets_.vouchers().within_cap(part) == part) return part;
+  return budgets_.vouchers().within_cap(part) == part ? part : beside_awaited_parts(part);
+}
+
+// What a backup promises to a run may have been booked for another since, whose charge has not returned yet.
+Subsidy Booking::beside_awaited_parts(const Subsidy& part) const {
   Amount awaited;
   for (const auto& [charge, other] : parts_) {
     if (other.subsidy.voucher == part.voucher && other.subsidy.year == part.year) awaited += other.subsidy.amount;
@@ -62,6 +66,7 @@ void Booking::settle_part(Now now, ChargeRow& row, Effects& out) {
     row.subsidy = part->subsidy;
     row.subsidy.amount = std::clamp(part->subsidy.amount, std::min(paid, Amount{}), std::max(paid, Amount{}));
   } else if (!organisation_of(row.budget).empty()) {
+    row.subsidy = beside_awaited_parts(row.subsidy);
     row.late_month = budgets_.closings().late_month(organisation_of(row.budget), row.month);
     seal(now, {BookedPart{id, row.subsidy, row.late_month, row.sold_on, row.margin}}, out);
   }
