@@ -42,6 +42,7 @@ Status open_again(JobStream& stream, const std::string& job, const streams::Stre
 bool reattach(JobStream& stream, const DaemonAddress& address, const std::string& job,
               const streams::StreamRequest& request, const Error& cause) {
   const auto until = std::chrono::steady_clock::now() + streams::break_max;
+  const auto lost_before = stream.lost_bytes();
   bool has_told = false;
   Status attached = cause;
   while (!attached) {
@@ -52,9 +53,9 @@ bool reattach(JobStream& stream, const DaemonAddress& address, const std::string
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
     attached = open_again(stream, job, request);
   }
-  if (stream.lost_bytes() > 0) {
+  if (stream.lost_bytes() > lost_before) {
     complain(tr("attached to job {} again: about {} bytes of its output were lost", job,
-                std::to_string(stream.lost_bytes())));
+                std::to_string(stream.lost_bytes() - lost_before)));
   } else if (has_told) {
     complain(tr("attached to job {} again: no output was lost", job));
   }
