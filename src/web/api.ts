@@ -30,7 +30,7 @@ export async function request(path: string, options: RequestInit = {}): Promise<
   );
   options.signal?.throwIfAborted();
   const problem = response && !response.ok ? await response.json().catch(() => null) : null;
-  if (problem?.code || (token && response?.ok)) await loadSentences();
+  if (problem?.code || (token && response?.ok)) await loadSentences(Boolean(problem?.code));
   const status = response?.status ?? 0;
   const lost = !problem?.code && (status === 0 || status >= 500);
   if (response?.ok || problem?.code) state.heard = Date.now();

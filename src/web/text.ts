@@ -14,16 +14,22 @@ const prefersChinese = navigator.language.startsWith("zh");
 export let language = localStorage.getItem("language") ?? (prefersChinese ? "zh" : "en");
 let sentences: Record<string, string> = {};
 let loading: Promise<unknown> | undefined;
+let onlyCommon = true;
 
 function fetchSentences(wanted: string): Promise<unknown> {
-  return fetch(`v1/reasons?language=${wanted}`, { signal: AbortSignal.timeout(20_000) })
+  return fetch(`v1/reasons?language=${wanted}&common=${onlyCommon}`, { signal: AbortSignal.timeout(20_000) })
     .then((answer) => (answer.ok ? answer.json() : Promise.reject(new Error(answer.statusText))))
     .then((all) => (sentences = all))
     .catch(() => (loading = undefined));
 }
 
 // They are a quarter of the page's bytes, and a visitor of the front page reads none.
-export function loadSentences(): Promise<unknown> {
+// Those about a site's setup come only when one may be needed.
+export function loadSentences(all = false): Promise<unknown> {
+  if (all && onlyCommon) {
+    onlyCommon = false;
+    loading = Promise.resolve(loading).then(() => fetchSentences(language));
+  }
   return (loading ??= fetchSentences(language));
 }
 
@@ -200,6 +206,7 @@ function shown(name: string, value: Values[string], format = ""): string {
 
 // A short word of Slurm's kind without a sentence of the page is at least taken apart: "TooLate({at})".
 function patternOf(code: string): string {
+  if (loading && onlyCommon && !(code in sentences)) void loadSentences(true).then(redraw);
   const text = ownSentences[code]?.[language === "zh" ? 1 : 0] ?? sentences[code] ?? code.replaceAll("_", " ");
   return text.replace(/^(?:[A-Z][a-z]+)+(?=\(|$)/, (words) => words.replace(/\B[A-Z]/g, " $&").toLowerCase());
 }

@@ -2,8 +2,12 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/allowed.hpp"
+#include "messages/config.hpp"
 #include "messages/gateway.hpp"
+#include "messages/joining.hpp"
 #include "messages/requests.hpp"
+#include "messages/site_files.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_job.hpp"
@@ -48,13 +52,23 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
   respond({.content_type = type_of_file(request.path), .body = std::string(file->second), .is_constant = true});
 }
 
+static bool is_about_setup(ReasonId code) {
+  const auto areas = {allowed_messages, config_messages, joining_messages, site_files_messages};
+  return std::ranges::any_of(areas, [&](const MessageArea& area) {
+    return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
+  });
+}
+
 void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&, Respond respond) {
   const auto language = request.parameter("language").value_or("en");
   if (language != "en" && language != "zh")
     return respond(bad_parameter("language", {ReasonCode::must_be_one_of, {{"words", "en, zh"}}}));
   nlohmann::ordered_json::object_t sentences;  // by area, since similar sentences compress better side by side
-  for (const auto& entry : all_messages())
-    sentences.emplace_back(std::string(entry.word), language == "zh" ? entry.chinese : entry.english);
+  const bool only_common = request.parameter("common") == "true";
+  for (const auto& entry : all_messages()) {
+    if (!only_common || !is_about_setup(entry.code))
+      sentences.emplace_back(std::string(entry.word), language == "zh" ? entry.chinese : entry.english);
+  }
   respond({.body = nlohmann::ordered_json(sentences).dump(), .is_constant = true});
 }
 

@@ -16,13 +16,13 @@ from web_site import Client, WebSite
 class WebApi(WebSite):
     def test_the_first_view_is_small_cached_and_runs_only_its_own_script(self):
         anybody, sizes = Client(self.port), {}
-        for path in ("/app.js", "/app.css", "/icon.svg", "/v1/reasons?language=zh", "/"):
+        for path in ("/app.js", "/app.css", "/icon.svg", "/v1/reasons?language=zh&common=true", "/"):
             packed = anybody.ask(path, headers={"Accept-Encoding": "gzip, br"})
             sizes[path] = len(packed.body)
             plain = gzip.decompress(packed.body) if packed.headers["Content-Encoding"] else packed.body
             self.assertEqual(plain, anybody.ask(path, headers={"Accept-Encoding": "gzip;q=0"}).body)
             self.assertEqual(anybody.ask(path, headers={"If-None-Match": packed.headers["ETag"]}).status, 304)
-        sentences = sizes.pop("/v1/reasons?language=zh")  # they come with the first answer that may need one
+        sentences = sizes.pop("/v1/reasons?language=zh&common=true")  # they come with the first answer that may need one
         print(f"first view: {sum(sizes.values())} bytes, and {sentences} of sentences")
         self.assertLess(sum(sizes.values()), 125_000)  # one second at 1 Mbit/s
         self.assertLess(sentences, 42_000)
