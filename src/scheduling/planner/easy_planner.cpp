@@ -70,7 +70,7 @@ void EasyPlanner::put(const QueueEntry& entry) {
     held_and_ready_.erase(entry.run);
   }
   starts_due_ = reservations_due_ = true;
-  if (!timetable_ || !timetable_->ends_before(entry.run, *line_.find(entry.run))) timetable_stale_ = true;
+  if (timetable_void_ || !timetable_->ends_before(entry.run, *line_.find(entry.run))) timetable_stale_ = true;
 }
 
 void EasyPlanner::remove(const RunKey& run) {

@@ -95,7 +95,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
 
   // The next estimate counts every change so far, however recent the last one is.
   void forget_estimates() {
-    timetable_.reset();
+    timetable_void_ = true;
     last_estimate_.reset();
   }
 
@@ -295,6 +295,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   bool starts_due_ = false;        // something changed since the last starts()
   bool reservations_due_ = false;  // … since reservations were made
   bool timetable_stale_ = true;
+  bool timetable_void_ = true;  // it is built again whatever that costs
   std::uint64_t changes_ = 0;
   std::optional<KnownEstimate> last_estimate_;
   std::optional<Timetable> timetable_;

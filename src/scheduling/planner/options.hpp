@@ -1,4 +1,4 @@
-// The knobs of the local queue. The defaults suit a site of up to some thousand nodes and 100,000 waiting runs.
+// The knobs of the local queue. The defaults suit a site of up to 10,000 nodes and 100,000 waiting runs.
 #pragma once
 
 #include <cstddef>

@@ -1,42 +1,13 @@
 #include "src/scheduling/planner/profile.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 namespace hansa {
+namespace {
 
-Profile::Profile(const PoolLedger& ledger, Instant now) : nodes_(ledger.node_count()), quota_(ledger.quota()) {
-  for (auto& steps : nodes_) {
-    steps.reserve(4);
-    steps.push_back({now, ledger.pool().per_node});
-  }
-  for (const auto& [id, taken] : ledger.commitments()) {
-    const auto end = taken.expected_end > now ? std::min(taken.expected_end, taken.end) : taken.end;
-    quota_.take(taken.quota_use(), now, end);
-    for (const auto& share : taken.allocation.nodes) {
-      if (share.node < nodes_.size()) take(nodes_[share.node], taken.allocation.per_node, now, end);
-    }
-  }
-}
-
-void Profile::take(Steps& steps, const NodeResources& share, Instant from, Instant until) {
-  if (until <= from) return;
-  const auto cut = [&](Instant at) {
-    auto next = std::partition_point(steps.begin(), steps.end(), [&](const Step& step) { return step.at < at; });
-    if (next == steps.end() || next->at != at) next = steps.insert(next, {at, (next - 1)->free});
-    return next - steps.begin();
-  };
-  const auto first = cut(from);
-  const auto last = cut(until);
-  for (auto i = first; i < last; ++i) steps[i].free -= share;
-  // Only what changed can have become equal to its neighbour.
-  const auto changed = steps.begin() + std::max<std::ptrdiff_t>(first - 1, 0), rest = steps.begin() + last + 1;
-  steps.erase(std::unique(changed, rest, [](const Step& a, const Step& b) { return a.free == b.free; }), rest);
-}
-
-Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from,
-                                 Instant latest) {
-  Step gap{std::max(from, steps.front().at), {}};
+// Any later time, when there is none by `latest`.
+FreeStep first_gap(const FreeSteps& steps, const NodeResources& share, Duration length, Instant from, Instant latest) {
+  FreeStep gap{from, {}};
   for (auto step = steps.begin(); step != steps.end() && gap.at <= latest; ++step) {
     const auto until = step + 1 == steps.end() ? end_of_time : (step + 1)->at;
     if (until <= gap.at) continue;
@@ -50,54 +21,110 @@ Profile::Step Profile::first_gap(const Steps& steps, const NodeResources& share,
   return gap;
 }
 
-Booking Profile::earliest_on_one(const NodeResources& share, Duration length, Instant from) const {
-  Step best{end_of_time, {}};
-  std::uint32_t chosen = 0;
-  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
-    const auto gap = first_gap(nodes_[node], share, length, from, best.at);
-    if (std::tie(gap.at, gap.free) >= std::tie(best.at, best.free)) continue;
-    best = gap;
-    chosen = node;
+}  // namespace
+
+Profile::Profile(const PoolLedger& ledger, Instant now)
+    : groups_(ledger.pool()), unbooked_{QuotaProfile(ledger.quota())}, booked_(unbooked_) {
+  update(ledger, now);
+}
+
+void Profile::update(const PoolLedger& ledger, Instant now) {
+  now_ = now;
+  groups_.update(ledger, now);
+  unbooked_.of_group.resize(groups_.all().size());
+  unbooked_.quota = QuotaProfile(ledger.quota());
+  if (!ledger.quota().limits.empty()) {
+    for (const auto& [id, taken] : ledger.commitments())
+      unbooked_.quota.take(taken.quota_use(), now, likely_end(taken, now));
   }
-  return best.at >= end_of_time ? Booking{} : Booking{best.at, length, share, {chosen}};
+  booked_ = unbooked_;
 }
 
-// Waits for the last of the nodes that are free first, until these are all free at once. The fullest are taken.
-Booking Profile::earliest_on_nodes(const Shape& shape, Duration length, Instant from) const {
-  if (shape.nodes == 0 || shape.nodes > nodes_.size()) return {};
-  if (shape.nodes == 1) return earliest_on_one(shape.per_node, length, from);
-  std::vector<std::tuple<Instant, NodeResources, std::uint32_t>> gaps(nodes_.size());
-  for (std::uint32_t node = 0; node < nodes_.size(); ++node) gaps[node] = {Instant::min(), {}, node};
-  const auto last = gaps.begin() + shape.nodes - 1;
-  do {
-    for (auto& [at, free, node] : gaps) {
-      if (at >= from) continue;
-      const auto gap = first_gap(nodes_[node], shape.per_node, length, from, end_of_time);
-      at = gap.at;
-      free = gap.free;
+std::vector<Profile::Gap> Profile::unsearched_gaps(const Booked& booked) const {
+  const FreeStep unknown{Instant::min(), {}};
+  std::vector<Gap> gaps;
+  gaps.reserve(groups_.all().size() + booked.nodes.size());
+  for (std::size_t number = 0; const auto& group : groups_.all()) {
+    const auto count = static_cast<std::uint32_t>(group.nodes.size()) - booked.of_group[number++];
+    if (count > 0) gaps.push_back({.start = unknown, .steps = &group.steps, .group = &group, .count = count});
+  }
+  for (const auto& [node, steps] : booked.nodes) gaps.push_back({.start = unknown, .steps = &steps, .node = node});
+  return gaps;
+}
+
+// Puts the earliest gaps first, the fullest among equals, and returns the start of the one that completes `nodes`.
+FreeStep Profile::last_needed(std::vector<Gap>& gaps, std::uint32_t nodes) {
+  const auto enough = gaps.begin() + std::min<std::ptrdiff_t>(nodes, std::ssize(gaps));
+  std::partial_sort(gaps.begin(), enough, gaps.end(), [](const Gap& a, const Gap& b) { return a.start < b.start; });
+  auto last = gaps.begin();
+  while (last->count < nodes) nodes -= last++->count;
+  return last->start;
+}
+
+// Of the nodes that are as good as the last one needed, those with the lowest numbers are taken.
+std::vector<std::uint32_t> Profile::nodes_up_to(const FreeStep& last, const std::vector<Gap>& gaps,
+                                                const Booked& booked, std::uint32_t count) {
+  std::vector<std::uint32_t> taken, tied;
+  for (const auto& gap : gaps) {
+    if (last < gap.start) continue;
+    auto& list = gap.start == last ? tied : taken;
+    if (gap.group == nullptr) {
+      list.push_back(gap.node);
+      continue;
     }
-    std::nth_element(gaps.begin(), last, gaps.end());
-    from = std::get<Instant>(*last);
-    if (from >= end_of_time) return {};
-  } while (std::any_of(gaps.begin(), last, [&](const auto& gap) { return std::get<Instant>(gap) != from; }));
-  Booking booking{.start = from, .length = length, .per_node = shape.per_node};
-  for (auto gap = gaps.begin(); gap <= last; ++gap) booking.nodes.push_back(std::get<std::uint32_t>(*gap));
-  return booking;
+    const auto size = list.size() + std::min(count, gap.count);
+    for (auto node = gap.group->nodes.begin(); list.size() < size; ++node) {
+      if (!booked.nodes.contains(*node)) list.push_back(*node);
+    }
+  }
+  const auto end = tied.begin() + (count - std::ssize(taken));
+  std::nth_element(tied.begin(), end, tied.end());
+  taken.insert(taken.end(), tied.begin(), end);
+  return taken;
 }
 
-Booking Profile::earliest(const Shape& shape, Duration length, Instant from) const {
+// Waits for the last of the nodes that are free first, until these are all free at once.
+Booking Profile::earliest_on_nodes(const Booked& booked, const Shape& shape, Duration length, Instant from) const {
+  if (shape.nodes == 0 || shape.nodes > groups_.node_count()) return {};
+  auto gaps = unsearched_gaps(booked);
+  FreeStep last{std::max(from, now_), {}};
+  auto latest = end_of_time;  // by which one group alone has enough nodes
+  do {
+    for (auto& gap : gaps) {
+      if (gap.start.at < last.at) gap.start = first_gap(*gap.steps, shape.per_node, length, last.at, latest);
+      if (gap.count >= shape.nodes) latest = std::min(latest, gap.start.at);
+    }
+    last = last_needed(gaps, shape.nodes);
+    if (last.at >= end_of_time) return {};
+  } while (gaps.front().start.at != last.at);
+  return {last.at, length, shape.per_node, nodes_up_to(last, gaps, booked, shape.nodes)};
+}
+
+Booking Profile::earliest(const Booked& booked, const Shape& shape, Duration length, Instant from) const {
   while (from < end_of_time) {
-    auto booking = earliest_on_nodes(shape, length, from);
-    from = quota_.earliest(PoolUse::of(shape), length, booking.start);
+    auto booking = earliest_on_nodes(booked, shape, length, from);
+    from = booked.quota.earliest(PoolUse::of(shape), length, booking.start);
     if (from == booking.start) return booking;
   }
   return {};
 }
 
-void Profile::reserve(const Booking& booking) {
+Booking Profile::earliest_beside(const std::vector<const Booking*>& bookings, const Shape& shape, Duration length,
+                                 Instant from) const {
+  auto booked = unbooked_;
+  for (const auto* booking : bookings) reserve(booked, *booking);
+  return earliest(booked, shape, length, from);
+}
+
+void Profile::reserve(Booked& booked, const Booking& booking) const {
   const auto end = end_after(booking.start, booking.length);
-  quota_.take(PoolUse::of(booking.nodes.size(), booking.per_node), booking.start, end);
-  for (const auto node : booking.nodes) take(nodes_[node], booking.per_node, booking.start, end);
+  booked.quota.take(PoolUse::of(booking.nodes.size(), booking.per_node), booking.start, end);
+  for (const auto node : booking.nodes) {
+    const auto group = groups_.group_of(node);
+    const auto [steps, is_first] = booked.nodes.try_emplace(node, groups_.all()[group].steps);
+    if (is_first) ++booked.of_group[group];
+    take_between(steps->second, booking.per_node, booking.start, end);
+  }
 }
 
 }  // namespace hansa

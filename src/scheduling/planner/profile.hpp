@@ -8,7 +8,7 @@
 
 #include "hansa/types/resources.hpp"
 #include "hansa/types/time.hpp"
-#include "src/scheduling/planner/pool_ledger.hpp"
+#include "src/scheduling/planner/node_groups.hpp"
 
 namespace hansa {
 
@@ -21,27 +21,48 @@ struct Booking {
 
 class Profile {
  public:
-  // Of what is under way. A run that outlasts its expected end counts until its limit.
+  // Of what is under way.
   Profile(const PoolLedger& ledger, Instant now);
+  // The same for a later state of that pool. All bookings go.
+  void update(const PoolLedger& ledger, Instant now);
 
   // The earliest time, from `from` on, at which enough nodes have their share free for so long, within the quota.
-  Booking earliest(const Shape& shape, Duration length, Instant from) const;
-  void reserve(const Booking& booking);
+  Booking earliest(const Shape& shape, Duration length, Instant from) const {
+    return earliest(booked_, shape, length, from);
+  }
+  // The same, as if only these bookings had been made.
+  Booking earliest_beside(const std::vector<const Booking*>& bookings, const Shape& shape, Duration length,
+                          Instant from) const;
+  void reserve(const Booking& booking) { reserve(booked_, booking); }
 
  private:
-  struct Step {
-    Instant at;
-    NodeResources free;
+  // What bookings have changed. A node with a booking counts by itself, and no longer with its group.
+  struct Booked {
+    QuotaProfile quota;
+    std::map<std::uint32_t, FreeSteps> nodes{};
+    std::vector<std::uint32_t> of_group{};  // how many of each group's nodes those are
   };
-  using Steps = std::vector<Step>;  // ascending; each holds until the next; the last for ever
-  Booking earliest_on_nodes(const Shape& shape, Duration length, Instant from) const;
-  Booking earliest_on_one(const NodeResources& share, Duration length, Instant from) const;
-  // Any later time, when there is none by `latest`.
-  static Step first_gap(const Steps& steps, const NodeResources& share, Duration length, Instant from, Instant latest);
-  static void take(Steps& steps, const NodeResources& share, Instant from, Instant until);
+  // Nodes that have room at the same time: those of a group, or one booked node.
+  struct Gap {
+    FreeStep start;
+    const FreeSteps* steps = nullptr;
+    const NodeGroups::Group* group = nullptr;
+    std::uint32_t node = 0;
+    std::uint32_t count = 1;
+  };
 
-  std::vector<Steps> nodes_;
-  QuotaProfile quota_;
+  Booking earliest(const Booked& booked, const Shape& shape, Duration length, Instant from) const;
+  Booking earliest_on_nodes(const Booked& booked, const Shape& shape, Duration length, Instant from) const;
+  std::vector<Gap> unsearched_gaps(const Booked& booked) const;
+  static FreeStep last_needed(std::vector<Gap>& gaps, std::uint32_t nodes);
+  static std::vector<std::uint32_t> nodes_up_to(const FreeStep& last, const std::vector<Gap>& gaps,
+                                                const Booked& booked, std::uint32_t count);
+  void reserve(Booked& booked, const Booking& booking) const;
+
+  NodeGroups groups_;
+  Instant now_;
+  Booked unbooked_;
+  Booked booked_;
 };
 
 }  // namespace hansa

@@ -84,12 +84,14 @@ class LineWalk {
 }  // namespace
 
 Timetable::Timetable(const std::vector<PoolLedger>& ledgers, const WaitingLine& line, const EasyOptions& options,
-                     Instant now)
+                     Instant now, std::optional<Timetable> earlier)
     : built_at_(now) {
   for (const auto& ledger : ledgers) {
     const auto size = 1 + ledger.node_count() + ledger.commitments().size();
     const auto depth = std::min(options.timetable_depth, std::max<std::size_t>(8, options.timetable_steps_max / size));
-    pools_.push_back({.profile = Profile(ledger, now), .depth = depth, .last_start = now});
+    auto profile = earlier ? std::move(earlier->pools_[pools_.size()].profile) : Profile(ledger, now);
+    if (earlier) profile.update(ledger, now);
+    pools_.push_back({.profile = std::move(profile), .depth = depth, .last_start = now});
     units_.push_back(std::max<std::uint64_t>(1, ledger.pool().units()));
     steps_ += size;
   }
@@ -123,7 +125,6 @@ void Timetable::place(const std::vector<PoolLedger>& ledgers, const Queued& queu
   table.last = queued.place();
   pools_[key.choices.front().pool].unit_seconds_placed += unit_seconds_of(key);
   if (queued.run->second.has_hold) return;  // its units are taken already
-  if (!table.without_line) table.without_line = table.profile;
   table.profile.reserve(booking);
   const auto& terms = queued.run->second.terms;
   table.bookings.push_back({queued.place().order, terms.order_if_late(), terms.latest - start, std::move(booking)});
@@ -174,11 +175,11 @@ Instant Timetable::start_within(Instant order, const Choice& choice, Duration le
   for (const auto& [behind, answer] : table.asked_within) {
     if (answer.shape == choice.shape && answer.length == length && behind == ahead) return answer.start;
   }
-  auto profile = *table.without_line;
+  std::vector<const Booking*> bookings;
   for (std::size_t i = 0; i < ahead.size(); ++i) {
-    if (ahead[i] != 0) profile.reserve(table.bookings[i].booking);
+    if (ahead[i] != 0) bookings.push_back(&table.bookings[i].booking);
   }
-  const auto start = profile.earliest(choice.shape, length, built_at_).start;
+  const auto start = table.profile.earliest_beside(bookings, choice.shape, length, built_at_).start;
   if (table.asked_within.size() >= answers_max) table.asked_within.erase(table.asked_within.begin());
   table.asked_within.push_back({std::move(ahead), {choice.shape, length, start}});
   return start;
@@ -186,7 +187,7 @@ Instant Timetable::start_within(Instant order, const Choice& choice, Duration le
 
 Instant Timetable::start_behind(Instant order, const Choice& choice, Duration length, const WaitingLine& line) const {
   const auto& table = pools_[choice.pool];
-  if (table.without_line && order < table.last.order) return start_within(order, choice, length);
+  if (!table.bookings.empty() && order < table.last.order) return start_within(order, choice, length);
   const auto waiting = line.queued_unit_seconds(choice.pool);
   const auto behind = waiting - std::min(waiting, table.unit_seconds_placed);
   auto& known = table.last_asked;

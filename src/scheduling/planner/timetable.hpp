@@ -19,7 +19,9 @@ namespace hansa {
 
 class Timetable {
  public:
-  Timetable(const std::vector<PoolLedger>& ledgers, const WaitingLine& line, const EasyOptions& options, Instant now);
+  // It takes over the profiles of an `earlier` timetable of the same pools.
+  Timetable(const std::vector<PoolLedger>& ledgers, const WaitingLine& line, const EasyOptions& options, Instant now,
+            std::optional<Timetable> earlier);
 
   // Of a run that waits.
   Instant start_of(const WaitingRun& run, const WaitingLine& line) const;
@@ -54,7 +56,6 @@ class Timetable {
   };
   struct PoolTable {
     Profile profile;
-    std::optional<Profile> without_line;
     std::vector<Placed> bookings;  // by their order
     mutable Answer last_asked;     // equal requests come in a row
     mutable std::vector<AnswerWithin> asked_within;
