@@ -67,13 +67,14 @@ TEST(FolderCopyTest, TheOriginalBecomesTheCopyAndItsFilesKeepTheirInodes) {
       EXPECT_EQ(std::system(std::string("set -e; cd ").append(top).append("; ").append(line).c_str()), 0) << line;
     };
     shell(
-        "mkdir -p outside work/folder; cd work; for f in kept written moved gone folder/f; do echo $f >$f; done;"
+        "mkdir -p outside work/folder; cd work; for f in kept written moved gone shorter holes folder/f; do echo $f "
+        ">$f; done;"
         "ln written twin; ln -s ../outside link; stat -c %i kept written written moved >../inodes");
     FolderCopy copy(top + "/spare", reserve_bytes);
     ASSERT_TRUE(copy.copy_in(top + "/work", top + "/copy", {::geteuid(), ::getegid()}));
     shell(
         "cd copy; echo x >written; rm -r gone link folder; mkdir link; mv moved link/; ln -s ../outside folder;"
-        "truncate -s 64M holes; echo end >>holes; cp -a . ../wanted");
+        "echo s >shorter; : >holes; truncate -s 4M holes; echo end >>holes; cp -a . ../wanted");
     copy.drop_changed(top + "/work", top + "/copy");
     ASSERT_TRUE(copy.copy_back(top + "/copy", top + "/work"));
     ASSERT_TRUE(FolderCopy(top + "/spare", 0).copy_back(top + "/copy", top + "/work")) << "as after a kill";

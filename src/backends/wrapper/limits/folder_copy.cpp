@@ -40,6 +40,12 @@ bool is_untouched(const struct stat& was, const struct stat& now) {
          is_same_time(was.st_mtim, now.st_mtim) && is_same_time(was.st_ctim, now.st_ctim);
 }
 
+// Whether a copy back will write all of it in one piece. Else its holes would show what the original held.
+bool is_small_and_dense(const std::string& path, const struct stat& facts) {
+  return facts.st_size <= copy_piece_bytes &&
+         ::lseek(Fd(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC)).get(), 0, SEEK_HOLE) == facts.st_size;
+}
+
 // A link, a pipe or a socket.
 bool copy_special_file(const std::string& from, const std::string& to, const struct stat& facts) {
   if (!S_ISLNK(facts.st_mode)) return ::mknod(to.c_str(), facts.st_mode, 0) == 0;
@@ -60,7 +66,9 @@ bool copy_sparse_file(int from, int to, const std::function<void(off_t, off_t)>&
     }
   }
   // The size comes last, or a copy that failed would end in zeros.
-  return errno == ENXIO && ::ftruncate(to, ::lseek(from, 0, SEEK_END)) == 0;
+  if (errno != ENXIO) return false;
+  const auto size = ::lseek(from, 0, SEEK_END);
+  return ::lseek(to, 0, SEEK_END) == size || ::ftruncate(to, size) == 0;
 }
 
 bool FolderCopy::copy_in(const std::string& original, const std::string& copy, Owner owner) {
@@ -105,7 +113,11 @@ void FolderCopy::drop_entry(const std::string& original, const std::string& copy
     unchanged_.insert(original);
     return;
   }
-  if (is_noted) ::rename(original.c_str(), (spare_ + "/" + noted->second.identity).c_str());
+  // Overwriting is far cheaper than freeing a file's blocks and taking new ones.
+  if (is_noted && is_of_same_kind && was.st_nlink == 1 && now.st_nlink == 1 && is_small_and_dense(copy, now) &&
+      identity_at(copy) == noted->second.identity)
+    return;
+  if (is_noted && ::rename(original.c_str(), (spare_ + "/" + noted->second.identity).c_str()) == 0) has_spares_ = true;
   ::unlink(original.c_str());
 }
 
@@ -135,7 +147,7 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
     const auto [first, is_first] = first_names_.try_emplace(facts.st_ino, to);
     if (!is_first) return ::link(first->second.c_str(), to.c_str()) == 0 || errno == EEXIST;
   }
-  if (!owner_ && !copies_.empty()) {
+  if (has_spares_) {
     const auto original = spare_ + "/" + identity_at(from);
     // Closed while it is empty: ext4 writes a truncated file out at its next close.
     if (Fd(::open(original.c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC)).valid())
@@ -147,7 +159,7 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
     if (!owner_ && space_at(to).free_bytes < reserve_bytes_ + 2 * copy_piece_bytes) give_up(source.get(), at, bytes);
   };
   return source.valid() && target.valid() && copy_sparse_file(source.get(), target.get(), arrived) &&
-         take_attributes(to, facts);
+         take_attributes(target.get(), facts);
 }
 
 // The loop file shrinks when ext4 commits.
@@ -158,6 +170,13 @@ void FolderCopy::give_up(int file, off_t at, off_t bytes) {
   if (given_up_bytes_ < copy_piece_bytes) return;
   given_up_bytes_ = 0;
   ::fsync(file);
+}
+
+bool FolderCopy::take_attributes(int file, const struct stat& facts) const {
+  const auto [user, group] = owner_.value_or(Owner{facts.st_uid, facts.st_gid});
+  const timespec times[] = {facts.st_atim, facts.st_mtim};
+  return ::fchown(file, user, group) == 0 && ::fchmod(file, facts.st_mode & ALLPERMS) == 0 &&
+         ::futimens(file, times) == 0;
 }
 
 bool FolderCopy::take_attributes(const std::string& path, const struct stat& facts) const {

@@ -29,8 +29,8 @@ class FolderCopy {
       : spare_(std::move(spare)), reserve_bytes_(reserve_bytes) {}
 
   bool copy_in(const std::string& original, const std::string& copy, Owner owner);
-  // Takes from the original all that is no longer so in the copy. Without copy_in() before, it goes by the files'
-  // times.
+  // Takes from the original all that is no longer so in the copy, except what copy_back() will overwrite. Without
+  // copy_in() before, it goes by the files' times.
   void drop_changed(const std::string& original, const std::string& copy);
   // Adds a file or a folder. While the host has less than its reserve, the copy gives up each piece that has arrived.
   // Another process can go on where this one was killed.
@@ -46,6 +46,7 @@ class FolderCopy {
 
   bool copy_entry(const std::string& from, const std::string& to);
   bool copy_file(const std::string& from, const std::string& to, const struct stat& facts);
+  bool take_attributes(int file, const struct stat& facts) const;
   bool take_attributes(const std::string& path, const struct stat& facts) const;
   void note_copies(const std::string& original, const std::string& copy);
   void drop_entry(const std::string& original, const std::string& copy);
@@ -58,6 +59,7 @@ class FolderCopy {
   std::set<std::string> unchanged_;           // likewise
   std::map<ino_t, std::string> first_names_;  // of files with several
   off_t given_up_bytes_ = 0;
+  bool has_spares_ = false;
   bool lacked_room_ = false;
 };
 
