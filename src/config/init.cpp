@@ -15,6 +15,7 @@
 #include "messages/site_files.hpp"
 #include "src/backends/process/machine_pools.hpp"
 #include "src/config/check.hpp"
+#include "src/config/disk_limits.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/setting.hpp"
 #include "src/identity/secret_file.hpp"
@@ -119,6 +120,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.platform.sandboxing_hosts_only = true;
   config.labels = options.labels;
   config.images.enabled = true;
+  config.limits.follow_disks = true;
   config.link.proxy_from_environment = true;
   if (!options.backend.empty()) config.backend.kind = options.backend;
   config.backend.run_as = options.run_as;
@@ -183,10 +185,11 @@ Status write_text(const std::string& path, std::string_view text, Undo& undo) {
                     {ReasonCode::site_file_not_written, {{"path", path}, {"error", std::strerror(errno)}}}));
 }
 
-Status write_config(const SiteConfig& config, Undo& undo) {
+Status write_config(SiteConfig config, Undo& undo) {
   const auto path = config.folder + "/hansad.toml";
   if (auto status = write_text(path, sample_config(config), undo); !status) return status;
   if (auto status = write_text(config.policy, sample_policy(), undo); !status) return status;
+  fit_limits_to(disks_of(config), config, [](std::string_view) { return false; });
   const auto loaded = load_config(path);
   if (!loaded) return loaded.error();
   if (*loaded != config) return internal_error({ReasonCode::config_reads_differently, {{"path", path}}});

@@ -8,6 +8,7 @@
 #include "messages/config.hpp"
 #include "messages/site_files.hpp"
 #include "src/config/check.hpp"
+#include "src/config/disk_limits.hpp"
 #include "src/config/setting.hpp"
 #include "src/config/tables.hpp"
 #include "src/config/toml/parse_toml.hpp"
@@ -30,6 +31,8 @@ class Reader {
     if (auto status = complete_and_check(config_, left_out); !status) {
       return usage_error(concerning(path_, status.error()));
     }
+    if (config_.limits.follow_disks)
+      fit_limits_to(disks_of(config_), config_, [&](std::string_view key) { return bool(root.at_path(key)); });
     return std::move(config_);
   }
 

@@ -50,6 +50,10 @@ std::vector<Setting> limit_settings() {
                       "How much one user's uploads may take of the room that all else leaves in that cache. With 100, "
                       "users have no share and operators no reserve."},
                      HANSA_AT(limits.upload_share_percent), 1, 100),
+      switch_setting({"limits", "follow_disks",
+                      "The limits of results, chunks and volumes that this file leaves out grow with the size of their "
+                      "disks. It is off if this key is left out."},
+                     HANSA_AT(limits.follow_disks)),
       switch_setting({"limits", "chunks_present_for_all",
                       "A stored chunk counts as present for every user and site. That saves transfers, but anybody who "
                       "knows a chunk's hash can read it."},

@@ -110,6 +110,7 @@ struct BillingConfig {
 };
 
 struct LimitsConfig {
+  bool follow_disks = false;
   std::uint64_t bundle_bytes_max = 10ull << 30;
   std::uint64_t bundle_files_max = 20'000;
   std::uint64_t folder_bytes_max = 10ull << 30;
