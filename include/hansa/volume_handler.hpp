@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
+#include "hansa/types/dataset_link.hpp"
 #include "hansa/types/folder_upload.hpp"
 #include "hansa/types/volume.hpp"
 
@@ -20,6 +21,7 @@ struct DatasetVersion {
   std::uint64_t bytes = 0;
   std::uint64_t files = 0;
   WallTime added;
+  std::string linked_to{};  // "s3://lab/scans", if its files stay there
 };
 
 struct Dataset {
@@ -45,6 +47,7 @@ struct NewDataset {
   std::optional<ContentHash> volume;           // nothing: the files that were uploaded one by one
   std::optional<std::vector<SiteName>> sites;  // nothing: as before
   std::string image{};
+  std::optional<BucketAccess> link{};  // `volume` then holds only the list of the objects
 };
 
 struct DatasetCopy {

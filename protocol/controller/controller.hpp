@@ -257,6 +257,7 @@ class Controller final {
   void hear_backend(Now now, const RunFound& event, Effects& out);
   void hear_backend(Now now, const LoadReported& load, Effects& out);
   void hear_backend(Now now, const JobTried& trial, Effects& out);
+  void hear_backend(Now, const UnitsFreed& event, Effects&) { queue_.free_units(event.run); }
   void hear_backend(Now now, const FencedOut& event, Effects& out);
 
   // What membership noticed.

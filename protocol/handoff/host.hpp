@@ -46,6 +46,7 @@ class Host {
     bool looked : 1 = true;         // the backend has said what became of it; false after a restart
     bool start_issued : 1 = false;  // a wrapper may be under way: only the start claim decides
     bool inputs_ready : 1 = true;
+    bool lacks_folder : 1 = false;         // its inputs are at this site, but make_folder() must come before its start
     bool collecting : 1 = false;           // ended; its outputs are being named
     bool overlap_told : 1 = false;         // to this site's operator
     Claim claim = Claim::none;             // asked for, not answered
@@ -100,6 +101,8 @@ class Host {
 
   // --- What the planner decided.
   void start(Now now, const RunKey& run, const Allocation& allocation, Effects& out);
+  // The run is reported as changed when it has its folder.
+  void make_folder(const Run& run, Effects& out) { fetch_inputs(run, out); }
   // Gives a run back that has not started, or one whose lease is out.
   void give_back(Now now, const RunKey& run, ReturnReason reason, const Reason& why, Effects& out);
 

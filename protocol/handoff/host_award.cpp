@@ -55,14 +55,19 @@ static std::uint16_t at_most_16_bits(std::uint32_t percent) {
   return static_cast<std::uint16_t>(std::min<std::uint32_t>(percent, UINT16_MAX));
 }
 
+// Hundreds of tasks of an array may wait here, so each gets its copy of the files only when its turn has come.
 void Host::fetch_inputs(const Run& run, Effects& out) {
   const auto& record = run.record;
+  const bool has_bundle = record.request->has_bundle(record.origin == self_);
+  const bool is_waiting_task = record.key.job.task != JobId::no_task && !run.inputs_ready;
   out.staging.emplace_back(FetchInputs{.run = record.key,
                                        .origin = record.origin,
                                        .payload = {},
                                        .checkpoint = record.request->checkpoint,
                                        .volumes = record.request->volumes,
-                                       .has_bundle = record.request->has_bundle(record.origin == self_)});
+                                       .has_bundle = has_bundle,
+                                       .makes_folder = !has_bundle || !is_waiting_task,
+                                       .user = record.request->user});
 }
 
 void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects& out) {

@@ -15,7 +15,7 @@ namespace hansa {
 // and on which units.
 void Host::start(Now now, const RunKey& key, const Allocation& allocation, Effects& out) {
   auto* run = find_run(key);
-  if (!run || !is_ready(*run, now.instant)) {
+  if (!run || !is_ready(*run, now.instant) || run->lacks_folder) {
     touch(key);  // whoever thought so looks again
     return;
   }
@@ -258,7 +258,9 @@ void Host::step(Now now, const RunFound& event, Effects& out) {
 
 void Host::step(Now now, const InputsReady& event, Effects& out) {
   auto* run = find_run(event.run);
-  if (!run || run->inputs_ready || !waits(*run)) return;
+  if (!run || (run->inputs_ready && !run->lacks_folder) || !waits(*run)) return;
+  run->lacks_folder = !event.has_folder;
+  if (run->inputs_ready) return touch(event.run);
   run->inputs_ready = true;
   run->since = now.instant;
   say_progress(now, *run, out);

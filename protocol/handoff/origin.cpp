@@ -92,6 +92,7 @@ void Origin::recount(Job& job) {
   const bool running = delegated && delegated->started;
   active_ = active_ + (active ? 1 : 0) - (std::exchange(job.counted_active, active) ? 1 : 0);
   running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
+  if (record.id.task != JobId::no_task) count_in_window(job);
 
   without_versions_.erase(record.id);
   if (active && record.array->empty() && !record.request->datasets->awaited.empty())
@@ -271,6 +272,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   timers_.clear(id);
   dependents_.erase(id);
   array_active_.erase(id);
+  array_unstarted_.erase(id);
   folder_failures_.erase(id);
   folder_retries_.clear(id);
   jobs_.erase(id);

@@ -253,6 +253,7 @@ class Origin {
   bool has_tasks(const JobId& array) const;
   // Those of them that have not ended.
   std::size_t active_tasks(const JobId& array) const;
+  std::size_t array_window() const { return options_.array_window; }
   std::size_t active_count() const { return active_; }    // not final
   std::size_t running_count() const { return running_; }  // of them, those whose host said that they run
 
@@ -276,9 +277,10 @@ class Origin {
   std::set<std::pair<std::uint64_t, JobId>> namesakes_;  // hash of user and name → not final; once a singleton is known
   std::set<std::pair<std::uint64_t, JobId>> singletons_;  // of them, those that wait for their namesakes
   bool knows_singletons_ = false;
-  std::map<JobId, Instant> begins_;               // of jobs that may not be placed before
-  std::map<JobId, std::size_t> array_active_;     // tasks split off and not final
-  std::map<SiteName, std::set<JobId>> known_at_;  // other sites → jobs that they have something of
+  std::map<JobId, Instant> begins_;                          // of jobs that may not be placed before
+  std::map<JobId, std::size_t> array_active_;                // tasks split off and not final
+  std::map<JobId, std::set<std::int32_t>> array_unstarted_;  // of those, the ones that fill the array's window
+  std::map<SiteName, std::set<JobId>> known_at_;             // other sites → jobs that they have something of
   std::size_t active_ = 0;
   std::size_t running_ = 0;
   std::set<JobId> changed_;
@@ -411,6 +413,8 @@ class Origin {
   template <class Deed>
   std::size_t for_tasks(const JobId& array, Deed deed);
   std::vector<std::int32_t> tasks_of(const JobId& array) const;
+  void count_in_window(const Job& task);
+  std::size_t tasks_to_split(const JobRecord& array);
   void split_arrays(Now now, Effects& out);
   void split(Now now, const JobId& array, Effects& out);
   void save_split(Now now, Job& array, Effects& out);

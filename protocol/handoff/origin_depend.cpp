@@ -1,7 +1,7 @@
 // Origin: dependencies and arrays, which its own jobs have among themselves.
 //
-// A waiting array is one compact record; its tasks are split off, each with an epoch and a host of its own, no further
-// ahead of their start than a window, and no more at once than the array allows (%10).
+// A waiting array is one compact record. Its tasks are split off, each with an epoch and a host of its own. Only a
+// window of them waits for a start at any time, and no more are under way than the array allows (%10).
 #include <algorithm>
 
 #include "hansa/types/missing_results.hpp"
@@ -145,6 +145,7 @@ Origin::DependencyState Origin::state_of(const JobRecord& record, const Dependen
     if (!record.array->empty()) return DependencyState::met;  // its tasks wait, each for itself
     if (record.id.task != JobId::no_task) return state_of_same_task(record, dependency);
   }
+  if (!dependency.from_start && active_tasks(dependency.job) > 0) return DependencyState::waiting;
   // An array stands for all its tasks; a job that is gone from history counts as neither well nor badly ended.
   bool waits = false;
   auto after_ok = DependencyState::met;
@@ -243,6 +244,11 @@ void Origin::wake_dependents(const JobId& id) {
   if (id.task != JobId::no_task) wake_dependents(array_of(id));
   const auto found = dependents_.find(id);
   if (found == dependents_.end()) return;
+  // Else each end in one wide array would wake all tasks that have ever followed it by aftercorr.
+  std::erase_if(found->second, [this](const JobId& dependent) {
+    const auto* task = dependent.task != JobId::no_task ? find(dependent) : nullptr;
+    return task != nullptr && has_begun(task->record);
+  });
   for (const auto& dependent : found->second) wake(dependent);
 }
 
@@ -272,6 +278,36 @@ void Origin::ended_changes_others(const Job& job) {
   if (const auto* whole = find(array); whole && !whole->record.array->empty()) arrays_.insert(array);
 }
 
+// A task leaves the window when it starts, ends or is held.
+void Origin::count_in_window(const Job& task) {
+  const auto& id = task.record.id;
+  auto& unstarted = array_unstarted_[array_of(id)];
+  if (!has_begun(task.record) && !task.record.held) {
+    unstarted.insert(id.task);
+  } else if (const auto* array = unstarted.erase(id.task) > 0 ? find(array_of(id)) : nullptr) {
+    if (!array->record.array->empty()) arrays_.insert(array->record.id);
+  }
+}
+
+// Each split writes the array's remaining tasks to the journal, so a long array is split in batches.
+std::size_t Origin::tasks_to_split(const JobRecord& array) {
+  const auto left = array.array->tasks.size();
+  const auto room_below = [left](std::size_t limit, std::size_t used, std::size_t batch) {
+    const auto room = std::min(left, limit - std::min(limit, used));
+    return room < std::min(batch, left) ? 0 : room;
+  };
+  auto& unstarted = array_unstarted_[array.id];
+  if (waits_by_task(*array.request)) {  // tasks that can never start must not keep the others out
+    std::erase_if(unstarted, [&](std::int32_t task) {
+      return dependency_state(*find({array.id.store, array.id.number, task})) == DependencyState::never;
+    });
+  }
+  const auto in_window = room_below(options_.array_window, unstarted.size(), options_.array_window / 4);
+  const std::size_t limit = array.array->parallel_max;
+  if (limit == 0) return in_window;
+  return std::min(in_window, room_below(limit, active_tasks(array.id), std::min(limit / 100, left / 4'096)));
+}
+
 void Origin::split_arrays(Now now, Effects& out) {
   const auto arrays = std::exchange(arrays_, {});
   for (const auto& array : arrays) split(now, array, out);
@@ -282,13 +318,8 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
   if (!job || job->record.array->empty() || job->record.held || is_withheld(id) || begins_.contains(id)) return;
   if (dependency_state(*job) != DependencyState::met) return;
   auto& spec = job->record.array.edit();
-  auto& active = array_active_[id];
-  const std::size_t limit =
-      spec.parallel_max > 0 ? std::min<std::size_t>(spec.parallel_max, options_.array_window) : options_.array_window;
-  // The array is written to the journal with each split, so a window that moves on task by task would write it often.
-  const std::size_t at_least = limit < options_.array_window ? 1 : std::max<std::size_t>(1, limit / 4);
-  if (active >= limit || limit - active < std::min(at_least, spec.tasks.size())) return;
-  const auto count = std::min(limit - active, spec.tasks.size());
+  const auto count = tasks_to_split(job->record);
+  if (count == 0) return;
   for (std::size_t i = 0; i < count; ++i) {
     const JobId task_id{.store = id.store, .number = id.number, .task = spec.tasks[i]};
     auto& task = jobs_[task_id];
@@ -302,10 +333,11 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
     if (waits_by_task(*task.record.request)) {
       index_dependencies(task);
       watch_for_block(task);
+      arrays_.insert(id);
     }
     touch(task_id);
   }
-  active += count;
+  array_active_[id] += count;
   spec.tasks.erase(spec.tasks.begin(), spec.tasks.begin() + static_cast<std::ptrdiff_t>(count));
   save_split(now, *job, out);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/architecture.hpp"
+#include "hansa/types/dataset_link.hpp"
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
@@ -121,7 +122,7 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   if (auto reason = against_pod_images(request, facts.labels, facts.pools)) return reason;
   if (facts.is_self && is_platform_user(request.user) && !labels_meet(facts.labels, {isolates_label}))
     return ReasonCode::host_cannot_isolate;
-  for (const char* label : {sandbox_label, separate_network_label}) {
+  for (const char* label : {sandbox_label, separate_network_label, object_stores_label}) {
     if (facts.is_self && std::ranges::count(wishes.host_labels, label) > 0 && !labels_meet(facts.labels, {label}))
       return lacking_ability(label);
   }

@@ -173,6 +173,7 @@ Status BulkFiles::save_volume(const std::string& state, const std::string& volum
     const auto hash = parse_hash(name);
     if (auto saved = hash ? save_chunk(folder / name, *hash, list) : success(); !saved) return saved;
   }
+  if (const auto key = save_small_file(state, volume + "/key", entries); !key) return key.error();
   const auto about = save_small_file(state, volume + "/about", entries);
   if (!about) return about.error();
   if (!about->empty()) entries.push_back(std::move(list));

@@ -13,7 +13,7 @@ hansa_library(hansa_bundle
     merge/open_files.cpp merge/target_folder.cpp merge/merge_changes.cpp merge/merge_commit.cpp
     merge/merge_conflicts.cpp merge/merge_decision.cpp merge/merge_drafts.cpp merge/merge_groups.cpp
     inputs/appended_names.cpp merge/unlocked_folders.cpp volumes/volume_list.cpp volumes/volume_pack.cpp
-    volumes/volume_walk.cpp volumes/volume_layout.cpp
+    volumes/volume_walk.cpp volumes/volume_layout.cpp volumes/volume_link.cpp volumes/rclone_bucket.cpp
     volumes/known_chunks.cpp mounts/mount_files.cpp mounts/mount_layout.cpp mounts/mount_merge.cpp
     mounts/unmerged_results.cpp
   LINKS hansa_types

@@ -12,7 +12,7 @@ hansa_library(hansa_client LIGHT
     billing/chosen_organisation.cpp billing/open_accounts.cpp billing/rental.cpp billing/selling.cpp verbs/org.cpp
     jobs/guests.cpp jobs/job_wait.cpp jobs/missing_report.cpp
     files/bundle.cpp files/dataset_files.cpp files/fetch_report.cpp files/host_download.cpp files/host_files.cpp files/image.cpp files/results.cpp
-    files/input_credentials.cpp files/object_store.cpp files/submit_files.cpp
+    files/input_credentials.cpp files/bucket_key.cpp files/bucket_list.cpp files/object_store.cpp files/submit_files.cpp
     slurm/steps/local_step.cpp slurm/steps/srun_options.cpp slurm/steps/step_image.cpp slurm/steps/step_plan.cpp slurm/steps/step_server.cpp
     submit/quote_table.cpp submit/submit_environment.cpp submit/submit_folder.cpp submit/submit_job.cpp
     submit/consent_check.cpp submit/withheld_variables.cpp

@@ -23,7 +23,9 @@ std::string dataset_text(const Dataset& dataset) {
   for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
   for (const auto& each : dataset.versions) {
     text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
-         << each.added.unix_ms << '\n';
+         << each.added.unix_ms;
+    if (!each.linked_to.empty()) text << ' ' << std::quoted(each.linked_to);
+    text << '\n';
   }
   return text.str() + "end\n";
 }
@@ -40,6 +42,7 @@ std::optional<Dataset> read_dataset_file(const std::string& path) {
   for (; file && word == "version"; file >> word) {
     auto& version = dataset.versions.emplace_back();
     file >> version.number >> word >> version.bytes >> version.files >> version.added.unix_ms;
+    if ((file >> std::ws).peek() == '"') file >> std::quoted(version.linked_to);
     const auto hash = parse_hash(word);
     if (!hash) return std::nullopt;
     version.hash = *hash;

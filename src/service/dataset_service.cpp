@@ -119,8 +119,13 @@ Status VolumeService::check_own_name(const Caller& caller, const std::string& na
 }
 
 Result<Dataset> VolumeService::add_version(const Caller& caller, const NewDataset& added, const Volume& volume) {
+  const auto link = store_of(caller).link_of(volume.hash);
   return catalogue_.add(volume_owner_of(caller), volume_owner_name(caller), added,
-                        {.hash = volume.hash, .bytes = volume.bytes, .files = volume.files, .added = parts_.clock()});
+                        {.hash = volume.hash,
+                         .bytes = volume.bytes,
+                         .files = volume.files,
+                         .added = parts_.clock(),
+                         .linked_to = link ? link->address.url() : ""});
 }
 
 Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDataset& added) {
@@ -129,7 +134,8 @@ Result<Dataset> VolumeService::add_dataset(const Caller& caller, const NewDatase
   const auto draft = store.draft_folder(added.name);
   if (!added.volume && ::access(draft.c_str(), F_OK) != 0)
     return usage_error({ReasonCode::dataset_without_files, {{"dataset", added.name}}});
-  const auto volume = added.volume ? store.find(*added.volume) : add_folder(caller, {.folder = draft});
+  auto volume = added.volume ? store.find(*added.volume) : add_folder(caller, {.folder = draft});
+  if (volume && added.link) volume = store.link(volume->hash, *added.link);
   if (!volume) return volume.error();
   const auto before = catalogue_.find(volume_owner_of(caller), {added.name});
   auto dataset = add_version(caller, added, *volume);
@@ -198,6 +204,7 @@ Result<DatasetCopy> VolumeService::copy_dataset(const Caller& caller, const std:
   std::vector wanted{site};
   if (auto kept = keep_to_sites(wanted, own->sites, which); !kept) return kept.error();
   const auto& volume = own->volume;
+  if (store_of(caller).link_of(volume.hash)) return refusal(ReasonCode::dataset_is_linked);
   const VolumeOffer offer{caller.user, volume};
   if (auto allowed = site == self() ? success() : may_send(site, offer); !allowed) return allowed.error();
   const auto state = volumes_.offer(site, offer);

@@ -26,7 +26,11 @@ void RunIndex::note(const std::vector<StoreRecord>& records) {
       jobs_.erase(known(gone->job));
       former_.erase(gone->job);
     }
-    if (const auto* gone = std::get_if<DropRun>(&record)) runs_.erase({known(gone->run.job), gone->run.epoch.value});
+    if (const auto* gone = std::get_if<DropRun>(&record)) {
+      const ShortRun run{known(gone->run.job), gone->run.epoch.value};
+      runs_.erase(run);
+      waiting_runs_.erase(run);
+    }
     if (const auto* copy = std::get_if<PutCopy>(&record)) put(copy->copy);
     if (const auto* gone = std::get_if<DropCopy>(&record)) drop_copy(gone->job);
     if (const auto* fact = std::get_if<PutFact>(&record)) put_fact(fact->name);
@@ -141,14 +145,21 @@ static FilesNeed files_need_of(const RunRecord& record, bool over) {
 void RunIndex::put(const RunRecord& record) {
   const bool over = record.state == RunState::finished || record.state == RunState::revoked ||
                     (record.state == RunState::returned && !record.stopping);
-  runs_[{known(record.key.job), record.key.epoch.value}] = {
-      .origin = number_of(record.origin),
-      .user_hash = staging::hash_of_party(record.request->user),
-      .person_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
-      .life = over ? staging::RunLife::ended : staging::RunLife::alive,
-      .files_need = files_need_of(record, over),
-      .is_of_organisation = is_platform_user(record.request->user),
-      .collects_anew = record.spared && !over && record.outcome->ended.known()};
+  const ShortRun run{known(record.key.job), record.key.epoch.value};
+  waiting_runs_.erase(run);
+  if (record.state == RunState::accepted || record.state == RunState::confirmed) waiting_runs_.insert(run);
+  runs_[run] = {.origin = number_of(record.origin),
+                .user_hash = staging::hash_of_party(record.request->user),
+                .person_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
+                .life = over ? staging::RunLife::ended : staging::RunLife::alive,
+                .files_need = files_need_of(record, over),
+                .is_of_organisation = is_platform_user(record.request->user),
+                .collects_anew = record.spared && !over && record.outcome->ended.known()};
+}
+
+bool RunIndex::has_waiting_runs() const {
+  const std::lock_guard lock(mutex_);
+  return !waiting_runs_.empty();
 }
 
 std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {

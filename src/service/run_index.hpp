@@ -5,6 +5,7 @@
 #pragma once
 
 #include <absl/container/btree_map.h>
+#include <absl/container/btree_set.h>
 
 #include <algorithm>
 #include <mutex>
@@ -62,6 +63,7 @@ class RunIndex final : public staging::StagingDirectory {
   std::optional<staging::ChunkOwner> party_of_run(const RunKey& run) override;
   // What the files of a run at this host are still needed for.
   FilesNeed files_need(const RunKey& run) const;
+  bool has_waiting_runs() const;
 
  private:
   // As JobId, RunKey and Placed and as short as can be: there are as many as jobs.
@@ -100,6 +102,7 @@ class RunIndex final : public staging::StagingDirectory {
   std::vector<StoreId> stores_;
   absl::btree_map<ShortJob, Entry> jobs_;
   absl::btree_map<ShortRun, RunHere> runs_;
+  absl::btree_set<ShortRun> waiting_runs_;
   std::map<JobId, FormerRun> former_;  // by the present id
   // Of lost origins: those adopted here, whose results are brought here, and to whom what is here is entrusted.
   struct Adopted {

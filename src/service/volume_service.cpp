@@ -152,6 +152,8 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
   }
   auto notes = settle_datasets(caller, request);
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
+  const auto is_linked = [&](const Volume& volume) { return store_of(caller).key_of(volume.hash).ok(); };
+  if (std::ranges::any_of(request.volumes, is_linked)) request.wishes.host_labels.emplace_back(object_stores_label);
   return notes;
 }
 

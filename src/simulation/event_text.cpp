@@ -152,6 +152,7 @@ std::string brief(const BackendEvent& event) {
       return "strays stopped: " + std::to_string(e.stopped.size());
     }
     std::string operator()(const JobTried&) const { return "job tried"; }
+    std::string operator()(const UnitsFreed&) const { return "units freed"; }
     std::string operator()(const FencedOut&) const { return "fenced out"; }
     std::string operator()(const LoadReported& e) const { return e.problem.empty() ? "load" : "no load: " + e.problem; }
   };

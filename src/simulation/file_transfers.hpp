@@ -48,7 +48,7 @@ class FileTransfers {
     const bool fails = rng_.unit() < inputs_fail;
     bring(travel, command.origin,
           fails ? StagingEvent{InputsFailed{command.run, ReasonCode::chunk_lost_again}}
-                : StagingEvent{InputsReady{command.run}});
+                : StagingEvent{InputsReady{command.run, command.makes_folder}});
   }
   void on(const CollectOutputs& command) {
     OutputsCollected event{.run = command.run};

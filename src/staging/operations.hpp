@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "hansa/types/ids.hpp"
+#include "src/staging/room_wait.hpp"
 #include "src/staging/workers.hpp"
 
 namespace hansa::staging {
@@ -28,6 +29,8 @@ struct Operation {
   bool working = false;                // a worker has it, and the loop leaves alone what that worker touches
   std::atomic<bool> cancelled{false};  // dropped while a worker has it
   int disk_failures = 0;
+  bool lacks_room = false;  // at its present try
+  RoomWait room_wait;
 };
 
 // `Kind` derives from Operation.

@@ -5,6 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/manifest_check.hpp"
+#include "src/bundle/volumes/volume_link.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -38,12 +39,25 @@ void read_volume_list(std::string_view bytes) {
   fuzz::promise(left == 0, "a part's chunks are as long as its files");
 }
 
+void read_linked_volume(const std::string& bytes) {
+  if (const auto link = staging::decode_link("hansa-link-1\nana " + to_hex(ContentHash{}) + " 1 1 " + bytes))
+    fuzz::promise(staging::decode_link(staging::encode_link(*link))->address == link->address,
+                  "a link keeps its address");
+  for (const auto& line : {bytes, R"({"Size":1,"ModTime":"2026-01-31T12:00:00Z","Path":")" + bytes + "\"}\n"}) {
+    (void)staging::ObjectListReader([](const staging::ListedObject& object) {
+      fuzz::promise(("/" + object.path + "/").find("/../") == std::string::npos, "no object leaves its volume");
+      return success();
+    }).add(line);
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const auto bytes = fuzz::text_of(data + 1, size - 1);
   read_volume_list(bytes);
+  read_linked_volume(std::string(bytes));
   switch (data[0] % 4) {
     case 0:
       read_manifest(bytes, staging::BundleUse::inputs);

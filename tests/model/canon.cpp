@@ -144,7 +144,7 @@ void put(Bytes& to, const Host& host, const Clock& clock) {
   to.add(host.runs().size());
   for (const auto& [key, run] : host.runs()) {
     put(to, run.record, clock);
-    to.add(run.looked, run.start_issued, run.inputs_ready, run.collecting, run.claim);
+    to.add(run.looked, run.start_issued, run.inputs_ready, run.lacks_folder, run.collecting, run.claim);
   }
   put(to, InsideView::timers(host), clock);
   to.add(host.bidder().live_count());

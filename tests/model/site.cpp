@@ -271,7 +271,8 @@ void Site::take_event(Outcomes& out) {
       ready = true;
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, LoadReported> ||
                          std::is_same_v<std::decay_t<decltype(content)>, JobTried> ||
-                         std::is_same_v<std::decay_t<decltype(content)>, FencedOut>) {
+                         std::is_same_v<std::decay_t<decltype(content)>, FencedOut> ||
+                         std::is_same_v<std::decay_t<decltype(content)>, UnitsFreed>) {
       // The explorer's machine has no queue of its own, and no trial job.
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, OutputsHome>) {
       origin.step(origin_now(), content, effects);

@@ -142,6 +142,13 @@ struct RunEnded {
 
   bool operator==(const RunEnded&) const = default;
 };
+// Nothing of the job is alive, so another run may have its units. RunEnded follows when its results have been copied.
+// A backend need not tell this.
+struct UnitsFreed {
+  RunKey run;
+
+  bool operator==(const UnitsFreed&) const = default;
+};
 struct ClaimDecided {
   RunKey run;
   bool won = false;  // true: it never starts; false: it has started
@@ -279,7 +286,7 @@ struct JobTried {
 };
 
 using BackendEvent = std::variant<RunStarted, StartFailed, RunEnded, ClaimDecided, RunFound, StrayRunsStopped,
-                                  LoadReported, JobTried, FencedOut>;
+                                  LoadReported, JobTried, FencedOut, UnitsFreed>;
 
 class BackendHandler {
  public:
@@ -311,6 +318,7 @@ struct BackendAbilities {
       {};                    // the accounts that a reservation of Slurm must admit; empty: there are no reservations
   bool spares_runs = false;  // they outlive the daemon's machine, and a former daemon is fenced
   std::vector<std::string> organisation_accounts = {};  // each is given to one organisation at a time
+  bool runs_guest_commands = false;                     // see Backend::run_as_guest
 
   bool gives_account_to(const std::string& user, const GuestRights& rights) const {
     return !organisation_accounts.empty() && is_platform_user(user) && !rights.has_own_account;
@@ -320,6 +328,8 @@ struct BackendAbilities {
   }
   bool operator==(const BackendAbilities&) const = default;
 };
+
+struct GuestCommand;
 
 class Backend {
  public:
@@ -355,6 +365,9 @@ class Backend {
   // The accelerators that the site can look at now. Any thread; returns at once.
   virtual std::vector<CardState> cards() const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }
+  // Runs a program on the daemon's machine in a guest's sandbox, outside the pools. Any thread; waits for its end.
+  // The error of a program that fails holds the end of its output.
+  virtual Status run_as_guest(const GuestCommand&) { return refusal(ReasonCode::nothing_runs_here); }
   // Starts an exec in a running job, for one stream. The caller owns the socket that leads there. Any thread; may wait.
   virtual Result<int> open_exec(const RunKey&) { return refusal(ReasonCode::reach_not_allowed); }
 };

@@ -25,6 +25,8 @@ struct FetchInputs {
   std::string checkpoint{};       // the job's folder for it, which has limits of its own; empty: none
   std::vector<Volume> volumes{};  // brought into the cache first
   bool has_bundle = true;
+  bool makes_folder = true;  // false: only fetches, so that a later command can make the folder without the origin
+  std::string user{};
 
   bool operator==(const FetchInputs&) const = default;
 };
@@ -130,6 +132,7 @@ using StagingCommand = std::variant<FetchInputs, CollectOutputs, PullOutputs, Br
 
 struct InputsReady {
   RunKey run;
+  bool has_folder = true;  // false only if the command did not ask for it
   bool operator==(const InputsReady&) const = default;
 };
 // Will never succeed: the origin has the chunk no more, a path would leave the folder, a limit is crossed.

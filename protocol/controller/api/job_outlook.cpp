@@ -143,6 +143,10 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
   if (const auto& waits = *job.record.reason.coded; waits.code == ReasonCode::better_hour)
     return {ReasonCode::next_better_hour, waits.values};
   Reason next = job.record.array->empty() ? ReasonCode::next_soonest : ReasonCode::next_tasks;
+  if (const auto& array = *job.record.array; !array.empty()) {
+    next.add({ReasonCode::next_tasks_window, {{"most", origin_.array_window()}}});
+    if (array.parallel_max > 0) next.add({ReasonCode::next_tasks_limit, {{"most", array.parallel_max}}});
+  }
   const auto limit = job.record.request->resources.time_limit;
   if (condition_.maintenance.collides(now.wall, limit)) next.add(planned(condition_.maintenance));
   return next;

@@ -35,7 +35,10 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
 bool RunQueue::follow(Now now, const Host::Change& change) {
   const auto* run = host_.find(change.run);
   policy_.shares().follow(now.instant, change.run, run);
-  if (run && Host::waits(*run)) {
+  if (!run || !Host::waits(*run)) getting_folders_.erase(change.run);
+  if (getting_folders_.contains(change.run)) {
+    if (!run->lacks_folder) got_folders_.insert(change.run);
+  } else if (run && Host::waits(*run)) {
     if (change.bid) policy_.taken_up(*change.bid, change.run);
     const auto entry = entry_for(now, *run);
     if (change.bid) {
@@ -50,11 +53,12 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
     const bool runs = run->record.state == RunState::started && !run->record.stopping;
     const auto since = runs ? run->since : now.instant;
     const bool is_new = occupying_.insert(change.run).second || since + just_started < now.instant;
-    if (is_new && !run->record.allocation->pool.empty()) {
+    if (is_new && !freed_.contains(change.run) && !run->record.allocation->pool.empty()) {
       planner_.occupy(change.run, run->record.request, *run->record.allocation, since);
     }
   } else {
     if (occupying_.erase(change.run) > 0 && run) learn_from(run->record);
+    freed_.erase(change.run);
     planner_.remove(change.run);
     policy_.gone(change.run);
     // An own job that had to wait for this run's end may be placed at home again.
@@ -64,15 +68,32 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
 }
 
 void RunQueue::start_runs(Now now, Effects& out) {
-  for (const auto& decision : planner_.starts(now.instant)) {
-    const auto* run = host_.find(decision.run);
-    if (run) host_.start(now, decision.run, decision.allocation, out);
-    if (run && Host::occupies(*run)) {
-      occupying_.insert(decision.run);
-    } else {
-      planner_.remove(decision.run);  // it may not start after all: its units are free, and it queues anew
-    }
+  for (const auto& key : std::exchange(got_folders_, {})) {
+    if (const auto place = getting_folders_.extract(key)) start(now, {key, place.mapped()}, out);
   }
+  for (const auto& decision : planner_.starts(now.instant)) start(now, decision, out);
+}
+
+void RunQueue::start(Now now, const StartDecision& decision, Effects& out) {
+  const auto* run = host_.find(decision.run);
+  if (run && run->lacks_folder && host_.is_ready(*run, now.instant)) {
+    getting_folders_[decision.run] = decision.allocation;
+    return host_.make_folder(*run, out);
+  }
+  if (run) host_.start(now, decision.run, decision.allocation, out);
+  if (run && Host::occupies(*run)) {
+    occupying_.insert(decision.run);
+  } else {
+    planner_.remove(decision.run);  // it may not start after all: its units are free, and it queues anew
+  }
+}
+
+void RunQueue::free_units(const RunKey& run) {
+  if (occupying_.contains(run) && freed_.insert(run).second) planner_.remove(run);
+}
+
+void RunQueue::put(Now now, const Host::Run& run) {
+  if (!getting_folders_.contains(run.record.key)) planner_.put(entry_for(now, run));
 }
 
 // A crash or a cancellation says nothing of how long the work takes.
@@ -122,14 +143,14 @@ void RunQueue::tick(Now now, Effects& out) {
 
 void RunQueue::count_guests(Now now) {
   for (const auto& [key, run] : host_.runs()) {
-    if (Host::waits(run) && run.record.origin != self_) planner_.put(entry_for(now, run));
+    if (Host::waits(run) && run.record.origin != self_) put(now, run);
     if (Host::occupies(run)) policy_.count(run);
   }
 }
 
 void RunQueue::put_waiting(Now now) {
   for (const auto& [key, run] : host_.runs()) {
-    if (Host::waits(run)) planner_.put(entry_for(now, run));
+    if (Host::waits(run)) put(now, run);
   }
 }
 

@@ -30,6 +30,8 @@ class RunQueue {
 
   void follow(Now now, const std::vector<Host::Change>& changes);
   void start_runs(Now now, Effects& out);
+  // A run that has not ended needs its units no more.
+  void free_units(const RunKey& run);
   // Policy is another one: what guests have is counted anew.
   void count_guests(Now now);
   // The planner asks for every run that waits.
@@ -46,6 +48,8 @@ class RunQueue {
 
  private:
   bool follow(Now now, const Host::Change& change);
+  void start(Now now, const StartDecision& decision, Effects& out);
+  void put(Now now, const Host::Run& run);
   void learn_from(const RunRecord& run);
   QueueEntry entry_for(Now now, const Host::Run& run);
 
@@ -56,7 +60,10 @@ class RunQueue {
   Host& host_;
   Origin& origin_;
   SitePolicy& policy_;
-  std::set<RunKey> occupying_;  // runs that the planner counts as started
+  std::set<RunKey> occupying_;                    // runs that the planner counts as started
+  std::set<RunKey> freed_;                        // of those, the ones that have given their units back
+  std::map<RunKey, Allocation> getting_folders_;  // runs that have their units, and start once they have their folder
+  std::set<RunKey> got_folders_;
   std::map<RunKey, Instant> told_starts_;
   Timers<RunKey> looks_;
 };

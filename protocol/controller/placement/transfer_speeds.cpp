@@ -6,7 +6,8 @@ void TransferSpeeds::follow(Now now, const std::vector<StagingCommand>& commands
   for (const auto& command : commands) {
     if (const auto* fetch = std::get_if<FetchInputs>(&command);
         fetch && fetch->origin != self_ && fetch->volumes.empty()) {
-      fetching_.try_emplace(fetch->run, now.instant);
+      const auto* run = host_.find(fetch->run);
+      if (run == nullptr || !run->lacks_folder) fetching_.try_emplace(fetch->run, now.instant);
     }
     if (const auto* pull = std::get_if<PullOutputs>(&command); pull && pull->host != self_) {
       fetching_.try_emplace(pull->run, now.instant);

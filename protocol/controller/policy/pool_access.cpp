@@ -1,7 +1,9 @@
 // Of the pools that policy leaves to a job, those that the batch system opens to its account.
 #include <algorithm>
 
+#include "hansa/types/dataset_link.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/datasets.hpp"
 #include "messages/images.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 
@@ -72,11 +74,20 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
   return std::nullopt;
 }
 
+// Without the helper for `outbound`, the network `internet` has a loopback only.
+bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest& request) const {
+  if (std::ranges::count(request.wishes.host_labels, object_stores_label) == 0) return false;
+  const auto network = rules().network_of(origin, request.user).value_or(abilities_.usual_network);
+  return network == GuestNetwork::none || (network != GuestNetwork::host && !abilities_.offers(GuestNetwork::outbound));
+}
+
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
   auto terms = terms_of_policy(now, origin, request);
   if (terms.accepted && std::ranges::count(request.wishes.host_labels, apptainer_label) > 0 &&
       abilities_.filters_calls && !rules().rights_of(origin, request.user).unfiltered)
     return {.accepted = false, .pools = {}, .rule = "sandbox", .why = ReasonCode::apptainer_filtered};
+  if (terms.accepted && cuts_off_object_store(origin, request))
+    return {.accepted = false, .pools = {}, .rule = "network", .why = ReasonCode::object_store_cut_off};
   if (auto why = terms.accepted ? keep_open(terms.pools, origin, request) : std::nullopt)
     return {.accepted = false,
             .pools = {},

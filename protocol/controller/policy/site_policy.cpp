@@ -4,6 +4,7 @@
 
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
+#include "messages/datasets.hpp"
 #include "protocol/billing/books/pricing.hpp"
 
 namespace hansa {
@@ -238,6 +239,7 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
 std::optional<Reason> SitePolicy::against_own_job(const JobRequest& request) const {
   auto named = home_pools(planner_.pools(), request.resources);
   if (auto closed = keep_open(named, self_, request)) return closed;
+  if (cuts_off_object_store(self_, request)) return ReasonCode::object_store_cut_off;
   if (!policy_) return std::nullopt;
   if (is_platform_user(request.user) &&
       !abilities_.offers(policy_->network_of(self_, request.user).value_or(GuestNetwork::host)))

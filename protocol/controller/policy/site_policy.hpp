@@ -109,6 +109,7 @@ class SitePolicy {
   GuestRights rights_of(const SiteName& origin, const std::string& user) const;
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
+  bool cuts_off_object_store(const SiteName& origin, const JobRequest& request) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                         std::uint64_t units, Duration starts_in = {}, std::optional<Duration> length = {}) const;

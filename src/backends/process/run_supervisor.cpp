@@ -117,19 +117,23 @@ void RunSupervisor::on_ready(std::uint64_t token) {
 }
 
 void RunSupervisor::on_notify(const RunKey& run, LiveRun& live) {
-  std::int64_t started_ms = 0;
-  const auto count = ::read(live.notify.get(), &started_ms, sizeof started_ms);
-  loop_.unwatch(live.notify);
-  live.notify.reset();
-  if (count != sizeof started_ms) return;  // it ends without having run anything; its handle says so next
-  live.told_started = true;
-  live.started = WallTime{started_ms};
-  tell(RunStarted{.run = run, .at = live.started});
+  std::int64_t time_ms = 0;
+  if (::read(live.notify.get(), &time_ms, sizeof time_ms) != sizeof time_ms) {
+    loop_.unwatch(live.notify);
+    live.notify.reset();
+  } else if (!std::exchange(live.told_started, true)) {
+    live.started = WallTime{time_ms};
+    tell(RunStarted{.run = run, .at = live.started});
+  } else {
+    live.devices.clear();
+    hear_of_cards(run, UseReport::read(control_of(run).get()));
+    tell(UnitsFreed{run});
+  }
 }
 
 void RunSupervisor::on_wrapper_end(const RunKey& run) {
   auto& live = live_.at(run);
-  if (live.notify.valid()) on_notify(run, live);
+  while (live.notify.valid()) on_notify(run, live);
   const int exit_code = live.wrapper.reap();
   const auto stop = live.stop;
   const bool forget = live.forget;

@@ -50,7 +50,7 @@ class RunSupervisor final : public ShimBackend {
   struct LiveRun {
     std::uint64_t token = 0;
     ProcessHandle wrapper;
-    Fd notify;  // valid until it has said that the job runs
+    Fd notify;  // valid while the wrapper may tell of its job's start or end
     bool told_started = false;
     WallTime started;
     StopRequest stop = StopRequest::by_hand;  // asked of it; by_hand: nothing was

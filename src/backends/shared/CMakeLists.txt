@@ -16,7 +16,7 @@ hansa_library(hansa_runs LIGHT
     environment/host_environment.cpp environment/job_commands.cpp environment/job_environment.cpp
     environment/option_variables.cpp disk/other_files.cpp disk/run_disk.cpp disk/run_folders.cpp run_layout.cpp
     run_sight.cpp shim_backend.cpp environment/site_software.cpp environment/slurm_environment.cpp disk/sweeper.cpp
-    guests/guest_room.cpp guests/guest_shares.cpp guests/guest_trial.cpp
+    guests/guest_room.cpp guests/guest_shares.cpp guests/guest_trial.cpp guests/sandboxed_command.cpp
   LINKS hansa_types hansa_accelerators hansa_event_loop hansa_run_files hansa_step_log
   PRIVATE_LINKS hansa_bundle hansa_wire Threads::Threads)
 

@@ -54,7 +54,7 @@ void announce_sandbox(const FieldText& trial, BackendSettings& settings, Backend
   own.has_own_sockets = trial.number("own_sockets") != 0;
   if (!own.has_root)
     abilities.not_enforced.push_back(quoting(ReasonCode::gap_sandbox, "why", said(trial.find("no_root"))));
-  if (own.has_root) abilities.isolates_guests = true;
+  if (own.has_root) abilities.isolates_guests = abilities.runs_guest_commands = true;
   if (!own.has_filter) abilities.not_enforced.emplace_back(ReasonCode::gap_call_filter);
   if (abilities.offers(GuestNetwork::internet)) abilities.usual_network = GuestNetwork::internet;
 }

@@ -49,6 +49,8 @@ struct BackendSettings {
   CudaVersion cuda = 0;                   // by the operator's label
   // The most that [[lend]] rules promise in a pool. Only for BackendKind::batch_warnings, at a site that lends.
   std::function<Loan(const std::string& pool)> loan_in;
+  // Whether a run at this host has not started, also one that the backend has not been given yet. Any thread.
+  std::function<bool()> has_waiting_runs = [] { return true; };
   DiskRules disk;
   OwnSettings own;
   const Signatures* signatures = nullptr;  // seals what is noted beside a run; null: nothing is

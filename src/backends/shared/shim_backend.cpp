@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "src/backends/shared/guests/sandboxed_command.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -41,6 +42,13 @@ ShimBackend::ShimBackend(BackendSettings settings, BackendAbilities abilities, A
 BackendAbilities ShimBackend::abilities() const {
   const std::lock_guard lock(abilities_mutex_);
   return abilities_;
+}
+
+Status ShimBackend::run_as_guest(const GuestCommand& command) {
+  std::unique_lock lock(abilities_mutex_);
+  auto settings = settings_;
+  lock.unlock();
+  return run_in_sandbox(std::move(settings), layout_.account(), command);
 }
 
 void ShimBackend::perform(const BackendCommand& command) {
@@ -210,9 +218,10 @@ void ShimBackend::look_at_disk() {
   if (!site_listens_) return;  // nobody would learn which results are gone
   guest_room_.keep_ahead();
   for (const auto& each : guest_room_.overdrawn()) loop_.post([this, each] { end_run(each.first, each.second); });
-  sweeper_.look_often(guest_room_.has_guests());
+  sweeper_.look_often(guest_room_.needs_frequent_looks());
   for (const auto& run : disk_.make_room()) loop_.post([this, run] { tell_results_deleted(run); });
-  for (const auto& run : disk_.too_large()) loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
+  for (const auto& run : disk_.too_large(std::bind_front(&GuestRoom::has, &guest_room_)))
+    loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
 }
 
 // Its end once more, with what has become of the results that did not come home.

@@ -38,6 +38,7 @@ class ShimBackend : public Backend {
  public:
   BackendAbilities abilities() const final;
   void perform(const BackendCommand& command) final;
+  Status run_as_guest(const GuestCommand& command) final;
   void start_trials() final { trials_.start(); }
   void make_room(std::uint64_t bytes, const std::function<void()>& done) final { sweeper_.make_room(bytes, done); }
   Result<std::string> folder_of(const RunKey& run) final;
@@ -86,7 +87,7 @@ class ShimBackend : public Backend {
   bool is_listened_to() const { return site_listens_; }
   bool has_waiting() const { return !waiting_.empty(); }
 
-  BackendSettings settings_;  // only its pools change, and only the loop reads them
+  BackendSettings settings_;  // only its pools change, in the loop and under abilities_mutex_
   const RunFolders folders_;
   RunLayout layout_;
   BackendAbilities abilities_;  // the trial of a guest completes them before the site asks

@@ -191,6 +191,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   const auto printed = is_in_reach ? run_now(commands.command(trial)).out : "";
   announce_mounts(printed, *account, resolved, abilities);
   offer_sandbox(printed, resolved, abilities);
+  abilities.runs_guest_commands = abilities.runs_guest_commands && own.ssh.empty();
   if (abilities.bounds_guests) {
     auto seen = is_in_reach ? look_around_at_cluster(resolved, *account, commands, abilities.usual_network)
                             : GuestTrial{.failure = said(problem)};

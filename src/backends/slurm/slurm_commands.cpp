@@ -204,6 +204,11 @@ Command SlurmCommands::jobs(bool with_exclusive) const {
       {"squeue", "--all", "--local", "--noheader", "--states=all", "-O", slurm::job_columns(with_exclusive)});
 }
 
+Command SlurmCommands::jobs_of(std::optional<uid_t> user) const {
+  return command({"squeue", "--all", "--local", "--noheader", "--states=all",
+                  user ? "--user=" + std::to_string(*user) : "--me", "-O", slurm::job_columns(false)});
+}
+
 // Slurm 22.05 has no such column for -O.
 Command SlurmCommands::excluded_nodes() const {
   return command({"squeue", "--all", "--local", "--noheader", "-o", "%A|%x"});
@@ -213,6 +218,10 @@ Command SlurmCommands::nodes(bool with_hidden) const {
   Words words{"sinfo", "--local", "--noheader", "--Node", "-O", slurm::node_columns()};
   if (with_hidden) words.emplace_back("--all");
   return command(std::move(words));
+}
+
+Command SlurmCommands::node_groups() const {
+  return command({"sinfo", "--local", "--noheader", "--exact", "-O", slurm::node_columns(), "--all"});
 }
 
 Command SlurmCommands::node_details() const {

@@ -36,9 +36,13 @@ class SlurmCommands {
   SlurmCommands(SlurmSettings settings, std::string state_folder, SiteName site);
 
   Command jobs(bool with_exclusive = false) const;
+  // Nothing stands for the account that runs the command.
+  Command jobs_of(std::optional<uid_t> user) const;
   Command squeue_version() const;
   Command excluded_nodes() const;
   Command nodes(bool with_hidden = true) const;
+  // With one line for all nodes that look alike, and in no fixed order.
+  Command node_groups() const;
   Command node_details() const;
   Command reservations() const;
   Command partitions(const std::optional<ExecUser>& by = {}) const;

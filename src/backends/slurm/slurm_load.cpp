@@ -43,6 +43,19 @@ NodeResources share_of(const slurm::Job& job) {
           .memory_mib = job.memory_mib / std::max(1u, job.node_count)};
 }
 
+// sinfo may have counted a job that was over when squeue was asked.
+std::map<std::string, NodeResources> listed_use_of(const SlurmState& state) {
+  constexpr std::int64_t clocks_s = 2;
+  if (state.listed_use) return *state.listed_use;
+  std::map<std::string, NodeResources> use;
+  for (const auto& job : state.jobs) {
+    const bool was_over = job.phase() == slurm::JobPhase::over && job.end_s + clocks_s < state.nodes_asked_s;
+    if (was_over || job.phase() == slurm::JobPhase::waiting) continue;
+    for (const auto& name : job.nodes) use[name] += share_of(job);
+  }
+  return use;
+}
+
 // Builds one report. Which accelerators a job has Slurm does not say in squeue; they are dealt out in the jobs' order.
 class Builder {
  public:
@@ -88,6 +101,7 @@ class Builder {
 
   // After reservations and jobs. A node that Slurm no longer has in the pool's partition takes nothing in.
   void add_nodes(const SlurmState& state) {
+    seen_ = listed_use_of(state);
     std::map<std::pair<std::string_view, std::string_view>, const slurm::Node*> known;
     for (const auto& node : state.nodes) known[{node.partition, node.name}] = &node;
     std::set<std::size_t> open;
@@ -101,15 +115,8 @@ class Builder {
     for (const auto pool : open) report.pools[pool].closed.clear();
   }
 
-  // sinfo may have counted a job that was over when squeue was asked.
-  void add(const slurm::Job& job, std::int64_t nodes_asked_s) {
-    constexpr std::int64_t clocks_s = 2;
-    const bool is_over = job.phase() == slurm::JobPhase::over;
-    if (is_over && job.end_s + clocks_s < nodes_asked_s) return;
-    if (job.phase() != slurm::JobPhase::waiting) {
-      for (const auto& name : job.nodes) seen_[name] += share_of(job);
-    }
-    if (is_over) return;
+  void add(const slurm::Job& job) {
+    if (job.phase() == slurm::JobPhase::over) return;
     const auto run = run_of_slurm_job(job.name);
     const bool is_ours = run && ours_.contains(*run);
     if (job.phase() == slurm::JobPhase::waiting) {
@@ -185,9 +192,10 @@ class Builder {
     constexpr std::int64_t step_s = 600, guess_s = 3'600;
     const auto& seen = seen_[node.name];
     const auto& all = pools_.pools[pool].per_node;
+    const bool shows_all = node.cpus_used_are_mean && seen.cores > 0 && seen.memory_mib >= node.memory_used_mib;
     const NodeResources rest{
         .accelerators = beyond(std::min(node.accelerators_used, all.accelerators), seen.accelerators),
-        .cores = beyond(std::min(node.cpus_used, all.cores), seen.cores),
+        .cores = shows_all ? 0 : beyond(std::min(node.cpus_used, all.cores), seen.cores),
         .memory_mib = beyond(std::min(node.memory_used_mib, all.memory_mib), seen.memory_mib)};
     if (rest == NodeResources{}) return;
     if (rest.cores > 0) report.pools[pool].others_wait = true;
@@ -248,6 +256,20 @@ class Builder {
 
 }  // namespace
 
+void SlurmState::refresh_jobs(const std::set<RunKey>& runs, std::vector<slurm::Job> newer) {
+  if (!listed_use) listed_use = listed_use_of(*this);
+  std::map<std::uint64_t, slurm::Job> by_id;
+  for (auto& job : newer) by_id.try_emplace(job.id, std::move(job));
+  std::erase_if(jobs, [&](const slurm::Job& job) {
+    const auto run = run_of_slurm_job(job.name);
+    return run && runs.contains(*run) && !by_id.contains(job.id);
+  });
+  for (auto& job : jobs) {
+    if (auto same = by_id.extract(job.id)) job = std::move(same.mapped());
+  }
+  for (auto& [id, job] : by_id) jobs.push_back(std::move(job));
+}
+
 void WallOffset::update(std::int64_t boot_us, std::int64_t wall_ms) {
   const auto offset = boot_us - wall_ms * 1'000;
   if (std::llabs(offset - offset_us_) > 2'000'000) offset_us_ = offset;
@@ -272,7 +294,7 @@ LoadReported load_of(const SlurmPools& pools, const SlurmState& state, const Slu
       builder.add_foreign(reservation, i);
     }
   }
-  for (const auto& job : state.jobs) builder.add(job, state.nodes_asked_s);
+  for (const auto& job : state.jobs) builder.add(job);
   builder.add_nodes(state);
   return std::move(builder.report);
 }

@@ -30,7 +30,7 @@ class WallOffset {
   std::int64_t offset_us_ = 0;  // boot − wall
 };
 
-// What Slurm said in one round: of its nodes, and then of its jobs.
+// What Slurm said at the last reading: of its nodes, and then of its jobs. The jobs of this site may be newer.
 struct SlurmState {
   std::vector<slurm::Node> nodes;
   std::vector<slurm::Job> jobs;
@@ -38,6 +38,11 @@ struct SlurmState {
   std::int64_t now_s = 0;  // since 1970
   std::int64_t nodes_asked_s = 0;
   std::map<std::uint64_t, std::string> excluded_nodes = {};  // the --exclude of jobs, as last asked for
+  // What the jobs of the reading took of each node. Nothing while `jobs` are still those of the reading.
+  std::optional<std::map<std::string, NodeResources>> listed_use = {};
+
+  // `newer` has all jobs of these runs, and perhaps others. Jobs keep their order.
+  void refresh_jobs(const std::set<RunKey>& runs, std::vector<slurm::Job> newer);
 };
 
 // `ours`: which runs are of this site; all other jobs are foreign.

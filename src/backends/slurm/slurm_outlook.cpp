@@ -54,10 +54,14 @@ void SlurmSupervisor::report_load() {
     if (run.submission && !run.failure.empty())
       report.waits.push_back({.run = key, .reason = first_error(run.failure)});
   }
-  for (std::size_t i = 0; i < report.pools.size() && i < outlooks_.size(); ++i) {
-    report.pools[i].small = outlooks_[i].small;
-    report.pools[i].middle = outlooks_[i].middle;
-    report.pools[i].large = outlooks_[i].large;
+  for (const auto& [question, outlook] : outlooks_) {
+    if (question.first >= report.pools.size() || !report.pools[question.first].others_wait) continue;
+    auto& pool = report.pools[question.first];
+    // A queue that was long some minutes ago is probably still long.
+    const auto age = std::chrono::floor<std::chrono::minutes>(now() - outlook.asked);
+    (question.second == 0   ? pool.small
+     : question.second == 1 ? pool.middle
+                            : pool.large) = outlook.start > outlook.asked ? outlook.start + age : outlook.start;
   }
   if (load_told_ && report == load_) return;
   load_ = report;
@@ -65,18 +69,23 @@ void SlurmSupervisor::report_load() {
   ShimBackend::tell(std::move(report));
 }
 
-// Only of pools where somebody waits: in an idle one our own timetable knows.
+// Only of pools where somebody waits: in an idle one our own timetable knows. An idle site asks all questions once, and
+// from then on only the one with the oldest answer.
 void SlurmSupervisor::ask_outlook() {
-  outlooks_.resize(load_.pools.size());
-  std::vector<std::pair<std::size_t, int>> questions;
+  std::vector<OutlookQuestion> questions;
   for (std::size_t pool = 0; pool < load_.pools.size(); ++pool) {
-    if (!load_.pools[pool].others_wait || load_.pools[pool].nodes_usable == 0) {
-      outlooks_[pool] = {};
-      continue;
+    const bool has_queue = load_.pools[pool].others_wait && load_.pools[pool].nodes_usable > 0;
+    for (const int size : {0, 1, 2}) {
+      if (has_queue) questions.emplace_back(pool, size);
+      if (!has_queue) outlooks_.erase({pool, size});
     }
-    for (const int size : {0, 1, 2}) questions.emplace_back(pool, size);
   }
   if (questions.empty() || asking_outlook_ || now() < outlook_at_) return;
+  if (round_.is_idle) {
+    const auto asked = [this](const OutlookQuestion& each) { return outlooks_[each].asked; };
+    const auto oldest = asked(std::ranges::min(questions, {}, asked));
+    std::erase_if(questions, [&](const OutlookQuestion& each) { return asked(each) != oldest; });
+  }
   asking_outlook_ = true;
   ask_next_outlook(std::move(questions));
 }
@@ -85,6 +94,7 @@ void SlurmSupervisor::ask_next_outlook(std::vector<std::pair<std::size_t, int>> 
   if (questions.empty()) {
     asking_outlook_ = false;
     outlook_at_ = now() + outlook_interval;
+    if (!round_.under_way && !trouble_since_ && in_charge()) report_load();
     return;
   }
   const auto pool = questions.back().first;
@@ -94,11 +104,8 @@ void SlurmSupervisor::ask_next_outlook(std::vector<std::pair<std::size_t, int>> 
   runner_.run(commands_.when(pools_.partitions[pool], shape_of(pools_.pools[pool], size), settings_.site,
                              std::chrono::hours(1)),
               [this, pool, size, rest = std::move(questions)](const CommandResult& result) {
-                if (pool >= outlooks_.size()) return ask_next_outlook({});  // the pools have changed
                 const auto start = slurm::parse_test_only(result.err + result.out);
-                auto& outlook = outlooks_.at(pool);
-                auto& place = size == 0 ? outlook.small : size == 1 ? outlook.middle : outlook.large;
-                place = start ? clock_.instant_of(*start) : Instant{};
+                outlooks_[{pool, size}] = {now(), start ? clock_.instant_of(*start) : Instant{}};
                 ask_next_outlook(rest);
               });
 }

@@ -82,6 +82,20 @@ struct SlurmRun {
   Notice notice = Notice::none;
   bool forget = false;
   bool is_guest = false;  // the daemon's socket refuses the processes of its jobs
+
+  struct Facts {
+    std::optional<uid_t> submitter{};  // nothing: the daemon's own account
+    bool is_lent = false;
+    bool are_final = false;
+  };
+  Facts facts;
+  Instant glance_at{};
+  bool has_status = false;
+
+  // It runs, and nothing has been asked of it.
+  bool is_left_alone() const {
+    return told_started && !has_status && stop == StopRequest::by_hand && notice == Notice::none;
+  }
 };
 
 // What Slurm says of a job that ended.

@@ -104,11 +104,12 @@ std::vector<BackendKey> slurm_policy_keys() {
 std::vector<BackendKey> slurm_time_keys() {
   return {
       {"slurm", "poll_min_ms",
-       "The interval between queries to Slurm while jobs change (one squeue and one sinfo for all). A longer "
-       "interval puts less load on slurmctld and shows changes later. It grows to ten times what Slurm takes to "
-       "answer.",
+       "The interval between queries to Slurm while jobs change. A longer interval puts less load on slurmctld; most "
+       "ends of jobs still show within seconds. It grows to ten times what Slurm takes to answer.",
        BackendKey::Milliseconds{&SlurmSettings::poll_min, 100, 600'000}},
-      {"slurm", "poll_max_ms", "The interval between queries to Slurm while nothing changes.",
+      {"slurm", "poll_max_ms",
+       "The interval between queries to Slurm while the site has jobs and none changes. An idle site asks once a "
+       "minute at most, unless this is below its default.",
        BackendKey::Milliseconds{&SlurmSettings::poll_max, 100, 600'000}},
       {"slurm", "command_s", "The time limit of one Slurm command. When it runs out, Slurm counts as unavailable.",
        BackendKey::Seconds{&SlurmSettings::command_time, 1, 600}},

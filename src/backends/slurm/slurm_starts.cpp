@@ -225,7 +225,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
   const auto found = runs_.find(key);
   if (found == runs_.end()) {  // revoked meanwhile: it would end at once, but need not come to that
     if (id) unwanted_.insert({*id, key});
-    return poll_soon();
+    return read_cluster_soon();
   }
   auto& run = found->second;
   run.submitting = false;
@@ -238,6 +238,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     run.unsure = false;
     run.tries = 0;
     remember_submission(key, *id);
+    submitters_.insert(facts_of(key, run).submitter);
     return poll_after_change();
   }
   if (!result.ok() && !is_passing_failure(result, !own_.ssh.empty())) {

@@ -2,12 +2,8 @@
 #include "src/backends/shared/run/sign_of_life.hpp"
 
 #include <algorithm>
-#include "src/backends/slurm/waiting_owners.hpp"
 
 namespace hansa {
-
-// A Slurm that is busy or has a long list of jobs spends about a tenth of the time on our questions.
-static constexpr int rounds_apart = 10;
 
 SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account,
                                  RunFolders folders, SlurmPools pools, const std::vector<Account>& of_organisations)
@@ -32,6 +28,7 @@ SlurmSupervisor::~SlurmSupervisor() {
 
 void SlurmSupervisor::site_listens() {
   load_told_ = false;
+  if (cluster_read_at_ && !round_.under_way && in_charge()) report_load();
   poll_soon();
 }
 
@@ -40,140 +37,17 @@ void SlurmSupervisor::tell(BackendEvent event) {
   ShimBackend::tell(std::move(event));
 }
 
-// --- When Slurm is asked --------------------------------------------------------------------------------------------
-
-// Runs' folders show their starts and ends, so nothing waits for this answer.
-void SlurmSupervisor::poll_after_change() {
-  poll_within(std::max(own_.poll_min, rounds_apart * round_took_));
-}
-
-void SlurmSupervisor::poll_within(Duration interval) {
-  last_change_ = now();
-  glance_soon();
-  if (interval >= interval_) return;
-  interval_ = interval;
-  if (!round_.under_way) plan_poll();
-}
-
-void SlurmSupervisor::plan_poll() {
-  alarms_.after(std::max(Duration{0}, round_.began + interval_ - now()), [this, number = ++poll_number_] {
-    if (number == poll_number_) poll();
-  });
-}
-
-// A slow file system makes every look slow. A busy machine or a run that starts only some, and then wrappers wait.
-static Duration usual_sum(std::vector<Duration>& looks) {
-  if (looks.empty()) return Duration{0};
-  const auto count = std::ssize(looks);
-  std::nth_element(looks.begin(), looks.begin() + count / 2, looks.end());
-  return count * looks[looks.size() / 2];
-}
-
-// Between two answers, and while there are none: what the runs' own folders say costs Slurm nothing.
-void SlurmSupervisor::glance() {
-  if (!in_charge()) return;
-  std::vector<RunKey> keys;
-  std::vector<Duration> looks;
-  for (const auto& [key, run] : runs_) keys.push_back(key);
-  for (const auto& key : keys) {
-    const auto began = now();
-    const auto sight = see(key);
-    looks.push_back(now() - began);
-    if (sight.standing == SlurmStanding::ended) look_at(key, sight, {});
-    if (sight.standing == SlurmStanding::running) note_started(key, runs_.at(key), sight);
-    if (sight.standing == SlurmStanding::unsettled && !runs_.at(key).unsettled_since) {
-      runs_.at(key).unsettled_since = now();
-      poll_soon();
-    }
-  }
-  // Of a few looks all may be slow by chance, but not again and again.
-  glance_took_ = std::min(usual_sum(looks), 2 * glance_took_ + std::chrono::milliseconds(1));
-  next_glance_ = end_of_time;
-  glance_soon();
-}
-
-// Often while runs start and end, so that the next ones reach Slurm before it schedules again. Many runs or a slow file
-// system make it rarer: then it takes a twentieth of the time.
-void SlurmSupervisor::glance_soon() {
-  constexpr Duration soonest = std::chrono::milliseconds(50), lively_for = std::chrono::seconds(3);
-  const auto latest = own_.poll_min;
-  const auto delay =
-      now() - last_change_ < lively_for ? std::min(latest, std::max(soonest, 20 * glance_took_)) : latest;
-  if (runs_.empty() || next_glance_ <= now() + delay) return;
-  next_glance_ = now() + delay;
-  alarms_.after(delay, [this, at = next_glance_] {
-    if (at == next_glance_) glance();
-  });
-}
-
-// One question for all nodes, then one for all jobs: in this order, the second answer has each job that the first
-// counts.
-void SlurmSupervisor::poll() {
-  if (round_.under_way) return;
-  round_ = {.under_way = true, .open = 0, .trouble = {}, .began = now()};
-  interval_ = std::min(own_.poll_max, std::max(interval_ * 7 / 5, rounds_apart * round_took_));
-  if (now() >= reservations_due_) {
-    reservations_due_ = now() + own_.poll_max / 2;
-    // The round does not wait for it: an account's probe, or Slurm's database, may be slow.
-    access_.refresh([this](const CommandResult& result) {
-      if (result.ok() && load_.access.closed != access_.of_pools(pools_, settings_.site).closed) poll_soon();
-    });
-    ++round_.open;
-    runner_.run(commands_.reservations(), [this](const CommandResult& result) {
-      if (result.ok()) state_.reservations = slurm::parse_reservations(result.out);  // a site may forbid the question
-      if (--round_.open == 0) polled();
-    });
-  }
-  state_.nodes_asked_s = wall_ms() / 1'000;
-  ask_in_round("sinfo", commands_.nodes(), [this](const std::string& nodes) {
-    state_.nodes = slurm::parse_nodes(nodes);
-    survey_if_changed();
-    ask_about_idle_accounts();
-    ask_jobs();
-  });
-}
-
-void SlurmSupervisor::ask_jobs() {
-  ask_in_round("squeue", commands_.jobs(has_exclusive_column_), [this](const std::string& jobs) {
-    state_.jobs = slurm::parse_jobs(jobs);
-    const bool is_in_doubt = !has_exclusive_column_ && std::ranges::any_of(state_.jobs, &slurm::Job::is_exclusive);
-    is_in_doubt ? ask_squeue_version() : ask_excluded_nodes();
-  });
-}
-
-// Without the column Exclusive, ordinary jobs of Slurm 26.05 look exclusive. An older version is not remembered,
-// because Slurm may be upgraded while this daemon runs. The question does not reach Slurm's controller.
-void SlurmSupervisor::ask_squeue_version() {
-  ++round_.open;
-  runner_.run(commands_.squeue_version(), [this](const CommandResult& result) {
-    has_exclusive_column_ = result.ok() && slurm::has_exclusive_column(result.out);
-    has_exclusive_column_ ? ask_jobs() : ask_excluded_nodes();
-    if (--round_.open == 0) polled();
-  });
-}
-
-void SlurmSupervisor::ask_excluded_nodes() {
-  if (runs_.empty() || !needs_excluded_nodes(state_)) return;
-  ask_in_round("squeue", commands_.excluded_nodes(),
-               [this](const std::string& text) { read_excluded_nodes(text, state_); });
-}
-
-void SlurmSupervisor::ask_in_round(const char* name, Command command, std::function<void(const std::string&)> read) {
-  ++round_.open;
-  runner_.run(std::move(command), [this, name, read = std::move(read)](const CommandResult& result) {
-    if (result.ok()) {
-      read(result.out);
-    } else {
-      round_.trouble = std::string(name) + ": " + result.problem();
-    }
-    if (--round_.open == 0) polled();
-  });
+// Slurm has no news of it, so its folder need not be read. The glances will find its end.
+static bool runs_quietly(const SlurmRun& run, const std::vector<const slurm::Job*>& lines) {
+  return run.is_left_alone() && lines.size() == 1 && lines[0]->id == run.id && lines[0]->state == "RUNNING" &&
+         lines[0]->preempted_s == 0;
 }
 
 void SlurmSupervisor::polled() {
   round_.under_way = false;
   round_took_ = std::max(now() - round_.began, round_took_ / 2);
   if (!round_.trouble.empty()) {
+    cluster_read_at_.reset();
     note_trouble(round_.trouble);
   } else if (in_charge()) {
     trouble_since_.reset();
@@ -184,7 +58,10 @@ void SlurmSupervisor::polled() {
     std::vector<RunKey> keys;
     for (const auto& [key, run] : runs_) keys.push_back(key);
     for (const auto& key : keys) {
-      if (runs_.contains(key)) look_at(key, see(key), by_run[key]);
+      const auto run = runs_.find(key);
+      if (run == runs_.end() || !round_.is_about(key)) continue;
+      const auto& lines = by_run[key];
+      runs_quietly(run->second, lines) ? look_at_cards(key, run->second) : look_at(key, see(key), lines);
     }
     // What is decided and still stands in line came late, or twice, or Slurm has forgotten that it ran.
     for (const auto& [key, lines] : by_run) {
@@ -197,7 +74,7 @@ void SlurmSupervisor::polled() {
     }
     cancel_unwanted();
     report_load();
-    ask_outlook();
+    if (round_.reads_cluster) ask_outlook();
   }
   glance_soon();
   plan_poll();

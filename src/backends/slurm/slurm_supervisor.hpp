@@ -4,7 +4,7 @@
 // may start one twice, and can be away for hours; sbatch may succeed without our hearing of it, or be carried out late;
 // the nodes are other machines. Idea: what decides is in the run's folder, which the nodes see too (run_files.hpp,
 // run_signs.hpp): the start claim, made by the wrapper on the node or by us; the wrapper's pulse; the status that it
-// leaves. Slurm is asked for all jobs at once, by name, at an interval that follows what happens; its numbers are
+// leaves. Slurm is asked for many jobs at once, at an interval that follows what happens; its numbers are
 // believed only together with the name. What Slurm does not know twice in a row, and nobody has claimed, is submitted
 // again: of two submissions the claim lets one run.
 //
@@ -27,6 +27,7 @@
 #include "src/backends/slurm/measured_cards.hpp"
 #include "src/backends/slurm/node_execs.hpp"
 #include "src/backends/slurm/organisation_accounts.hpp"
+#include "src/backends/slurm/polling.hpp"
 #include "src/backends/slurm/slurm_commands.hpp"
 #include "src/backends/slurm/slurm_load.hpp"
 #include "src/backends/slurm/slurm_run.hpp"
@@ -119,8 +120,23 @@ class SlurmSupervisor final : public ShimBackend {
   void add_avoided_nodes(LoadReported& report) const;
   PassedOptions avoiding_faulty_nodes(PassedOptions options, const Allocation& allocation) const;
 
-  // slurm_supervisor.cpp: asking Slurm, and what its answer means for each run
+  // slurm_glances.cpp
+  void glance();
+  void glance_soon();
+  bool may_have_ended(const RunKey& key, SlurmRun& run);
+  const SlurmRun::Facts& facts_of(const RunKey& key, SlurmRun& run) const;
+
+  // slurm_rounds.cpp: asking Slurm
+  using Submitters = std::set<std::optional<uid_t>>;
   void poll();
+  slurm::Interest interest();
+  void notice_waiting_runs();
+  void ask_own_jobs();
+  void ask_next_submitter(Submitters left);
+  void hear_own_jobs();
+  void read_cluster();
+  void read_cluster_soon();
+  void ask_rules();
   void ask_jobs();
   void ask_squeue_version();
   void ask_excluded_nodes();
@@ -129,9 +145,9 @@ class SlurmSupervisor final : public ShimBackend {
   void poll_within(Duration interval);
   void plan_poll();
   void ask_in_round(const char* name, Command command, std::function<void(const std::string&)> read);
+
+  // slurm_supervisor.cpp: what its answer means for each run
   void polled();
-  void glance();
-  void glance_soon();
   void note_trouble(const std::string& what);
   void look_at(const RunKey& key, const SlurmSight& sight, const Lines& lines);
   void look_at_claimed(const RunKey& key, SlurmRun& run, const SlurmSight& sight, const Lines& lines);
@@ -161,17 +177,27 @@ class SlurmSupervisor final : public ShimBackend {
   std::set<JobOfRun> unwanted_;   // to be cancelled with the next answer
   std::set<JobOfRun> cancelled_;  // by us: their end says nothing of their run
 
-  // One round of questions: sinfo and squeue, and now and then scontrol for reservations and partitions.
+  // One round of questions.
   struct Round {
     bool under_way = false;
+    bool is_idle = false;  // only bids depend on what it learns of the cluster
+    bool reads_cluster = false;
     int open = 0;
     std::string trouble;
     Instant began{};
+    std::set<RunKey> runs{};  // whose accounts it asks about
+    std::vector<slurm::Job> own_jobs{};
+
+    bool is_about(const RunKey& run) const { return reads_cluster || runs.contains(run); }
   };
   Round round_;
   Duration round_took_{0};  // of late: one quick answer halves it at most
   SlurmState state_;
+  std::optional<Instant> cluster_read_at_;  // nothing: the next round reads it
+  Submitters submitters_;
+  bool had_waiting_runs_ = false;
   Instant reservations_due_{};
+  Instant access_read_at_{};
   std::uint64_t poll_number_ = 0;      // alarms of earlier plans are void
   Instant next_glance_ = end_of_time;  // alarms for other times are void
   Instant last_change_{};
@@ -182,7 +208,12 @@ class SlurmSupervisor final : public ShimBackend {
   LoadReported load_;
   bool has_exclusive_column_ = false;
   bool load_told_ = false;
-  std::vector<LoadReported::Outlook> outlooks_;
+  struct Outlook {
+    Instant asked{};
+    Instant start{};
+  };
+  using OutlookQuestion = std::pair<std::size_t, int>;  // a pool, and one of three sizes
+  std::map<OutlookQuestion, Outlook> outlooks_;
   bool asking_outlook_ = false;
   Instant outlook_at_{};
 

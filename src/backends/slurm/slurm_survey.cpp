@@ -6,7 +6,7 @@ namespace hansa {
 void SlurmSupervisor::declare_pools(const std::vector<Pool>& declared) {
   loop_.post([this, declared] {
     declared_ = declared;
-    poll_soon();
+    read_cluster_soon();
   });
 }
 
@@ -38,6 +38,7 @@ void SlurmSupervisor::offer_pools(SlurmPools pools) {
   offer_ = LoadReported::Offer{.pools = pools_.pools, .labels = std::move(labels)};
   outlooks_.clear();
   reservations_due_ = {};  // with the rules of new partitions
+  cluster_read_at_.reset();
 }
 
 }  // namespace hansa

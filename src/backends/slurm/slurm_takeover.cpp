@@ -20,6 +20,7 @@ bool SlurmSupervisor::in_charge() {
 // The site hears no event before its first command.
 void SlurmSupervisor::watch_fence() {
   alarms_.after(Fence::beat, [this] { watch_fence(); });
+  notice_waiting_runs();
   if (in_charge()) return perform_waiting();
   const auto state = fence_.look(now());
   if (state == Fence::State::watching || (state == Fence::State::refused && !has_waiting())) return;

@@ -320,6 +320,19 @@ bool Node::usable(bool is_reservation_known) const {
   return true;
 }
 
+// The line's name is a list of hosts, and its cores in use are their sum.
+static void add_each_of_line(Node node, std::vector<Node>& nodes) {
+  constexpr std::size_t nodes_max = 1'000'000;
+  auto names = nodes.size() < nodes_max ? hosts_in(node.name) : std::vector<std::string>();
+  if (names.empty()) return;
+  node.cpus_used /= static_cast<std::uint32_t>(names.size());
+  node.cpus_used_are_mean = names.size() > 1 && node.cpus_used < node.cpus;
+  for (auto& name : names) {
+    node.name = std::move(name);
+    nodes.push_back(node);
+  }
+}
+
 std::vector<Node> parse_nodes(std::string_view text) {
   std::vector<Node> nodes;
   for (const auto line : lines_of(text)) {
@@ -339,7 +352,7 @@ std::vector<Node> parse_nodes(std::string_view text) {
       node.memory_used_mib = number<std::uint64_t>(in[10]);
       node.accelerators_used = count_accelerators(in[11]);
     }
-    nodes.push_back(std::move(node));
+    add_each_of_line(std::move(node), nodes);
   }
   return nodes;
 }

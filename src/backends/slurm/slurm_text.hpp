@@ -71,6 +71,7 @@ struct Node {
   // Taken by jobs, also by those that squeue does not show.
   std::uint32_t cpus_used = 0, accelerators_used = 0;
   std::uint64_t memory_used_mib = 0;
+  bool cpus_used_are_mean = false;  // of several nodes, for which sinfo gave one sum
 
   // `is_reservation_known`: the caller knows who has reserved it, and until when.
   bool usable(bool is_reservation_known = false) const;

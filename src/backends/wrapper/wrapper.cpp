@@ -92,11 +92,11 @@ std::optional<std::string> line_from_daemon(const Fd& notify) {
   return std::nullopt;
 }
 
-void tell_started(Fd& notify, std::int64_t started_ms) {
-  if (notify.valid() && ::write(notify.get(), &started_ms, sizeof started_ms) < 0) {
+// The first message says that the job has started. A second says that it has ended, while its results are still copied.
+void tell_daemon(const Fd& notify, std::int64_t time_ms) {
+  if (notify.valid() && ::write(notify.get(), &time_ms, sizeof time_ms) < 0) {
     // The daemon is gone; the next one reads the claim.
   }
-  notify.reset();
 }
 
 void read_exit(pid_t leader, RunStatus& status) {
@@ -206,7 +206,8 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
     status.reason = problem;
     return;
   }
-  tell_started(notify, status.started_ms);
+  tell_daemon(notify, status.started_ms);
+  if (disk.logs_folder() < 0) notify.reset();
   pulse.started_ms = status.started_ms;
   if (spec.pulse_us > 0) guard.beat(pulse);
   if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
@@ -227,6 +228,9 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (status.ending == RunEnding::exited) limits.blame(status);
   if (!spec.cards.vendor.empty()) status.ended_ms = wall_ms();  // the wait for the cards is not the job's time
   use.blame_cards(status);
+  if (!disk.holds_much()) return;
+  if (status.ended_ms == 0) status.ended_ms = wall_ms();
+  tell_daemon(notify, status.ended_ms);
 }
 
 void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, MemoryKills& kills,

@@ -23,6 +23,7 @@
 #include "src/identity/sodium.hpp"
 #include "src/job_description/describe_script.hpp"
 #include "src/job_description/repeated_options.hpp"
+#include "src/os/find_program.hpp"
 #include "src/os/room_to_grow.hpp"
 #include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
@@ -132,6 +133,7 @@ Status Daemon::Parts::open_backend() {
   own_modules = modules->own;
   for (const auto& text : modules->withheld) log_event(LogSeverity::info, "modules", {{"text", text}});
   settings.disk.need = [this](const RunKey& run) { return directory->files_need(run); };
+  settings.has_waiting_runs = [this] { return directory->has_waiting_runs(); };
   lend_cache_space(settings.disk);
   settings.signatures = signatures.get();
   auto made = make_backend(config.backend.kind, settings);
@@ -173,6 +175,22 @@ void Daemon::Parts::lend_cache_space(DiskRules& rules) {
   };
 }
 
+void Daemon::Parts::offer_object_stores(staging::VolumeOptions& options) {
+  std::erase(config.labels, object_stores_label);
+  std::error_code absent;
+  const std::string rclone = std::filesystem::canonical(find_program("rclone", from_environment("PATH")), absent);
+  if (absent || !backend->abilities().runs_guest_commands) return;
+  config.labels.emplace_back(object_stores_label);
+  options.run_rclone = [this, rclone](const SiteName& origin, const std::string& user, GuestCommand command) {
+    const auto in_force = policy.policy();
+    const auto rules = in_force ? in_force : std::make_shared<const Policy>();
+    command.words.insert(command.words.begin(), rclone);
+    command.network = rules->network_of(origin, user).value_or(backend->abilities().usual_network);
+    command.reachable = rules->rights_of(origin, user).reachable;
+    return backend->run_as_guest(command);
+  };
+}
+
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
@@ -180,6 +198,7 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
     config.labels.insert(config.labels.end(), {makes_datasets_label, idle_stop_label});
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  offer_object_stores(options);
   const std::lock_guard lock(volumes_mutex);
   volume_service = std::make_unique<VolumeService>(
       std::move(options),

@@ -130,6 +130,7 @@ struct Daemon::Parts {
   Status check_place(StoredState& stored);
   Status open_audit();
   Status open_backend();
+  void offer_object_stores(staging::VolumeOptions& options);
   void lend_cache_space(DiskRules& rules);
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);

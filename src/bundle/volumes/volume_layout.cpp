@@ -26,23 +26,25 @@ void VolumeLayout::close_folder() {
 }
 
 Status VolumeLayout::add(const VolumePart& part) {
-  next_ = part.chunks.begin();
-  for (const auto& entry : part.entries) {
+  last_read_ = nullptr;
+  const auto contents = contents_of(part);
+  for (auto content = contents.begin(); const auto& entry : part.entries) {
     const auto parent = parent_of(entry.path);
     while (open_.size() > 1 && open_.back().path != parent) close_folder();
     if (open_.back().path != parent || (is_image_ && entry.kind == EntryKind::link)) return invalid_volume();
-    if (auto created = create(entry); !created) return created;
+    if (auto created = create(entry, *content++); !created) return created;
   }
   return success();
 }
 
-Status VolumeLayout::create(const VolumeEntry& entry) {
+Status VolumeLayout::create(const VolumeEntry& entry, const FileContent& content) {
   const int parent = open_.back().fd.get();
   const char* name = entry.path.c_str() + (entry.path.rfind('/') + 1);
   const auto failed = [&] {
     return errno == EEXIST ? invalid_volume() : file_error(ReasonCode::path_not_created, entry.path, errno);
   };
   if (entry.kind == EntryKind::link) return ::symlinkat(entry.target.c_str(), parent, name) == 0 ? success() : failed();
+  if (link_ && entry.bytes > 0 && link_(entry, content, parent, name)) return success();
   const bool is_folder = entry.kind == EntryKind::folder;
   if (is_folder && ::mkdirat(parent, name, 0700) != 0) return failed();
   const int flags = is_folder ? O_RDONLY | O_DIRECTORY : O_WRONLY | O_CREAT | O_EXCL;
@@ -52,27 +54,24 @@ Status VolumeLayout::create(const VolumeEntry& entry) {
     open_.push_back({entry.path, std::move(made)});
     return success();
   }
-  if (auto written = write_content(made.get(), entry); !written) return written;
+  if (auto written = write_content(made.get(), entry, content); !written) return written;
   set_modified(made.get(), entry.modified_ns);
   return ::fchmod(made.get(), entry.is_executable ? mode_ : mode_ & 0666) == 0 && ::close(made.release()) == 0
              ? success()
              : failed();
 }
 
-// decode_part() has checked that the chunks are exactly as long as the files.
-Status VolumeLayout::write_content(int file, const VolumeEntry& entry) {
-  for (auto left = entry.bytes; left > 0;) {
-    if (written_ == chunk_.size()) {
-      auto bytes = read_(next_->hash);
+Status VolumeLayout::write_content(int file, const VolumeEntry& entry, const FileContent& content) {
+  auto left = entry.bytes;
+  for (const auto& chunk : content.chunks) {
+    if (std::exchange(last_read_, &chunk) != &chunk) {
+      auto bytes = read_(chunk.hash);
       if (!bytes) return bytes.error();
-      if (bytes->size() != next_->bytes) return invalid_volume();
-      ++next_;
+      if (bytes->size() != chunk.bytes) return invalid_volume();
       chunk_ = std::move(*bytes);
-      written_ = 0;
     }
-    const auto piece = std::string_view(chunk_).substr(written_, left);
+    const auto piece = std::string_view(chunk_).substr(left == entry.bytes ? content.offset : 0, left);
     if (!write_with_holes(file, piece)) return file_error(ReasonCode::path_not_written, entry.path, errno);
-    written_ += piece.size();
     left -= piece.size();
   }
   return success();

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "hansa/types/volume.hpp"
-#include "src/bundle/volumes/volume_list.hpp"
+#include "src/bundle/volumes/file_content.hpp"
 #include "src/os/fd.hpp"
 
 namespace hansa::staging {
@@ -23,6 +23,9 @@ class VolumeLayout {
 
   // Before the first add(): the copy is a user's own, with the usual modes.
   void leave_writable(mode_t umask) { mode_ = 0777 & ~umask; }
+  // Before the first add(). If it returns true, it has made the file as a hard link to an equal one.
+  using LinkFile = std::function<bool(const VolumeEntry&, const FileContent&, int folder, const char* name)>;
+  void share_files(LinkFile link) { link_ = std::move(link); }
   Status add(const VolumePart& part);
 
  private:
@@ -31,16 +34,16 @@ class VolumeLayout {
     Fd fd;
   };
   void close_folder();
-  Status create(const VolumeEntry& entry);
-  Status write_content(int file, const VolumeEntry& entry);
+  Status create(const VolumeEntry& entry, const FileContent& content);
+  Status write_content(int file, const VolumeEntry& entry, const FileContent& content);
 
   const bool is_image_;
   const ReadChunk read_;
   mode_t mode_ = 0555;
   std::vector<OpenFolder> open_;  // from the top down
-  std::vector<SizedChunk>::const_iterator next_;
-  std::string chunk_;
-  std::size_t written_ = 0;  // of that chunk
+  LinkFile link_;
+  const SizedChunk* last_read_ = nullptr;  // in the part that is being added
+  std::string chunk_;                      // its bytes
 };
 
 }  // namespace hansa::staging

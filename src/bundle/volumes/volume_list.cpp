@@ -4,6 +4,7 @@
 
 #include "messages/datasets.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/volumes/volume_link.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -152,6 +153,7 @@ Result<VolumeIndex> decode_index(std::string_view bytes) {
 
 Result<VolumeIndex> read_index(const ContentHash& volume, const ReadChunk& read) {
   const auto bytes = read(volume);
+  if (bytes && decode_link(*bytes)) return refusal(ReasonCode::dataset_is_linked);
   return bytes ? decode_index(*bytes) : bytes.error();
 }
 

@@ -24,10 +24,6 @@ Subprocess rclone_with(std::vector<std::string> words) {
   return {.words = std::move(words), .before_exec = [] { ::prctl(PR_SET_PDEATHSIG, SIGKILL); }};
 }
 
-Error rclone_not_started(int error) {
-  return refusal(tr("can't start rclone ({}): install it to use object stores", std::strerror(error)));
-}
-
 Error rclone_failed(const std::string& place) {
   return refusal(tr("rclone failed for {}: see its message above, and check the address and your keys", place));
 }
@@ -81,6 +77,10 @@ std::string without_rclone_settings(const std::string& word) {
 }
 
 }  // namespace
+
+Error rclone_not_started(int error) {
+  return refusal(tr("can't start rclone ({}): install it to use object stores", std::strerror(error)));
+}
 
 Result<std::unique_ptr<RemoteFolder>> RemoteFolder::named(const std::string& word) {
   auto folder = std::make_unique<RemoteFolder>();

@@ -12,6 +12,8 @@
 
 namespace hansa::client {
 
+Error rclone_not_started(int error);
+
 // A remote place, and a local folder through which its files pass. The folder goes when this object or process ends.
 class RemoteFolder {
  public:
@@ -19,6 +21,8 @@ class RemoteFolder {
   static Result<std::unique_ptr<RemoteFolder>> named(const std::string& word);
 
   ~RemoteFolder();
+  // named() calls it.
+  Status make_local_folder();
 
   const std::string& name() const { return name_; }  // without the keys that a connection string may hold
   const std::string& local() const { return local_; }
@@ -27,7 +31,6 @@ class RemoteFolder {
   Status upload() const;  // deletes nothing
 
  private:
-  Status make_local_folder();
   Status check_size(const staging::VolumeLimits& limits) const;
   Status copy(std::vector<std::string> words) const;
 

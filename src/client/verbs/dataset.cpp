@@ -1,11 +1,15 @@
-// dataset add, get, list, remove, copy.
+// dataset add, link, get, list, remove, copy.
 #include <algorithm>
+#include <fstream>
 #include <sstream>
 #include <thread>
 
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "messages/datasets.hpp"
+#include "src/bundle/volumes/volume_link.hpp"
+#include "src/client/files/bucket_key.hpp"
+#include "src/client/files/bucket_list.hpp"
 #include "src/client/files/dataset_files.hpp"
 #include "src/client/files/object_store.hpp"
 #include "src/client/files/volume.hpp"
@@ -15,6 +19,7 @@
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/verbs.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa::client {
 namespace {
@@ -59,6 +64,55 @@ Result<Volume> send_dataset_files(Daemon& daemon, const std::string& place) {
   return send_dataset_folder(daemon, place);
 }
 
+// The key is never taken from the user's variables or settings: that one may be able to do far more than read.
+Result<BucketKey> key_for_link(const Args& args) {
+  const auto path = args.last("key-file");
+  if (path.has_value() == args.has("no-key"))
+    return usage_error(
+        tr("name a read-only key with --key-file FILE, which this site and the hosts of your jobs will hold; for a "
+           "public bucket write --no-key"));
+  if (!path) return BucketKey{};
+  std::ifstream file(*path == "-" ? "/dev/stdin" : *path, std::ios::binary);
+  if (!file) return usage_error(reason_of(staging::file_error(ReasonCode::path_not_read, *path, errno)));
+  std::string text(65'536, '\0');
+  text.resize(static_cast<std::size_t>(file.read(text.data(), std::ssize(text)).gcount()));
+  return parse_bucket_key(text);
+}
+
+Result<BucketAccess> bucket_to_link(const Args& args) {
+  const auto option_or = [&](const char* option, const char* variable, const char* other) {
+    const auto value = args.last(option).value_or(from_environment(variable));
+    return value.empty() ? from_environment(other) : value;
+  };
+  const auto key = key_for_link(args);
+  if (!key) return key.error();
+  auto place = args.words[2].starts_with("s3://") ? args.words[2].substr(5) : "";
+  place.erase(place.find_last_not_of('/') + 1);
+  const auto slash = place.find('/');
+  const BucketAccess access{{option_or("endpoint", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
+                             option_or("region", "AWS_REGION", "AWS_DEFAULT_REGION"), place.substr(0, slash),
+                             slash == place.npos ? "" : place.substr(slash + 1)},
+                            *key};
+  if (auto valid = staging::check_bucket_access(access); !valid) return valid.error();
+  return access;
+}
+
+Result<Volume> send_link(Daemon& daemon, const Args& args, nlohmann::ordered_json& wanted) {
+  const auto access = bucket_to_link(args);
+  if (!access) return access.error();
+  const auto& [address, key] = *access;
+  const std::pair<const char*, std::string> fields[] = {
+      {"endpoint", address.endpoint}, {"region", address.region}, {"bucket", address.bucket},
+      {"prefix", address.prefix},     {"access_key_id", key.id},  {"secret_access_key", key.secret}};
+  for (const auto& [name, value] : fields) {
+    if (!value.empty()) wanted["link"][name] = value;
+  }
+  if (!key.id.empty())
+    remark(tr("this site, and each host that gets a job with this data set, will hold the key: it should only read {}",
+              address.url()));
+  return send_object_list(daemon, *access);
+}
+
 Outcome add_own_dataset(Context& context, const Args& args) {
   const auto& name = args.words[1];
   if (!is_dataset_name(name))
@@ -69,7 +123,8 @@ Outcome add_own_dataset(Context& context, const Args& args) {
     if (!sites) return sites.error();
     wanted["sites"] = *sites;
   }
-  const auto volume = send_dataset_files(context.daemon, args.words[2]);
+  const auto volume = args.words[0] == "link" ? send_link(context.daemon, args, wanted)
+                                              : send_dataset_files(context.daemon, args.words[2]);
   if (!volume) return volume.error();
   wanted["volume"] = to_hex(volume->hash);
   const auto added = ask_about_datasets(context, {.method = "POST", .target = "/v1/datasets", .json = &wanted});
@@ -171,15 +226,20 @@ Outcome run_dataset(Context& context, const Args& args) {
   const auto is = [&](const char* verb, std::size_t words) {
     return args.words.size() == words && args.words[0] == verb;
   };
-  if ((args.has("sites") && !is("add", 3)) || (args.has("user") && !is("remove", 2)))
+  const bool adds = is("add", 3) || is("link", 3);
+  if (!is("link", 3) && (args.has("key-file") || args.has("no-key") || args.has("endpoint") || args.has("region")))
+    return usage_error(
+        tr("--key-file, --no-key, --endpoint and --region belong to dataset link NAME s3://BUCKET/PREFIX"));
+  if ((args.has("sites") && !adds) || (args.has("user") && !is("remove", 2)))
     return usage_error(tr("--sites belongs to dataset add NAME FOLDER, and --user to dataset remove NAME"));
-  if (is("add", 3)) return add_own_dataset(context, args);
+  if (adds) return add_own_dataset(context, args);
   if (is("get", 2) || is("get", 3)) return get_own_dataset(context, args);
   if (is("list", 1)) return list_own_datasets(context, args);
   if (is("remove", 2)) return remove_own_dataset(context, args);
   if (is("copy", 3)) return copy_own_dataset(context, args);
   return usage_error(
-      tr("write dataset add NAME FOLDER, dataset get NAME [FOLDER], dataset list, dataset remove NAME or dataset copy "
+      tr("write dataset add NAME FOLDER, dataset link NAME s3://BUCKET/PREFIX, dataset get NAME [FOLDER], dataset "
+         "list, dataset remove NAME or dataset copy "
          "NAME SITE"));
 }
 

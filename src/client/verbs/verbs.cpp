@@ -199,7 +199,12 @@ const Option template_options[] = {
 };
 
 const Option dataset_options[] = {
-    {"sites", 0, "LIST", N_("add: the only other sites that it may go to, or * for all (default: as before, or all)")},
+    {"sites", 0, "LIST",
+     N_("add, link: the only other sites that it may go to, or * for all (default: as before, or all)")},
+    {"key-file", 0, "FILE", N_("link: a read-only key, which this site and the hosts of jobs will hold")},
+    {"no-key", 0, "", N_("link: the bucket is public")},
+    {"endpoint", 0, "URL", N_("link: the object store (default: $AWS_ENDPOINT_URL, or Amazon's)")},
+    {"region", 0, "NAME", N_("link: the bucket's region (default: $AWS_REGION)")},
     {"user", 'u', "NAME", N_("remove: the owner of the data set (operators)")},
     json_option,
     noheader_option,
@@ -320,8 +325,9 @@ const Verb job_verbs[] = {
      "list | show NAME | submit NAME [FIELD=VALUE…] [options]",
      "  hansa template show train\n  hansa template submit train data=scans epochs=30 --wait\n", template_options,
      run_template},
-    {"dataset", N_("add, get, list, remove or copy data sets that travel with jobs"),
+    {"dataset", N_("add, link, get, list, remove or copy data sets that travel with jobs"),
      "add NAME FOLDER [--sites LIST] | get NAME [FOLDER]\n"
+     "       hansa dataset link NAME s3://BUCKET/PREFIX --key-file FILE\n"
      "       hansa dataset list | remove NAME | copy NAME SITE",
      "  hansa dataset add scans ~/scans --sites taihu\n  hansa dataset copy scans taihu\n"
      "  hansa dataset add scans s3://lab/scans\n  hansa dataset remove scans@1\n",

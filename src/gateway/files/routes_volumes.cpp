@@ -29,10 +29,20 @@ const FormField<std::vector<ContentHash>> volume_chunks_fields[] = {
     {"hashes", [](const json& v, std::vector<ContentHash>& all) { return read_parsed_list(v, parse_hash, all); }},
 };
 
+const FormField<BucketAccess> link_fields[] = {
+    {"endpoint", [](const json& v, BucketAccess& a) { return read_word(v, a.address.endpoint, 255); }},
+    {"region", [](const json& v, BucketAccess& a) { return read_word(v, a.address.region, 255); }},
+    {"bucket", [](const json& v, BucketAccess& a) { return read_word(v, a.address.bucket, 255); }},
+    {"prefix", [](const json& v, BucketAccess& a) { return read_word(v, a.address.prefix, 1'024); }},
+    {"access_key_id", [](const json& v, BucketAccess& a) { return read_word(v, a.key.id, 255); }},
+    {"secret_access_key", [](const json& v, BucketAccess& a) { return read_word(v, a.key.secret, 255); }},
+};
+
 const FormField<NewDataset> new_dataset_fields[] = {
     {"name", [](const json& v, NewDataset& d) { return read_word(v, d.name); }},
     {"volume", [](const json& v, NewDataset& d) { return read_parsed(v, parse_hash, d.volume.emplace()); }},
     {"sites", [](const json& v, NewDataset& d) { return read_parsed_list(v, parse_site_name, d.sites.emplace()); }},
+    {"link", [](const json& v, NewDataset& d) { return read_form(v, d.link.emplace(), link_fields); }},
 };
 
 const FormField<SiteName> dataset_copy_fields[] = {
@@ -42,9 +52,11 @@ const FormField<SiteName> dataset_copy_fields[] = {
 nlohmann::ordered_json dataset_json(const Dataset& dataset, const DatasetVersion& version) {
   auto sites = nlohmann::ordered_json::array();
   for (const auto& site : dataset.sites) sites.push_back(site.value);
-  return {{"name", dataset.name},      {"version", version.number},        {"owner", dataset.owner},
-          {"sites", std::move(sites)}, {"hash", to_hex(version.hash)},     {"bytes", version.bytes},
-          {"files", version.files},    {"added", time_json(version.added)}};
+  nlohmann::ordered_json out{{"name", dataset.name},      {"version", version.number},        {"owner", dataset.owner},
+                             {"sites", std::move(sites)}, {"hash", to_hex(version.hash)},     {"bytes", version.bytes},
+                             {"files", version.files},    {"added", time_json(version.added)}};
+  if (!version.linked_to.empty()) out["linked_to"] = version.linked_to;
+  return out;
 }
 
 HttpResponse no_content_or_problem(const Status& done) {

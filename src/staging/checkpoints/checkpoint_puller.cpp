@@ -90,7 +90,8 @@ Result<CheckpointPuller::Missing> CheckpointPuller::hold(CheckpointPull& pull) c
   const auto holder = checkpoint_arrival_holder(pull.run.job);
   if (auto room = context_.make_room_for_checkpoint(holder, pull.run, bytes, bytes - pull.progress.bytes_here);
       !room.ok())
-    return room.error();
+    return pull.command.run_is_over && pull.room_wait.goes_on(context_.options) ? overloaded(reason_of(room.error()))
+                                                                                : room.error();
   if (auto held = context_.checkpoints.put(holder, pull.manifest, pull.list); !held.ok()) return held.error();
   pull.has_manifest = true;
   return missing;

@@ -110,7 +110,7 @@ void InputFetcher::on_arrived(const RunKey& run, const ContentHash& hash, std::s
   }
   if (op->progress.add(bytes, context_.options.progress_every))
     context_.seams.handler.on_event(InputsProgress{run, op->progress.bytes_here});
-  if (!op->read.contains(hash)) op->unread[hash] = bytes;
+  if (op->command.makes_folder && !op->read.contains(hash)) op->unread[hash] = bytes;
   lay_out(op);
   count_backlog(op);
 }
@@ -140,6 +140,7 @@ void InputFetcher::lay_out(const Op& op) {
 }
 
 Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
+  if (!op->command.makes_folder) return all_came;
   const auto folder = context_.seams.folders.folder_of(op->run);
   if (!folder.ok()) return folder.error();
   if (folder->empty()) return all_came;  // a backend that lays files out itself
@@ -193,10 +194,10 @@ void InputFetcher::finish(const Op& op) {
   const auto tell = [this, op](const Status& done) {
     if (!done) return fail(op, reason_of(done.error()));
     fetches_.end(op);
-    context_.seams.handler.on_event(InputsReady{op->run});
+    context_.seams.handler.on_event(InputsReady{op->run, op->command.makes_folder});
   };
   const auto* workspace = workspace_in(op->command.volumes);
-  if (workspace == nullptr) return tell(success());
+  if (workspace == nullptr || !op->command.makes_folder) return tell(success());
   const auto copy = [this, op, workspace]() -> Status {
     const auto work = context_.seams.folders.folder_of(op->run);
     const auto cached = context_.seams.volumes->staged(op->command.origin, {*workspace}).front().folder;

@@ -33,7 +33,8 @@ Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, con
   const auto all = earlier ? results_of_both(*earlier, changes) : changes;
   if (auto kept = keep_results(context, all_results_holder(command.run.job), command.run, all); !kept)
     return kept.error();
-  if (!payload || context.seams.directory.has_ended(command.run.job)) return HandedOn{};
+  if (!payload || context.seams.directory.has_ended(command.run.job))
+    return HandedOn{.is_whole = changes.changes.left_out.empty()};
   if (auto kept = keep_first_inputs(context, command.run.job, as_submitted(*payload).inputs); !kept)
     return kept.error();
   payload->passed_through.words[handed_on_option] = "1";

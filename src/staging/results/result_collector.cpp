@@ -1,6 +1,7 @@
 #include "src/staging/results/result_collector.hpp"
 
 #include "hansa/types/sessions/workspace.hpp"
+#include "messages/transfers.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/volumes/volume_pack.hpp"
@@ -59,9 +60,12 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   if (!command.checkpoint.empty())
     collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled,
                                                 decoded.ok() ? decoded->inputs : Manifest());
+  collection.lacks_room = collection.checkpoint.state.problem.why().code == ReasonCode::checkpoint_lacks_space;
   if (const auto party = context_.seams.directory.organisation_of_run(command.run)) {
-    wanted.reserve = [this, party, holder = collected_holder(command.run)](std::uint64_t bytes) {
-      return context_.uploads.reserve({holder, *party, chunk_hash(holder), bytes});
+    wanted.reserve = [this, &collection, party, holder = collected_holder(command.run)](std::uint64_t bytes) {
+      const auto granted = context_.uploads.reserve({holder, *party, chunk_hash(holder), bytes});
+      collection.lacks_room = collection.lacks_room || granted < bytes;
+      return granted;
     };
     wanted.beyond_share = {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}};
   }
@@ -74,6 +78,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
                    ? collect_for_next_run(command, *decoded, wanted, sink)
                    : collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
+  if (collection.lacks_room && collection.room_wait.goes_on(context_.options)) return overloaded("no room yet");
   found->missing.add_all(collection.datasets.missing);
   if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
   const auto held = hold(collection, *found);

@@ -117,9 +117,11 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (const auto& checkpoint = pull.command.request->checkpoint; !checkpoint.empty()) {
     if (auto dropped = drop_earlier_state(context_, pull.run, checkpoint); !dropped) return dropped.error();
   }
+  pull.lacks_room = false;
   if (pull.hands_on()) narrow_to_fit(pull, *manifest);
   pull.missing = {};
   const auto left_out = leave_out_unsound(*manifest, leave_out_surplus(pull, *manifest), BundleUse::outputs);
+  if (pull.lacks_room && pull.room_wait.goes_on(context_.options)) return overloaded("no room yet");
   const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
   for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why.why(), wanted);
   pull.manifest = std::move(manifest).value();
@@ -160,6 +162,7 @@ BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results
     const auto here = std::min(all, bytes_without(results, context_.missing_for(pull.host, chunks_of(results))));
     limits.bytes_max =
         here + context_.uploads.reserve({pull_holder(pull.run), *party, chunk_hash(pull_holder(pull.run)), all - here});
+    pull.lacks_room = pull.lacks_room || limits.bytes_max < all;
     surplus.fit_bytes(results.entries, limits.bytes_max,
                       {ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}});
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/guests/guest_command.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/time.hpp"
 #include "src/bundle/volumes/volume_list.hpp"
@@ -30,6 +31,8 @@ struct VolumeOptions {
   Duration retention = std::chrono::hours(24 * 7);  // of an upload that nothing needs
   Duration workspace_save = std::chrono::minutes(10);
   UnpackImage unpack_image{};
+  // Runs rclone with these words in a guest's sandbox, with the network that the policy gives to that user.
+  std::function<Status(const SiteName& origin, const std::string& user, GuestCommand command)> run_rclone{};
   // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
   std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};
   // Asked before that, for an upload. Volumes sets it.

@@ -1,6 +1,4 @@
 // OutputVolumes: the origin's part.
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "src/staging/volumes/output_volumes.hpp"
@@ -13,11 +11,9 @@ struct OutputPull {
   VolumeDownload& download;
   UserVolumes& store;
   const JobRequest& request;
-  std::string folder;  // for chunks that come ahead of their turn
   std::set<ContentHash> asked{};
 
   Status fetch(const ContentHash& volume, const VolumeLimits& limits) {
-    if (auto made = make_folder(folder); !made) return made.error();
     const ReadChunk read = std::bind_front(&OutputPull::fetch_chunk, this);
     const auto index = read_index(volume, read);
     if (!index) return index.error();
@@ -32,22 +28,17 @@ struct OutputPull {
         return store.has_chunk(own.hash, chunk.hash);
       });
     });
-    constexpr std::size_t ahead_max = 16;  // they lie in the folder, outside the user's quota
-    for (std::size_t next = 0, ahead = 0; next < wanted.size(); ++next) {
-      while (ahead < std::min(wanted.size(), next + ahead_max)) download.want(wanted[ahead++]);
-      if (const auto bytes = fetch_chunk(wanted[next].hash); !bytes) return bytes.error();
+    for (const auto& chunk : wanted) download.want(chunk);
+    for (const auto& chunk : wanted) {
+      if (const auto bytes = fetch_chunk(chunk.hash); !bytes) return bytes.error();
     }
     return success();
   }
 
   Result<std::string> fetch_chunk(const ContentHash& hash) {
-    auto bytes = download.read(folder, hash);
-    if (!bytes) return bytes;
-    const auto path = folder + "/" + to_hex(hash);
-    const auto frame = read_file(path, 2 * chunk_bytes_max);
-    ::unlink(path.c_str());
-    if (auto stored = frame ? store.put(hash, *frame) : frame.error(); !stored) return stored.error();
-    return bytes;
+    auto chunk = download.take(hash);
+    if (auto stored = chunk ? store.put(hash, chunk->zstd) : chunk.error(); !stored) return stored.error();
+    return std::move(chunk->bytes);
   }
 };
 
@@ -69,7 +60,7 @@ void OutputVolumes::bring(const PullOutputs& command, std::function<void(MadeDat
   workers_.of(holder_of(*request).at(command.host)).submit([this, request, own, done = std::move(done)] {
     MadeDatasets made;
     for (const auto& [number, transfer] : own) {
-      made.add(transfer.output, add_version(number, transfer, *request));
+      made.add(transfer.output, add_version(transfer, *request));
       const std::lock_guard again(mutex_);
       transfers_.erase(number);
     }
@@ -85,23 +76,21 @@ Result<Volume> OutputVolumes::fetch(const RunKey& run, const SiteName& host, con
   transfers_[pattern.request] = transfer;
   lock.unlock();
   if (cancelled) transfer.download->stop();
-  auto fetched = pull_into_store(pattern.request, transfer, request);
+  auto fetched = pull_into_store(transfer, request);
   lock.lock();
   transfers_.erase(pattern.request);
   return fetched;
 }
 
-Result<Volume> OutputVolumes::pull_into_store(std::uint64_t number, const Transfer& transfer,
-                                              const JobRequest& request) {
+Result<Volume> OutputVolumes::pull_into_store(const Transfer& transfer, const JobRequest& request) {
   auto& store = users_.of(seams_.owner_of(request));
-  OutputPull pull{*transfer.download, store, request, arrivals_folder() + "/" + std::to_string(number)};
+  OutputPull pull{*transfer.download, store, request};
   const auto fetched = transfer.host == options_.self ? success() : pull.fetch(transfer.volume, options_.limits);
-  remove_volume_tree(pull.folder);
   return fetched ? store.commit(transfer.volume) : fetched.error();
 }
 
-Result<Volume> OutputVolumes::add_version(std::uint64_t number, const Transfer& transfer, const JobRequest& request) {
-  auto volume = pull_into_store(number, transfer, request);
+Result<Volume> OutputVolumes::add_version(const Transfer& transfer, const JobRequest& request) {
+  auto volume = pull_into_store(transfer, request);
   if (!volume) return volume;
   volume->name = transfer.output.name;
   const auto version = seams_.add_version(request, *volume);

@@ -27,7 +27,7 @@ OutputVolumes::OutputVolumes(const VolumeOptions& options, const VolumeSeams& se
       users_(users),
       cache_(cache),
       guests_(options_, [this](const ContentHash&) { return with_kept({}); }) {
-  remove_volume_tree(arrivals_folder());
+  remove_volume_tree(options_.store_folder + "/arriving");  // release 0.4.0 may have left chunks there
 }
 
 MadeDatasets OutputVolumes::make(const CollectOutputs& command, const Pack& pack, const std::atomic<bool>& cancelled) {

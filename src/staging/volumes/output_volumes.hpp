@@ -64,9 +64,8 @@ class OutputVolumes {
     std::shared_ptr<VolumeDownload> download;
   };
   void copy_to_cache(const CollectOutputs& command, const Volume& volume, const std::atomic<bool>& cancelled);
-  Result<Volume> pull_into_store(std::uint64_t number, const Transfer& transfer, const JobRequest& request);
-  Result<Volume> add_version(std::uint64_t number, const Transfer& transfer, const JobRequest& request);
-  std::string arrivals_folder() const { return options_.store_folder + "/arriving"; }
+  Result<Volume> pull_into_store(const Transfer& transfer, const JobRequest& request);
+  Result<Volume> add_version(const Transfer& transfer, const JobRequest& request);
 
   VolumeOptions options_;  // with the folder of guests_
   const VolumeSeams& seams_;

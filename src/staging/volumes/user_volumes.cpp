@@ -63,13 +63,15 @@ Status UserVolumes::link_chunk(const ContentHash& volume, const ContentHash& has
   return errno == ENOENT ? volume_gone(volume) : file_error(ReasonCode::path_not_created, path, errno);
 }
 
+Result<std::string> UserVolumes::link_and_read(const ContentHash& volume, const ContentHash& hash) const {
+  const auto linked = link_chunk(volume, hash);
+  auto chunk = linked ? read(volume, hash) : linked.error();
+  if (!chunk) return chunk.error();
+  return std::move(chunk->bytes);
+}
+
 Result<Volume> UserVolumes::link_chunks(const ContentHash& hash) const {
-  const auto read_list = [&](const ContentHash& list) -> Result<std::string> {
-    const auto linked = link_chunk(hash, list);
-    auto chunk = linked ? read(hash, list) : linked.error();
-    if (!chunk) return chunk.error();
-    return std::move(chunk->bytes);
-  };
+  const auto read_list = std::bind_front(&UserVolumes::link_and_read, this, hash);
   const auto index = read_index(hash, read_list);
   if (!index) return index.error();
   if (auto fits = options_.limits.check(index->bytes, index->files); !fits) return fits.error();
@@ -93,13 +95,18 @@ Result<Volume> UserVolumes::commit(const ContentHash& hash) {
   const bool is_new = ::mkdir(folder.c_str(), 0700) == 0;
   auto volume = link_chunks(hash);
   if (!volume && is_new) remove_volume_tree(folder);
-  if (!volume) return volume;
+  if (auto written = volume ? write_about(*volume) : success(); !written) return written.error();
+  return volume;
+}
+
+Status UserVolumes::write_about(const Volume& volume) {
   is_counted_ = false;
+  const auto folder = folder_of(volume.hash);
   const auto about = folder + "/about";
   for (const auto& path : {about, folder, folder_, options_.store_folder}) {
     if (!sync_folder_of(path)) return file_error(ReasonCode::name_not_synced, path, errno);
   }
-  if (replace_file(about, about_text(*volume), {.is_synced = true})) return volume;
+  if (replace_file(about, about_text(volume), {.is_synced = true})) return success();
   return file_error(ReasonCode::path_not_written, about, errno);
 }
 
@@ -150,7 +157,7 @@ bool UserVolumes::has_chunk(const ContentHash& volume, const ContentHash& hash) 
   return ::access((folder_of(volume) + "/" + to_hex(hash)).c_str(), F_OK) == 0;
 }
 
-Result<UserVolumes::StoredChunk> UserVolumes::read(const ContentHash& volume, const ContentHash& hash) const {
+Result<StoredChunk> UserVolumes::read(const ContentHash& volume, const ContentHash& hash) const {
   const auto path = folder_of(volume) + "/" + to_hex(hash);
   auto frame = read_file(path, 2 * chunk_bytes_max);
   if (!frame) return frame.error().kind == ErrorKind::not_found ? volume_gone(volume) : frame.error();

@@ -3,6 +3,7 @@
 //   chunks/HASH     every chunk, synced
 //   VOLUME/HASH     a hard link for each chunk of a volume: the file system counts the references
 //   VOLUME/about    written last: the volume is whole
+//   VOLUME/key      of a linked data set
 //   drafts/         the files of data sets that are being uploaded
 //
 // Threading: any thread; every method may wait for the disk.
@@ -22,7 +23,9 @@
 #include "hansa/types/volume.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/pack.hpp"
+#include "src/bundle/volumes/volume_link.hpp"
 #include "src/staging/volumes/options.hpp"
+#include "src/staging/volumes/stored_chunk.hpp"
 
 namespace hansa::staging {
 
@@ -45,12 +48,13 @@ class UserVolumes {
   bool has(const ContentHash& volume) const;
   bool has_chunk(const ContentHash& volume, const ContentHash& hash) const;
 
-  struct StoredChunk {
-    std::string zstd;
-    std::string bytes;
-  };
   // A damaged chunk is removed, so that the next upload brings it again.
   Result<StoredChunk> read(const ContentHash& volume, const ContentHash& hash) const;
+
+  // In user_links.cpp. `list` is a committed volume. The key replaces that of all links to the same place.
+  Result<Volume> link(const ContentHash& list, const BucketAccess& access);
+  std::optional<VolumeLink> link_of(const ContentHash& volume) const;
+  Result<std::string> key_of(const ContentHash& volume) const;
 
   // A piece at offset 0 begins the file anew.
   Status write_draft(const std::string& name, const std::string& path, std::uint64_t offset, std::string_view bytes);
@@ -84,6 +88,9 @@ class UserVolumes {
   Status select_file(const UploadName& upload, const FilePiece& piece, const std::string& file) const;
   Status link_chunk(const ContentHash& volume, const ContentHash& hash) const;
   Result<Volume> link_chunks(const ContentHash& hash) const;
+  Result<std::string> link_and_read(const ContentHash& volume, const ContentHash& hash) const;
+  Status write_about(const Volume& volume);
+  Status write_key(const ContentHash& volume, const BucketAccess& access) const;
   Error over_quota() const;
   Status reserve(std::uint64_t bytes, bool is_draft);
   void count();

@@ -19,14 +19,6 @@ namespace {
 // Idle volumes leave this much for new jobs, whose submission can't wait for the cache.
 constexpr std::uint64_t journal_room_bytes = 16u << 20;
 
-Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes) {
-  std::ostringstream text;
-  text << entry.origin << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes
-       << ' ' << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << '\n';
-  if (replace_file(entry.folder + "/about", text.str(), {})) return success();
-  return file_error(ReasonCode::path_not_written, "about", errno);
-}
-
 bool holds_volume(const VolumeCache::Entry& entry, const Volume& volume) {
   return entry.hash == volume.hash && entry.is_image == (volume.kind == VolumeKind::image);
 }
@@ -52,13 +44,40 @@ bool must_be_prepared_again(const VolumeCache::Entry& entry) {
   return entry.is_image && lacks("/rootfs") && (lacks("/config.json") || !lacks("/closed"));
 }
 
-void remove_all_but_chunks(const VolumeCache::Entry& entry) {
+// What another attempt can't go on with.
+void remove_leftovers(const VolumeCache::Entry& entry) {
   for_each_name(entry.folder, [&](const std::string& name) {
-    if (name != "about" && name != "chunks") remove_volume_tree(entry.folder + "/" + name);
+    if (name != "about" && name != "chunks" && name != "objects") remove_volume_tree(entry.folder + "/" + name);
   });
 }
 
+// Release 0.4.0 kept all chunks beside the files.
+void keep_only_list(const VolumeCache::Entry& entry, const ChunkPlaces& places) {
+  const std::set<ContentHash> parts(places.parts.begin(), places.parts.end());
+  for_each_name(entry.chunks_folder(), [&](const std::string& name) {
+    const auto chunk = parse_hash(name);
+    if (chunk && *chunk != entry.hash && !parts.contains(*chunk)) ::unlink(entry.chunk_path(*chunk).c_str());
+  });
+}
+
+std::shared_ptr<const ChunkPlaces> places_of_whole(const VolumeCache::Entry& entry) {
+  if (entry.is_image) return std::make_shared<ChunkPlaces>();
+  auto places = CachedFiles::find_places(entry.folder, entry.hash, true);
+  keep_only_list(entry, *places);
+  return places;
+}
+
 }  // namespace
+
+Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes,
+                   bool is_synced) {
+  std::ostringstream text;
+  text << entry.origin << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes
+       << ' ' << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << ' ' << std::quoted(entry.base)
+       << ' ' << entry.shared_bytes << '\n';
+  if (replace_file(entry.folder + "/about", text.str(), {.is_synced = is_synced})) return success();
+  return file_error(ReasonCode::path_not_written, "about", errno);
+}
 
 std::uint64_t laid_out_bytes(const Volume& volume) {
   return volume.bytes + volume.files * file_overhead_bytes;
@@ -79,12 +98,15 @@ void VolumeCache::take_up(const std::string& folder) {
   about >> entry->origin >> hex >> entry->is_image >> entry->whole_in >> entry->file_bytes >> std::quoted(entry->name);
   const auto hash = parse_hash(hex);
   if (!about || !hash) return remove_volume_tree(folder);
-  about >> std::quoted(entry->organisation);  // release 0.3.0 wrote none
+  about >> std::quoted(entry->organisation) >> std::quoted(entry->base) >>
+      entry->shared_bytes;  // absent in older releases
   entry->folder = folder;
   entry->hash = *hash;
   entry->used_ns = last_used_ns(folder);
   if (entry->whole_in != "always" && entry->whole_in != options_.boot) entry->whole_in = "-";
   if (must_be_prepared_again(*entry)) entry->whole_in = "-";
+  if (entry->is_whole()) entry->places = places_of_whole(*entry);
+  if (!entry->is_whole() && !entry->is_image) measure_unfinished(*entry);
   entry->chunk_bytes = kept_chunk_bytes(*entry);
   for_each_name(entry->chunks_folder(), [&](const std::string& name) {
     if (const auto chunk = parse_hash(name)) entry->chunks.insert(sample_of(*chunk));
@@ -124,6 +146,7 @@ std::string VolumeCache::folder_of(const SiteName& origin, const Volume& volume)
   if (::access(entry->files_folder().c_str(), F_OK) == 0 || errno != ENOENT) return entry->files_folder();
   lock.lock();
   entry->whole_in = "-";  // somebody cleared the cache
+  entry->places = std::make_shared<ChunkPlaces>();
   return {};
 }
 
@@ -134,7 +157,9 @@ std::uint64_t VolumeCache::missing_bytes(const SiteName& origin, const Volume& v
   auto absent = volume.samples;
   for (const auto& entry : entries_) {
     if (counts_for(*entry, origin.value))
-      std::erase_if(absent, [&](auto sample) { return entry->chunks.contains(sample); });
+      std::erase_if(absent, [&](auto sample) {
+        return entry->chunks.contains(sample) || entry->places->part_of.contains(sample);
+      });
   }
   return volume.bytes * absent.size() / volume.samples.size();
 }
@@ -169,7 +194,8 @@ Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volum
   ::chmod(options_.cache_folder.c_str(), 0711);
   std::unique_lock lock(mutex_);
   const auto unfinished = std::find_if(entries_.begin(), entries_.end(), [&](const Slot& each) {
-    return holds_volume(*each, volume) && each->origin == origin.value && !each->is_whole() && !each->is_filling;
+    return holds_volume(*each, volume) && each->origin == origin.value && !each->is_whole() && !each->is_filling &&
+           each->places->part_of.empty();
   });
   auto entry = unfinished != entries_.end() ? *unfinished : entries_.emplace_back(std::make_shared<Entry>());
   if (entry->folder.empty()) {
@@ -183,8 +209,9 @@ Result<VolumeCache::Slot> VolumeCache::begin(const SiteName& origin, const Volum
   }
   entry->organisation = organisation;
   entry->is_filling = true;
+  entry->shared_bytes = 0;
   lock.unlock();
-  remove_all_but_chunks(*entry);
+  remove_leftovers(*entry);
   (void)make_folder(entry->chunks_folder());
   const auto written = write_about(*entry, "-", laid_out_bytes(volume));
   if (written) return entry;
@@ -210,10 +237,11 @@ void VolumeCache::note_chunk(Entry& entry, const ContentHash& hash) {
   entry.chunks.insert(sample_of(hash));
 }
 
-// Its chunks don't count against it: they can go once it is whole.
+// An image's layers don't count against it: they can go once it is whole.
 Status VolumeCache::complete(Entry& entry, std::uint64_t file_bytes) {
   if (auto reserved = reserve(entry, file_bytes, 0, 0); !reserved) return reserved;
   if (auto written = write_about(entry, options_.boot, file_bytes); !written) return written;
+  const auto places = places_of_whole(entry);
   const auto chunk_bytes = kept_chunk_bytes(entry);
   const auto now_ns = last_used_ns(entry.folder);
   const std::lock_guard room(room_mutex_);
@@ -221,6 +249,7 @@ Status VolumeCache::complete(Entry& entry, std::uint64_t file_bytes) {
     const std::lock_guard lock(mutex_);
     entry.chunk_bytes = chunk_bytes;
     entry.used_ns = now_ns;
+    entry.places = places;
     entry.whole_in = options_.boot;
     entry.is_filling = false;
   }
@@ -228,13 +257,22 @@ Status VolumeCache::complete(Entry& entry, std::uint64_t file_bytes) {
   return success();
 }
 
-void VolumeCache::abandon(Entry& entry) {
-  remove_all_but_chunks(entry);
+void VolumeCache::measure_unfinished(Entry& entry) {
+  const auto places = entry.is_image ? entry.places : CachedFiles::find_places(entry.folder, entry.hash, false);
+  if (places->part_of.empty()) remove_leftovers(entry);
+  const auto file_bytes = tree_bytes(entry.files_folder()) + tree_bytes(entry.objects_folder());
   const auto chunk_bytes = kept_chunk_bytes(entry);
   const std::lock_guard lock(mutex_);
-  entry.file_bytes = 0;
+  entry.places = places;
+  entry.file_bytes = file_bytes;
   entry.chunk_bytes = chunk_bytes;
+  entry.shared_bytes = 0;
   entry.is_filling = false;
+}
+
+void VolumeCache::abandon(Entry& entry) {
+  measure_unfinished(entry);
+  free_disk(0);  // it may have failed because it filled the disk
 }
 
 void VolumeCache::tidy() {
@@ -249,6 +287,7 @@ void VolumeCache::tidy() {
   if (!unsynced.empty() && (!folder || ::syncfs(folder->get()) != 0)) unsynced.clear();
   const std::lock_guard room(room_mutex_);
   for (const auto& [entry, file_bytes] : unsynced) {
+    if (const std::lock_guard again(mutex_); !entry->is_whole()) continue;  // it is being replaced
     if (!write_about(*entry, "always", file_bytes)) continue;
     const std::lock_guard again(mutex_);
     if (entry->is_whole()) entry->whole_in = "always";

@@ -4,7 +4,9 @@
 //
 //   about     which volume it is, who sent it, and whether it is whole
 //   files/    what jobs see
-//   chunks/   as they came: a transfer resumes from them, and the next version or image links those that it shares
+//   chunks/   its list, and the layers of an image, as they came
+//
+// Other chunks are read from the files (cached_files.hpp). Versions share equal files by hard links.
 //
 // A volume counts as present only for the origin that sent it, unless the operator made it public. The least recently
 // used goes first, and none goes that a run needs.
@@ -22,6 +24,7 @@
 #include <vector>
 
 #include "hansa/types/volume.hpp"
+#include "src/staging/volumes/cached_files.hpp"
 #include "src/staging/volumes/disk_space.hpp"
 #include "src/staging/volumes/options.hpp"
 
@@ -43,10 +46,15 @@ class VolumeCache final : public VolumeEstimator {
     std::uint64_t file_bytes = 0;
     std::uint64_t chunk_bytes = 0;
     std::int64_t used_ns = 0;
-    std::unordered_set<std::uint64_t> chunks;  // by sample_of()
+    std::unordered_set<std::uint64_t> chunks;  // in chunks/, by sample_of()
+    std::shared_ptr<const ChunkPlaces> places = std::make_shared<ChunkPlaces>();
+    std::string base{};              // the folder of an earlier version, which counts for the files that they share
+    std::uint64_t shared_bytes = 0;  // of those files
+    std::size_t readers = 0;         // volumes that are being filled from it
 
     bool is_whole() const { return whole_in != "-"; }
     std::string files_folder() const { return folder + "/files"; }
+    std::string objects_folder() const { return folder + "/objects"; }  // of a linked data set, while it is fetched
     std::string chunks_folder() const { return folder + "/chunks"; }
     std::string chunk_path(const ContentHash& chunk) const { return chunks_folder() + "/" + to_hex(chunk); }
   };
@@ -62,21 +70,37 @@ class VolumeCache final : public VolumeEstimator {
   Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const override;
   void note_speed(const SiteName& origin, double bytes_per_second);
 
-  // --- Filling. begin() takes up an unfinished entry or makes one; complete() or abandon() gives it back.
+  // --- Filling. begin() takes up an unfinished entry without files, or makes one; complete() or abandon() gives it
+  // back.
   Result<Slot> begin(const SiteName& origin, const Volume& volume, const std::string& organisation);
   // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
   Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
+  Error no_room() const;
   // Drops what no run needs, until the disk has so much to spare. False if nothing went.
   bool free_disk(std::uint64_t bytes);
   // The same for uploads, jobs and results, if they lie on the same disk.
   void yield_disk(std::uint64_t bytes);
   std::uint64_t idle_bytes() const override;
-  bool has_spare_room(std::uint64_t bytes) const;
   // True when the entry has the chunk now, from an earlier attempt or from another volume.
   bool take_chunk(Entry& entry, const ContentHash& hash);
   void note_chunk(Entry& entry, const ContentHash& hash);
   Status complete(Entry& entry, std::uint64_t file_bytes);
   void abandon(Entry& entry);
+
+  // --- Filling from other volumes, in volume_relatives.cpp.
+  struct Relative {
+    Slot entry;
+    CachedFiles files;
+    bool is_base = false;      // whole, and mostly a part of the new volume
+    bool is_replaced = false;  // it belongs to the new volume's filler, which may take its space
+  };
+  // Those with some of the wanted chunks, the closest first.
+  std::vector<Relative> borrow_relatives(const Entry& entry, const ChunkPlaces& wanted);
+  // Makes room for the entry, of whose bytes `shared` are files of its base. Earlier attempts are replaced, and so is
+  // an idle base where both don't fit.
+  Status reserve_beside(Entry& entry, std::vector<Relative>& relatives, std::uint64_t file_bytes, std::uint64_t shared);
+  // Those that were replaced go if the new volume `is_written`.
+  void return_relatives(const std::vector<Relative>& relatives, bool is_written);
 
   // Syncs what is new, and keeps to the limit.
   void tidy();
@@ -87,7 +111,9 @@ class VolumeCache final : public VolumeEstimator {
   Slot find_whole(const SiteName& origin, const Volume& volume) const;
   std::uint64_t missing_bytes(const SiteName& origin, const Volume& volume) const;
   std::uint64_t used_bytes() const;
-  Error no_room() const;
+  std::uint64_t own_file_bytes(const Entry& entry) const;
+  bool replace(const Entry& entry, Relative& relative);
+  void measure_unfinished(Entry& entry);
   void forget_ended_runs();
   std::set<ContentHash> pinned_volumes() const;
   Status keep_to_share(const Entry& entry, std::uint64_t bytes, std::uint64_t unwritten);
@@ -103,6 +129,10 @@ class VolumeCache final : public VolumeEstimator {
   std::map<RunKey, std::vector<ContentHash>> pins_;
   std::map<SiteName, double> speeds_;
 };
+
+// `whole_in` as in the entry.
+Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes,
+                   bool is_synced = false);
 
 // What a volume takes on a disk, roughly, once its files are written.
 std::uint64_t laid_out_bytes(const Volume& volume);

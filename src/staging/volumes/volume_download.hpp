@@ -1,15 +1,17 @@
-// VolumeDownload: fetches the chunks of one volume from its origin into a folder, for a thread that waits for them.
+// VolumeDownload: fetches the chunks of one volume from its origin, for a thread that waits for them.
 //
 // Windows, lost requests and back-off are those of Downloads. An origin that is away is waited for until stop().
 //
-// Threading: want() and read() from one thread; the others from any.
+// Threading: want(), take() and take_key() from one thread; the others from any.
 #pragma once
 
 #include <atomic>
 #include <condition_variable>
+#include <deque>
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,6 +19,7 @@
 #include "src/bundle/volumes/volume_list.hpp"
 #include "src/staging/seams.hpp"
 #include "src/staging/transfer/downloads.hpp"
+#include "src/staging/volumes/stored_chunk.hpp"
 
 namespace hansa::staging {
 
@@ -26,9 +29,15 @@ class VolumeDownload {
   VolumeDownload(BulkSender& sender, SiteName origin, const VolumeGet& pattern)
       : sender_(sender), origin_(std::move(origin)), pattern_(pattern) {}
 
-  void want(const SizedChunk& chunk);
-  // From the folder, or else from the origin. Other chunks that arrive meanwhile are stored there too.
-  Result<std::string> read(const std::string& folder, const ContentHash& hash);
+  // In the order in which they will be taken. Only a window of them is fetched ahead, and kept in memory.
+  void want(const SizedChunk& chunk) { wanted_.push_back(chunk); }
+  // Whether it was wanted and its turn has come. It then blocks the window until it is taken.
+  bool awaits(const ContentHash& hash) const {
+    return ahead_.contains(hash) || (!wanted_.empty() && wanted_.front().hash == hash);
+  }
+  Result<StoredChunk> take(const ContentHash& hash);
+  // Of a linked data set.
+  Result<std::string> take_key();
   std::uint64_t bytes_fetched() const { return bytes_fetched_; }
   bool was_interrupted() const { return was_interrupted_; }
 
@@ -46,14 +55,18 @@ class VolumeDownload {
     std::optional<bool> link;
   };
   void send_requests();
-  Status receive(const std::string& folder);
-  Status store(const std::string& folder, const std::vector<ChunkData>& chunks);
+  Status receive();
+  Status keep(std::span<ChunkData> chunks);
 
   BulkSender& sender_;
   const SiteName origin_;
   const VolumeGet pattern_;
-  Downloads downloads_{{.window_per_peer = 4, .requests_per_peer = 16}};
-  std::map<ContentHash, std::string> fresh_;  // what arrived last, uncompressed
+  Downloads downloads_{DownloadOptions{}};
+  std::deque<SizedChunk> wanted_;
+  ChunkSizes ahead_;  // asked for, and not taken yet
+  std::uint64_t ahead_bytes_ = 0;
+  std::map<ContentHash, StoredChunk> arrived_;
+  bool awaits_key_ = false;
   std::uint64_t bytes_fetched_ = 0;
   bool was_interrupted_ = false;
 

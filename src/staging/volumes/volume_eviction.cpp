@@ -14,20 +14,20 @@ static void remove_victim(const std::string& folder) {
   remove_volume_tree(folder);
 }
 
+std::uint64_t VolumeCache::own_file_bytes(const Entry& entry) const {
+  const auto is_base = [&](const Slot& other) { return other->is_whole() && other->folder == entry.base; };
+  const bool shares = entry.shared_bytes > 0 && std::ranges::any_of(entries_, is_base);
+  return entry.file_bytes - (shares ? std::min(entry.shared_bytes, entry.file_bytes) : 0);
+}
+
 std::uint64_t VolumeCache::used_bytes() const {
   std::uint64_t bytes = 0;
-  for (const auto& entry : entries_) bytes += entry->file_bytes + entry->chunk_bytes;
+  for (const auto& entry : entries_) bytes += own_file_bytes(*entry) + entry->chunk_bytes;
   return bytes;
 }
 
 Error VolumeCache::no_room() const {
   return overloaded({ReasonCode::volume_cache_full, {{"most_bytes", options_.cache_bytes_max}}});
-}
-
-bool VolumeCache::has_spare_room(std::uint64_t bytes) const {
-  if (free_disk_bytes(options_.cache_folder) < options_.disk_free_min + bytes) return false;
-  const std::lock_guard lock(mutex_);
-  return used_bytes() + bytes <= options_.cache_bytes_max;
 }
 
 void VolumeCache::forget_ended_runs() {
@@ -45,10 +45,15 @@ std::uint64_t VolumeCache::idle_bytes() const {
   const std::lock_guard lock(mutex_);
   const auto pinned = pinned_volumes();
   std::uint64_t bytes = 0;
+  std::uint64_t in_use = 0;  // files of idle volumes may be those of others too
   for (const auto& entry : entries_) {
-    if (!entry->is_filling && !pinned.contains(entry->hash)) bytes += entry->file_bytes;
+    if (!entry->is_filling && !pinned.contains(entry->hash)) {
+      bytes += own_file_bytes(*entry);
+    } else {
+      in_use += entry->file_bytes - own_file_bytes(*entry);
+    }
   }
-  return bytes;
+  return bytes - std::min(bytes, in_use);
 }
 
 void VolumeCache::yield_disk(std::uint64_t bytes) {
@@ -68,9 +73,9 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
   for (const auto& each : entries_) {
     const bool is_own = each->origin == entry.origin && each->organisation == entry.organisation;
     const bool is_idle = !each->is_filling && !pinned.contains(each->hash);
-    if (!each->is_filling) room += each->chunk_bytes + (is_own || is_idle ? each->file_bytes : 0);
+    if (!each->is_filling) room += each->chunk_bytes + (is_own || is_idle ? own_file_bytes(*each) : 0);
     if (is_own) (is_idle ? spare : bytes) += each->file_bytes;
-    if (is_own && is_idle) idle.emplace(each->used_ns, each);
+    if (is_own && is_idle && each->readers == 0) idle.emplace(each->used_ns, each);
   }
   const auto share = std::min(options_.quota_bytes, room / 2);
   if (bytes > share) return overloaded({ReasonCode::cache_share_used, {{"most_bytes", share}}});
@@ -86,8 +91,8 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
   return success();
 }
 
-// The folder to remove next; empty when all is needed. First go the chunks of data sets and environments, which double
-// their size. Then go the volumes that no run needs, and last the layers of images in use.
+// The folder to remove next; empty when all is needed. First go the volumes that no run needs, and last the
+// layers of images in use. A volume from which another is being filled goes after the other idle ones.
 std::string VolumeCache::take_victim() {
   forget_ended_runs();
   const auto pinned = pinned_volumes();
@@ -98,13 +103,14 @@ std::string VolumeCache::take_victim() {
     }
     return found;
   };
-  auto spare = oldest([](const Entry& each) { return each.is_whole() && !each.is_image && each.chunk_bytes > 0; });
-  const auto idle = oldest([&](const Entry& each) { return !each.is_whole() || !pinned.contains(each.hash); });
-  if (!spare && idle) {
+  const auto is_idle = [&](const Entry& each) { return !each.is_whole() || !pinned.contains(each.hash); };
+  auto idle = oldest([&](const Entry& each) { return is_idle(each) && each.readers == 0; });
+  if (!idle) idle = oldest(is_idle);
+  if (idle) {
     std::erase(entries_, idle);
     return idle->folder;
   }
-  if (!spare) spare = oldest([](const Entry& each) { return each.chunk_bytes > 0; });
+  const auto spare = oldest([](const Entry& each) { return each.is_image && each.chunk_bytes > 0; });
   if (!spare) return {};
   spare->chunks.clear();
   spare->chunk_bytes = 0;
@@ -148,11 +154,12 @@ Status VolumeCache::reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_
     const std::lock_guard lock(mutex_);
     entry.file_bytes = files;
     entry.chunk_bytes = chunks;
+    return own_file_bytes(entry) + chunks;
   };
+  const auto bytes = count_as(file_bytes, chunk_bytes);
   count_as(0, 0);
-  const auto bytes = file_bytes + chunk_bytes;
   if (!entry.organisation.empty()) {
-    if (auto fits = keep_to_share(entry, bytes, unwritten); !fits) return fits;
+    if (auto fits = keep_to_share(entry, file_bytes + chunk_bytes, unwritten); !fits) return fits;
   }
   if (!make_room(bytes, unwritten)) {
     if (bytes <= options_.cache_bytes_max) options_.make_room(unwritten);

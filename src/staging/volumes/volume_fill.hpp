@@ -19,6 +19,7 @@ struct VolumeFill {
   std::function<void(std::uint64_t bytes)> on_progress;
   std::string organisation{};
   bool is_in_store = false;  // though it counts for another origin: a guest made it here
+  std::string user{};        // of the run that waits for it; empty: the origin offered it
 };
 
 // Blocks. Kind `refused` or `corrupt`: the volume itself is bad.

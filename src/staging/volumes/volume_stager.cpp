@@ -28,9 +28,9 @@ void VolumeStager::join_transfer(Order order) {
   }
   const auto number = ++last_number_;
   const VolumeGet pattern{.request = number, .run = order.run, .volume = volume.hash};
-  auto& transfer =
-      transfers_[number] = {order.origin, volume, order.run,
-                            std::make_shared<VolumeDownload>(sender_, order.origin, pattern), order.organisation};
+  auto& transfer = transfers_[number] = {
+      order.origin,       volume,    order.run, std::make_shared<VolumeDownload>(sender_, order.origin, pattern),
+      order.organisation, order.user};
   const auto queue = order.origin == options_.self ? own_.of(root_as_operator(order.holder))
                                                    : guests_.of(order.holder.at(order.origin));
   transfer.waiting.push_back(std::move(order));
@@ -39,8 +39,9 @@ void VolumeStager::join_transfer(Order order) {
 
 // Where the first run has lost its right, or all had given up before another came, the others begin again.
 void VolumeStager::carry_out(std::uint64_t number, Transfer& transfer) {
-  const auto filled = fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,
-                                  [&](std::uint64_t bytes) { report(transfer, bytes); }, transfer.organisation});
+  const auto filled =
+      fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,
+                  [&](std::uint64_t bytes) { report(transfer, bytes); }, transfer.organisation, false, transfer.user});
   std::unique_lock lock(mutex_);
   const auto ended = transfers_.extract(number);
   lock.unlock();

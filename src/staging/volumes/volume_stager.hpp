@@ -29,6 +29,7 @@ class VolumeStager {
     std::function<void(std::uint64_t bytes)> on_progress;
     std::function<void(const Status&)> on_end;
     std::string organisation{};  // whose share of the cache it takes; empty: none
+    std::string user{};
     std::uint64_t bytes_done = 0;
   };
 
@@ -50,6 +51,7 @@ class VolumeStager {
     RunKey run;  // whose right it uses
     std::shared_ptr<VolumeDownload> download;
     std::string organisation;
+    std::string user;
     std::list<Order> waiting{};
   };
   void join_transfer(Order order);

@@ -107,7 +107,8 @@ void Volumes::stage(const FetchInputs& command, Done done) {
                        seams_.handler.on_event(InputsProgress{run, bytes});
                      },
                  .on_end = std::move(on_end),
-                 .organisation = seams_.directory.organisation_of_run(run) ? seams_.directory.user_of(run) : ""});
+                 .organisation = seams_.directory.organisation_of_run(run) ? seams_.directory.user_of(run) : "",
+                 .user = command.user});
 }
 
 std::vector<StagedVolume> Volumes::staged(const SiteName& origin, const std::vector<Volume>& volumes) {
@@ -173,10 +174,14 @@ ShareHolder Volumes::holder_of_request(const SiteName& from, const VolumeGet& ge
       .at(from);
 }
 
+bool Volumes::hosts_run_with_volume(const SiteName& site, const VolumeGet& get) const {
+  return seams_.directory.is_host(site, get.run) && seams_.job_names(get.run.job, get.volume);
+}
+
 // The grant outlasts the run that earned it, because other tasks may wait for the same transfer.
 Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
   if (const auto* made_here = outputs_.holder_for(from, get)) return made_here;
-  const bool is_host = seams_.directory.is_host(from, get.run) && seams_.job_names(get.run.job, get.volume);
+  const bool is_host = hosts_run_with_volume(from, get);
   // A suspension ends a copy. With this answer, runs that wait for the same transfer ask again in their own names.
   if (get.run == RunKey{} && !seams_.may_go_on(user_who_offered(from, get.volume)))
     return not_found(ReasonCode::chunk_not_of_run);
@@ -189,10 +194,19 @@ Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const Volum
   return grant.holder;
 }
 
+// A grant is not enough for the key of a linked data set: the site must host that run now.
+Result<StoredChunk> Volumes::read_for(const SiteName& from, const VolumeGet& get, const UserVolumes& holder) {
+  if (get.hash != key_of_link) return holder.read(get.volume, get.hash);
+  if (!hosts_run_with_volume(from, get)) return not_found(ReasonCode::chunk_not_of_run);
+  auto key = holder.key_of(get.volume);
+  if (!key) return key.error();
+  return StoredChunk{std::move(*key), {}};
+}
+
 // A chunk that finds the lane full is offered again for a while: the host would ask again only much later.
 void Volumes::serve(const SiteName& from, const VolumeGet& get) {
   const auto holder = holder_for(from, get);
-  const auto chunk = holder ? (*holder)->read(get.volume, get.hash) : holder.error();
+  const auto chunk = holder ? read_for(from, get, **holder) : holder.error();
   if (!chunk) {
     seams_.sender.send(from, ChunkMissing{get.request, get.hash, reason_of(chunk.error())});
     return;

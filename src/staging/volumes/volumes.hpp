@@ -69,6 +69,8 @@ class Volumes final : public RunVolumes {
   ShareHolder holder_of_offer(const SiteName& from, const VolumeOffer& offer) const;
   std::string user_who_offered(const SiteName& to, const ContentHash& volume);
   Result<const UserVolumes*> holder_for(const SiteName& from, const VolumeGet& get);
+  bool hosts_run_with_volume(const SiteName& site, const VolumeGet& get) const;
+  Result<StoredChunk> read_for(const SiteName& from, const VolumeGet& get, const UserVolumes& holder);
   void serve(const SiteName& from, const VolumeGet& get);
   void hear(const SiteName& from, const VolumeState& state);
   VolumeState answer_offer(const SiteName& from, const VolumeOffer& message);

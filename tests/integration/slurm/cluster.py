@@ -1,9 +1,11 @@
 """A real Slurm, a site that has it, and a site that starts processes in pools of the same size."""
 import os
+import re
 import shutil
 import subprocess
 import tempfile
 import unittest
+from collections import Counter
 from pathlib import Path
 
 from login_node import sites
@@ -54,6 +56,11 @@ class ClusterTest(unittest.TestCase):
                               timeout=sites.DEADLINE_S, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout.strip()
+
+    def requests(self):
+        """How many of each kind Slurm's controller has got."""
+        counts = re.findall(r"REQUEST_(\w+) .*count:(\d+)", self.shell("sdiag"))
+        return Counter({kind: int(count) for kind, count in counts if kind != "STATS_INFO"})
 
     def year_of_slurm(self):
         return int(self.shell("sinfo --version").split()[1][:2])

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "src/backends/slurm/polling.hpp"
+
 namespace hansa {
 namespace {
 
@@ -68,6 +70,34 @@ TEST(SlurmPools, APoolThatSlurmDoesNotKnowStaysAsItWasDeclared) {
   const auto seen = see_pools({declared}, {}, {});
   EXPECT_EQ(seen.pools, std::vector<Pool>{declared});
   EXPECT_TRUE(seen.partitions[0].nodes.empty());
+}
+
+TEST(SlurmPolling, ALargerClusterIsReadMoreRarelyUnlessItsOwnersMayWantLentNodesBack) {
+  using slurm::Interest, slurm::pause_between_readings, std::chrono::seconds;
+  EXPECT_EQ(pause_between_readings({}, 500, Interest::bids), seconds(60));
+  EXPECT_EQ(pause_between_readings({}, 500, Interest::waiting_runs), seconds(1));
+  EXPECT_EQ(pause_between_readings({}, 100'000, Interest::bids), seconds(200));
+  EXPECT_EQ(pause_between_readings({}, 100'000, Interest::lent_runs), SlurmSettings().poll_max);
+}
+
+TEST(SlurmPolling, OneLineOfSinfoStandsForAllItsNodes) {
+  const auto nodes =
+      slurm::parse_nodes("c[00001-10000]|batch|allocated|32|64000|(null)|(null)|n/a|up|320000/0/0/320000|100|(null)\n");
+  ASSERT_EQ(nodes.size(), 10'000U);
+  EXPECT_EQ(nodes[41].name, "c00042");
+  EXPECT_EQ(nodes[41].cpus_used, 32U);
+}
+
+TEST(SlurmPolling, AnOwnJobThatEndsBetweenTwoReadingsFreesItsCoresAndTheClustersJobsStay) {
+  const RunKey run{.job = {.number = 1}, .epoch = {1}};
+  SlurmState state{.nodes = four_nodes(), .jobs = {job(5, "RUNNING", "batch", "c1"), job(6, "RUNNING", "batch", "c1")}};
+  state.nodes[0].cpus_used = 8;
+  state.jobs[1].name = slurm_job_name(run);
+  state.refresh_jobs({run}, {});
+  WallOffset clock;
+  const auto report = load_of(see_pools({}, state.nodes, {}), state, {}, {}, clock);
+  ASSERT_EQ(report.uses.size(), 1U);
+  EXPECT_EQ(report.uses[0].allocation.per_node.cores, 4U);
 }
 
 class SlurmLoad : public ::testing::Test {

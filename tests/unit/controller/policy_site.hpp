@@ -84,8 +84,9 @@ class PolicySite {
     hear(CallForBids{.call = CallId{++calls_}, .request = request, .count = count, .answer_by = seconds(1)});
     return said.empty() ? Message{Decline{.text = ReasonCode::no_answer}} : said.back();
   }
-  RunKey award(const Bid& bid, const JobRequest& request) {
-    const auto run = run_of(++jobs_, 1);
+  RunKey award(const Bid& bid, const JobRequest& request, std::int32_t task = JobId::no_task) {
+    auto run = run_of(++jobs_, 1);
+    run.job.task = task;
     hear(Award{.tasks = {{.bid = bid.bids.front(), .run = run, .request = request, .payload = {}}}});
     return run;
   }
@@ -97,20 +98,21 @@ class PolicySite {
     ADD_FAILURE() << "nothing was accepted";
   }
   // Called for, awarded and confirmed.
-  RunKey take_in(const JobRequest& request) {
+  RunKey take_in(const JobRequest& request, std::int32_t task = JobId::no_task) {
     const auto answer = call(request);
     const auto* bid = std::get_if<Bid>(&answer);
     if (!bid) {
       ADD_FAILURE() << "it is not taken in";
       return {};
     }
-    const auto run = award(*bid, request);
+    const auto run = award(*bid, request, task);
     confirm(run);
     return run;
   }
-  void end(const RunKey& key) {
-    run([&](Effects& out) { brain->step(now, BackendEvent(RunEnded{.run = key}), out); });
+  void hear_backend(const BackendEvent& event) {
+    run([&](Effects& out) { brain->step(now, event, out); });
   }
+  void end(const RunKey& key) { hear_backend(RunEnded{.run = key}); }
 
   // --- What came of it.
   const StartRun* start_of(const RunKey& run) const {
@@ -127,6 +129,7 @@ class PolicySite {
   TestClock now;
   std::vector<Message> said;  // to wujiang
   std::vector<StartRun> started;
+  std::vector<RunKey> folders_made;
   std::vector<AuditNote> noted;
   std::unique_ptr<Controller> brain;
 
@@ -189,7 +192,10 @@ class PolicySite {
     tell(BackendEvent(RunStarted{.run = start.run}));
   }
   void answer(const StopStrayRuns&) { tell(BackendEvent(StrayRunsStopped{})); }
-  void answer(const FetchInputs& fetch) { tell(StagingEvent(InputsReady{.run = fetch.run})); }
+  void answer(const FetchInputs& fetch) {
+    if (fetch.makes_folder) folders_made.push_back(fetch.run);
+    tell(StagingEvent(InputsReady{fetch.run, fetch.makes_folder}));
+  }
   void answer(const CollectOutputs& collect) { tell(StagingEvent(OutputsCollected{.run = collect.run})); }
   template <class Command>
   void answer(const Command&) {}

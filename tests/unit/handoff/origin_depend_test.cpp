@@ -29,6 +29,17 @@ struct OriginDepend : testing::Test, OriginKit {
     hear(taihu, Accepted{.run = run(id), .number = number(1)});
     hear(taihu, Finished{.run = run(id), .outcome = {.state = how}});
   }
+  // Until no further task is split off.
+  void start_tasks(const JobId& array) {
+    for (std::int32_t index = 1; origin.find(task(array, index)) != nullptr; ++index) {
+      const auto id = task(array, index);
+      award(id);
+      hear(taihu, Accepted{.run = run(id), .number = number(1)});
+      hear(taihu, Progress{.run = run(id), .phase = RunPhase::running});
+      pass(Duration(0));
+      ASSERT_LE(split_count(array) - origin.running_count(), options.array_window);
+    }
+  }
   bool is_reported_changed(const JobId& id) {
     const auto changed = origin.take_changed();
     return std::find(changed.begin(), changed.end(), id) != changed.end();
@@ -253,6 +264,28 @@ TEST_F(OriginDepend, TasksAreSplitOffNoFurtherAheadThanTheWindow) {
   const auto array = submit_array(1'000);
   EXPECT_EQ(split_count(array), options.array_window);
   EXPECT_EQ(record(array).array->tasks.size(), 1'000 - options.array_window);
+}
+
+TEST_F(OriginDepend, TasksThatRunDoNotCountAgainstTheWindow) {
+  start_tasks(submit_array(1'000));
+  EXPECT_EQ(origin.running_count(), 1'000U);
+}
+
+TEST_F(OriginDepend, AnArrayRunsExactlyAsManyTasksAsItAllowsAlsoAboveTheWindow) {
+  const auto array = submit_array(1'000, 601);
+  start_tasks(array);
+  EXPECT_EQ(origin.running_count(), 601U);
+  hear(taihu, Finished{.run = run(task(array, 1))});
+  pass(Duration(0));
+  EXPECT_EQ(split_count(array), 602U);
+}
+
+TEST_F(OriginDepend, HeldTasksDoNotKeepTheRestOfTheirArrayOut) {
+  const auto array = submit_array(300);
+  for (std::int32_t index = 1; index <= 256; ++index)
+    did([&] { EXPECT_TRUE(origin.hold(now, task(array, index), out).ok()); });
+  pass(Duration(0));
+  EXPECT_TRUE(origin.is_placeable(task(array, 300)));
 }
 
 TEST_F(OriginDepend, AHeldArrayIsNotSplit) {

@@ -10,7 +10,7 @@ hansa_test(staging_test
   SOURCES checkpoint_folder_test.cpp collect_test.cpp chunk_store_test.cpp downloads_test.cpp fresh_chunks_test.cpp manifest_size_test.cpp
     operations_test.cpp chunk_server_test.cpp input_fetcher_test.cpp submission_reader_test.cpp result_collector_test.cpp
     result_puller_test.cpp checkpoint_watcher_test.cpp checkpoint_puller_test.cpp uploads_test.cpp torn_state_test.cpp
-    handed_on_test.cpp
+    handed_on_test.cpp room_wait_test.cpp
   LINKS hansa_staging hansa_wire
   LABELS unit)
-hansa_test(volumes_test SOURCES volumes_test.cpp LINKS hansa_staging LABELS unit)
+hansa_test(volumes_test SOURCES volumes_test.cpp volume_versions_test.cpp volume_link_test.cpp LINKS hansa_staging LABELS unit)

@@ -148,7 +148,7 @@ TEST_F(VolumeSites, AFullCacheDropsOnlyWhatNoRunNeeds) {
   EXPECT_LE(tree_bytes(host_options_.cache_folder), host_options_.cache_bytes_max);
 }
 
-TEST_F(VolumeSites, FilesThatWereNotSyncedAreWrittenAgainFromTheirChunksAfterAReboot) {
+TEST_F(VolumeSites, FilesThatWereNotSyncedAreCheckedAndNotSentAgainAfterAReboot) {
   const auto volume = upload_noise(1);
   ASSERT_EQ(stage(volume), ReasonCode::none);
   host_options_.boot = "next";

@@ -51,8 +51,8 @@ std::vector<RunKey> RunDisk::make_room() {
     full_since_.reset();
     return {};
   }
+  if (delete_work(ended_runs(true), FilesNeed::none, [this] { return is_low(); }) || !is_short()) return {};
   const auto ended = ended_runs();
-  if (delete_work(ended, FilesNeed::none, [this] { return is_low(); }) || !is_short()) return {};
   if (delete_work(ended, FilesNeed::delivery, [this] { return is_short(); }) || keep_results_only(ended)) return {};
   const auto oldest =
       std::find_if(ended.begin(), ended.end(), [](const Ended& each) { return each.need == FilesNeed::people; });
@@ -85,11 +85,11 @@ std::uint64_t RunDisk::deletable_bytes() {
 }
 
 // Those that have files, the first to end first.
-std::vector<RunDisk::Ended> RunDisk::ended_runs() const {
+std::vector<RunDisk::Ended> RunDisk::ended_runs(bool only_unneeded) const {
   std::vector<Ended> found;
   for (const auto& run : folders_.all()) {
-    if (::access(folders_.work_of(run).c_str(), F_OK) != 0) continue;
     const auto need = rules_.need ? rules_.need(run) : FilesNeed::run;
+    if ((only_unneeded && need != FilesNeed::none) || ::access(folders_.work_of(run).c_str(), F_OK) != 0) continue;
     const auto status = read_text<RunStatus>(folders_, run, "status");
     const bool is_over = status ? !status->unsettled : need == FilesNeed::none;  // without a status: it never started
     if (is_over) found.push_back({run, need, status ? status->ended_ms : 0});
@@ -143,10 +143,11 @@ void RunDisk::delete_work(const RunKey& run) const {
   delete_folder(folders_.set_aside(run, "work").value_or(folders_.work_of(run)));
 }
 
-std::vector<RunKey> RunDisk::too_large() const {
+std::vector<RunKey> RunDisk::too_large(const std::function<bool(const RunKey&)>& is_known_guest) const {
   std::vector<RunKey> found;
   if (rules_.run_bytes_max == 0) return found;
   for (const auto& run : folders_.all()) {
+    if (is_known_guest && is_known_guest(run)) continue;
     if (::access((folders_.control_of(run) + "/status").c_str(), F_OK) == 0) continue;
     if (const auto spec = read_text<RunSpec>(folders_, run, "spec"); spec && spec->limits.apply()) continue;
     if (bytes_used(folders_.of(run)) > rules_.run_bytes_max) found.push_back(run);

@@ -38,7 +38,7 @@ class RunDisk {
   // What make_room_for() would delete if it had to. It measures each run once.
   std::uint64_t deletable_bytes();
   // Runs that are under way and take more than one run may. Not those that GuestRoom watches.
-  std::vector<RunKey> too_large() const;
+  std::vector<RunKey> too_large(const std::function<bool(const RunKey&)>& is_known_guest = {}) const;
 
  private:
   struct Ended {
@@ -50,7 +50,7 @@ class RunDisk {
   bool is_low() const;
   bool is_short(std::uint64_t of_bytes = 0) const;
   bool is_full() const;
-  std::vector<Ended> ended_runs() const;
+  std::vector<Ended> ended_runs(bool only_unneeded = false) const;
   bool delete_work(const std::vector<Ended>& runs, FilesNeed need, const std::function<bool()>& wanted) const;
   bool keep_results_only(const std::vector<Ended>& runs);
   void delete_largest(const std::vector<Ended>& runs);

@@ -63,7 +63,7 @@ void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
 
 void GuestRoom::watch(const RunKey& run, const RunSpec& spec) {
   const std::lock_guard lock(mutex_);
-  if (spec.limits.apply() && !is_trial(run)) guests_[run] = {spec.disk_bytes_max, spec.limits};
+  if (spec.limits.apply() && !is_trial(run)) guests_[run] = {spec.disk_bytes_max, spec.limits, spec.pulse_us > 0};
 }
 
 void GuestRoom::release(const RunKey& run) {
@@ -83,10 +83,39 @@ bool GuestRoom::is_over(const RunKey& run) const {
   return claim && claim->by_host;
 }
 
-std::map<RunKey, GuestRoom::Guest> GuestRoom::live_guests() {
+bool GuestRoom::has(const RunKey& run) const {
   const std::lock_guard lock(mutex_);
-  std::erase_if(guests_, [&](const auto& each) { return is_over(each.first); });
-  return guests_;
+  return guests_.contains(run);
+}
+
+bool GuestRoom::needs_frequent_looks() const {
+  constexpr std::uint64_t near_bytes = std::uint64_t{4} << 30;
+  const std::lock_guard lock(mutex_);
+  const bool is_nearly_short = free_bytes_measured_ < settings_.disk.free_bytes_min + near_bytes;
+  return std::ranges::any_of(guests_, [&](const auto& each) {
+    return !each.second.is_on_shared_disk || is_nearly_short || each.second.due_at_filled < filled_bytes_ + near_bytes;
+  });
+}
+
+// Walking a tree is dear on a shared file system. A guest is measured again when the disk has filled by half of
+// what it had left. Since others may delete as fast as it writes, that is after a second for each MiB at the latest.
+void GuestRoom::postpone(Guest& guest, std::int64_t used_bytes) const {
+  if (!guest.is_on_shared_disk) return;
+  const auto left = std::max<std::int64_t>(0, guest.bytes_max - used_bytes);
+  guest.due_at_filled = filled_bytes_ + static_cast<std::uint64_t>(left) / 2;
+  guest.due_at =
+      Clock::now() + std::min<std::chrono::seconds>(std::chrono::minutes(30), std::chrono::seconds(left >> 20));
+}
+
+std::map<RunKey, GuestRoom::Guest> GuestRoom::guests_to_measure(bool is_short) {
+  const std::lock_guard lock(mutex_);
+  const auto is_due = [&, now = Clock::now()](const auto& each) {
+    return is_short || filled_bytes_ >= each.second.due_at_filled || now >= each.second.due_at;
+  };
+  std::erase_if(guests_, [&](const auto& each) { return is_due(each) && is_over(each.first); });
+  std::map<RunKey, Guest> due;
+  std::copy_if(guests_.begin(), guests_.end(), std::inserter(due, due.end()), is_due);
+  return due;
 }
 
 bool GuestRoom::is_time_to_measure(std::uint64_t free_bytes) {
@@ -94,7 +123,8 @@ bool GuestRoom::is_time_to_measure(std::uint64_t free_bytes) {
   free_bytes_measured_ = std::max(free_bytes_measured_, free_bytes);
   if (free_bytes_measured_ - free_bytes < step_bytes && Clock::now() < measured_at_ + std::chrono::seconds(5))
     return false;
-  free_bytes_measured_ = free_bytes;
+  const std::lock_guard lock(mutex_);
+  filled_bytes_ += std::exchange(free_bytes_measured_, free_bytes) - free_bytes;
   measured_at_ = Clock::now();
   return true;
 }
@@ -106,13 +136,14 @@ std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn() {
   const bool is_short = free_bytes < settings_.disk.free_bytes_min / 2;
   std::vector<std::pair<RunKey, StopRequest>> found;
   std::pair<std::int64_t, RunKey> worst{};
-  for (const auto& [run, guest] : live_guests()) {
+  for (const auto& [run, guest] : guests_to_measure(is_short)) {
     const bool has_disk = !guest.limits.disk_formatter.empty();
     if (has_disk && !is_short) continue;
     const auto used = static_cast<std::int64_t>(bytes_used(folders_.of(run) + (has_disk ? disk_file : ""))) -
                       guest.limits.input_bytes;
     if (!has_disk && used > guest.bytes_max) found.emplace_back(run, StopRequest::disk_limit);
     worst = std::max(worst, {used - guest.limits.disk_share_bytes, run});
+    if (const std::lock_guard lock(mutex_); guests_.contains(run)) postpone(guests_.at(run), used);
   }
   if (is_short && found.empty() && worst.first > 0) found.emplace_back(worst.second, StopRequest::disk_reserve);
   return found;

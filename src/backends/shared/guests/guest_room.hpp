@@ -31,6 +31,9 @@ class GuestRoom {
   void watch(const RunKey& run, const RunSpec& spec);
   void release(const RunKey& run);
   bool has_guests() const;
+  bool has(const RunKey& run) const;
+  // Whether a guest could do harm within two seconds. Call it after overdrawn().
+  bool needs_frequent_looks() const;
   // Deletes files that counted as free, before guests run into them. Call it before overdrawn().
   void keep_ahead() const;
   // One thread at a time. Measures only when free space has fallen, or every few seconds.
@@ -41,6 +44,10 @@ class GuestRoom {
   struct Guest {
     std::int64_t bytes_max = 0;
     RunLimits limits;
+    bool is_on_shared_disk = false;
+    // On a shared file system, it is measured again when one of these is reached.
+    std::uint64_t due_at_filled = 0;
+    Clock::time_point due_at{};
   };
 
   struct Deletable {
@@ -51,7 +58,8 @@ class GuestRoom {
 
   std::uint64_t deletable_bytes(std::uint64_t free_bytes) const;
   bool is_over(const RunKey& run) const;
-  std::map<RunKey, Guest> live_guests();
+  std::map<RunKey, Guest> guests_to_measure(bool is_short);
+  void postpone(Guest& guest, std::int64_t used_bytes) const;
   bool is_time_to_measure(std::uint64_t free_bytes);
 
   const BackendSettings& settings_;
@@ -60,7 +68,8 @@ class GuestRoom {
   std::map<RunKey, Guest> guests_;
   std::uint64_t free_bytes_measured_ = 0;
   Clock::time_point measured_at_{};
-  mutable std::mutex measuring_;  // of the two below
+  std::uint64_t filled_bytes_ = 0;  // by anybody, since the start; under mutex_
+  mutable std::mutex measuring_;    // of the two below
   mutable RunDisk disk_{folders_, settings_.disk};
   mutable Deletable deletable_;
 };

@@ -126,6 +126,13 @@ bool GuestDisk::fill() {
          point_link(run_ + live_link, "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(root_.get()));
 }
 
+bool GuestDisk::holds_much() const {
+  constexpr std::uint64_t many_bytes = 64u << 20, many_files = 1'000;
+  struct statvfs disk {};
+  return has_results_ && ::fstatvfs(root_.get(), &disk) == 0 &&
+         ((disk.f_blocks - disk.f_bfree) * disk.f_frsize > many_bytes || disk.f_files - disk.f_ffree > many_files);
+}
+
 Reason GuestDisk::why_full() const {
   struct statvfs disk {};
   if (!has_results_ || ::fstatvfs(root_.get(), &disk) != 0) return {};

@@ -22,6 +22,8 @@ class GuestDisk {
   Reason enter();
   // Brings the results back; nothing of the job may be alive. False if a full host has lost them.
   bool leave();
+  // Whether leave() may take noticeable time.
+  bool holds_much() const;
   // Where the logs are written; -1: as for any run.
   int logs_folder() const { return logs_.get(); }
   // Empty while the job has room.

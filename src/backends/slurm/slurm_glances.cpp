@@ -1,0 +1,85 @@
+// Looks at the runs' own folders. They show starts and ends, and cost Slurm nothing.
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/backends/wrapper/user_wrapper.hpp"
+
+namespace hansa {
+
+// A slow file system makes every look slow. A busy machine or a run that starts only some, and then wrappers wait.
+static Duration usual_sum(std::vector<Duration>& looks) {
+  if (looks.empty()) return Duration{0};
+  const auto count = std::ssize(looks);
+  std::nth_element(looks.begin(), looks.begin() + count / 2, looks.end());
+  return count * looks[looks.size() / 2];
+}
+
+// From the run's folder, so that they are known after a restart too. They are final once Slurm has the run.
+const SlurmRun::Facts& SlurmSupervisor::facts_of(const RunKey& key, SlurmRun& run) const {
+  if (run.facts.are_final) return run.facts;
+  const auto control = control_of(key);
+  const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
+  run.facts = {.is_lent = spec && spec->is_lent, .are_final = run.id != 0 || run.told_started};
+  if (struct stat file{}; ::fstatat(control.get(), user_status_file, &file, AT_SYMLINK_NOFOLLOW) == 0)
+    run.facts.submitter = file.st_uid;
+  return run.facts;
+}
+
+// The file in which the wrapper will report the end exists from the start, and is blank until then. It is opened, since
+// NFS would answer a stat(), or a look for a new name, from its cache. A young run is looked at more often.
+bool SlurmSupervisor::may_have_ended(const RunKey& key, SlurmRun& run) {
+  constexpr Duration pause_max = std::chrono::seconds(3);
+  if (now() < run.glance_at) return false;
+  const Duration age = std::chrono::milliseconds(wall_ms() - run.started.unix_ms);
+  run.glance_at = now() + std::min({age / 5, pause_max, own_.poll_max});
+  const auto path = folders_.control_of(key) + "/" + (facts_of(key, run).submitter ? user_status_file : "status.new");
+  const auto first = read_file_at(AT_FDCWD, path.c_str(), 1);
+  return first != " " && first != std::string(1, '\0');
+}
+
+void SlurmSupervisor::glance() {
+  if (!in_charge()) return;
+  std::vector<RunKey> keys;
+  for (auto& [key, run] : runs_) {
+    if (!run.is_left_alone() || may_have_ended(key, run)) keys.push_back(key);
+  }
+  std::vector<Duration> looks;
+  for (const auto& key : keys) {
+    const auto began = now();
+    const auto sight = see(key);
+    looks.push_back(now() - began);
+    if (sight.standing == SlurmStanding::running) note_started(key, runs_.at(key), sight);
+    if (sight.standing == SlurmStanding::running || sight.standing == SlurmStanding::untouched) continue;
+    auto& run = runs_.at(key);
+    run.has_status = true;
+    if (sight.standing == SlurmStanding::ended) {
+      look_at(key, sight, {});
+    } else if (sight.standing == SlurmStanding::unsettled && !run.unsettled_since) {
+      run.unsettled_since = now();
+      poll_soon();
+    }
+  }
+  // Of a few looks all may be slow by chance, but not again and again.
+  glance_took_ = std::min(usual_sum(looks), 2 * glance_took_ + std::chrono::milliseconds(1));
+  next_glance_ = end_of_time;
+  glance_soon();
+}
+
+// Often while runs start and end, so that the next ones reach Slurm before it schedules again. Many runs or a slow file
+// system make it rarer: then it takes a twentieth of the time.
+void SlurmSupervisor::glance_soon() {
+  constexpr Duration soonest = std::chrono::milliseconds(50), lively_for = std::chrono::seconds(3);
+  const auto latest = std::min<Duration>(own_.poll_min, std::chrono::seconds(1));
+  const auto delay =
+      now() - last_change_ < lively_for ? std::min(latest, std::max(soonest, 20 * glance_took_)) : latest;
+  if (runs_.empty() || next_glance_ <= now() + delay) return;
+  next_glance_ = now() + delay;
+  alarms_.after(delay, [this, at = next_glance_] {
+    if (at == next_glance_) glance();
+  });
+}
+
+}  // namespace hansa
