@@ -36,8 +36,9 @@ bool SlurmSupervisor::may_have_ended(const RunKey& key, SlurmRun& run) {
   const Duration age = std::chrono::milliseconds(wall_ms() - run.started.unix_ms);
   run.glance_at = now() + std::min({age / 5, pause_max, own_.poll_max});
   const auto path = folders_.control_of(key) + "/" + (facts_of(key, run).submitter ? user_status_file : "status.new");
-  const auto first = read_file_at(AT_FDCWD, path.c_str(), 1);
-  return first != " " && first != std::string(1, '\0');
+  const Fd file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  char first = 0;
+  return ::read(file.get(), &first, 1) != 1 || (first != ' ' && first != '\0');
 }
 
 void SlurmSupervisor::glance() {
@@ -60,6 +61,8 @@ void SlurmSupervisor::glance() {
     } else if (sight.standing == SlurmStanding::unsettled && !run.unsettled_since) {
       run.unsettled_since = now();
       poll_soon();
+    } else if (sight.standing == SlurmStanding::unsettled && own_.poll_min > SlurmSettings().poll_max) {
+      awaits_use_of_steps(key, run);  // else that question would take a second of these rare rounds
     }
   }
   // Of a few looks all may be slow by chance, but not again and again.

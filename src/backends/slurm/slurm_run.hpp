@@ -33,6 +33,11 @@ struct SlurmSight {
   Claim claim;
   RunStatus status;            // when over
   std::optional<Pulse> pulse;  // of the wrapper
+
+  // Only the first pulse tells which job has the claim. Slurm's last answer may still show that very job as waiting.
+  bool is_claimed_by_other_than(std::uint64_t job) const {
+    return pulse && static_cast<std::uint64_t>(pulse->batch_job) != job;
+  }
 };
 // It first does what a wrapper of the job's user has asked for (user_wrapper.hpp).
 SlurmSight see_slurm_run(int control_folder);

@@ -168,7 +168,8 @@ void SlurmSupervisor::look_at_claimed(const RunKey& key, SlurmRun& run, const Sl
   const auto holder = sight.pulse ? static_cast<std::uint64_t>(sight.pulse->batch_job) : 0;
   for (const auto* job : lines) {
     if (run.id == 0 && job->phase() == slurm::JobPhase::on_nodes) run.id = job->id;  // after a restart
-    if (job->phase() == slurm::JobPhase::waiting && job->id != holder) unwanted_.insert({job->id, key});
+    if (job->phase() == slurm::JobPhase::waiting && sight.is_claimed_by_other_than(job->id))
+      unwanted_.insert({job->id, key});
     if (job->id == holder && job->state == "RUNNING") hear_preemption(key, run, *job);
   }
   say_notice(key, run);

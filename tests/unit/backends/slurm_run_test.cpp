@@ -137,5 +137,14 @@ TEST(SbatchFailure, OfTheLimitsOfAccountingOnlyThatOnSubmittedJobsPasses) {
   EXPECT_FALSE(passes("QOSMaxWallDurationPerJobLimit"));
 }
 
+TEST(SlurmClaim, NoJobCountsAsASecondSubmissionBeforeTheFirstPulse) {
+  SlurmSight sight;
+  sight.standing = SlurmStanding::running;
+  EXPECT_FALSE(sight.is_claimed_by_other_than(7));
+  sight.pulse.emplace().batch_job = 7;
+  EXPECT_FALSE(sight.is_claimed_by_other_than(7));
+  EXPECT_TRUE(sight.is_claimed_by_other_than(8));
+}
+
 }  // namespace
 }  // namespace hansa
