@@ -13,12 +13,24 @@
 
 namespace hansa {
 
+// Where the other array has a task of that number, aftercorr names only that one.
+template <class Jobs>
+static void add_dependencies_of(const Jobs& jobs, const JobRecord& record, std::vector<Dependency>& open) {
+  for (auto dependency : record.request->dependencies) {
+    const JobId task{dependency.job.store, dependency.job.number, record.id.task};
+    dependency.same_task = dependency.same_task && task.task != JobId::no_task && jobs.contains(task);
+    if (dependency.same_task) dependency.job = task;
+    open.push_back(dependency);
+  }
+}
+
 // Also those that they waited for. Results of another person are not for this job.
 template <class Jobs>
 static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const Jobs& jobs, const JobRecord& last) {
   std::map<JobId, Shared<JobHome>> found;
   std::set<JobId> followed;
-  auto open = last.request->dependencies;
+  std::vector<Dependency> open;
+  add_dependencies_of(jobs, last, open);
   // The tasks of an array that runs one at a time wait for each other.
   const auto array = jobs.find({.store = last.id.store, .number = last.id.number});
   if (array != jobs.end() && array->second.record.array->parallel_max == 1) open.emplace_back().job = array->first;
@@ -30,11 +42,12 @@ static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const J
     for (auto other = jobs.lower_bound(named.job); other != jobs.end(); ++other) {
       const auto& request = *other->second.record.request;
       if (by_name ? !(other->first < last.id) : other->first.number != named.job.number) break;
+      if (named.same_task && other->first != named.job) break;
       if (by_name && request.name != last.request->name) continue;
       if (!request.home->is_remote || !is_done(other->second.record) || person_of(request) != person_of(*last.request))
         continue;
       found.emplace(other->first, request.home);
-      open.insert(open.end(), request.dependencies.begin(), request.dependencies.end());
+      add_dependencies_of(jobs, other->second.record, open);
     }
   }
   std::vector<std::pair<JobId, Shared<JobHome>>> before(found.begin(), found.end());

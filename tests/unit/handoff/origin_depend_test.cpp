@@ -288,6 +288,18 @@ TEST_F(OriginDepend, HeldTasksDoNotKeepTheRestOfTheirArrayOut) {
   EXPECT_TRUE(origin.is_placeable(task(array, 300)));
 }
 
+TEST_F(OriginDepend, ALaptopsTaskThatFollowsByAftercorrGetsTheFilesOfItsOwnForerunnerOnly) {
+  request.home.edit().is_remote = true;
+  const auto first = submit_array(3);
+  for (const auto index : {1, 2, 3}) end(task(first, index));
+  request.dependencies = {{.kind = DependencyKind::after_ok, .job = first, .same_task = true}};
+  const auto second = submit_array(3);
+  did([&] { origin.read_folder(task(second, 2), out); });
+  const auto& earlier = std::get<ReadFolder>(out.staging.at(0)).earlier;
+  ASSERT_EQ(earlier.size(), 1U);
+  EXPECT_EQ(earlier[0].first, task(first, 2));
+}
+
 TEST_F(OriginDepend, AHeldArrayIsNotSplit) {
   const auto array = submit_array(3, 0, true);
   pass(Duration(0));
