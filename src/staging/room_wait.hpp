@@ -1,4 +1,4 @@
-// What a run has left may find no room because the disk is near its reserve, which often passes soon.
+// What a run has left may find no room because the disk is below its reserve, which often passes soon.
 #pragma once
 
 #include "src/staging/clock.hpp"
@@ -11,7 +11,7 @@ class RoomWait {
  public:
   // Whether files that don't fit are tried again. Not for ever, since they may themselves keep the disk short.
   bool goes_on(const StagingOptions& options) const {
-    return boot_now() < until_ && free_disk_bytes(options.state_folder) / 2 < options.disk_free_min;
+    return boot_now() < until_ && free_disk_bytes(options.state_folder) < options.disk_free_min;
   }
 
  private:

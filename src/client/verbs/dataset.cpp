@@ -7,6 +7,7 @@
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "messages/datasets.hpp"
+#include "src/bundle/inputs/credentials.hpp"
 #include "src/bundle/volumes/volume_link.hpp"
 #include "src/client/files/bucket_key.hpp"
 #include "src/client/files/bucket_list.hpp"
@@ -74,6 +75,8 @@ Result<BucketKey> key_for_link(const Args& args) {
   if (!path) return BucketKey{};
   std::ifstream file(*path == "-" ? "/dev/stdin" : *path, std::ios::binary);
   if (!file) return usage_error(reason_of(staging::file_error(ReasonCode::path_not_read, *path, errno)));
+  if (*path != "-" && !path->starts_with("/dev/") && !staging::holds_secrets(*path))
+    remark(tr("{} would travel with a job from its folder: delete it afterwards, or move it to ~/.aws", *path));
   std::string text(65'536, '\0');
   text.resize(static_cast<std::size_t>(file.read(text.data(), std::ssize(text)).gcount()));
   return parse_bucket_key(text);

@@ -78,7 +78,8 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
                    ? collect_for_next_run(command, *decoded, wanted, sink)
                    : collect_outputs(context_.seams.folders, command.run, wanted, context_.options.output_limits, sink);
   if (!found.ok()) return found;
-  if (collection.lacks_room && collection.room_wait.goes_on(context_.options)) return overloaded("no room yet");
+  if (collection.lacks_room && collection.room_wait.goes_on(context_.options))
+    return overloaded({ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}});
   found->missing.add_all(collection.datasets.missing);
   if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
   const auto held = hold(collection, *found);

@@ -121,7 +121,8 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (pull.hands_on()) narrow_to_fit(pull, *manifest);
   pull.missing = {};
   const auto left_out = leave_out_unsound(*manifest, leave_out_surplus(pull, *manifest), BundleUse::outputs);
-  if (pull.lacks_room && pull.room_wait.goes_on(context_.options)) return overloaded("no room yet");
+  if (pull.lacks_room && pull.room_wait.goes_on(context_.options))
+    return overloaded({ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}});
   const auto wanted = left_out.empty() ? WantedOutputs{} : wanted_by(pull.run.job);
   for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why.why(), wanted);
   pull.manifest = std::move(manifest).value();

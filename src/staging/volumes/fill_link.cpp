@@ -143,7 +143,15 @@ class LinkFiller : private VolumeFill {
   }
 
   // Files that an earlier attempt has finished are skipped by their size and time.
-  Status copy() { return run_rclone({"copy", "files", "--transfers=16", "--buffer-size=4M", "--modify-window=999ms"}); }
+  // The ETag of an encrypted object looks like a checksum but is none, so what fails that check is fetched without it.
+  Status copy() {
+    std::vector<std::string> words{
+        "copy", "files", "--transfers=16", "--buffer-size=4M", "--modify-window=999ms", "--no-unicode-normalization"};
+    auto copied = run_rclone(words);
+    if (copied || copied.error().text.find("corrupted on transfer: md5") == std::string::npos) return copied;
+    words.emplace_back("--ignore-checksum");
+    return run_rclone(words);
+  }
 
   // Makes the linked objects the daemon's and read-only, and removes all else. No link is followed.
   Status take(int parent, const std::string& name, const std::string& path) {

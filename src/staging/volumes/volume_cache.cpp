@@ -170,6 +170,7 @@ Result<VolumeEstimate> VolumeCache::estimate(const SiteName& origin, const std::
   VolumeEstimate sum;
   std::uint64_t room = 0;
   for (const auto& volume : volumes) {
+    if (volume.bytes > options_.cache_bytes_max) return no_room();
     if (auto fits = options_.limits.check(volume.bytes, volume.files); !fits) return fits.error();
     sum.missing_bytes += missing_bytes(origin, volume);
     room += laid_out_bytes(volume);

@@ -1,6 +1,7 @@
 // VolumeCache: what goes when room is needed.
 #include <unistd.h>
 
+#include <filesystem>
 #include <set>
 
 #include "hansa/types/reason.hpp"
@@ -77,6 +78,8 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
     if (is_own) (is_idle ? spare : bytes) += each->file_bytes;
     if (is_own && is_idle && each->readers == 0) idle.emplace(each->used_ns, each);
   }
+  std::error_code unknown;  // files with holes count for more room than they would free
+  room = std::min<std::uint64_t>(room, std::filesystem::space(options_.cache_folder, unknown).capacity);
   const auto share = std::min(options_.quota_bytes, room / 2);
   if (bytes > share) return overloaded({ReasonCode::cache_share_used, {{"most_bytes", share}}});
   std::vector<std::string> victims;

@@ -169,7 +169,7 @@ function cells(dataset: Dataset) {
   return [
     isOwn(dataset) ? <a href={`#/datasets/${name}@${version}`}>{name}</a> : t("withRemark", name, owner),
     version,
-    bytes(dataset.bytes),
+    dataset.linked_to ? t("withRemark", bytes(dataset.bytes), dataset.linked_to) : bytes(dataset.bytes),
     amount(dataset.files),
     moment(dataset.added),
     <Guarded

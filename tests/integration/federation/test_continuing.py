@@ -78,7 +78,7 @@ class Continuing(unittest.TestCase):
                                  f"head -c {size} /dev/urandom | tee state/weights >scratch; touch unpacked out/first",
                                  "[ -s state/weights ]; [ ! -e unpacked ]; echo second half")
             self.assertEqual(self.finish(job), ["out/first", "stdout"])
-            self.assertIn("got only its checkpoint and named results", self.home.job(job)["reason"])
+            self.assertIn("only its checkpoint and named results were kept", self.home.job(job)["reason"])
 
     def test_files_and_log_can_be_fetched_while_the_job_waits_and_after_a_cancel_and_a_restart(self):
         for size in ("1K", "5M"):

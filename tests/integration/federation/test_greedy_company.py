@@ -5,6 +5,7 @@ daemons show that work is counted for the right company.
 """
 import random
 import socket
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -141,7 +142,7 @@ class Stopped(TwoCompanies):
         cls.home.write_policy("[bandwidth]\nmbit_s = 40\n")
 
     def is_receiving(self):
-        return any(Path(self.sites.taihu.folder, "state/cache").glob("*/files/data"))
+        return "/files/data" in subprocess.getoutput(f"ls -l /proc/{self.sites.taihu.process.pid}/fd")
 
     def test_a_suspension_ends_a_copy_under_way(self):
         name, = self.add_datasets(self.greedy, 1, 100 << 20)

@@ -37,7 +37,7 @@ class LinkedDatasets(WithBucket):
 
     def test_a_host_fetches_more_than_the_origin_would_store_and_nothing_shows_the_key(self):
         before = bytes_written_by(self.home)
-        self.assertIn("will hold the key", self.link())
+        self.assertRegex(self.link(), "(?s)key would travel with a job.*will hold the key")
         job = self.submit("md5sum */* *c; touch new || echo unchangeable; env; cat ../* /proc/*/environ; true")
         log = self.ana.log_of(job)
         self.assertEqual(log.count(hashlib.md5(LARGE).hexdigest()), 2, self.shell(f"hansa job {job}"))

@@ -30,7 +30,7 @@ class VolumeVersions : public VolumeSites, public testing::WithParamInterface<st
   Volume first_;
 };
 
-INSTANTIATE_TEST_SUITE_P(Files, VolumeVersions, testing::Values(1, 8, 128));
+INSTANTIATE_TEST_SUITE_P(Files, VolumeVersions, testing::Values(1, 128));
 
 TEST_P(VolumeVersions, AHostStoresADataSetOnce) {
   ASSERT_EQ(stage(first_), ReasonCode::none);

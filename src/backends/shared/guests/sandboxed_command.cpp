@@ -54,7 +54,7 @@ Status run_laid_out(const std::string& shim, const std::string& control_path, co
   const auto& status = sight.status;
   if (sight.standing == Standing::ended && status.ending == RunEnding::exited && status.code == 0) return success();
   const auto printed =
-      read_file_at(control.get(), "stdout", 16u << 20).value_or("") + status.reason.text() + wrapper.err;
+      wrapper.err + read_file_at(control.get(), "stdout", 16u << 20).value_or("") + status.reason.text();
   return internal_error(printed.substr(printed.size() - std::min<std::size_t>(printed.size(), 8'192)));
 }
 
