@@ -28,8 +28,9 @@ struct BucketListing {
   bool has_unsettled_object = false;
 };
 
-Subprocess lister_of(const BucketAccess& access) {
+Subprocess lister_of(const BucketAccess& access, bool with_checksums) {
   auto words = staging::rclone_listing();
+  if (!with_checksums) std::erase(words, "--hash");
   words.insert(words.begin(), "rclone");
   words.insert(words.end(), {"--quiet", staging::rclone_place(access.address)});
   auto variables = staging::rclone_variables(access);
@@ -42,10 +43,10 @@ Subprocess lister_of(const BucketAccess& access) {
 }
 
 // rclone ends with 0 after it has skipped an object whose name it can't take, so any complaint counts as a failure.
-Status run_lister(const BucketAccess& access, const std::string& complaints, staging::ObjectListReader& reader) {
+Status run_lister(Subprocess lister, const BucketAccess& access, const std::string& complaints,
+                  staging::ObjectListReader& reader) {
   Pipe out;
   const Fd err(::open(complaints.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  auto lister = lister_of(access);
   lister.descriptors = {null_stream, out.write.get(), err.get()};
   const pid_t pid = start_subprocess(lister);
   if (pid < 0) return rclone_not_started(errno);
@@ -63,7 +64,7 @@ Status run_lister(const BucketAccess& access, const std::string& complaints, sta
                     staging::rclone_complaint(printed ? *printed : "", access.key)));
 }
 
-Result<BucketListing> list_bucket(const BucketAccess& access, const std::string& scratch,
+Result<BucketListing> list_bucket(const BucketAccess& access, bool with_checksums, const std::string& scratch,
                                   const staging::VolumeLimits& limits) {
   BucketListing listing;
   const auto began = std::time(nullptr);
@@ -72,7 +73,8 @@ Result<BucketListing> list_bucket(const BucketAccess& access, const std::string&
     listing.has_unsettled_object |= object.version.md5 == 0 && object.version.modified_s + 2 > began;
     return limits.check(0, listing.lines.size());
   });
-  if (auto listed = run_lister(access, scratch, reader); !listed) return listed.error();
+  if (auto listed = run_lister(lister_of(access, with_checksums), access, scratch, reader); !listed)
+    return listed.error();
   if (listing.lines.empty()) return not_found(tr("{} holds no files: check the path", access.address.url() + "/"));
   for (const auto& [path, line] : listing.lines) {  // a bucket can have both "a" and "a/b"
     const auto below = listing.lines.lower_bound(path + "/");
@@ -84,16 +86,16 @@ Result<BucketListing> list_bucket(const BucketAccess& access, const std::string&
 
 }  // namespace
 
-Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access) {
+Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access, bool with_checksums) {
   const auto limits = ask_volume_limits(daemon);
   if (!limits) return limits.error();
   RemoteFolder folder;
   if (auto made = folder.make_local_folder(); !made) return made.error();
   const auto path = folder.local() + "/objects";
-  auto listing = list_bucket(access, path, *limits);
+  auto listing = list_bucket(access, with_checksums, path, *limits);
   if (listing && listing->has_unsettled_object) {
     std::this_thread::sleep_for(std::chrono::seconds(2));
-    listing = list_bucket(access, path, *limits);
+    listing = list_bucket(access, with_checksums, path, *limits);
   }
   if (!listing) return listing.error();
   std::ofstream file(path);

@@ -8,6 +8,6 @@
 namespace hansa::client {
 
 // Uploads the list as a volume. No object is read.
-Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access);
+Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access, bool with_checksums);
 
 }  // namespace hansa::client

@@ -113,7 +113,7 @@ Result<Volume> send_link(Daemon& daemon, const Args& args, nlohmann::ordered_jso
   if (!key.id.empty())
     remark(tr("this site, and each host that gets a job with this data set, will hold the key: it should only read {}",
               address.url()));
-  return send_object_list(daemon, *access);
+  return send_object_list(daemon, *access, !args.has("no-checksums"));
 }
 
 Outcome add_own_dataset(Context& context, const Args& args) {
@@ -230,9 +230,11 @@ Outcome run_dataset(Context& context, const Args& args) {
     return args.words.size() == words && args.words[0] == verb;
   };
   const bool adds = is("add", 3) || is("link", 3);
-  if (!is("link", 3) && (args.has("key-file") || args.has("no-key") || args.has("endpoint") || args.has("region")))
+  if (!is("link", 3) && (args.has("key-file") || args.has("no-key") || args.has("no-checksums") ||
+                         args.has("endpoint") || args.has("region")))
     return usage_error(
-        tr("--key-file, --no-key, --endpoint and --region belong to dataset link NAME s3://BUCKET/PREFIX"));
+        tr("--key-file, --no-key, --no-checksums, --endpoint and --region belong to dataset link NAME "
+           "s3://BUCKET/PREFIX"));
   if ((args.has("sites") && !adds) || (args.has("user") && !is("remove", 2)))
     return usage_error(tr("--sites belongs to dataset add NAME FOLDER, and --user to dataset remove NAME"));
   if (adds) return add_own_dataset(context, args);

@@ -203,6 +203,7 @@ const Option dataset_options[] = {
      N_("add, link: the only other sites that it may go to, or * for all (default: as before, or all)")},
     {"key-file", 0, "FILE", N_("link: a read-only key, which this site and the hosts of jobs will hold")},
     {"no-key", 0, "", N_("link: the bucket is public")},
+    {"no-checksums", 0, "", N_("link: go by sizes and times, as objects under SSE-KMS need")},
     {"endpoint", 0, "URL", N_("link: the object store (default: $AWS_ENDPOINT_URL, or Amazon's)")},
     {"region", 0, "NAME", N_("link: the bucket's region (default: $AWS_REGION)")},
     {"user", 'u', "NAME", N_("remove: the owner of the data set (operators)")},

@@ -113,6 +113,8 @@ class LinkFiller : private VolumeFill {
       if (printed.find(std::string(code) + ":") != printed.npos)
         return refusal({ReasonCode::objects_refused, {{"place", place}, {"said", code}}});
     }
+    if (printed.find("corrupted on transfer: md5") != printed.npos)
+      return refusal({ReasonCode::objects_damaged, {{"place", place}}});
     const bool is_gone = printed.find("directory not found") != printed.npos;
     return make_error(is_gone ? ErrorKind::refused : ErrorKind::internal,
                       {ReasonCode::objects_not_fetched, {{"place", place}, {"said", rclone_complaint(printed, key_)}}});
@@ -143,13 +145,11 @@ class LinkFiller : private VolumeFill {
   }
 
   // Files that an earlier attempt has finished are skipped by their size and time.
-  // The ETag of an encrypted object looks like a checksum but is none, so what fails that check is fetched without it.
   Status copy() {
     std::vector<std::string> words{
         "copy", "files", "--transfers=16", "--buffer-size=4M", "--modify-window=999ms", "--no-unicode-normalization"};
-    auto copied = run_rclone(words);
-    if (copied || copied.error().text.find("corrupted on transfer: md5") == std::string::npos) return copied;
-    words.emplace_back("--ignore-checksum");
+    if (std::ranges::all_of(objects_, [](const auto& each) { return each.second.linked.md5 == 0; }))
+      words.emplace_back("--ignore-checksum");
     return run_rclone(words);
   }
 

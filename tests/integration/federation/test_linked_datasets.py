@@ -29,8 +29,8 @@ class LinkedDatasets(WithBucket):
         self.shell(f"cp scans/*/* 'scans/#a+b&$c' && touch scans/empty && rclone copy scans oss:{self.place}")
         (self.folder / "key").write_text(f"access_key_id = AKREAD\nsecret_access_key = {READER_SECRET}\n")
 
-    def link(self):
-        return self.shell(f"hansa dataset link scans s3://{self.place} --key-file key")
+    def link(self, options=""):
+        return self.shell(f"hansa dataset link scans s3://{self.place} --key-file key {options}")
 
     def submit(self, command, site="taihu"):
         return self.ana.submit(f"cd $HANSA_DATASET_SCANS; {command}", placement={"sites": [site], "datasets": [{"name": "scans"}]})
@@ -56,6 +56,14 @@ class LinkedDatasets(WithBucket):
         self.assertRegex(self.shell(f"hansa job {job}"), "'a' in .* has changed")
         self.assertIn("version 2", self.link())
         self.assertEqual(self.ana.log_of(self.submit("cat a")), "new\n")
+
+    def test_an_object_that_does_not_match_its_checksum_is_taken_only_if_the_user_says_so(self):
+        wrong = "--header-upload 'X-Amz-Meta-Md5chksum: EREREREREREREREREREREQ=='"
+        self.shell(f"cat scans/*/* scans/*c >a; rclone copy --s3-upload-cutoff 0 --ignore-checksum {wrong} a oss:{self.place}")
+        self.link()
+        self.assertIn("--no-checksums", self.home.wait_for(self.submit("true"), "FAILED", "COMPLETED")["reason"])
+        self.link("--no-checksums")
+        self.assertEqual(self.ana.log_of(self.submit("wc -c <a")), f"{2 * len(LARGE)}\n")
 
     def test_a_later_object_is_left_out_and_the_cached_copy_serves_only_its_own_company(self):
         self.link()

@@ -7,8 +7,7 @@ namespace {
 
 TEST(BucketKey, IsReadFromTheFilesInWhichPeopleHaveIt) {
   for (const auto* text : {"access_key_id = AK7\nsecret_access_key = a+b/c=",
-                           "\xef\xbb\xbf[reader]\r\naws_access_key_id=AK7 \r\n# secret_access_key = "
-                           "old\r\naws_secret_access_key=a+b/c=\r\n",
+                           "\xef\xbb\xbf[r]\r\naccess_key_id=AK7 \r\n#secret_key=old\r\nsecret_key=a+b/c=\r\n",
                            "export AWS_ACCESS_KEY_ID='AK7'\nexport AWS_SECRET_ACCESS_KEY=\"a+b/c=\"  # read-only\n",
                            "Access key ID,Secret access key\r\nAK7,a+b/c=\r\n",
                            "User,AccessKey ID,AccessKey Secret\n\"ana\",\"AK7\",\"a+b/c=\"\n\n"}) {
