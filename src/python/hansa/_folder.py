@@ -11,7 +11,7 @@ from typing import Callable, Container, Iterator, Sequence
 
 from ._errors import Error
 
-CREDENTIAL_NAMES = re.findall(r"(?m)^[^#\s]\S*", (pkgutil.get_data(__package__, "credential_names.txt") or b"").decode())
+CREDENTIAL_NAMES = re.findall(r"(?m)^[^#\s].*\S", (pkgutil.get_data(__package__, "credential_names.txt") or b"").decode())
 GIT_REMOTES = re.compile(r"/\.git/(.*/)?(config|config\.worktree|logs/.*)$|/\.gitmodules$")
 GIT_PASSWORD = re.compile(rb"://[^/\s:]*:[^/\s]+@|https?://[^/\s]{20,}@|(?i:authorization:)")
 
