@@ -73,6 +73,8 @@ void RentalService::plan(Now now) {
   }
   if (billing_.rented_nodes.are_kept_by_planner()) planner_.close_nodes(closed);
   const bool is_new = planner_.set_rentals(rented, now.instant);
+  // Nodes are offered by the runs that have started, so a run that is about to start may be in the way.
+  if (std::exchange(closed_, closed) != closed || is_new) queue_.undo_pending_starts();
   if (is_new) queue_.put_waiting(now);
   for (auto run = host_.runs().begin(); is_new && run != host_.runs().end(); ++run) {
     const auto& record = run->second.record;

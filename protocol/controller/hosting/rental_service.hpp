@@ -42,6 +42,7 @@ class RentalService {
   std::uint64_t changes_ = 0;
   std::size_t peers_ready_ = 0;
   std::optional<Instant> look_at_;  // nothing: no rental is open
+  std::vector<ClosedNodes> closed_;
 };
 
 }  // namespace hansa

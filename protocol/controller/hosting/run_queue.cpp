@@ -69,7 +69,13 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
 
 void RunQueue::start_runs(Now now, Effects& out) {
   for (const auto& key : std::exchange(got_folders_, {})) {
-    if (const auto place = getting_folders_.extract(key)) start(now, {key, place.mapped()}, out);
+    const auto pending = getting_folders_.extract(key);
+    if (!pending) continue;
+    if (const auto& units = pending.mapped()) {
+      start(now, {key, *units}, out);
+    } else if (const auto* run = host_.find(key); run && Host::waits(*run)) {
+      put(now, *run);
+    }
   }
   for (const auto& decision : planner_.starts(now.instant)) start(now, decision, out);
 }
@@ -85,6 +91,12 @@ void RunQueue::start(Now now, const StartDecision& decision, Effects& out) {
     occupying_.insert(decision.run);
   } else {
     planner_.remove(decision.run);  // it may not start after all: its units are free, and it queues anew
+  }
+}
+
+void RunQueue::undo_pending_starts() {
+  for (auto& [key, units] : getting_folders_) {
+    if (std::exchange(units, std::nullopt)) planner_.remove(key);
   }
 }
 

@@ -36,6 +36,8 @@ class RunQueue {
   void count_guests(Now now);
   // The planner asks for every run that waits.
   void put_waiting(Now now);
+  // Runs that still get their folder give their units back, and queue again once they have it.
+  void undo_pending_starts();
   // At the start: the planner learns from the runs that are on record.
   void recall_run_times();
 
@@ -60,9 +62,10 @@ class RunQueue {
   Host& host_;
   Origin& origin_;
   SitePolicy& policy_;
-  std::set<RunKey> occupying_;                    // runs that the planner counts as started
-  std::set<RunKey> freed_;                        // of those, the ones that have given their units back
-  std::map<RunKey, Allocation> getting_folders_;  // runs that have their units, and start once they have their folder
+  std::set<RunKey> occupying_;  // runs that the planner counts as started
+  std::set<RunKey> freed_;      // of those, the ones that have given their units back
+  // Runs that start on these units once they have their folder. A run without units queues again instead.
+  std::map<RunKey, std::optional<Allocation>> getting_folders_;
   std::set<RunKey> got_folders_;
   std::map<RunKey, Instant> told_starts_;
   Timers<RunKey> looks_;
