@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct ControllerOptions {
   std::string backend;  // its kind, for people
   std::vector<std::string> labels;
   std::vector<std::string> own_modules;  // as labels: those of its own users, also if no guest has them
+  std::set<std::string> programs;        // that guests find; empty: unknown
   std::vector<std::string> datasets;     // what data lies here, by name
   std::vector<std::string> endpoints;
   std::vector<std::string> bulk_endpoints;

@@ -38,6 +38,7 @@ std::string missing_label(const SiteFacts& facts, const std::vector<std::string>
 Reason lacking_ability(const std::string& label) {
   if (label == isolates_label) return ReasonCode::host_cannot_isolate;
   if (label == sandbox_label) return ReasonCode::host_has_no_sandbox;
+  if (label == lists_programs_label) return ReasonCode::host_lists_no_programs;
   if (label == merges_label) return ReasonCode::host_cannot_merge;
   if (label == mounts_folder_label || label == mounts_environments_label) return ReasonCode::host_cannot_mount;
   if (!label.starts_with(glibc_label) && !label.starts_with(interpreter_prefix))

@@ -105,7 +105,8 @@ void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group
     if (!asked.has_answered() || call.starts_at_once(asked.site)) continue;
     auto& in_vain = group.asked_in_vain[asked.site] = {.at = now};
     const auto* site = capacity_.find(asked.site);
-    const bool by_rule = asked.not_paid || (asked.decline && asked.decline->reason == DeclineReason::policy);
+    const auto said = [&](DeclineReason reason) { return asked.decline && asked.decline->reason == reason; };
+    const bool by_rule = asked.not_paid || said(DeclineReason::policy) || said(DeclineReason::labels);
     if (by_rule && site != nullptr) in_vain.refused_with = site->units_free();
   }
 }

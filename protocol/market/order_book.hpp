@@ -79,7 +79,7 @@ struct OrderGroup {
   std::optional<ShareId> owner;  // once its jobs wait in no queue
   struct InVain {
     Instant at;
-    std::uint64_t refused_with = 0;  // free units, if it was the site's policy that said no
+    std::uint64_t refused_with = 0;  // free units, if the site's policy or its software was the cause
   };
   std::map<SiteName, InVain> asked_in_vain;  // though their digests showed room
 

@@ -12,6 +12,7 @@ Reason reason_of(const Decline& decline) {
   const auto code = code_of(decline.reason);
   auto detail = decline.text.why();
   if (detail.empty()) return code;
+  if (detail.code == ReasonCode::host_lacks_program) return detail;
   if (code != ReasonCode::policy && to_text(detail) == to_text(Reason(code))) return code;
   if (code != ReasonCode::policy) return {code, {{"said", std::move(detail)}}};
   return detail.code == code ? detail : Reason(code, {{"why", std::move(detail)}});

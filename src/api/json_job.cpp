@@ -284,6 +284,8 @@ const FormField<ScriptNeeds> need_fields[] = {
     {"home", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.home); }},
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
     {"modules", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.modules, 256); }},
+    {"programs", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.programs, 255); }},
+    {"lacks_evidence", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.lacks_evidence); }},
     {"travel", read_travel},
     {"strict", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.strict); }},
     {"host_labels", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.host_labels, 256); }},

@@ -9,6 +9,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/usual_programs.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -81,6 +82,18 @@ void settle_software(bool are_listed, JobForm& form) {
   if (need.empty() || !are_listed) need = with_modules(need, modules);
 }
 
+void settle_programs(bool needs_evidence, JobForm& form) {
+  auto& wishes = form.request.wishes;
+  auto& needs = form.needs;
+  const bool is_strict = needs_evidence && !form.request.home->is_remote && !is_platform_user(form.request.user);
+  if (!is_strict || needs.travel == TravelWish::always) needs.lacks_evidence = false;
+  // Up to release 0.4.0, these two sent a job whatever programs it names.
+  if (!needs_evidence && (needs.travel == TravelWish::always || !wishes.sites.empty())) return;
+  wishes.programs = needs.programs;
+  if (is_strict && !std::ranges::all_of(wishes.programs, is_extra_utility) && wishes.sites.empty())
+    wishes.host_labels.emplace_back(lists_programs_label);
+}
+
 void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   auto& request = form.request;
   auto& needs = form.needs;
@@ -93,8 +106,10 @@ void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   if (needs.travel == TravelWish::never) needs.home = needs.strict = true;
   if (needs.strict) needs.finding = finding_of(form);
   // A job does without other abilities where no host has them.
-  if (needs.travel != TravelWish::always && std::ranges::count(needs.host_labels, apptainer_label) > 0)
-    request.wishes.host_labels.emplace_back(apptainer_label);
+  for (const auto* label : {apptainer_label, makes_links_label}) {
+    if (needs.travel != TravelWish::always && std::ranges::count(needs.host_labels, label) > 0)
+      request.wishes.host_labels.emplace_back(label);
+  }
   if (request.home->folder_travels() && request.wishes.sites.empty())
     request.wishes.host_labels.emplace_back(merges_label);
   if (std::ranges::count(request.volumes, VolumeKind::environment, &Volume::kind) > 0)

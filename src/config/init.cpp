@@ -114,6 +114,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   // Stricter than the defaults, which sites of release 0.1.0 rely on.
   config.withhold_secrets = true;
   config.withhold_credentials = true;
+  config.travel_needs_evidence = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.platform.passwords = true;

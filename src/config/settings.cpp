@@ -206,6 +206,10 @@ std::vector<Setting> file_settings() {
            "Which jobs may leave this site: all that need nothing of it, or only those whose users ask for it."},
           HANSA_AT(travel),
           std::vector<std::pair<std::string, std::string>>{{"auto", "auto"}, {"on_request", "on_request"}}),
+      switch_setting({"", "travel_needs_evidence",
+                      "Keep a job that calls a program such as Blender or R at this site, until hansa prepare has "
+                      "watched that program or its user has vouched for it. hansa init turns it on."},
+                     HANSA_AT(travel_needs_evidence)),
       switch_setting(
           {"", "keep_guest_environments",
            "Keep the variables of a guest's run in the journal after its end. A site that adopts the jobs of "

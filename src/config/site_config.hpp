@@ -187,6 +187,7 @@ struct SiteConfig {
   std::string mailer;  // a program; empty: found by its name
   bool withhold_secrets = false;
   bool withhold_credentials = false;
+  bool travel_needs_evidence = false;
   std::string travel = "auto";  // or "on_request"
   bool keep_guest_environments = false;
   bool write_back_start_files = false;

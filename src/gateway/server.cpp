@@ -65,6 +65,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .settle_home = options_.settle_home,
                .withholds = options_.withholds,
                .travel_on_request = options_.travel_on_request,
+               .travel_needs_evidence = options_.travel_needs_evidence,
                .images = options_.images,
                .page = options_.page,
                .billing = options_.billing,

@@ -1,9 +1,11 @@
 #include "src/job_description/script_paths.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "hansa/types/modules.hpp"
 #include "src/job_description/formats.hpp"
+#include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
 namespace {
@@ -17,21 +19,64 @@ std::string without_comments(std::string_view script) {
   return text;
 }
 
+struct ToolSign {
+  const char* tool;
+  std::string_view programs;     // or modules of Python
+  std::string_view later_words;  // of which the same line has one; empty: none is needed
+  bool is_step = false;
+};
+
+// For each word, the first that fits counts.
+constexpr ToolSign tool_signs[] = {
+    {"dask",
+     " dask-worker dask-cuda-worker distributed.cli.dask_worker distributed.cli.dask_spec "
+     "distributed.cli.dask_scheduler ",
+     ""},
+    {"dask", " dask ", " worker scheduler "},
+    {"batchspawner", " batchspawner-singleuser ", ""},
+    {"Jupyter", " jupyter-lab jupyter-notebook jupyter-server jupyterhub-singleuser ", ""},
+    {"Jupyter", " jupyter ", " lab notebook server kernel console "},
+    {"Jupyter", " -m ", " jupyterlab jupyter_server "},
+    {"parsl", " process_worker_pool process_worker_pool.py ", ""},
+    {"ipyparallel", " ipengine ipyparallel.engine ", ""},
+    {"Nextflow", " nextflow ", " run "},
+    {"Nextflow", " nxf_main ", "", true},
+    {"submitit", " submitit.core._submit ", "", true},
+    {"Snakemake", " snakemake ", " --mode ", true},
+    {"Snakemake", " snakemake ",
+     " --cluster --cluster-sync --drmaa --executor -e --profile --slurm --workflow-profile "},
+    {"Snakemake", " snakemake ", "", true}};
+
+// From the end of the line, so that each word is looked at once.
+std::vector<const ToolSign*> signs_in(std::string_view line) {
+  std::vector<const ToolSign*> found;
+  std::set<const ToolSign*> completed;
+  const auto words = split_at_any(line, " \t\"'`=;&|()");
+  for (auto word = words.rbegin(); word != words.rend(); ++word) {
+    const auto* fitting = std::ranges::find_if(tool_signs, [&](const ToolSign& sign) {
+      return (sign.later_words.empty() || completed.contains(&sign)) &&
+             is_among(word->substr(word->rfind('/') + 1), sign.programs);
+    });
+    if (fitting != std::end(tool_signs)) found.push_back(fitting);
+    for (const auto& sign : tool_signs) {
+      if (is_among(*word, sign.later_words)) completed.insert(&sign);
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
-std::string tool_that_needs_home(std::string_view script) {
-  constexpr std::pair<const char*, const char*> signs[] = {
-      {"distributed.cli.dask", "dask"}, {"dask-worker", "dask"},
-      {"dask worker", "dask"},          {"batchspawner-singleuser", "batchspawner"},
-      {"jupyter", "Jupyter"},           {"process_worker_pool", "parsl"},
-      {"submitit.core", "submitit"},    {"snakemake ", "Snakemake"},
-      {"nextflow ", "Nextflow"},        {"nxf_main", "Nextflow"},
-      {"ipengine", "ipyparallel"}};
-  const auto text = without_comments(script);
-  for (const auto& [sign, tool] : signs) {
-    if (text.find(sign) != std::string::npos) return tool;
+std::optional<WorkflowTool> workflow_tool_of(std::string_view script) {
+  auto text = without_comments(script);
+  for (auto at = text.find("\\\n"); at != std::string::npos; at = text.find("\\\n", at)) text.replace(at, 2, "  ");
+  std::optional<WorkflowTool> found;
+  for (const auto& line : split(text, '\n')) {
+    for (const auto* sign : signs_in(line)) {
+      if (!found || found->is_step) found = WorkflowTool{sign->tool, sign->is_step};
+    }
   }
-  return {};
+  return found;
 }
 
 bool needs_pmi(std::string_view script) {

@@ -1,13 +1,18 @@
 // What a script seems to need of the site where it is submitted. It is read as text: nothing is run or expanded.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace hansa::client {
 
-// A tool that calls back to this machine or waits for files of other jobs: "dask". Empty: none.
-std::string tool_that_needs_home(std::string_view script);
+struct WorkflowTool {
+  std::string name;
+  bool is_step = false;  // the job only shares files with the tool; else it calls back, or waits for other jobs
+};
+
+std::optional<WorkflowTool> workflow_tool_of(std::string_view script);
 
 // Whether srun starts an MPI program, which needs Slurm's process manager.
 bool needs_pmi(std::string_view script);

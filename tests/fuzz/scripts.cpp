@@ -1,11 +1,14 @@
 // Job scripts with #SBATCH and #HANSA lines, as users of Slurm have them.
 #include <sys/mman.h>
 
+#include <sstream>
+
 #include "hansa/types/feature_choices.hpp"
 #include "hansa/types/host_list.hpp"
 #include "src/bundle/inputs/appended_names.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
 #include "src/client/submit/project_file.hpp"
+#include "src/client/watch/strace_log.hpp"
 #include "src/images/oci.hpp"
 #include "src/images/reference.hpp"
 #include "src/images/squash_file.hpp"
@@ -61,6 +64,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   (void)staging::appended_names(text);
   read_as_program(text);
+  client::FileUses uses;
+  std::istringstream log{std::string(text)};
+  client::read_strace_log(log, "/nonexistent", uses);
+  for (const auto& use : uses) fuzz::promise(use.first.starts_with('/'), "a watched path is absolute");
   for (const bool is_lua : {false, true}) {
     for (const auto& path : client::read_module_text(text, "gcc/12", is_lua).searched)
       fuzz::promise(path.starts_with('/'), "a module's folders are absolute");

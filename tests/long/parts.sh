@@ -240,6 +240,18 @@ long_training() (
     python3 -B tests/integration/slurm/real_training.py
 )
 
+# Blender, R, Snakemake and a dozen more, each at home and at a host that sees none of its user's files
+long_programs() (
+  needs_micromamba
+  setup_tests; build
+  setup blender bwa ffmpeg fonts-dejavu-core gnuplot-nox graphviz gromacs imagemagick lammps lammps-data octave povray \
+    r-base-core snakemake sqlite3
+  submitit=$(mktemp -d); trap 'rm -rf "$submitit"' EXIT; chmod 755 "$submitit"
+  micromamba create -qy -p "$submitit/env" -c conda-forge submitit
+  as_root env HANSA_SUBMITIT="$submitit/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=600 \
+    python3 -B tests/integration/federation/real_programs.py
+)
+
 # every order of events in small worlds; needs 20 GB of memory
 long_model() { build_optimised model_explore; "$build_dir/tests/model_explore" --long; }
 

@@ -82,6 +82,8 @@ struct ScriptNeeds {
   std::vector<std::string> architectures = {};  // of its programs; empty: any
   std::string finding = {};                     // what ties it to its home, as words that follow "the job": "uses dask"
   bool strict = false;                          // refuse the job if no site that fits it has what `finding` names
+  std::vector<std::string> programs = {};       // of the system, which it calls
+  bool lacks_evidence = false;                  // nobody knows what one of its programs uses: it stays if it fits here
 };
 
 struct Submission {

@@ -69,6 +69,7 @@ struct PlacementWishes {
   WallTime start_by = {};
   bool names_fastest = false;  // its user wrote the word, which is also the default of `prefer`
   std::string rental = {};     // only on its nodes; set in a call for bids and at the host, never in the job itself
+  std::vector<std::string> programs = {};  // of the system, by name: a host that lists its programs must have them
 
   // It may wait for a cheaper or greener hour.
   bool is_patient() const { return deadline.known() && !start_by.known() && prefer != Prefer::local; }
@@ -78,7 +79,8 @@ struct PlacementWishes {
   bool tells_pools_apart() const { return ranks_by_figure() || !speeds.empty(); }
 
   HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, appended_group, host_labels, appended_group, greenest,
-               speeds, deadline, start_by, appended_group, names_fastest, appended_group, rental)
+               speeds, deadline, start_by, appended_group, names_fastest, appended_group, rental, appended_group,
+               programs)
   bool operator==(const PlacementWishes&) const = default;
 };
 

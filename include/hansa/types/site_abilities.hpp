@@ -30,6 +30,15 @@ inline constexpr const char* brought_modules_label = "hansa:brought-modules";
 // An environment's volume with a file of this name stands for that file.
 inline constexpr const char* single_file_name = ".hansa-file";
 
+// It knows which programs its guests find, and declines a job that calls another. An operator adds "program:povray".
+inline constexpr const char* lists_programs_label = "hansa:programs";
+inline constexpr std::string_view program_prefix = "program:";
+
+// Variables by which the command speaks to the job's wrapper. Each line has two texts with a tab between them.
+inline constexpr const char* system_files_variable = "HANSA_SYSTEM_FILES";  // what the file is part of, and its path
+inline constexpr const char* links_variable = "HANSA_LINKS";  // a link of the job's folder, and its target in a mount
+inline constexpr const char* makes_links_label = "hansa:links";
+
 // "python", "python3", "python3.11"
 inline bool is_python_name(std::string_view name) {
   return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;

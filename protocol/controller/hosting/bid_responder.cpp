@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/datasets.hpp"
+#include "hansa/types/utf8.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/books/pricing.hpp"
@@ -44,6 +45,11 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   auto closed = condition.closed_to(now.wall, m.request->resources.time_limit);
   if (!closed) closed = why_no_bid(from, m);
   if (closed) return decline(*closed, code_of(*closed));
+  for (const auto& name : m.request->wishes.programs) {
+    if (!options_.programs.empty() && !options_.programs.contains(name))
+      return decline(DeclineReason::labels,
+                     Reason(ReasonCode::host_lacks_program, {{"program", cut_to_bytes(name, 255)}}));
+  }
   if (const auto why = why_not_mounted(*m.request, abilities_)) return decline(DeclineReason::policy, *why);
   if (const auto why = billing_.against_renter(now, from, *m.request)) return decline(DeclineReason::never_fits, *why);
   const auto terms = policy_.terms_for(now, from, *m.request);

@@ -27,7 +27,8 @@ bool overrules_needs(const JobRequest& request, const ScriptNeeds& needs, const 
 }
 
 bool is_tied(const ScriptNeeds& needs) {
-  return needs.home || !needs.paths.empty() || !needs.host_labels.empty() || !needs.modules.empty();
+  return needs.home || !needs.paths.empty() || !needs.host_labels.empty() || !needs.modules.empty() ||
+         needs.lacks_evidence;
 }
 
 JobRequest without_environment(JobRequest request) {
@@ -146,10 +147,13 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   keep_to_architectures(narrower, needs);
   const bool has_files = is_tied(needs) && keep_near_files(narrower, needs);
   const bool has_modules = keep_near_modules(narrower, needs, overrules_needs(*request, needs, options_.site));
-  if (has_files && has_modules) narrower.home.edit().options.edit().needs_met = true;
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
-  if (narrower.home->in_place && why_not_here(narrower)) narrower.home.edit().in_place = false;
+  const bool fits_here = !why_not_here(narrower);
+  if (needs.lacks_evidence && fits_here) narrower.wishes.sites = {options_.site};
+  if (has_files && has_modules && (fits_here || !needs.lacks_evidence))
+    narrower.home.edit().options.edit().needs_met = true;
+  if (narrower.home->in_place && !fits_here) narrower.home.edit().in_place = false;
   return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));
 }
 

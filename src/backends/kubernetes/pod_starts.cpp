@@ -33,6 +33,7 @@ Status PodSupervisor::prepare(const StartRun& command, const FillAttempt& attemp
   const auto local = without_mounts(command);
   auto spec = layout_.specify(local, *payload, false);
   if (!spec) return spec.error();
+  show_logs_in_copy(command, *payload, settings_.site, *spec);
   if (auto laid = layout_.lay_out(local, *payload, *spec); !laid) return laid;
   const auto plan =
       plan_pods(command, *payload, *pool, settings_, {attempt.copies ? "" : own_.volume_claim, free_port()}, *spec);

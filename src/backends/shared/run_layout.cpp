@@ -24,6 +24,8 @@
 #include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
+#include "src/bundle/mounts/mount_layout.hpp"
+#include "src/bundle/paths.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/machine_name.hpp"
@@ -128,6 +130,25 @@ bool reserve(int control, const RunSpec& spec) {
 
 }  // namespace
 
+// A log may lie in the job's folder or in a writable mount. The work folder holds the copies of both.
+void show_logs_in_copy(const StartRun& command, const JobPayload& payload, const SiteName& site, RunSpec& spec) {
+  const auto& request = *command.request;
+  const auto& home = *request.home;
+  if (!home.folder_travels() || request.hands_files_on()) return;
+  const auto roots = staging::roots_of(home);
+  const auto start =
+      std::filesystem::path(home.folder) / (home.start_folder.empty() ? payload.workdir : home.start_folder);
+  const auto place = [&](const std::string& pattern) {
+    const auto name = staging::expand_stream_path(pattern, {command.run.job, request.name, request.user, site.value});
+    const std::string file = (start / name).lexically_normal();
+    const auto* root = name.empty() ? nullptr : staging::root_holding(roots, file);
+    return root != nullptr && root->mount.writable ? staging::join_paths(root->place, root->relative(file)) : "";
+  };
+  spec.stdout_in_copy = place(payload.stdout_path);
+  spec.stderr_in_copy = place(payload.stderr_path);
+  spec.appends = payload.passed_through.appends();
+}
+
 Result<JobPayload> payload_of(const StartRun& command) {
   auto payload = decode<JobPayload>(*command.payload);
   if (!payload)
@@ -197,6 +218,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
     return refusal(quoting(ReasonCode::folder_not_entered, "error",
                            {ReasonCode::runs_unreachable, {{"user", account->name}, {"path", folders_.root()}}}));
   if (in_place) run_in_place(command, payload, spec);
+  if (!in_place) show_logs_in_copy(command, payload, settings_.site, spec);
   run_as(is_personal(command) ? with_group(*account, command.request->home->group) : *account, payload, spec);
   auto preparation = read_preparation(settings_.environment_file);
   if (!preparation) return preparation.error();

@@ -20,6 +20,9 @@ Result<std::string> find_shim(const std::string& configured);
 
 Result<JobPayload> payload_of(const StartRun& command);
 
+// Lets a job in a copy of its folder find its logs under their names.
+void show_logs_in_copy(const StartRun& command, const JobPayload& payload, const SiteName& site, RunSpec& spec);
+
 class RunLayout {
  public:
   RunLayout(const BackendSettings& settings, Account account, RunFolders folders);

@@ -1,7 +1,7 @@
 # The program hansa-shim, which claims a run's start and guards its job.
 hansa_library(hansa_shim_core
   SOURCES limits/folder_copy.cpp limits/guest_disk.cpp limits/limit_watch.cpp limits/loop_file.cpp
-    batch_script.cpp exec_as.cpp folder_streams.cpp job_launch.cpp root/private_view.cpp remains.cpp remnants.cpp
+    as_at_home.cpp batch_script.cpp exec_as.cpp folder_streams.cpp job_launch.cpp root/private_view.cpp remains.cpp remnants.cpp
     memory_kills.cpp run_cgroups.cpp run_guard.cpp run_socket.cpp steps.cpp user_wrapper.cpp wrapper.cpp
     guest_init.cpp job_notice.cpp open_saves.cpp job_folders.cpp root/job_view.cpp namespaces.cpp outbound_network.cpp
     root/job_root.cpp root/mount_tree.cpp root/mount_trial.cpp mounted_steps.cpp root/new_root.cpp

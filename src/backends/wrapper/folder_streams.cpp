@@ -54,12 +54,17 @@ int FolderStreams::open_file(Stream& stream) const {
   return S_ISREG(facts.st_mode) && ::fcntl(file, F_SETFL, O_APPEND) == 0 ? file : -1;
 }
 
+void FolderStreams::write_to(std::size_t stream, Fd file) {
+  streams_.at(stream).copied = ::lseek(file.get(), 0, SEEK_END);
+  streams_.at(stream).file = std::move(file);
+}
+
 void FolderStreams::open() {
-  if (!job_end_.valid()) return;
-  const int output = open_file(streams_[0]);
-  const int error = open_file(streams_[1]);
+  const int output = job_end_.valid() ? open_file(streams_[0]) : streams_[0].file.get();
+  const int error = job_end_.valid() ? open_file(streams_[1]) : streams_[1].file.get();
   ::dup2(output, 1);
   ::dup2(spec_.join_stderr ? output : error, 2);
+  if (!job_end_.valid()) return;
   for (const int file : {output, error}) send_descriptor(job_end_.get(), file);
   for (const auto& stream : streams_) ::send(job_end_.get(), &stream.copied, sizeof stream.copied, MSG_NOSIGNAL);
 }

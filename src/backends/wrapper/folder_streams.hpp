@@ -15,6 +15,9 @@ class FolderStreams {
   // The descriptors are the run's own streams.
   FolderStreams(const RunSpec& spec, int output, int error);
 
+  // For a job in a copy of its folder: it writes stream 0 or 1 to the end of this file.
+  void write_to(std::size_t stream, Fd file);
+
   // In the job's process, between vfork and exec. A stream whose file can't be opened stays the run's, and says so.
   void open();
   // In the wrapper, after that.

@@ -17,7 +17,9 @@
 #include <cstring>
 #include <string_view>
 
+#include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/run/search_paths.hpp"
+#include "src/backends/wrapper/as_at_home.hpp"
 #include "src/backends/wrapper/image/image_layer.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/limits/limit_watch.hpp"
@@ -60,6 +62,7 @@ struct Child {
   std::vector<char*> environment;
   std::array<std::string, 2> own_tmp;  // the better one first
   std::string folder_warning;
+  TextPairs system_files;
   pid_t wrapper;  // as the job sees it
   const GuestInit& init;
   ChildReport& report;
@@ -145,6 +148,7 @@ std::optional<ReasonId> start_in_mounts(Child& child) {
     return ReasonCode::image_not_entered;
   if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
   link_into_home(spec);
+  link_to_mounts(spec);
   child.variables = spec.environment;
   if (spec.launch.is_root_inside) child.variables.push_back("HANSA_STEP_OUTER_UID=" + outer_user);
   drop_missing_folders(spec.search_paths, child.variables);
@@ -234,6 +238,7 @@ void go_on_beside_init(const Child& child) {
   if (child.init.exists()) go_on_beside_init(child);
   if (const auto step = set_up(child)) fail_setup(*step, child.report);
   if (!filter_calls(child.spec.isolation.call_filter)) fail_setup(ReasonCode::isolation_failed, child.report);
+  tell_missing_system_files(child.system_files);
   enter_users_folder(child);
   enter_image_workdir(child);
   choose_setup_shell(child.arguments);
@@ -294,6 +299,7 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
       .environment = c_strings(spec.environment),
       .own_tmp = {"TMPDIR=" + spec.short_tmp, "TMPDIR=" + spec.tmp_folder},
       .folder_warning = "hansa: can't enter " + spec.users_folder + " at this host: the job starts in its own folder\n",
+      .system_files = pairs_in(spec.variable(system_files_variable)),
       .wrapper = spec.isolation.own_processes ? 0 : ::getpid(),
       .init = init,
       .report = *report};

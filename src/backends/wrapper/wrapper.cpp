@@ -20,6 +20,7 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
+#include "src/backends/wrapper/as_at_home.hpp"
 #include "src/backends/wrapper/cards/job_cards.hpp"
 #include "src/backends/wrapper/exec/exec_port.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
@@ -191,6 +192,8 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (problem.empty() && disk.logs_folder() >= 0) problem = open_streams(disk.logs_folder(), spec, files);
   if (problem.empty()) problem = make_cgroups(spec.cgroups);
   FolderStreams streams(spec, files.output.get(), files.error.get());
+  std::optional<FolderAsAtHome> folder;
+  if (problem.empty()) folder.emplace(spec, control_folder, disk.logs_folder(), streams);
   GuestInit init;
   if (problem.empty()) problem = init.start(spec, (spec.join_stderr ? files.output : files.error).get());
   Launch launch;
@@ -221,6 +224,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   init.end();
   kill_and_reap_all(spec.cgroups);
   while (streams.copy_some()) continue;
+  folder.reset();
   remove_named_ports(spec);
   read_usage(status);
   settle_setup(spec, status);

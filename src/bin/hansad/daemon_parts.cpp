@@ -150,6 +150,12 @@ Status Daemon::Parts::open_backend() {
   if (abilities.isolates_guests || !config.backend.traits().runs_programs)
     abilities.labels.emplace_back(isolates_label);
   if (!config.backend.traits().runs_programs) abilities.labels.emplace_back(sandbox_label);
+  guest_programs = {abilities.programs.begin(), abilities.programs.end()};
+  for (const auto& label : config.labels) {
+    if (label.starts_with(program_prefix)) guest_programs.insert(label.substr(program_prefix.size()));
+  }
+  if (!guest_programs.empty() || !config.backend.traits().runs_programs)
+    abilities.labels.emplace_back(lists_programs_label);
   // These are earned, not declared.
   std::erase_if(config.labels,
                 [](const auto& label) { return label == sandbox_label || label.starts_with(denial_prefix); });

@@ -80,6 +80,7 @@ struct Daemon::Parts {
   SiteKeys keys;
   std::atomic<bool> may_have_retired_key = false;
   std::vector<std::string> own_modules;
+  std::set<std::string> guest_programs;
   BootClock clock;
   SodiumIds ids;
   std::shared_ptr<Addresses> addresses = std::make_shared<Addresses>();

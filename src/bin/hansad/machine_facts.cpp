@@ -22,7 +22,7 @@ static std::set<std::string> labels_of_this_machine() {
       if (!error) labels.insert(interpreter_label(entry.path().native(), real.filename().native()));
     }
   }
-  labels.insert({environment_files_label, brought_modules_label});
+  labels.insert({environment_files_label, brought_modules_label, makes_links_label});
   for (const std::string home : usual_module_homes) {
     if (std::error_code error; std::filesystem::exists(home + "/init/bash", error))
       labels.insert(interpreter_label(home, "module"));

@@ -212,6 +212,11 @@ Outcome alias_srun(Context& context, const Args& given) {
                               .is_session = args->has("pty")},
                              local);
   }
+  // Under hansa prepare --run (watch/watched_run.cpp).
+  if (const auto tracer = from_environment("HANSA_STEP_TRACER"); !tracer.empty() && !args->has("multi-prog")) {
+    if (job == "0") become_program(args->words, current_variables());
+    args->words.insert(args->words.begin(), tracer);
+  }
   const bool has_slurm = !from_environment("HANSA_SLURM_JOB_ID").empty() || from_environment("HANSA_RUN").empty();
   if (auto settled = settle_step_image(*args, has_slurm); !settled) return settled.error();
   if (!from_environment("HANSA_SLURM_JOB_ID").empty()) return run_step_of_slurm_job(*args);

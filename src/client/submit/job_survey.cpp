@@ -45,6 +45,7 @@ class JobSurveyor {
     survey_.environments = environments_used();
     if (survey_.environments.contains(activated_environment(around_.variables)))
       activated_ = activated_environment(around_.variables);
+    if (runs_without_image_) add_evidence(parts_.evidence, parts_.work, survey_);
     const auto is_sure = [&](const Finding& finding) { return is_beyond_doubt(finding); };
     if (context_.has_slurms_name || std::ranges::any_of(needs_.findings, is_sure)) job_["needs"]["strict"] = true;
     keep_findings_that_count();
@@ -72,7 +73,8 @@ class JobSurveyor {
                         .home = from_environment("HOME"),
                         .variables = exported(form_.export_words, parts_.work.environment),
                         .container_mounts = form_.container_mounts,
-                        .has_workspace = !form_.workspace.empty()};
+                        .has_workspace = !form_.workspace.empty(),
+                        .is_prepared = parts_.evidence.is_prepared};
     std::error_code error;
     if (!parts_.bundle.manifest.empty())
       around.folder = plain_path(std::filesystem::absolute(parts_.bundle.base, error));
@@ -142,6 +144,9 @@ class JobSurveyor {
     needs_.installs_packages = needs_.installs_packages || found.installs_packages;
     needs_.installs_for_user = needs_.installs_for_user || found.installs_for_user;
     if (found.installs_packages) needs_.install_target = found.install_target;
+    if (!has_image && !found.makes_environment) needs_.programs.merge(found.programs);
+    needs_.optional_programs.merge(found.optional_programs);
+    needs_.is_workflow_step = needs_.is_workflow_step || found.is_workflow_step;
     needs_.environments.merge(found.environments);
     needs_.host_labels.merge(found.host_labels);
     needs_.variables.merge(found.variables);
@@ -177,7 +182,7 @@ class JobSurveyor {
 
   // The job wants an environment by its name, or a part of the activated one that stays. Naming files can't help.
   bool is_left_behind(const Finding& finding) const {
-    if (finding.is_cache) return !parts_.folder.is_of_parent();
+    if (finding.is_cache || finding.is_watched) return !parts_.folder.is_of_parent();
     if (finding.kind != NeedKind::environment) return !activated_.empty() && is_left_out_of(activated_, finding.path);
     return !activated_.empty() || (!makes_own_environment_ && !parts_.folder.is_of_parent());
   }
@@ -222,8 +227,8 @@ class JobSurveyor {
         return f.kind != (parts_.folder.is_of_parent() ? NeedKind::site : NeedKind::home) && !is_left_behind(f);
       });
     }
-    if (const auto& link = parts_.folder.link_outside(); !link.empty())
-      findings.push_back({.text = tr("uses the link {}, which leaves the folder", staging::in_quotes(link))});
+    if (const auto& links = parts_.folder.links_outside(); !links.empty())
+      findings.push_back({.text = tr("uses the link {}, which leaves the folder", staging::in_quotes(links.front()))});
     if (parts_.folder.stays()) findings.clear();
     if (is_asked_to_stay(form_)) findings = {{.text = tr("was asked to stay")}};
     if (const auto& path = form_.unagreed_path; !path.empty())

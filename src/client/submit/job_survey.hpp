@@ -14,13 +14,22 @@ struct JobSurvey {
   PythonEnvironment environment = {};       // their parts
   std::string folder_sent = {};             // which those leave out
   bool has_own_folder = false;
-  bool keeps_home = false;  // another site gives it another home folder, unless --export names HOME
+  bool keeps_home = false;                      // another site gives it another home folder, unless --export names HOME
+  std::set<std::string> host_programs = {};     // that a host must have
+  std::set<std::string> unknown_programs = {};  // that need evidence, and have none
+  std::set<std::pair<std::string, std::string>> system_files = {};  // as in RunEvidence
+  bool was_watched = false;                                         // with this script and these arguments
 };
 
 // Adds to `job` what it learns of variants, modules and PMI.
 Result<JobSurvey> survey_job(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
 
-// Steps of that. Each removes the findings that then go along.
+// A step of that (survey_evidence.cpp).
+void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey);
+// Words that follow "the job".
+std::string calls_unknown_programs(const JobSurvey& survey);
+
+// Further steps. Each removes the findings that then go along.
 void settle_by_environment(Daemon& daemon, JobSurvey& survey);
 void settle_by_mounts(Daemon& daemon, const std::vector<MountForm>& mounts, JobSurvey& survey);
 

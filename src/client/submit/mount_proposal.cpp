@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "hansa/types/letter_case.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
@@ -27,21 +28,11 @@ bool can_write_or_make(std::string path) {
   return ::access(path.c_str(), W_OK) == 0;
 }
 
-// genome.fa has genome.fa.fai, and an index is named by what its files begin with.
-bool has_companions(const std::string& path) {
-  std::error_code error;
-  std::filesystem::directory_iterator entry(staging::parent_of(path), error);
-  for (int left = 10'000; left > 0 && entry != end(entry); entry.increment(error), --left) {
-    if (entry->path().native().starts_with(path + ".")) return true;
-  }
-  return false;
-}
-
 bool seems_written(const Finding& finding) {
   const std::filesystem::path path(finding.path);
   if (finding.is_cache || finding.kind == NeedKind::software) return finding.access == PathAccess::written;
   if (finding.access != PathAccess::read) return true;
-  if (!path_exists(path)) return !has_companions(path);
+  if (!path_exists(path)) return companions_of(path).empty();
   std::error_code error;
   if (is_existing_folder(path) && (suggests_output(path.filename().native()) || std::filesystem::is_empty(path, error)))
     return true;
@@ -67,7 +58,7 @@ std::string folder_around(const Finding& finding, bool is_written) {
   const bool may_be_file = is_named_like_log(path) && check_mountable(above).ok();
   if (is_written) return finding.is_file || may_be_file || path_exists(path) ? above : path;
   while (path_exists(staging::parent_of(above) + "/__init__.py") && !above.empty()) above = staging::parent_of(above);
-  return finding.kind == NeedKind::software || has_companions(path) ? above : path;
+  return finding.kind == NeedKind::software || !companions_of(path).empty() ? above : path;
 }
 
 bool sets_secret(const std::string& text) {
@@ -78,9 +69,40 @@ bool sets_secret(const std::string& text) {
 
 }  // namespace
 
+// Thousands of links may lead into one folder, so each folder is listed once.
+std::set<std::string> companions_of(const std::string& path) {
+  static std::map<std::string, std::set<std::string>> folders;
+  const auto [known, is_new] = folders.try_emplace(staging::parent_of(path));
+  auto& paths = known->second;
+  std::error_code error;
+  auto entry =
+      is_new ? std::filesystem::directory_iterator(known->first, error) : std::filesystem::directory_iterator();
+  for (int left = 10'000; left > 0 && entry != end(entry); entry.increment(error), --left) paths.insert(entry->path());
+  return {paths.lower_bound(path + "."), paths.lower_bound(path + "/")};  // '/' follows '.'
+}
+
+bool is_setting_or_library(const std::string& path, const std::string& job_folder) {
+  const auto way = std::filesystem::path(path).lexically_relative(job_folder);
+  return std::any_of(way.begin(), way.end(), [](const std::filesystem::path& part) {
+    const auto words = split_at_any(in_lower_case(part.string()), "-_ ");
+    return (part.native().starts_with('.') && part != "..") ||
+           (!words.empty() &&
+            is_among(words.back(),
+                     " bin lib lib64 libs library packages modules plugins addons cache caches config settings "));
+  });
+}
+
+bool may_stand_for_its_files(const std::string& folder, const std::string& job_folder) {
+  const auto in_home = std::filesystem::path(folder).lexically_relative(from_environment("HOME"));
+  return !path_is_within(job_folder, folder) && check_mountable(folder).ok() &&
+         !is_among(in_home.native(), " .cache .config .local .local/share .local/state ");
+}
+
 Status check_mountable(const std::string& path) {
   const auto home = from_environment("HOME");
-  if (staging::holds_secrets(real_path(path)) || (is_startup_file(path, home) && sets_secret(small_text_file(path))))
+  const bool is_setting =
+      is_startup_file(path, home) || (path.starts_with(home + "/.") && staging::parent_of(path) == home);
+  if (staging::holds_secrets(real_path(path)) || (is_setting && sets_secret(small_text_file(path))))
     return refusal(tr("it holds keys, which never travel"));
   if (!staging::why_folder_stays(path, home).empty())
     return refusal(tr("that folder is too wide: name a folder within it"));
@@ -93,6 +115,11 @@ Status check_mountable(const std::string& path) {
 Result<MountForm> mount_for(const Finding& finding) {
   if (finding.path.empty() || finding.kind == NeedKind::environment) return refusal(tr("no mount can give this"));
   if (auto allowed = check_mountable(finding.path); !allowed) return allowed.error();
+  if (finding.is_too_large)
+    return refusal(
+        tr("that folder holds much more than the job uses: name it with --mount, or give the job a smaller one"));
+  if (finding.is_watched)
+    return MountForm{.source = finding.path, .path = finding.path, .writable = finding.access == PathAccess::written};
   const bool is_written = seems_written(finding) && can_write_or_make(finding.path) &&
                           !is_startup_file(finding.path, from_environment("HOME"));
   auto path = folder_around(finding, is_written);
@@ -109,7 +136,7 @@ Result<MountForm> mount_for(const Finding& finding) {
 
 FilesBelow files_below(const std::string& path, const PartFilter& stays) {
   namespace fs = std::filesystem;
-  constexpr std::size_t entries_max = 2'000'000, links_max = 64;
+  constexpr std::size_t entries_max = 2'000'000, links_max = 100'000;
   FilesBelow found;
   std::error_code error, unused;
   if (const auto size = fs::file_size(path, error); !error) return {.bytes = size, .files = 1};

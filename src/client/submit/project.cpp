@@ -181,14 +181,18 @@ Status Project::record_consent(const std::vector<MountForm>& mounts) const {
   auto consent = recorded();
   for (const auto& mount : mounts) consent[shown_as_utf8(real_path(mount.source))] |= mount.writable;
   const nlohmann::json record{{"project", shown_as_utf8(file_.folder)}, {"is_writable", consent}};
-  const auto path = record_path();
+  return write_record(record_path(), record.dump(2));
+}
+
+Status write_record(const std::string& path, const std::string& text) {
   if (auto made = staging::make_folder(staging::parent_of(path)); !made) return made.error();
-  if (replace_file(path, record.dump(2) + "\n", {.draft = Draft::unique})) return success();
+  if (replace_file(path, text + "\n", {.draft = Draft::unique})) return success();
   return refusal(tr("{} can't be written: {}", staging::in_quotes(path), staging::errno_text(errno)));
 }
 
 void Project::forget_consent() const {
   ::unlink(record_path().c_str());
+  ::unlink(evidence_path().c_str());
 }
 
 // A project could bring a record along in a folder of settings that lies within it.
@@ -214,14 +218,15 @@ bool Project::travels_anyway(const std::string& path) const {
          !staging::IgnoreFiles(current_).keeps_back(path);
 }
 
-std::string prepare_command(const Work& work) {
+std::string prepare_command(const Work& work, const std::string& option) {
   constexpr std::size_t bytes_max = 400;
   const auto lines = split(work.script, '\n');
   std::string words = work.script.empty() ? "--" : path_exists(work.source) ? as_shell_word(work.source) : "SCRIPT";
   if (lines.size() > 1 && words == "SCRIPT" && work.script == wrapped_command(lines[1]).script)
     words = "--wrap " + as_shell_word(lines[1]);
   for (const auto& argument : work.arguments) words.append(" ").append(as_shell_word(argument));
-  return "hansa prepare " + (words.size() > bytes_max || !is_utf8(words) ? "SCRIPT" : words);
+  return "hansa prepare " + (option.empty() ? "" : option + " ") +
+         (words.size() > bytes_max || !is_utf8(words) ? "SCRIPT" : words);
 }
 
 }  // namespace hansa::client

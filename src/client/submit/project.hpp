@@ -39,7 +39,9 @@ class Project {
 
   Consent recorded() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
+  // And the evidence.
   void forget_consent() const;
+  std::string evidence_path() const { return record_path() + ".evidence"; }
 
  private:
   std::string record_path() const;
@@ -49,9 +51,11 @@ class Project {
   ProjectFile file_;
 };
 
+Status write_record(const std::string& path, const std::string& text);
+
 std::string as_shell_word(const std::string& word);
 
 // "hansa prepare job.sh"
-std::string prepare_command(const Work& work);
+std::string prepare_command(const Work& work, const std::string& option = {});
 
 }  // namespace hansa::client

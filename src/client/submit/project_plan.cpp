@@ -1,6 +1,7 @@
 #include "src/client/submit/project_plan.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "hansa/types/job_home.hpp"
 #include "hansa/types/modules.hpp"
@@ -11,7 +12,9 @@
 #include "src/api/secret_variables.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
+#include "src/bundle/paths.hpp"
 #include "src/client/submit/brought_modules.hpp"
+#include "src/client/submit/mount_groups.hpp"
 #include "src/client/submit/submit_environment.hpp"
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/travel_option.hpp"
@@ -38,6 +41,8 @@ class ProjectPlanner {
   Result<ProjectPlan> plan(const Project& project) && {
     constexpr int rounds_max = 24;
     const auto declared = form_.mounts;
+    evidence_ = Evidence::of(project);
+    evidence_.is_prepared = true;
     auto lacking = project.check_consent(form_);
     const bool stays = is_asked_to_stay(form_);
     form_.travel.clear();
@@ -62,7 +67,7 @@ class ProjectPlanner {
   Status look() {
     const SubmitFolder folder(form_);
     nlohmann::ordered_json unused;
-    const auto survey = survey_job(context_, {work_, form_, folder, Bundle()}, unused);
+    const auto survey = survey_job(context_, {work_, form_, folder, Bundle(), evidence_}, unused);
     if (!survey) return survey.error();
     folder_ = survey->around.folder;
     kept_ = KeptModules(own_site(sites_), survey->needs);
@@ -70,21 +75,34 @@ class ProjectPlanner {
     plan_.environment = survey->environment.parts;
     plan_.needs_apptainer = survey->needs.host_labels.contains(apptainer_label);
     if (folder.stays()) plan_.obstacles.insert(tr("has a folder that {}", tr(folder.obstacle())));
-    if (!folder.link_outside().empty()) propose_target_of(folder.link_outside());
+    plan_.host_programs = survey->host_programs;
+    plan_.unknown_programs = survey->unknown_programs.empty() ? "" : calls_unknown_programs(*survey);
+    plan_.was_watched = survey->was_watched;
+    for (const auto* findings : {&survey->needs.findings, &survey->mounted}) {
+      for (const auto& finding : *findings) {
+        if (finding.is_watched)
+          (finding.access == PathAccess::written ? seen_written_ : seen_read_).insert(finding.path);
+      }
+    }
+    propose_targets_of(folder.links_outside());
     if (!survey->needs.modules.empty()) propose_modules(*survey);
-    for (const auto& finding : survey->needs.findings) propose_for(finding, plan_.obstacles);
+    propose_for(survey->needs.findings, plan_.obstacles);
     for (const auto& finding : survey->mounted) {
-      if (const auto mount = mount_for(finding); mount && finding.access == PathAccess::written && mount->writable)
+      if (const auto mount = allowed_mount_for(finding);
+          mount && finding.access == PathAccess::written && mount->writable)
         propose(*mount, finding.text);
     }
     return success();
   }
 
-  void propose_target_of(const std::string& link) {
-    propose_for(
-        {NeedKind::path, tr("uses the link {}, which leaves the folder", staging::in_quotes(link)),
-         real_path(folder_ + "/" + link), suggests_output(link) ? PathAccess::may_be_written : PathAccess::read},
-        plan_.obstacles);
+  void propose_targets_of(const std::vector<std::string>& links) {
+    std::vector<Finding> findings;
+    findings.reserve(links.size());
+    for (const auto& link : links)
+      findings.push_back({NeedKind::path, tr("uses the link {}, which leaves the folder", staging::in_quotes(link)),
+                          real_path(folder_ + "/" + link),
+                          suggests_output(link) ? PathAccess::may_be_written : PathAccess::read});
+    propose_for(findings, plan_.obstacles);
   }
 
   // As a submission would, once its user has agreed.
@@ -122,11 +140,47 @@ class ProjectPlanner {
     return name.empty() ? success() : refusal(tr("the operator keeps the module {} at this site", name));
   }
 
-  void propose_for(const Finding& finding, std::set<std::string>& obstacles) {
-    const auto mount = mount_for(finding);
-    const auto allowed = mount ? check_allowed(mount->source) : mount.error();
-    if (allowed) return propose(*mount, finding.text);
-    obstacles.insert(finding.text + ": " + allowed.error().text);
+  // After a watched run, a guess makes nothing writable but a folder of results.
+  bool is_for_results(const std::string& path) const {
+    if (!plan_.was_watched || is_within_any(path, seen_written_)) return true;
+    const bool was_only_read = seen_read_.contains(path) || has_path_below(seen_read_, path);
+    return !is_setting_or_library(path, folder_) && (!was_only_read || suggests_output(path.substr(path.rfind('/'))));
+  }
+
+  Result<MountForm> allowed_mount_for(const Finding& finding) const {
+    auto mount = mount_for(finding);
+    if (auto allowed = mount ? check_allowed(mount->source) : mount.error(); !allowed) return allowed.error();
+    mount->writable = mount->writable && (is_for_results(mount->path) || !path_exists(mount->path));
+    return mount;
+  }
+
+  void propose_for(const std::vector<Finding>& findings, std::set<std::string>& obstacles) {
+    UsedPaths used{.paths_min = 5, .may_be_mounted = [&](const std::string& folder) {
+                     return may_stand_for_its_files(folder, folder_) && !path_is_within(folder, folder_) &&
+                            check_allowed(folder).ok();
+                   }};
+    std::map<std::string, std::string> reasons;
+    for (const auto& finding : findings) {
+      const auto mount = allowed_mount_for(finding);
+      if (!mount) {
+        obstacles.insert(finding.text + ": " + mount.error().text);
+      } else if (mount->writable || finding.is_watched) {
+        propose(*mount, finding.text);
+      } else if (finding.kind != NeedKind::software && mount->path == staging::parent_of(finding.path) &&
+                 std::filesystem::path(finding.path).has_extension() && path_exists(finding.path)) {
+        // Its folder was chosen for its companions, and may hold much else.
+        used.listed.insert(mount->path);
+        reasons.emplace(finding.path, finding.text);
+        for (const auto& path : companions_of(finding.path)) {
+          if (check_mountable(path)) reasons.emplace(path, finding.text);
+        }
+      } else {
+        reasons.emplace(mount->path, finding.text);
+      }
+    }
+    for (const auto& each : reasons) used.whole.insert(each.first);
+    for (const auto& path : group_into_mounts(used))
+      propose({.source = path, .path = path}, reasons.lower_bound(reasons.contains(path) ? path : path + "/")->second);
   }
 
   // Those of the command line go into the project's file.
@@ -159,6 +213,7 @@ class ProjectPlanner {
   }
 
   void propose(MountForm mount, const std::string& why) {
+    if (plan_.mounts.size() > 8 * mounts_per_job_max) return;  // it will be refused
     if (std::ranges::any_of(form_.mounts, [&](const auto& old) { return includes_mount(old, mount); })) return;
     std::erase_if(plan_.mounts, [&](const auto& old) {
       return !old.mount.has_consent && old.is_new && includes_mount(mount, old.mount);
@@ -172,12 +227,14 @@ class ProjectPlanner {
     if (plan_.mounts.size() <= mounts_per_job_max)
       proposed.size = files_below(source, filter_of({.folder = source, .is_editable = true}, folder_));
     plan_.mounts.push_back(proposed);
+    std::vector<Finding> targets;
     for (const auto& target : proposed.size.outside) {
       if (!path_is_within(target, folder_))
-        propose_for({NeedKind::path,
-                     tr("reaches {} by a link in {}", staging::in_quotes(target), staging::in_quotes(source)), target},
-                    lasting_);
+        targets.push_back({NeedKind::path,
+                           tr("reaches {} by a link in {}", staging::in_quotes(target), staging::in_quotes(source)),
+                           target});
     }
+    propose_for(targets, lasting_);
   }
 
   Context& context_;
@@ -187,7 +244,9 @@ class ProjectPlanner {
   const nlohmann::json sites_;
   KeptModules kept_{nlohmann::json::object(), {}};
   std::string folder_;
-  std::set<std::string> lasting_;  // obstacles that a later round does not find again
+  Evidence evidence_;
+  std::set<std::string> seen_read_, seen_written_;  // by watched runs
+  std::set<std::string> lasting_;                   // obstacles that a later round does not find again
   ProjectPlan plan_;
 };
 

@@ -19,6 +19,9 @@ struct ProjectPlan {
   std::vector<EnvironmentPart> environment;  // travels unasked
   std::set<std::string> obstacles;           // that remain; each follows "the job"
   bool needs_apptainer = false;
+  std::set<std::string> host_programs;
+  std::string unknown_programs;  // follows "the job"; empty: it calls none
+  bool was_watched = false;
 };
 
 // Scripts in a proposed mount are read too. Modules go along where no other site announces them, or if `sends_modules`.

@@ -6,6 +6,7 @@
 #include "hansa/types/job_home.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/old_sentences.hpp"
+#include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "messages/notes.hpp"
@@ -18,6 +19,7 @@
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
+#include "src/job_description/needs/job_needs.hpp"
 #include "src/os/find_program.hpp"
 
 namespace hansa::client {
@@ -34,18 +36,11 @@ std::string largest_of(std::vector<ManifestEntry> entries) {
   return text;
 }
 
-// A link that leads into a mount becomes a mount of that part.
-bool mount_in_place_of(const std::string& link, std::vector<MountForm>& mounts) {
-  if (std::ranges::count(mounts, link, &MountForm::path) > 0) return true;
-  std::error_code error;
-  if (mounts.size() >= mounts_per_job_max || !std::filesystem::is_symlink(link, error)) return false;
-  const std::string target = std::filesystem::canonical(link, error);
+std::optional<MountForm> mount_holding(const std::string& target, const std::vector<MountForm>& mounts) {
   const auto holder = std::find_if(mounts.rbegin(), mounts.rend(), [&](const MountForm& mount) {
-    return path_is_within(target, std::filesystem::canonical(mount.source, error).native());
+    return !mount.source.empty() && path_is_within(target, real_path(mount.source));
   });
-  if (holder == mounts.rend()) return false;
-  mounts.push_back({.source = link, .path = link, .writable = holder->writable, .has_consent = holder->has_consent});
-  return true;
+  return holder == mounts.rend() ? std::nullopt : std::optional(*holder);
 }
 
 }  // namespace
@@ -109,19 +104,45 @@ void SubmitFolder::look_at_files(SubmitForm& form) {
   }
   for (const auto& entry : found->entries) bytes_ += entry.size_bytes;
   files_ = std::move(found->entries);
-  std::erase_if(found->left_out,
-                [&](const auto& one) { return mount_in_place_of(path_ + "/" + one.path, form.mounts); });
-  // A link that leads outside is missing in a copy, whatever the host has.
-  const auto link = std::find_if(found->left_out.begin(), found->left_out.end(), [&](const staging::Refused& one) {
+  for (const auto& one : found->left_out) {
+    const auto link = path_ + "/" + one.path;
     std::error_code error;
-    return std::filesystem::is_symlink(path_ + "/" + one.path, error) &&
-           std::filesystem::exists(path_ + "/" + one.path, error);
+    if (std::filesystem::is_symlink(link, error) && path_exists(link) &&
+        std::ranges::count(form.mounts, link, &MountForm::path) == 0)
+      links_outside_.push_back(one.path);
+  }
+  settle_links(form.mounts);
+}
+
+// A link that leads outside is missing in a copy. One that leads into a mount becomes a mount of that part, which hosts
+// of every release can give. Where there are too many for that, the host makes the links again.
+void SubmitFolder::settle_links(std::vector<MountForm>& mounts) {
+  constexpr std::size_t links_bytes_max = 120'000;  // Linux takes 128 KiB in one variable
+  const bool are_few = mounts.size() + links_outside_.size() <= mounts_per_job_max;
+  std::erase_if(links_outside_, [&](const std::string& name) {
+    const auto link = path_ + "/" + name, target = real_path(link);
+    const auto holder = mount_holding(target, mounts);
+    if (!holder) return false;
+    if (are_few) {
+      mounts.push_back(
+          {.source = link, .path = link, .writable = holder->writable, .has_consent = holder->has_consent});
+      return true;
+    }
+    const auto shown = holder->path + target.substr(real_path(holder->source).size()), both = name + shown;
+    if (!is_utf8(both) || both.find_first_of("\t\n") != std::string::npos ||
+        links_to_mounts_.size() + both.size() > links_bytes_max)
+      return false;
+    links_to_mounts_ += name + "\t" + shown + "\n";
+    return true;
   });
-  if (link != found->left_out.end()) link_outside_ = link->path;
 }
 
 void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) const {
   if (!path_.empty()) job["folder"] = {{"path", path_}, {"bytes", bytes_}, {"stays", stays()}};
+  if (!links_to_mounts_.empty()) {
+    job["environment"][links_variable] = links_to_mounts_;
+    job["needs"]["host_labels"].push_back(makes_links_label);
+  }
   if (!withholds_remarks() && path_.empty() && need.empty()) return;
   auto lines = withheld_remarks();
   if (withholds_remarks() && !secrets_.empty()) lines.push_back(secret_remark());

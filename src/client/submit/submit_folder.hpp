@@ -20,8 +20,8 @@ class SubmitFolder {
   bool stays() const { return !why_it_stays_.empty(); }
   std::uint64_t bytes() const { return bytes_; }
   bool is_of_parent() const { return is_of_parent_; }
-  const std::vector<ManifestEntry>& files() const { return files_; }  // that would travel
-  const std::string& link_outside() const { return link_outside_; }   // the first; a copy lacks it
+  const std::vector<ManifestEntry>& files() const { return files_; }                // that would travel
+  const std::vector<std::string>& links_outside() const { return links_outside_; }  // a copy lacks them
   // Whether this absolute path lies in a read-only mount that travels by itself.
   bool leaves_to_mount(const std::string& path) const;
 
@@ -35,6 +35,7 @@ class SubmitFolder {
  private:
   std::string secret_remark() const;
   void look_at_files(SubmitForm& form);
+  void settle_links(std::vector<MountForm>& mounts);
   void take_parents_folder(const std::string& copy, SubmitForm& form);
 
   std::string path_;  // empty: the job has no folder
@@ -43,7 +44,8 @@ class SubmitFolder {
   std::uint64_t bytes_ = 0;
   std::string why_it_stays_;
   std::vector<std::string> secrets_;  // that are left out
-  std::string link_outside_;
+  std::vector<std::string> links_outside_;
+  std::string links_to_mounts_;  // as in links_variable
   std::vector<std::string> mounted_;
 };
 

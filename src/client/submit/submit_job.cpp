@@ -243,7 +243,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
     job["inputs"] = bundle->json();
   }
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  auto ties = add_needs(context, {work, form, folder, *bundle}, job);
+  auto ties = add_needs(context, {work, form, folder, *bundle, Evidence::of(*project)}, job);
   if (!ties) return ties.error();
   if (auto withheld = withhold_variables(context.daemon, work, form, job); !withheld) return withheld.error();
   mounts.add_to(job, ties->need);

@@ -8,6 +8,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/api/job_remarks.hpp"
 #include "src/bundle/files.hpp"
+#include "src/client/jobs/job_list.hpp"
 #include "src/client/submit/brought_modules.hpp"
 #include "src/client/submit/job_survey.hpp"
 #include "src/client/submit/mount_proposal.hpp"
@@ -25,10 +26,16 @@ class NeedsOfSubmission {
       : context_(context), parts_(parts), form_(parts.form), survey_(survey), job_(job) {}
 
   JobTies add() {
-    const auto advice = can_be_prepared() ? advice_to_prepare() : "";
+    auto advice = can_be_prepared() ? advice_to_prepare() : "";
     if (!survey_.environment.parts.empty()) bring_environment();
     for (const auto& [name, value] : needs_.variables) job_["environment"].emplace(name, shown_as_utf8(value));
     write_findings();
+    if (write_programs()) {
+      need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
+      advice = tr("to let Hansa watch what the job uses, and send that along, run: {}",
+                  prepare_command(parts_.work, "--run"));
+    }
+    write_system_files();
     write_machine();
     return {gateway::with_modules(need_, needs_.modules), advice};
   }
@@ -47,7 +54,7 @@ class NeedsOfSubmission {
     if (is_asked_to_stay(form_) || parts_.folder.is_of_parent()) return false;
     if (!std::ranges::all_of(form_.mounts, &MountForm::has_consent)) return true;
     if (form_.travel == "always") return false;
-    if (!parts_.folder.link_outside().empty()) return true;
+    if (!parts_.folder.links_outside().empty()) return true;
     auto findings = needs_.findings;
     std::erase_if(findings, [](const Finding& finding) { return !mount_for(finding); });
     const auto modules = needs_.modules.empty() ? std::nullopt : files_of_modules(needs_, around_.variables);
@@ -103,6 +110,36 @@ class NeedsOfSubmission {
     }
   }
 
+  // True if the site will keep the job for lack of evidence. Release 0.4.0 knows neither the setting nor these fields.
+  bool write_programs() {
+    if (is_asked_to_stay(form_) || (survey_.host_programs.empty() && survey_.unknown_programs.empty())) return false;
+    const auto version = read_json(context_.daemon, "/v1/version");
+    if (!version || !version->contains("travel_needs_evidence")) return false;
+    for (const auto& name : survey_.host_programs) job_["needs"]["programs"].push_back(shown_as_utf8(name));
+    if (parts_.folder.stays() || survey_.unknown_programs.empty() ||
+        !waits_for_evidence(context_.daemon, *version, form_))
+      return false;
+    job_["needs"]["lacks_evidence"] = true;
+    return true;
+  }
+
+  // One file of each font and package goes first, should there be no room for all.
+  void write_system_files() {
+    constexpr std::size_t bytes_max = 32U << 10;
+    std::map<std::string, std::string> lines;
+    std::size_t bytes = 0;
+    for (const bool only_first : {true, false}) {
+      std::string_view last;
+      for (const auto& [whole, path] : survey_.system_files) {
+        if ((std::exchange(last, whole) != whole) == only_first && (bytes += whole.size() + path.size()) < bytes_max)
+          lines[whole].append(whole).append("\t").append(path).append("\n");
+      }
+    }
+    std::string text;
+    for (const auto& each : lines) text += each.second;
+    if (!text.empty()) job_["environment"][system_files_variable] = shown_as_utf8(text);
+  }
+
   void write_machine() {
     if (needs_.same_path && !is_system_path(around_.folder)) labels_.insert(mounts_folder_label);
     if (needs_.same_path && is_system_path(around_.folder) && form_.travel != "always") job_["needs"]["home"] = true;
@@ -129,6 +166,13 @@ class NeedsOfSubmission {
 };
 
 }  // namespace
+
+bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form) {
+  const bool is_at_site = text_of(version, "files") == "read" && !form.is_remote &&
+                          (form.in_folder || !daemon.address().socket_path.empty());
+  return is_at_site && flag_of(version, "travel_needs_evidence") && form.travel != "always" && form.workspace.empty() &&
+         form.sites != std::vector{text_of(version, "site")};
+}
 
 Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job) {
   auto survey = survey_job(context, parts, job);

@@ -5,6 +5,7 @@
 
 #include "src/client/command/verb.hpp"
 #include "src/client/files/bundle.hpp"
+#include "src/client/submit/evidence.hpp"
 #include "src/client/submit/submit_folder.hpp"
 #include "src/job_description/work.hpp"
 
@@ -15,12 +16,16 @@ struct SubmitParts {
   const SubmitForm& form;
   const SubmitFolder& folder;
   const Bundle& bundle;
+  const Evidence& evidence;
 };
 
 struct JobTies {
   std::string need;    // the first thing that ties the job to its home, as words that follow "the job"; empty: nothing
   std::string advice;  // how to free it; empty: none
 };
+
+// Whether an unknown program would keep such a job at this site. `version` is the site's answer to /v1/version.
+bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form);
 
 // Adds the needs, the scripts of variants and the environment's volumes, which it uploads.
 Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);

@@ -7,11 +7,14 @@
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
+#include "src/client/jobs/job_list.hpp"
 #include "src/client/submit/project_plan.hpp"
 #include "src/client/submit/submit_job.hpp"
 #include "src/client/text/amounts.hpp"
+#include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/verbs/verbs.hpp"
+#include "src/client/watch/new_evidence.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/job_description/shell_words.hpp"
 
@@ -25,6 +28,42 @@ bool take_own_flag(std::string_view spellings, std::vector<std::string>& words) 
   if (flag == dashes) return false;
   words.erase(flag);
   return true;
+}
+
+struct PrepareOptions {
+  bool agrees = false, sends_modules = false, vouches = false;
+  std::optional<WatchOptions> watch = {};
+};
+
+// --yes and --modules have always counted behind the script's name too. The later ones may be the script's own there.
+Result<PrepareOptions> take_prepare_options(std::vector<std::string>& words) {
+  PrepareOptions options{.agrees = take_own_flag(" --yes ", words),
+                         .sends_modules = take_own_flag(" --modules ", words)};
+  WatchOptions watch;
+  bool runs = false;
+  const auto given = std::exchange(words, {});
+  const auto is_behind_script = [&] {
+    SubmitForm unused;
+    std::span<const std::string> rest = words;
+    return std::ranges::count(words, "--") > 0 || (apply_sbatch_words(rest, unused).ok() && !rest.empty());
+  };
+  for (auto word = given.begin(); word != given.end(); ++word) {
+    const bool is_time = *word == "--for" || word->starts_with("--for=");
+    if ((!is_time && !is_among(*word, " --run --here --vouch ")) || (!runs && is_behind_script()) ||
+        std::ranges::count(words, "--") > 0) {
+      words.push_back(*word);
+    } else if (is_time) {
+      const auto seconds = parse_time(*word != "--for" ? word->substr(6) : word + 1 != given.end() ? *++word : "");
+      if (!seconds || *seconds == 0) return usage_error(tr("--for needs a time, such as 90s or 5m"));
+      watch.seconds = *seconds;
+    } else {
+      (*word == "--run" ? runs : *word == "--here" ? watch.is_here : options.vouches) = true;
+    }
+  }
+  if (!runs && (watch.is_here || watch.seconds)) return usage_error(tr("--here and --for need --run"));
+  if (runs && options.vouches) return usage_error(tr("give either --run or --vouch, not both"));
+  if (runs) options.watch = watch;
+  return options;
 }
 
 // Without a script, only the project's file is looked at.
@@ -57,6 +96,20 @@ void print_plan(const ProjectPlan& plan, const std::string& folder, bool coloure
   if (!table.rows.empty()) print(table.text(coloured) + "\n");
   for (const auto& text : plan.obstacles) print(tr("the job still stays at home: it {}\n", text));
   if (plan.needs_apptainer) print(tr("the job goes only to hosts where Apptainer works\n"));
+  std::string programs;
+  for (const auto& name : plan.host_programs)
+    programs.append(programs.empty() ? "" : ", ").append(staging::shown_path(name));
+  if (!programs.empty()) print(tr("a host must have these programs: {}\n", programs));
+}
+
+// For the Python client, whose job gets no mount and no environment.
+void print_needs_as_json(const ProjectPlan& plan) {
+  std::vector needs(plan.obstacles.begin(), plan.obstacles.end());
+  for (const auto& each : plan.mounts) needs.push_back(each.why);
+  for (const auto& part : plan.environment)
+    needs.push_back(tr("uses the environment {}", staging::in_quotes(part.folder)));
+  if (!plan.unknown_programs.empty()) needs.push_back(plan.unknown_programs);
+  print(nlohmann::json{{"needs", needs}}.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
 }
 
 bool agrees_at_terminal() {
@@ -78,23 +131,41 @@ Status write_plan(const Project& project, const ProjectPlan& plan) {
   return written ? project.record_consent(agreed) : written;
 }
 
-Outcome offer_plan(const Project& project, const ProjectPlan& plan, bool agrees) {
+// False if its user does not agree.
+Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool agrees) {
   if (!plan.mounts.empty()) {
-    if (!agrees && !agrees_at_terminal())
-      return print(tr("nothing was changed; to agree, run this again with --yes\n")), 0;
+    if (!agrees && !agrees_at_terminal()) return false;
     if (auto written = write_plan(project, plan); !written) return written.error();
     print(tr("{} is ready, and your consent is recorded\n", staging::shown_path(project.file().path())));
   }
-  if (plan.obstacles.empty()) print(tr("the job has what it needs to leave\n"));
-  return 0;
+  auto evidence = Evidence::of(project);
+  if (std::exchange(evidence.is_prepared, true)) return true;
+  if (const auto recorded = evidence.record(project); !recorded) remark(recorded.error().text);
+  return true;
+}
+
+void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
+  const auto watch = prepare_command(work, "--run");
+  if (!plan.unknown_programs.empty()) {
+    const auto version = read_json(daemon, "/v1/version");
+    const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);
+    print(stays ? tr("the job still stays at home: it {}\n", plan.unknown_programs)
+                : tr("warning: the job {}\n", plan.unknown_programs));
+    print(tr("to let Hansa watch what the job uses, and send that along, run: {}", watch) + "\n");
+    print(tr("if you know that it needs nothing more, say so: {}\n", prepare_command(work, "--vouch")));
+  } else if (plan.obstacles.empty() && plan.was_watched) {
+    print(tr("the job can leave, with all that the watched run used\n"));
+  } else if (plan.obstacles.empty()) {
+    print(tr("the job can leave, as far as its texts show; only a watched run (--run) shows what it really uses\n"));
+  }
 }
 
 }  // namespace
 
 Outcome run_prepare(Context& context, const Args& args) {
   auto words = args.words;
-  const bool agrees = take_own_flag(" --yes ", words);
-  const bool sends_modules = take_own_flag(" --modules ", words);
+  const auto options = take_prepare_options(words);
+  if (!options) return options.error();
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
   if (words == std::vector<std::string>{"--forget"}) {
@@ -109,11 +180,28 @@ Outcome run_prepare(Context& context, const Args& args) {
   });
   if (!form) return form.error();
   form->in_folder = true;
+  const auto as_given = *form;
   if (auto completed = complete_form(context.daemon, *project, *work, *form); !completed) return completed.error();
-  const auto plan = plan_project(context, *project, *work, *form, sends_modules);
+  const JobToPrepare job{context, *project, *work, *form};
+  const auto learned = options->watch     ? learn_from_run(job, as_given, *options->watch)
+                       : options->vouches ? vouch_for_programs(job)
+                                          : success();
+  if (!learned) return learned.error();
+  const auto plan = plan_project(context, *project, *work, *form, options->sends_modules);
   if (!plan) return plan.error();
+  if (form->manner.json && !options->agrees) return print_needs_as_json(*plan), 0;
   print_plan(*plan, project->file().folder, context.coloured);
-  return offer_plan(*project, *plan, agrees);
+  const auto agreed = offer_plan(*project, *plan, options->agrees);
+  if (!agreed) return agreed.error();
+  if (*agreed) {
+    print_verdict(context.daemon, *plan, *work, *form);
+  } else if (options->watch) {
+    print(
+        tr("these files stay here until you agree, which needs no second run: {}\n", prepare_command(*work, "--yes")));
+  } else {
+    print(tr("nothing was changed; to agree, run this again with --yes\n"));
+  }
+  return 0;
 }
 
 }  // namespace hansa::client

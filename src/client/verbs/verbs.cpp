@@ -255,9 +255,15 @@ Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
 }
 
-const Option prepare_options[] = {{"yes", 0, "", N_("agree without being asked")},
-                                  {"modules", 0, "", N_("send the job's modules along, also if another site has them")},
-                                  {"forget", 0, "", N_("withdraw your consent for this project")}};
+const Option prepare_options[] = {
+    {"run", 0, "", N_("really run the job at this site, and watch which files it uses")},
+    {"here", 0, "", N_("with --run: run it on this machine instead of as a job")},
+    {"for", 0, "TIME", N_("with --run: stop it after this time, such as 90s or 5m")},
+    {"vouch", 0, "", N_("say that the job's programs need nothing but its folder and its mounts")},
+    {"yes", 0, "", N_("agree without being asked")},
+    {"modules", 0, "", N_("send the job's modules along, also if another site has them")},
+    {"json", 0, "", N_("only list what the job needs beyond its folder and its mounts, in JSON")},
+    {"forget", 0, "", N_("withdraw your consent for this project, and forget its watched runs")}};
 
 const Verb job_verbs[] = {
     {"submit",
@@ -273,9 +279,13 @@ const Verb job_verbs[] = {
      Words::end_options,
      submit_further},
     {"prepare", N_("list what keeps a job at home, and let it go along: writes hansa.toml"),
-     "[options] [SCRIPT [arguments]]", "  hansa prepare train.sh\n  hansa prepare --yes --mount ~/extra train.sh\n",
+     "[options] [SCRIPT [arguments]]",
+     "  hansa prepare --run render.sh\n  hansa prepare --run --here --for 2m render.sh\n  hansa prepare train.sh\n  "
+     "hansa prepare --yes --mount ~/extra train.sh\n",
      prepare_options, run_prepare, Words::raw,
-     N_("It also takes the options of hansa-sbatch. Nothing is submitted or sent.\n")},
+     N_("At another site, a job has three things: a copy of its folder, its mounts, and software.\n"
+        "This command finds the mounts and the software that it needs. It sends nothing to another site,\n"
+        "and runs nothing without --run. It also takes the options of hansa-sbatch.\n")},
     {"queue", N_("list pending and running jobs"), "[options]",
      "  hansa queue --me\n  hansa queue --state PENDING --noheader\n", list_options, run_queue},
     {"history", N_("list ended jobs, the latest last"), "[options]",

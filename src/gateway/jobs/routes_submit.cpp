@@ -160,6 +160,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds, form->payload, form->request, form->needs);
+  settle_programs(reading.limits.travel_needs_evidence, *form);
   settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
   if (auto settled = settle_mounts(reading.context.site, *form); !settled) return settled;
   // Only now: the sites that a data set may go to are no wish of the job to travel.

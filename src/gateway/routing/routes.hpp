@@ -58,7 +58,8 @@ struct RouteContext {
   SettleHome settle_home = {};
   Withholding withholds = Withholding::nothing;
   bool travel_on_request = false;  // only jobs leave whose users ask for it
-  ImageAccess* images = nullptr;   // null: this daemon fetches none
+  bool travel_needs_evidence = false;
+  ImageAccess* images = nullptr;  // null: this daemon fetches none
   PageAccess page = {};
   BillingAccess billing = {};
   PlatformAccess platform = {};

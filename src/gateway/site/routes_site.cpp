@@ -141,6 +141,7 @@ void get_version(const RouteContext& context, HttpRequest request, const PathArg
                             {"site", context.site.value},
                             {"api", 1},
                             {"files", way_of_files(context, request.caller)},
+                            {"travel_needs_evidence", context.travel_needs_evidence},
                             {"withholds",
                              {{"variables", context.withholds != Withholding::nothing},
                               {"credentials", context.withholds == Withholding::credentials}}},

@@ -47,6 +47,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   }
   const auto behind_links = std::filesystem::relative(around_.folder + "/" + file, around_.folder, error);
   if (around_.sent_files.contains(behind_links)) return path;
+  if (behind_links.native().starts_with("../")) return {};  // by a link, which SubmitFolder judges
   add({.text = tr("names the unsent file {}", staging::in_quotes(file))}, scope);
   return {};
 }

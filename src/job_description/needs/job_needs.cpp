@@ -113,13 +113,25 @@ void read_named_file(const std::string& file, const TextScope& scope, NeedCollec
   read_settings(*text, inside, is_settings ? PathUse::read : PathUse::mentioned, found);
 }
 
+bool Surroundings::sends_any_of(const std::string& path) const {
+  if (!path.starts_with(folder + "/")) return false;
+  const auto relative = path.substr(folder.size() + 1);
+  const auto below = sent_files.lower_bound(relative + "/");
+  return sent_files.contains(relative) || (below != sent_files.end() && path_is_within(*below, relative));
+}
+
 JobNeeds find_needs(const Work& work, const Surroundings& around) {
   NeedCollector found(around);
   found.made_folders = around.output_folders;
   auto scope = scope_of_job(around);
   scope.set_arguments(work.arguments);
-  if (const auto tool = tool_that_needs_home(work.script + "\n" + scope.variable("@")); !tool.empty())
-    found.add({.text = tr("uses {}", tool)}, scope);
+  if (const auto tool = workflow_tool_of(work.script + "\n" + scope.variable("@"))) {
+    found.needs.is_workflow_step = tool->is_step;
+    if (!tool->is_step) found.add({.text = tr("uses {}", tool->name)}, scope);
+    if (tool->is_step && !around.is_prepared)
+      found.add({.text = tr("uses {}, whose steps leave once you have run hansa prepare in this folder", tool->name)},
+                scope);
+  }
   found.note_path(around.start_folder, scope, PathUse::written);
   if (!around.start_folder.empty()) scope.folder = scope.resolve(around.start_folder);
   found.note_mounts(expand_word(around.container_mounts, scope, found), scope);

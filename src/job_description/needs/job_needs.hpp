@@ -26,6 +26,10 @@ struct Surroundings {
   std::set<std::string> mounted = {};         // at their own paths: their scripts are read like the folder's
   std::set<std::string> output_folders = {};  // that become data sets
   bool has_workspace = false;                 // ~ means that, and nothing of this machine
+  bool is_prepared = false;                   // its user has been through hansa prepare for the project
+
+  // Whether this absolute path is a sent file, or a folder within the job's that holds one.
+  bool sends_any_of(const std::string& path) const;
 };
 
 enum class NeedKind : std::uint8_t {
@@ -44,10 +48,12 @@ struct Finding {
   std::string text;       // follows "the job": "names '../data' in train.py"
   std::string path = {};  // absolute; empty: no other site can declare it
   PathAccess access = PathAccess::read;
-  bool is_prefix = false;    // the job only builds other paths from it
-  bool is_file = false;      // by how it is used, should it not exist yet
-  bool is_replaced = false;  // the job removes it, or needs it to be absent
-  bool is_cache = false;     // that a library chooses
+  bool is_prefix = false;     // the job only builds other paths from it
+  bool is_file = false;       // by how it is used, should it not exist yet
+  bool is_replaced = false;   // the job removes it, or needs it to be absent
+  bool is_cache = false;      // that a library chooses
+  bool is_watched = false;    // a run used it: path and access are those of its mount
+  bool is_too_large = false;  // for the little that the run used of it
 };
 
 struct JobNeeds {
@@ -69,6 +75,9 @@ struct JobNeeds {
   std::set<std::string> named_environments;
   // That belong to these, such as micromamba. With a text, that goes in place of the file's.
   std::map<std::string, std::optional<std::string>> single_files;
+  std::map<std::string, std::string> programs;  // installed ones that it calls: their paths, by name
+  std::set<std::string> optional_programs;      // that it looks for first, as with `command -v`
+  bool is_workflow_step = false;
 };
 
 JobNeeds find_needs(const Work& work, const Surroundings& around);

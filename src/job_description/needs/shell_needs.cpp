@@ -5,9 +5,9 @@
 
 #include "hansa/types/modules.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/job_description/needs/installed_programs.hpp"
 #include "src/job_description/needs/need_collector.hpp"
 #include "src/job_description/shell_words.hpp"
-#include "src/os/slurm_commands.hpp"
 
 namespace hansa::client {
 namespace {
@@ -18,7 +18,8 @@ constexpr std::string_view shell_keywords = " if then else elif do while until !
 constexpr std::string_view shell_builtins =
     " : [ [[ } case done echo esac exit false fi kill printf pwd read set test time trap true wait module ml ";
 constexpr std::string_view launchers =
-    " srun mpirun mpiexec env exec command time timeout nohup nice stdbuf taskset numactl xargs parallel setsid ";
+    " srun mpirun mpiexec env exec command time timeout nohup nice stdbuf taskset numactl xargs parallel setsid"
+    " chrt flock ionice ";
 constexpr std::string_view shell_names = " sh bash dash zsh ksh csh tcsh ";
 
 std::string last_name_of(const std::string& path) {
@@ -44,12 +45,6 @@ bool is_assignment(const std::string& word) {
 
 bool is_interpreter(const std::string& name) {
   return name.starts_with("python") || is_among(name, " perl ruby node julia Rscript R ");
-}
-
-// Every job finds them.
-bool is_hansas_own(const std::string& name) {
-  return name == "hansa" || name.starts_with("hansa-") ||
-         std::ranges::find(slurm_commands, name) != slurm_commands.end();
 }
 
 // `word` is one of the command's arguments.
@@ -78,6 +73,10 @@ bool rewrites_files(CommandWords words) {
          !has_flag("clot", " --stdout --to-stdout --list --test ");
 }
 
+bool looks_for_program(CommandWords words) {
+  return words.size() > 1 && (is_among(words[0], " which type hash ") || (words[0] == "command" && words[1] == "-v"));
+}
+
 class CommandReader {
  public:
   CommandReader(TextScope& scope, NeedCollector& found) : scope_(scope), found_(found) {}
@@ -99,6 +98,10 @@ class CommandReader {
       }
     }
     if (words.empty() || change_folder(words)) return unknown_text;
+    if (looks_for_program(words)) {
+      found_.needs.optional_programs.insert(words.begin() + 1, words.end());
+      if (auto path = in_search_path(words.back()); must_be_at_host(path)) return path;
+    }
     if (!command.document.empty()) read_document(command.document, words);
     if (auto path = printed_path(words); !path.empty()) return path;
     read_module_command(command.words, words, scope_, found_);
@@ -230,12 +233,20 @@ class CommandReader {
 
   // The program's file, if it is one of the folder.
   std::string locate(const std::string& word) {
-    if (word.find('/') != word.npos) return note_program(word, scope_, found_), note_script(word);
+    if (word.find('/') != word.npos) return note_program(word, scope_, found_), note_call(word, note_script(word));
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
     read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
     const auto path = in_search_path(word);
     if (!is_among(word, " apptainer singularity ")) note_program(path, scope_, found_);
-    return found_.note_software(path, word, scope_);
+    return note_call(path, found_.note_software(path, word, scope_));
+  }
+
+  // A script that is sent is read instead, and a program of the job's folder is not an installed one.
+  std::string note_call(const std::string& word, std::string sent_file) {
+    const auto path = scope_.path_of(word);
+    if (word.empty() || scope_.is_startup || found_.around().sends_any_of(path) || !is_runnable(path)) return sent_file;
+    if (!small_text_file(sent_file).starts_with("#!")) found_.needs.programs.emplace(last_name_of(path), path);
+    return sent_file;
   }
 
   // Returns the argument that was read as code.
@@ -256,6 +267,8 @@ class CommandReader {
       return code;
     }
     if (name == "trap" && !arguments.empty()) read_code(arguments[0]);
+    if (const auto program = name == "find" ? value_after(" -exec -execdir ", arguments) : ""; !program.empty())
+      locate(program);
     if (name == "eval") read_code(as_one_line(arguments));
     return is_among(name, shell_names) ? start_shell(arguments) : "";
   }

@@ -114,7 +114,7 @@ class CrowdedOutput(AtHome):
         self.me.shell(f"hansa release {first}")
         self.assertEqual(self.me.log(second).split(), ["away", "0", "10"])
         self.assertEqual(self.me.read(".hansaignore"), "spare\n# hansa --output-dataset\n/out\\[1]/")
-        self.assertIn("has what it needs", self.me.shell("hansa prepare --output-dataset 'many=out[1]' -- ls 'out[1]'"))
+        self.assertIn("the job can leave", self.me.shell("hansa prepare --output-dataset 'many=out[1]' -- ls 'out[1]'"))
 
 
 if __name__ == "__main__":

@@ -28,6 +28,11 @@ class Accounts(ClusterTest):
         self.me = Person(self.site)
         self.me.environment["SLURM_CONF"] = self.conf
 
+    def test_a_watched_run_sees_the_tasks_that_slurm_starts(self):
+        self.me.shell("echo 1 > ~/rank1")
+        said = self.me.shell("""hansa prepare --run -N2 --wrap 'srun sh -c "cat \\$(echo knar/ | sed s/$/../ | rev)\\$SLURM_PROCID; true"'""")
+        self.assertRegex(said, "was seen to read '.*/rank1'")
+
     def test_a_job_is_its_users_in_slurm_and_has_one_number_that_slurm_never_has(self):
         job = self.me.sbatch("pwd; /usr/bin/squeue -h -j $HANSA_SLURM_JOB_ID -o %u; echo $SLURM_JOB_ID\n"
                              "squeue -h -j $SLURM_JOB_ID -o %i; PATH=/usr/bin; srun -o %j.%t printenv SLURM_JOB_ID", "-N2")

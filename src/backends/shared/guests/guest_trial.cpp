@@ -1,6 +1,7 @@
 #include "src/backends/shared/guests/guest_trial.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 #include "hansa/types/site_abilities.hpp"
 #include "messages/guests.hpp"
@@ -21,6 +22,24 @@ while IFS=: read -r number kind path; do echo "cgroup:$kind $path"; done </proc/
 while read -r device to rest; do echo "route:$to $device"; done </proc/net/route
 echo "looked yes"
 )sh";
+
+// A job brings its own PATH, which may name any of the system's folders of programs.
+constexpr const char* list_programs = R"sh(IFS=: folders=$PATH:/usr/local/bin:/usr/sbin:/sbin:/usr/games
+for folder in $folders; do (cd "$folder" && pwd -P); done 2>/dev/null | sort -u | while read -r folder; do
+  find -L "$folder" -maxdepth 1 -type f -executable -printf 'program %f\n' 2>/dev/null
+done
+exit 0
+)sh";
+
+std::vector<std::string> programs_in(const std::string& printed) {
+  constexpr std::string_view mark = "program ";
+  std::vector<std::string> names;
+  std::istringstream lines(printed);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with(mark)) names.push_back(line.substr(mark.size()));
+  }
+  return names;
+}
 
 class TrialSights {
  public:
@@ -111,7 +130,7 @@ StartRun trial_command(const BackendSettings& settings, const std::string& scrip
 }
 
 std::string look_around_script() {
-  return look_around;
+  return std::string(look_around) + list_programs;
 }
 
 std::vector<std::string> look_around_words(const std::string& folder) {
@@ -132,6 +151,7 @@ void announce_denials(const GuestTrial& trial, BackendAbilities& abilities) {
     }
     abilities.denials.push_back(std::move(denial));
   }
+  abilities.programs = programs_in(trial.inside);
   if (is_sandbox) abilities.labels.emplace_back(sandbox_label);
 }
 

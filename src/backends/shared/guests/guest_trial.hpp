@@ -29,7 +29,7 @@ struct GuestTrial {
   Reason no_disk = {};          // why guests would have none of their own
 };
 
-// Adds the labels of what was seen, and the table for hansa status.
+// Adds the labels of what was seen, the guest's programs, and the table for hansa status.
 void announce_denials(const GuestTrial& trial, BackendAbilities& abilities);
 // The table of a site without backend.sandbox_guests.
 void announce_no_sandbox(BackendAbilities& abilities);

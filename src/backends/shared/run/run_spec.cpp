@@ -47,6 +47,8 @@ std::string RunSpec::to_text() const {
   out.add("start", start_folder);
   out.add("submit_folder", submit_folder);
   out.add("submit_folder_id", submit_folder_id);
+  if (!stdout_in_copy.empty()) out.add("stdout_in_copy", stdout_in_copy);
+  if (!stderr_in_copy.empty()) out.add("stderr_in_copy", stderr_in_copy);
   out.add("stdout_file", stdout_file);
   out.add("stderr_file", stderr_file);
   out.add("socket", socket);
@@ -128,6 +130,8 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.start_folder = in->find("start");
   spec.submit_folder = in->find("submit_folder");
   spec.submit_folder_id = in->find("submit_folder_id");
+  spec.stdout_in_copy = in->find("stdout_in_copy");
+  spec.stderr_in_copy = in->find("stderr_in_copy");
   spec.stdout_file = in->find("stdout_file");
   spec.stderr_file = in->find("stderr_file");
   spec.socket = in->find("socket");

@@ -30,6 +30,9 @@ struct RunSpec : RunView {
   std::string submit_folder_id;
   std::string stdout_file;
   std::string stderr_file;
+  // Where a job in a copy of its folder sees its streams, relative to the work folder; empty: nowhere.
+  std::string stdout_in_copy;
+  std::string stderr_in_copy;
   bool appends = false;
   LaunchOptions launch;
   // By which the job calls its origin (run_call.hpp); empty: it can't.

@@ -1,0 +1,38 @@
+// What is known of a project's programs and scripts, from watched runs or by their user's word.
+//
+// It lies beside the consent, so neither an edit of the project nor a cloned repository changes it.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/client/submit/project.hpp"
+#include "src/job_description/needs/job_needs.hpp"
+
+namespace hansa::client {
+
+// Empty for a program that its user has vouched for.
+struct RunEvidence {
+  std::string job_hash;                    // of the script and the arguments that ran
+  std::vector<Finding> findings;           // one for each mount that the run needed
+  std::set<std::string> further_programs;  // of the system: it ran them, but its texts do not say so
+  std::set<std::pair<std::string, std::string>> system_files;  // as in system_files_variable
+};
+
+struct Evidence {
+  // A damaged record is no evidence.
+  static Evidence of(const Project& project);
+  Status record(const Project& project) const;
+
+  bool is_prepared = false;                     // its user has been through hansa prepare
+  std::map<std::string, RunEvidence> programs;  // by name: the latest run of each
+  std::map<std::string, RunEvidence> scripts;   // by script_key()
+};
+
+std::string job_hash(const Work& work);
+// The real path of a script's file, else job_hash().
+std::string script_key(const Work& work);
+
+}  // namespace hansa::client

@@ -1,0 +1,19 @@
+// Turns the paths that a watched run used into the mounts and the software that it needs elsewhere.
+#pragma once
+
+#include "src/client/submit/job_survey.hpp"
+#include "src/client/watch/watched_run.hpp"
+
+namespace hansa::client {
+
+struct RunFindings {
+  RunEvidence evidence;
+  std::set<std::string> programs;         // that ran, and need evidence
+  std::set<std::string> refused_writes;   // proposed mounts that the run changed, and that stay read-only
+  std::set<std::string> partial_folders;  // of which only the files that were used are proposed
+};
+
+// `survey` is what the job's texts say, without evidence.
+RunFindings find_needs_of_run(const WatchedRun& run, const JobSurvey& survey);
+
+}  // namespace hansa::client

@@ -1,0 +1,168 @@
+"""hansa prepare --run and the evidence that it leaves. Perl stands for a program that Hansa can't read."""
+import shutil
+import tomllib
+import unittest
+from pathlib import Path
+
+from leaving import Leaving
+from person import needs_root
+from sites import wait_until
+
+PYTHON_CLIENT = Path(__file__).resolve().parents[3] / "src/python"
+# Prints the files that a scene names, and carries on without those that are missing.
+RENDER = r"""for (split /\0/, `cat scene`) {
+  s/HOME/$ENV{"HO" . "ME"}/; s/N/$ENV{SLURM_ARRAY_TASK_ID}/ if /clipN/;
+  if (!open(F, $_)) { print "magenta\n" } elsif (/^>/) { print F "result" } else { print <F> }
+}
+print "$ENV{HANSA_SITE}\n";"""
+
+
+@needs_root
+class WatchedRuns(Leaving):
+    @classmethod
+    def configure(cls):
+        """The host's /usr lacks the programs ptx and pinky, and the Perl module Text::Abbrev."""
+        gone = Path(cls.sites.folder, "gone")
+        module = next(Path("/usr/share/perl").glob("*/Text/Abbrev.pm")).resolve().relative_to("/usr")
+        hide = f"for f in bin/ptx bin/pinky {module}; do mkdir -p {gone}/${{f%/*}}; mknod {gone}/$f c 0 0; done"
+        cls.sites.away.inside = ["sh", "-ec", f'{hide}; mount -nt overlay none -o lowerdir={gone}:/usr /usr; exec "$@"', "sh"]
+        cls.sites.away.set("", "labels = ['program:pinky']")
+
+    def scene(self, *paths):
+        self.put("render.pl", RENDER)
+        self.me.shell("cat > scene", input="\0".join(paths) + "\0")
+        self.script("perl render.pl")
+
+    def watch(self, words="job.sh"):
+        return self.me.shell(f"hansa prepare --run --here --yes {words}")
+
+    def mounts(self):
+        return sorted(tomllib.loads(self.me.read("hansa.toml"))["mounts"])
+
+    def test_a_job_stays_until_its_advice_is_followed_and_then_has_textures_and_settings(self):
+        self.put("~/'纹理 a'/sky", "green")
+        self.put("~/.renderrc", "sharp")
+        self.scene("../纹理 a/sky", "HOME/.renderrc")
+        self.assertNotIn("can leave", self.me.shell("hansa prepare --yes job.sh"))
+        self.home.hansa("resume")
+        self.assertIn("really run", self.follow_advice())
+        self.home.hansa("drain")
+        self.assertEqual(self.mounts(), ["~/.renderrc", "~/纹理 a"])
+        self.assertEqual(list(self.me.folder.glob(".hansa*")), [])
+        self.assertEqual(self.result("--wrap 'echo edited; perl render.pl'"), "edited\ngreen\nsharp\naway")
+        self.me.shell("rm hansa.toml")
+        self.assertIn("was seen to read", self.why_it_stays())
+
+    def test_a_watched_run_is_no_consent_and_agreeing_needs_no_second_run(self):
+        self.put("~/textures/sky", "green")
+        self.scene("../textures/sky", ">>runs")
+        self.me.shell("hansa prepare --run --here job.sh")
+        self.follow_advice()
+        self.assertEqual(self.me.read("runs"), "result")
+        self.assertEqual(self.result(), "green\naway")
+
+    def test_only_results_are_writable_and_keys_keep_the_job_at_home(self):
+        self.me.shell("mkdir -p ~/{frames,lib,.config/r,.ssh}; touch ~/{lib/a,.config/r/rc,.ssh/id_rsa}")
+        self.scene(">../frames/1", "../lib/a", ">../lib/index", "HOME/.config/r/rc", ">HOME/.config/r/recent", "HOME/.ssh/id_rsa")
+        self.assertIn("holds keys", self.watch())
+        self.assertEqual(self.mounts(), ["~/.config/r/rc", "~/frames:rw", "~/lib"])
+        self.assertIn("id_rsa", self.why_it_stays())
+
+    def test_a_result_beside_shared_code_is_writable_alone(self):
+        self.put("~/study/common.py", "1")
+        self.me.shell("mkdir ~/study/one")
+        self.me.folder = self.me.home / "study/one"
+        self.scene("../common.py", ">../table")
+        self.watch()
+        self.assertEqual(self.mounts(), ["../common.py", "../table:rw"])
+
+    def test_one_task_brings_the_clips_of_all_but_not_the_storage_around_them(self):
+        self.me.shell("mkdir -p ~/group/clips; cd ~/group; echo 0 > table; truncate -s 5G others; "
+                      "for n in {1..100}; do echo $n > clips/clip$n; done")
+        self.scene("../group/clips/clipN", "../group/table")
+        self.assertIn("first of 100 tasks", self.watch("--array 1-100 job.sh"))
+        self.assertEqual(self.mounts(), ["~/group/clips", "~/group/table"])
+        self.me.shell("sbatch -W -o log --array 77 job.sh")
+        self.assertEqual(self.me.read("log"), "77\n0\naway")
+
+    def test_sixty_links_into_one_cache_are_one_mount(self):
+        self.me.shell("mkdir data; for n in {1..60}; do mkdir -p ~/store/$n; echo $n > ~/store/$n/b; ln -s ~/store/$n/b data/$n; done")
+        self.script("cat data/* | wc -l; echo $HANSA_SITE")
+        self.follow_advice()
+        self.assertEqual(self.mounts(), ["~/store"])
+        self.assertEqual(self.result(), "60\naway")
+
+    def test_a_run_that_failed_or_never_reached_a_program_is_no_evidence_for_it(self):
+        self.script("perl -e 'exit 3'")
+        self.assertIn("exit code 3", self.me.run("hansa prepare --run --here job.sh").stderr)
+        self.script("sleep 600; perl -e 'print $ENV{HANSA_SITE}'")
+        self.home.hansa("resume")
+        for where in ("--here", ""):
+            self.assertRegex(self.me.shell(f"hansa prepare --run {where} --for 2s job.sh"), "(?s)time ran out.*stays at home: it calls perl")
+
+    def test_vouching_lets_a_program_leave_until_it_is_forgotten(self):
+        self.scene()
+        self.me.shell("hansa prepare --vouch job.sh")
+        self.assertNotIn("stays at home", self.me.shell("hansa why $(sbatch --parsable -H job.sh)"))
+        self.me.shell("hansa prepare --forget")
+        self.why_it_stays()
+        self.assertIn("calls perl", self.me.run("hansa-sbatch -H --sites away job.sh").stderr)
+
+    def test_a_host_declines_a_program_that_it_neither_has_nor_declares(self):
+        self.script("srun $(echo xtp | rev) --version; pinky --version")
+        self.watch()
+        job = self.me.shell("sbatch --parsable job.sh")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        wait_until(lambda: "lacks the program ptx: bring it along in an image" in self.me.shell(f"hansa why {job}"), "away declines")
+
+    def test_the_log_names_a_watched_package_that_the_host_lacks(self):
+        self.script("perl -e 'eval { require Text::Abbrev }'")
+        self.watch()
+        self.assertRegex(self.result(), r"^hansa: this host lacks the package perl-modules.*Abbrev.pm$")
+
+    def test_a_script_reads_and_moves_its_own_logs(self):
+        self.script("echo E$1; grep E $2 > energy")
+        for number, (options, log, energy) in enumerate([("", "log", "E0"), ("", "log", "E1"), ("--open-mode append", "log", "E1\nE2"),
+                                                         ("--mount ../logs:rw", "../logs/new/a", "E3")]):
+            self.me.shell(f"sbatch -W {options} -o {log} job.sh {number} {log}")
+            self.assertEqual([self.me.read("energy"), self.me.read(log)], [energy, energy])
+        self.assertEqual(sorted(path.name for path in self.me.folder.iterdir()), ["energy", "job.sh", "log"])
+        self.me.shell("sbatch -W -e %j.err --wrap 'echo before >&2; mv $SLURM_JOB_ID.err kept; echo after >&2'")
+        self.assertEqual(self.me.read("kept"), "before\nafter")
+
+    def test_steps_of_a_prepared_workflow_leave_and_tools_that_call_back_stay(self):
+        self.assertEqual(self.result("--wrap 'touch jupyter_export.csv; echo $HANSA_SITE'"), "away")
+        step = "--wrap 'true python3 -m snakemake --executor slurm-jobstep --mode remote; echo $HANSA_SITE'"
+        self.assertIn("hansa prepare", self.why_it_stays(step))
+        self.me.shell("hansa prepare")
+        self.assertEqual(self.result(step), "away")
+        for tool in ("snakemake --executor slurm", "dask worker", "jupyter lab"):
+            self.assertRegex(self.why_it_stays(f"--wrap '{tool}'"), f"(?i)uses {tool.split()[0]}")
+
+    def test_python_warns_of_an_outside_path_and_takes_it_along_through_the_command(self):
+        shutil.copytree(PYTHON_CLIENT / "hansa", self.me.home / "hansa")
+        self.put("~/data/a", "7")
+        self.put("~/go.py", "import hansa, sys\n"
+                            "job = hansa.Site().submit('cat ../data/a; echo $A', folder='.', env={'A': 'a,b'}, **eval(sys.argv[1]))\n"
+                            "print(job.wait().host, *job.log().split())")
+        self.assertIn("names '../data/a'", self.me.run("python3 ~/go.py {}").stderr)
+        self.assertIn("install the command", self.me.run("PATH=/nowhere /usr/bin/python3 ~/go.py {}").stderr)
+        self.me.shell("hansa prepare --yes --mount ../data")
+        self.assertEqual(self.me.shell("python3 ~/go.py 'dict(in_place=True)'"), "away 7 a,b")
+
+
+@needs_root
+class HostWithoutList(Leaving):
+    @classmethod
+    def configure(cls):
+        cls.sites.away.drop_keys("sandbox_guests")
+
+    def test_it_gets_a_job_with_an_installed_program_only_by_name(self):
+        self.script("perl -e 'print $ENV{HANSA_SITE}'")
+        job = self.me.shell("sbatch --parsable --travel always job.sh")
+        wait_until(lambda: "does not say which programs" in self.me.shell(f"hansa why {job}"), "the host is passed over")
+        self.assertEqual(self.result("--sites away job.sh"), "away")
+
+
+if __name__ == "__main__":
+    unittest.main()
