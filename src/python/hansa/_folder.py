@@ -99,7 +99,7 @@ def warn_of_project(folder: Path, given: Container[str]) -> None:
     """Python 3.8 reads no TOML, so the job would silently lack software that the command gives it."""
     for option in re.findall(r"""(?m)^\s*["']?(image|setup|mount)s?["']?\s*=""", project_text(folder)):
         if option not in given:
-            warnings.warn(f"hansa: the job gets no {option} from hansa.toml: pass {option}=, or submit with the command")
+            warnings.warn(f"hansa: the job gets no {option} from hansa.toml: pass {option}=, or in_place=True")
 
 
 def travel_wish(folder: Path) -> str:

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import codecs
 import math
 import os
 import time
@@ -54,13 +55,19 @@ class Job:
         return text.decode(errors="replace")
 
     def follow(self, *, stderr: bool = False) -> Iterator[str]:
-        """Its lines, each with its line end, from the first until the job has ended."""
-        rest = b""
-        for piece in self._log_pieces(stderr):
-            *lines, rest = (rest + piece).split(b"\n")
-            yield from (line.decode(errors="replace") + "\n" for line in lines)
+        """Its lines, each with its line end, from the first until the job has ended.
+
+        A progress bar redraws its line after a carriage return, so such a line comes in pieces, as it is written."""
+        rest, is_bar = "", False
+        for piece in codecs.iterdecode(self._log_pieces(stderr), "utf-8", "replace"):
+            *lines, rest = (rest + piece).split("\n")
+            yield from (line + "\n" for line in lines)
+            is_bar = "\r" in rest or (is_bar and not lines)
+            if is_bar:
+                yield rest
+                rest = ""
         if rest:
-            yield rest.decode(errors="replace")
+            yield rest
 
     def _status_of_one_job(self) -> Status:
         status = self.status()

@@ -14,7 +14,7 @@ from ._errors import Error
 Command = Union[str, Path, Sequence[object]]
 WITH_COMMAS = {"gpu", "arch", "pool", "sites", "exclude", "array", "dependency"}
 # The site would accept these, but only the command acts on them.
-INSTEAD = {"workdir": "folder=", "input": "folder=", "in_place": "folder=", "links": ".hansaignore", "strict": ".hansaignore",
+INSTEAD = {"workdir": "folder=", "input": "folder=", "in_place": "Site.submit()", "links": ".hansaignore", "strict": ".hansaignore",
            "wrap": "the first argument", "wait": "Job.wait()", "test_only": "Site.quote()", "export": "env="}
 
 

@@ -9,13 +9,14 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ._address import find_address
+from ._command import InstalledCommand
 from ._errors import Error
 from ._folder import travel_wish, warn_of_project
 from ._http import Api, escaped
 from ._job import Job
 from ._script import Command, script_of, without_added_line
 from ._upload import DatasetUpload, JobFolder
-from ._values import Balance, Dataset, Offer
+from ._values import Balance, Dataset, Offer, Status
 
 
 def warn_of_remarks(answer: dict[str, Any]) -> None:
@@ -48,20 +49,27 @@ class Site:
         return sorted(offers, key=lambda offer: (not offer.raw.get("chosen"), offer.raw.get("rank", len(offers))))
 
     def submit(self, command: Command, *, folder: str | os.PathLike[str] | None = None,
-               env: Mapping[str, object] | None = None, idempotency_key: str | None = None, **options: object) -> Job:
+               env: Mapping[str, object] | None = None, idempotency_key: str | None = None,
+               in_place: bool | None = None, **options: object) -> Job:
         """Runs `command` in a copy of `folder`: a line for the shell, a list of words, or the Path of a script.
 
         `options` are those of `hansa submit`: gpus=8, time="2h", output=["model.pt", "logs"], max_cost=50.
+        With `in_place`, the installed command submits it as sbatch does: with hansa.toml, mounts and your environment.
         """
+        key = idempotency_key or uuid.uuid4().hex
+        installed = InstalledCommand(self._api.address, Path(folder or ".").expanduser().resolve(), env)
+        if in_place:
+            return self.job(self.job(installed.submit(command, key, options)).status().id)
         described = self._describe(command, folder, env, options)
         warn_of_remarks(described)
         if folder is not None:
             files = JobFolder(self._api, Path(folder).expanduser().resolve())
+            if in_place is None and not described["job"].get("image"):
+                installed.warn_of_what_stays(command)
             files.send()
             described["job"]["inputs"] = files.manifest
         elif described["inputs"]:
             raise Error("usage", "bad_option", "the script names files with --input: send them with folder=")
-        key = idempotency_key or uuid.uuid4().hex
         try:
             answer = self._api.ask("POST", "jobs", described["job"], key=key)
         except Error as error:
@@ -89,6 +97,13 @@ class Site:
 
     def job(self, id: str | int) -> Job:
         return Job(self._api, str(id))
+
+    def jobs(self, *, state: str = "", name: str = "", ended: bool = False, limit: int = 1000) -> list[Status]:
+        """Your jobs that wait or run, the newest first; with `ended` or a `state`, ended ones too. An array counts once."""
+        wanted: dict[str, Any] = {"state": state.upper(), "name": name, "history": "all" if ended or state else ""}
+        answer = self._api.ask("GET", "jobs", user=self._api.ask("GET", "me")["user"], guests="false", arrays="fold",
+                               order="newest", limit=limit, **{key: value for key, value in wanted.items() if value})
+        return [Status.of(each) for each in answer["jobs"]]
 
     def datasets(self) -> list[Dataset]:
         """All versions."""

@@ -34,6 +34,14 @@ class Status:
     raw: dict[str, Any] = field(repr=False, compare=False)
 
     @property
+    def id(self) -> str:
+        return str(self.raw["id"])
+
+    @property
+    def name(self) -> str:
+        return str(self.raw["name"])
+
+    @property
     def ok(self) -> bool:
         return self.state == "COMPLETED"
 

@@ -98,6 +98,21 @@ class AnyUser:
         self.assertEqual(job.wait().state, "CANCELLED")
         job.cancel()
 
+    def test_a_progress_bar_is_followed_and_its_job_is_listed_until_it_ends(self):
+        job = self.site.submit(r"printf '\r50%%'; exec sleep 600", name="bar")
+        self.assertEqual(next(job.follow()), "\r50%")
+        self.assertEqual([each.id for each in self.site.jobs(name="bar")], [job.id])
+        job.cancel()
+        job.wait()
+        self.assertEqual([len(self.site.jobs(name="bar", **more)) for more in ({}, {"state": "cancelled"})], [0, 1])
+
+    def test_the_command_submits_with_the_mounts_that_the_caller_names(self):
+        write({"data/a": "7", "project/b": "8"})
+        os.chmod(".", 0o755)
+        with mock.patch.dict(os.environ, PATH=f"{PROGRAMS}:/usr/bin:/bin", XDG_STATE_HOME=os.path.abspath("state")):
+            job = self.site.submit("cat ../data/a b", folder="project", in_place=True, mount="../data", time="5m", sites="taihu")
+        self.assertEqual("".join(job.follow()), "78")
+
     def test_a_job_reads_the_version_of_a_data_set_that_it_names(self):
         write({"d/large": LARGE, "d/label": "one", **{f"d/小/{n}": "x" * n for n in range(210)}})
         first = self.site.add_dataset("scans", "d")
