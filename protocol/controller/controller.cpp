@@ -148,7 +148,8 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
     return;
   }
   const Tally::Watch watch(tally_, out);
-  links_.insert(peer);
+  // A Hello that was read after its link had gone must not count for the new one, whose own Hello may get lost.
+  if (links_.insert(peer).second) stores_.link_down(peer);
   membership_.link_made(peer);
   if (options_.copier.holders > 0) marks_.connected(now, peer);
   if (trust_.admissions) trust_.admissions->link(now, peer, true, out);
