@@ -2,10 +2,12 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
 #include "hansa/types/site_abilities.hpp"
+#include "src/backends/shared/run/run_files.hpp"
 
 namespace hansa {
 namespace {
@@ -17,6 +19,13 @@ std::string file_name_in(const std::string& path) {
 // The log of an earlier job waits under this name, so that the write-back sees no change.
 std::string name_of_old_log(const std::string& name) {
   return ".hansa-part-" + name;
+}
+
+// gzip, bzip2, pigz and xz refuse a file that has two names.
+bool may_compress_files(const RunSpec& spec) {
+  const auto script = read_file_at(AT_FDCWD, spec.script.c_str()).value_or("");
+  const auto names = {"gzip ", "bzip2 ", "pigz ", "xz "};
+  return std::ranges::any_of(names, [&](const char* name) { return script.find(name) != std::string::npos; });
 }
 
 }  // namespace
@@ -71,7 +80,7 @@ Fd FolderAsAtHome::show_log(const std::string& path, int logs, const char* strea
       ::renameat(parent.get(), name.c_str(), parent.get(), name_of_old_log(name).c_str()) != 0)
     return {};
   Fd file;
-  if (::linkat(logs, stream, parent.get(), name.c_str(), 0) != 0) {
+  if (may_compress_files(spec_) || ::linkat(logs, stream, parent.get(), name.c_str(), 0) != 0) {
     file = Fd(::openat(parent.get(), name.c_str(), O_RDWR | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600));
     if (spec_.switch_user && ::fchown(file.get(), spec_.uid, spec_.gid) != 0) file.reset();
   }

@@ -145,6 +145,7 @@ class JobSurveyor {
     needs_.installs_for_user = needs_.installs_for_user || found.installs_for_user;
     if (found.installs_packages) needs_.install_target = found.install_target;
     if (!has_image && !found.makes_environment) needs_.programs.merge(found.programs);
+    if (!has_image && !found.makes_environment) needs_.possible_programs.merge(found.possible_programs);
     needs_.optional_programs.merge(found.optional_programs);
     needs_.is_workflow_step = needs_.is_workflow_step || found.is_workflow_step;
     needs_.environments.merge(found.environments);

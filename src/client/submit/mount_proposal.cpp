@@ -11,6 +11,7 @@
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/client/submit/written_passwords.hpp"
 #include "src/job_description/needs/module_tree.hpp"
 #include "src/job_description/shell_words.hpp"
 #include "src/os/find_program.hpp"
@@ -115,6 +116,7 @@ Status check_mountable(const std::string& path) {
 Result<MountForm> mount_for(const Finding& finding) {
   if (finding.path.empty() || finding.kind == NeedKind::environment) return refusal(tr("no mount can give this"));
   if (auto allowed = check_mountable(finding.path); !allowed) return allowed.error();
+  if (holds_password(finding.path)) return refusal(tr("it holds keys, which never travel"));
   if (finding.is_too_large)
     return refusal(
         tr("that folder holds much more than the job uses: name it with --mount, or give the job a smaller one"));

@@ -218,6 +218,14 @@ bool Project::travels_anyway(const std::string& path) const {
          !staging::IgnoreFiles(current_).keeps_back(path);
 }
 
+std::string options_to_watch(const SubmitForm& form) {
+  const auto& typed = form.only_typed();
+  std::string words = form.is_remote ? "--run --here" : "--run";
+  if (!typed.array.empty()) words += " --array " + as_shell_word(typed.array);
+  if (const auto gpus = typed.gpus ? typed.gpus : typed.gpus_per_node) words += " --gpus " + std::to_string(*gpus);
+  return words;
+}
+
 std::string prepare_command(const Work& work, const std::string& option) {
   constexpr std::size_t bytes_max = 400;
   const auto lines = split(work.script, '\n');

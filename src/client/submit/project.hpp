@@ -57,5 +57,7 @@ std::string as_shell_word(const std::string& word);
 
 // "hansa prepare job.sh"
 std::string prepare_command(const Work& work, const std::string& option = {});
+// "--run", with the typed options without which the job would do something else.
+std::string options_to_watch(const SubmitForm& form);
 
 }  // namespace hansa::client

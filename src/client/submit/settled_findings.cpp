@@ -86,6 +86,7 @@ void settle_by_mounts(Daemon& daemon, const std::vector<MountForm>& mounts, JobS
   std::ranges::copy_if(needs.findings, std::back_inserter(survey.mounted), is_given);
   std::erase_if(needs.findings, is_given);
   if (std::ranges::count(survey.mounted, NeedKind::parent, &Finding::kind) > 0) needs.same_path = true;
+  if (!survey.around.home.empty()) needs.variables["HOME"] = survey.around.home;  // also under --export=NONE
   settle_modules(daemon, survey);
 }
 

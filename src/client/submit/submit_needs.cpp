@@ -33,9 +33,10 @@ class NeedsOfSubmission {
     if (write_programs()) {
       need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
       advice = tr("to let Hansa watch what the job uses, and send that along, run: {}",
-                  prepare_command(parts_.work, "--run"));
+                  prepare_command(parts_.work, options_to_watch(form_)));
     }
     write_system_files();
+    keep_user_for_mounts();
     write_machine();
     return {gateway::with_modules(need_, needs_.modules), advice};
   }
@@ -116,11 +117,27 @@ class NeedsOfSubmission {
     const auto version = read_json(context_.daemon, "/v1/version");
     if (!version || !version->contains("travel_needs_evidence")) return false;
     for (const auto& name : survey_.host_programs) job_["needs"]["programs"].push_back(shown_as_utf8(name));
+    if (form_.is_remote && !survey_.unknown_programs.empty() && form_.travel != "always" && !form_.manner.parsable &&
+        !form_.manner.quiet)
+      remark(tr("warning: the job {}; to see them, run: {}", calls_unknown_programs(survey_),
+                prepare_command(parts_.work, options_to_watch(form_))));
     if (parts_.folder.stays() || survey_.unknown_programs.empty() ||
         !waits_for_evidence(context_.daemon, *version, form_))
       return false;
     job_["needs"]["lacks_evidence"] = true;
     return true;
+  }
+
+  // A host gives USER its own value, and the job would then look for /scratch/$USER in vain.
+  void keep_user_for_mounts() {
+    const auto user = around_.variables.find("USER");
+    const auto has_name = [&](const MountForm& mount) {
+      return !path_is_within(mount.path, around_.home) &&
+             (mount.path + "/").find("/" + user->second + "/") != std::string::npos;
+    };
+    if (user == around_.variables.end() || std::ranges::none_of(form_.mounts, has_name)) return;
+    auto& named = job_["environment"]["HANSA_EXPORT"];
+    named = (named.is_string() ? named.get<std::string>() + "," : "") + "USER,LOGNAME";
   }
 
   // One file of each font and package goes first, should there be no room for all.

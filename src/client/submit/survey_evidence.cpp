@@ -4,6 +4,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/inputs/credentials.hpp"
 #include "src/client/submit/brought_modules.hpp"
 #include "src/client/submit/job_survey.hpp"
 #include "src/job_description/needs/installed_programs.hpp"
@@ -51,19 +52,25 @@ void add_watched_run(const RunEvidence& run, JobSurvey& survey) {
     survey.needs.host_labels.insert(mounts_folder_label);
 }
 
-// This very job was watched, so it needs only the parts of a named folder that it used.
-void drop_folders_used_in_part(const RunEvidence& run, std::vector<Finding>& findings) {
-  std::erase_if(findings, [&](const Finding& named) {
-    if (named.is_watched || named.path.empty() || named.access == PathAccess::written) return false;
-    return named.kind != NeedKind::environment && std::ranges::any_of(run.findings, [&](const Finding& used) {
-             return used.path.starts_with(named.path + "/");
-           });
+// Whether a run of this very job has shown better what a path in its texts stands for.
+bool is_overtaken(const Finding& named, const RunEvidence& run, const std::string& home) {
+  if (named.is_watched || named.path.empty() || named.kind == NeedKind::environment ||
+      staging::holds_secrets(named.path))
+    return false;
+  // Settings and caches that it only writes need no mount, since a host gives it a temporary home.
+  if (named.kind == NeedKind::home && !named.is_cache && named.path.starts_with(home + "/.")) return true;
+  return std::ranges::any_of(run.findings, [&](const Finding& used) {
+    if (named.access != PathAccess::written) return used.path.starts_with(named.path + "/");
+    return used.path == named.path && !named.is_replaced;
   });
 }
 
 }  // namespace
 
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey) {
+  for (const auto& possible : survey.needs.possible_programs) {
+    if (survey.needs.programs.insert(possible).second) survey.needs.optional_programs.insert(possible.first);
+  }
   drop_programs_of_modules(survey);
   for (const auto& [name, path] : survey.needs.programs) {
     if (must_be_at_host(path) && !survey.needs.optional_programs.contains(name)) survey.host_programs.insert(name);
@@ -79,7 +86,9 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
     if (key == own_key || survey.needs.is_workflow_step) add_watched_run(run, survey);
     if (key != own_key || run.job_hash != job_hash(work)) continue;
     survey.was_watched = true;
-    drop_folders_used_in_part(run, survey.needs.findings);
+    const auto& own_run = run;
+    std::erase_if(survey.needs.findings,
+                  [&](const Finding& named) { return is_overtaken(named, own_run, survey.around.home); });
   }
 }
 

@@ -145,7 +145,7 @@ Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool ag
 }
 
 void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
-  const auto watch = prepare_command(work, "--run");
+  const auto watch = prepare_command(work, options_to_watch(form));
   if (!plan.unknown_programs.empty()) {
     const auto version = read_json(daemon, "/v1/version");
     const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);

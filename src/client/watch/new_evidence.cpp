@@ -38,8 +38,8 @@ void tell_what_is_unknown(const WatchedRun& run, const RunFindings& found) {
              staging::in_quotes(folder)));
   for (const auto& path : found.refused_writes)
     print(
-        tr("the run changed {}, which holds settings, programs or a cache: it is proposed read-only, since a host "
-           "could plant code in it\n",
+        tr("warning: the run changed {}, which holds settings, programs or a cache. A host could plant code there, so "
+           "its mount is read-only, and that change will then fail, also at home\n",
            staging::in_quotes(path)));
 }
 

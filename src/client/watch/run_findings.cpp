@@ -8,6 +8,7 @@
 #include "src/bundle/paths.hpp"
 #include "src/client/submit/mount_groups.hpp"
 #include "src/client/submit/mount_proposal.hpp"
+#include "src/client/submit/written_passwords.hpp"
 #include "src/client/watch/system_files.hpp"
 #include "src/job_description/needs/elf_file.hpp"
 #include "src/job_description/needs/installed_programs.hpp"
@@ -113,7 +114,7 @@ class RunJudge {
 
   // A program may load any part of its installation later.
   void add_input(const std::string& path, const FileUse& use) {
-    if (!check_mountable(path)) return add({.path = path});
+    if (!check_mountable(path) || holds_password(path)) return add({.path = path});
     const auto whole = use.is_run ? installation_of(path) : path;
     inputs_.whole.insert(may_stand_for_its_files(whole, folder_) ? whole : path);
   }
@@ -126,7 +127,7 @@ class RunJudge {
     std::error_code error;
     const bool is_folder = std::filesystem::is_directory(path, error);
     const bool is_numbered = path.find_first_of("0123456789", above.size()) != std::string::npos;
-    const bool is_of_project = path_is_within(folder_, above) && has_path_below(code_, above);
+    const bool is_of_project = path_is_within(folder_, above) && (run_.tasks == 1 || has_path_below(code_, above));
     if (check_mountable(above) && !is_of_project && (!is_folder || is_numbered)) return above;
     return path_exists(path) ? path : "";
   }
@@ -135,7 +136,8 @@ class RunJudge {
     constexpr std::uint64_t bytes_max = 1U << 30, files_max = 20'000;
     std::set<std::string> places;
     for (const auto& path : written_) {
-      if (!is_setting_or_library(path, folder_)) places.insert(place_of_result(path));
+      if (!is_setting_or_library(path, folder_) && !has_path_below(written_, path))
+        places.insert(place_of_result(path));
     }
     for (const auto& place : places) {
       if (place.empty() || is_within_any(place, results_) || code_.contains(place) || has_path_below(code_, place))
@@ -166,7 +168,7 @@ class RunJudge {
     inputs_.tasks = run_.tasks;
     inputs_.may_be_mounted = [&](const std::string& folder) {
       return may_stand_for_its_files(folder, folder_) && !is_rewritten_setting(folder) &&
-             !survey_.around.sends_any_of(folder);
+             !has_file_with_password(folder) && !survey_.around.sends_any_of(folder);
     };
     const auto mounts = group_into_mounts(inputs_);
     for (const auto& path : mounts) {

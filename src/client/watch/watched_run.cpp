@@ -1,5 +1,6 @@
 #include "src/client/watch/watched_run.hpp"
 
+#include <fcntl.h>
 #include <sys/wait.h>
 
 #include <fstream>
@@ -8,6 +9,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
+#include "src/bundle/stream_path.hpp"
 #include "src/client/command/interruptions.hpp"
 #include "src/client/http/patience.hpp"
 #include "src/client/jobs/cancel_jobs.hpp"
@@ -17,6 +19,7 @@
 #include "src/client/submit/submit_job.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/needs/job_needs.hpp"
+#include "src/os/find_program.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/os/subprocess.hpp"
@@ -83,7 +86,7 @@ class RunWatcher {
   bool write_scripts() const {
     const auto trace = std::string("#!/bin/bash\ncalls=") + traced_calls + trace_script;
     return ::mkdir(own_.c_str(), 0700) == 0 && replace_file(own_ + "/hansa-trace", trace, {.mode = 0700}) &&
-           replace_file(own_ + "/hansa-script", work_.script, {.mode = 0700}) &&
+           replace_file(own_ + "/script", work_.script, {.mode = 0700}) &&
            ::symlink(helper_path("hansa-srun").c_str(), (own_ + "/srun").c_str()) == 0;
   }
 
@@ -93,7 +96,7 @@ class RunWatcher {
     std::string text = "#!/bin/bash\n";
     for (const auto& [name, value] : variables)
       text.append("export ").append(name).append("=" + as_shell_word(value) + "\n");
-    const auto script = work_.script.empty() ? "" : as_shell_word(own_ + "/hansa-script");
+    const auto script = work_.script.empty() ? "" : as_shell_word(own_ + "/script");
     return text + "exec \"$HANSA_STEP_TRACER\" " + script + " \"$@\"\n";
   }
 
@@ -121,10 +124,28 @@ class RunWatcher {
     return seconds && started_ && Clock::now() - *started_ >= std::chrono::seconds(*seconds);
   }
 
+  // The script may read its log.
+  Fd open_log(const std::string& pattern) const {
+    const JobId job{.task = tasks_.empty() ? JobId::no_task : tasks_.front()};
+    const staging::StreamFacts facts{job, form_.name.empty() ? work_.default_name : form_.name,
+                                     from_environment("USER"), "here"};
+    const auto name = staging::expand_stream_path(
+        pattern, [&](char letter) { return letter == 'j' ? "0" : staging::stream_value(letter, facts); });
+    const auto file = std::filesystem::path(start_folder_of(form_, folder_)) / name;
+    std::error_code ignored;
+    std::filesystem::create_directories(file.parent_path(), ignored);
+    print(tr("its output goes to {}\n", staging::shown_path(name)));
+    flush_output();
+    return Fd(::open(file.c_str(),
+                     O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | (form_.passed_through.appends() ? 0 : O_TRUNC), 0666));
+  }
+
   Status run_here() {
+    const Fd output = open_log(form_of_job().stdout_path);
+    const Fd errors = form_.stderr_path.empty() ? Fd() : open_log(form_.stderr_path);
     Subprocess program{.words = {"/bin/bash", "-c", starting_script(), "hansa"},
                        .environment = environment_here(),
-                       .descriptors = {null_stream, STDERR_FILENO, STDERR_FILENO},
+                       .descriptors = {null_stream, output.get(), (errors.valid() ? errors : output).get()},
                        .folder = start_folder_of(form_, folder_)};
     program.words.insert(program.words.end(), work_.arguments.begin(), work_.arguments.end());
     const pid_t child = start_subprocess(program);
@@ -207,7 +228,7 @@ class RunWatcher {
     }
     if (run_.uses.empty()) return refusal(tr("the run could not be watched: {}", tr("its script did not start")));
     // SQLite and others open a file for writing even if they only read it.
-    const auto began = std::filesystem::last_write_time(own_ + "/hansa-script", error);
+    const auto began = std::filesystem::last_write_time(own_ + "/script", error);
     for (auto& [path, use] : run_.uses) {
       if (use.is_written && use.is_read && !use.is_made && std::filesystem::last_write_time(path, error) < began &&
           !error)

@@ -75,8 +75,9 @@ struct JobNeeds {
   std::set<std::string> named_environments;
   // That belong to these, such as micromamba. With a text, that goes in place of the file's.
   std::map<std::string, std::optional<std::string>> single_files;
-  std::map<std::string, std::string> programs;  // installed ones that it calls: their paths, by name
-  std::set<std::string> optional_programs;      // that it looks for first, as with `command -v`
+  std::map<std::string, std::string> programs;           // installed ones that it calls: their paths, by name
+  std::set<std::string> optional_programs;               // that it looks for first, as with `command -v`
+  std::map<std::string, std::string> possible_programs;  // whose names stand where a command may be put together
   bool is_workflow_step = false;
 };
 

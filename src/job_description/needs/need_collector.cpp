@@ -155,6 +155,14 @@ void NeedCollector::note_mounts(const std::string& list, const TextScope& scope)
   }
 }
 
+void NeedCollector::note_possible_program(const std::string& word, const TextScope& scope) {
+  const auto folders = scope.variable("PATH");
+  if (scope.is_startup || word.find('/') != std::string::npos || !spend(folders.size())) return;
+  const auto path = scope.search(split_at_any(folders, ":"), word);
+  if (!path.empty() && !around_.sends_any_of(scope.path_of(path)))
+    needs.possible_programs.emplace(word, scope.path_of(path));
+}
+
 void NeedCollector::note_address(std::string_view line, const TextScope& scope) {
   if (const auto address = callbacks_.address_in(line); !address.empty())
     add({.text = tr("calls the address {}", staging::shown_path(address))}, scope);

@@ -59,6 +59,8 @@ class NeedCollector {
   std::vector<std::string> files_matching(const std::string& word, const TextScope& scope);
 
   void note_mounts(const std::string& list, const TextScope& scope);  // "SOURCE:TARGET,…"
+  // The first word of a list, or of the arguments of a function.
+  void note_possible_program(const std::string& word, const TextScope& scope);
   void note_repository(const TextScope& scope);
   void note_address(std::string_view line, const TextScope& scope);
   // False for a file that is not compiled.

@@ -149,6 +149,8 @@ class CommandReader {
     read_words(value, scope_, PathUse::read, found_);
     scope_.access = PathAccess::read;
     scope_.only_assigns = false;
+    if (const auto list = split_at_any(value, "( \t\n\"')"); value.starts_with('(') && !list.empty())
+      found_.note_possible_program(list[0], scope_);
     found_.note_address(name + "=" + value, scope_);
     if (const auto old = value.find(unknown_text); name == "PATH" && old != value.npos)
       value.replace(old, 1, scope_.variable(name));
@@ -269,6 +271,10 @@ class CommandReader {
     if (name == "trap" && !arguments.empty()) read_code(arguments[0]);
     if (const auto program = name == "find" ? value_after(" -exec -execdir ", arguments) : ""; !program.empty())
       locate(program);
+    const bool may_be_function =
+        name == words[0] && !is_among(name, shell_builtins) && !is_among(name, " for function unset ");
+    if (may_be_function && !arguments.empty() && !is_hansas_own(name) && in_search_path(name).empty())
+      found_.note_possible_program(arguments[0], scope_);
     if (name == "eval") read_code(as_one_line(arguments));
     return is_among(name, shell_names) ? start_shell(arguments) : "";
   }

@@ -100,7 +100,8 @@ class SourceReader {
   SourceReader(std::string_view text, const TextScope& scope, NeedCollector& found)
       : scope_(scope),
         found_(found),
-        knows_own_place_(!scope.file.empty() && has_any_of(text, {"__file__", "__dir", "__DIR__"})) {}
+        knows_own_place_(!scope.file.empty() && has_any_of(text, {"__file__", "__dir", "__DIR__"})),
+        starts_programs_(has_any_of(text, {"subprocess"})) {}
 
   void read(const SourceLine& line) {
     read_imports(split_at_any(line.code, " \t\r,()"));
@@ -120,6 +121,8 @@ class SourceReader {
     if (has_any_of(line.code,
                    {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}))
       return note_folder(base), read_commands(texts);
+    if (starts_programs_ && has_any_of(line.code, {"= [\"\"", "=[\"\""}))
+      found_.note_possible_program(texts.front(), scope_);
     if (texts.size() == 2 && line.code.find("environ[\"\"] = ") != line.code.npos)
       scope_.variables[line.texts[0].text] = texts[1];
     if (!base.empty()) texts.front().insert(0, base + "/");
@@ -213,6 +216,7 @@ class SourceReader {
   TextScope scope_;
   NeedCollector& found_;
   bool knows_own_place_;
+  bool starts_programs_;
 };
 
 // Where Python looks before it looks into its own installation.

@@ -76,6 +76,39 @@ class WatchedRuns(Leaving):
         self.watch()
         self.assertEqual(self.mounts(), ["../common.py", "../table:rw"])
 
+    def test_what_the_shell_itself_writes_still_works_afterwards(self):
+        self.put("~/study/common.sh", "echo E=1")
+        self.me.shell("mkdir ~/study/one")
+        self.me.folder = self.me.home / "study/one"
+        self.script("set -e; . ../common.sh; grep E= slurm-$SLURM_JOB_ID.out > ../table\n"
+                    "mkdir -p ~/.cache/tool; date > ~/.cache/tool/last; echo $HANSA_SITE")
+        self.watch()
+        self.assertEqual(self.mounts(), ["../common.sh", "../table:rw"])
+        self.assertEqual(self.result(), "E=1\naway")
+
+    def test_settings_with_a_password_are_not_proposed_whatever_their_names(self):
+        secret = {"a.conf": "url = https://ana:word@example.org/", "b.xml": "<password>word</password>",
+                  "c": "-----BEGIN RSA PRIVATE KEY-----", "d.json": '{"a": 1, "token": "word"}'}
+        for name, text in {**secret, "model.json": '{"eos_token": "end", "password": 9205}'}.items():
+            self.put(f"~/conf/{name}", text)
+        self.scene(*(f"../conf/{name}" for name in [*secret, "model.json"]))
+        self.assertEqual(self.watch().count("holds keys"), len(secret))
+        self.assertEqual(self.mounts(), ["~/conf/model.json"])
+
+    def test_mounts_are_found_by_the_users_name_and_without_exported_variables(self):
+        scratch = self.me.home.parent / self.me.environment["USER"]
+        scratch.mkdir()
+        (scratch / "a").write_text("7")
+        self.assertEqual(self.result(f"--mount {scratch} --wrap 'cat {scratch.parent}/$USER/a'"), "7")
+        self.put("~/.renderrc", "sharp")
+        self.assertEqual(self.result("--export NONE --mount ~/.renderrc --wrap 'cat ~/.renderrc'"), "sharp")
+
+    def test_a_program_counts_also_in_a_list_or_behind_a_function(self):
+        self.put("a.py", 'import subprocess\nwords = ["perl"]\nsubprocess.run(words)')
+        for line in ('words=(perl a.pl); "${words[@]}"', 'start() { "$@"; }; start perl', "python3 a.py", "$(which perl)"):
+            self.script(line)
+            self.assertIn("hansa prepare --run --array 1-3 job.sh", self.why_it_stays("-a 1-3 job.sh"), line)
+
     def test_one_task_brings_the_clips_of_all_but_not_the_storage_around_them(self):
         self.me.shell("mkdir -p ~/group/clips; cd ~/group; echo 0 > table; truncate -s 5G others; "
                       "for n in {1..100}; do echo $n > clips/clip$n; done")
@@ -129,6 +162,7 @@ class WatchedRuns(Leaving):
         self.assertEqual(sorted(path.name for path in self.me.folder.iterdir()), ["energy", "job.sh", "log"])
         self.me.shell("sbatch -W -e %j.err --wrap 'echo before >&2; mv $SLURM_JOB_ID.err kept; echo after >&2'")
         self.assertEqual(self.me.read("kept"), "before\nafter")
+        self.assertEqual(self.me.shell("sbatch -QW -o packed --wrap 'echo 1; gzip packed' && zcat packed.gz"), "1")
 
     def test_steps_of_a_prepared_workflow_leave_and_tools_that_call_back_stay(self):
         self.assertEqual(self.result("--wrap 'touch jupyter_export.csv; echo $HANSA_SITE'"), "away")

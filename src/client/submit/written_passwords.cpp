@@ -1,0 +1,62 @@
+#include "src/client/submit/written_passwords.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "hansa/types/letter_case.hpp"
+#include "src/bundle/inputs/credentials.hpp"
+#include "src/job_description/needs/job_needs.hpp"
+#include "src/job_description/shell_words.hpp"
+
+namespace hansa::client {
+namespace {
+
+bool is_url_with_password(const std::string& word) {
+  const auto scheme = word.find("://");
+  const auto host = scheme == std::string::npos ? "" : word.substr(scheme + 3, word.find('/', scheme + 3) - scheme - 3);
+  return host.find('@') != std::string::npos && host.find(':') < host.find('@');
+}
+
+// Names are compared whole, and numbers are no passwords: a model's files have "eos_token" and {"password": 9205}.
+bool sets_password(const std::string& line, bool is_hidden_file) {
+  if (line.find("private key-----") != std::string::npos ||
+      std::ranges::any_of(split_at_any(line, " \"'"), is_url_with_password))
+    return true;
+  return std::ranges::any_of(split_at_any(line, ",{"), [&](const std::string& part) {
+    const auto words = split_at_any(part, " \t\"'=:<>}");
+    if (words.size() < 2 || part.find_first_of("=:>") == std::string::npos) return false;
+    if (words[1].find_first_not_of("0123456789") == std::string::npos || is_among(words[1], " null none true false "))
+      return false;
+    const auto& name = words[0];
+    return name.ends_with("password") || name.ends_with("secret") ||
+           is_among(name,
+                    " passwd pwd token access_token refresh_token auth_token api_token api_key apikey secret_key ") ||
+           (is_hidden_file && (name == "key" || (name == "user" && part.find(words[1] + ":") != std::string::npos)));
+  });
+}
+
+}  // namespace
+
+bool holds_password(const std::string& file) {
+  const std::filesystem::path path(file);
+  if (path.has_extension() &&
+      !is_among(path.extension().native(), " .cfg .cnf .conf .ini .json .properties .toml .xml .yaml .yml "))
+    return false;
+  const auto text = in_lower_case(small_text_file(file));
+  const bool is_hidden = path.filename().native().starts_with('.');
+  return text.find('\0') == std::string::npos && !text.starts_with("#!") &&
+         std::ranges::any_of(split_at_any(text, "\r\n"),
+                             [&](const std::string& line) { return sets_password(line, is_hidden); });
+}
+
+bool has_file_with_password(const std::string& folder) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied, error);
+  for (int left = 1'000; left > 0 && entry != end(entry); entry.increment(error), --left) {
+    if (!staging::holds_secrets(entry->path().native()) && holds_password(entry->path())) return true;
+  }
+  return false;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,14 @@
+// A program may keep a password in a file of any name, so settings are read before they are proposed as a mount.
+#pragma once
+
+#include <string>
+
+namespace hansa::client {
+
+// Whether this is a small file of settings with a password, a token or a private key in it.
+bool holds_password(const std::string& file);
+
+// Of the first thousand files that a mount of the folder would send.
+bool has_file_with_password(const std::string& folder);
+
+}  // namespace hansa::client
