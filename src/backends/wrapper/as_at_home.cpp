@@ -42,8 +42,10 @@ FolderAsAtHome::FolderAsAtHome(const RunSpec& spec, int control_folder, int logs
 
 FolderAsAtHome::~FolderAsAtHome() {
   for (const auto& log : logs_) remove_log(log);
+  for (const auto& folder : made_folders_)
+    ::unlinkat(open_parent(folder).get(), file_name_in(folder).c_str(), AT_REMOVEDIR);
   for (const auto& [path, target] : pairs_in(spec_.variable(links_variable))) {
-    const Fd parent = open_parent(path, false);
+    const Fd parent = open_parent(path);
     const auto name = file_name_in(path);
     std::string found(target.size() + 1, '\0');
     if (::readlinkat(parent.get(), name.c_str(), found.data(), found.size()) == std::ssize(target) &&
@@ -53,23 +55,32 @@ FolderAsAtHome::~FolderAsAtHome() {
 }
 
 // The job chose the path, and this process may be root's: no link and no ".." is followed.
-Fd FolderAsAtHome::open_parent(const std::string& path, bool makes_it) const {
+Fd FolderAsAtHome::open_parent(const std::string& path) const {
   constexpr int flags = O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
   if (path.empty() || path.starts_with('/') || path.find('\0') != std::string::npos) return {};
   Fd folder(::openat(work_.get(), ".", flags));
   for (const auto& name : std::filesystem::path(path).parent_path()) {
     if (name == "..") return {};
-    if (makes_it && ::mkdirat(folder.get(), name.c_str(), 0755) == 0 && spec_.switch_user &&
-        ::fchownat(folder.get(), name.c_str(), spec_.uid, spec_.gid, AT_SYMLINK_NOFOLLOW) != 0)
-      return {};
     folder = Fd(::openat(folder.get(), name.c_str(), flags));
   }
   return folder;
 }
 
+void FolderAsAtHome::make_folders_for(const std::string& path) {
+  for (auto slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1)) {
+    const auto folder = path.substr(0, slash), name = file_name_in(folder);
+    const Fd parent = open_parent(folder);
+    if (::mkdirat(parent.get(), name.c_str(), 0755) != 0) continue;
+    made_folders_.insert(made_folders_.begin(), folder);
+    if (spec_.switch_user && ::fchownat(parent.get(), name.c_str(), spec_.uid, spec_.gid, AT_SYMLINK_NOFOLLOW) != 0)
+      return;
+  }
+}
+
 // The run's own stream gets a second name, which costs nothing. Where that can't be, returns the file to write to.
 Fd FolderAsAtHome::show_log(const std::string& path, int logs, const char* stream) {
-  const Fd parent = open_parent(path, true);
+  make_folders_for(path);
+  const Fd parent = open_parent(path);
   const auto name = file_name_in(path);
   ShownLog log{.path = path};
   const auto look = [&] { return ::fstatat(parent.get(), name.c_str(), &log.facts, AT_SYMLINK_NOFOLLOW) == 0; };
@@ -90,7 +101,7 @@ Fd FolderAsAtHome::show_log(const std::string& path, int logs, const char* strea
 }
 
 void FolderAsAtHome::remove_log(const ShownLog& log) const {
-  const Fd parent = open_parent(log.path, false);
+  const Fd parent = open_parent(log.path);
   const auto name = file_name_in(log.path), old = name_of_old_log(name);
   struct stat now {};
   if (::fstatat(parent.get(), name.c_str(), &now, AT_SYMLINK_NOFOLLOW) != 0 || now.st_ino != log.facts.st_ino) {

@@ -28,13 +28,15 @@ class FolderAsAtHome {
     bool is_continued = false;  // the job appends to a log that it has brought
   };
 
-  Fd open_parent(const std::string& path, bool makes_it) const;
+  Fd open_parent(const std::string& path) const;
+  void make_folders_for(const std::string& path);
   Fd show_log(const std::string& path, int logs, const char* stream);
   void remove_log(const ShownLog& log) const;
 
   const RunSpec& spec_;
   Fd work_;
   std::vector<ShownLog> logs_;
+  std::vector<std::string> made_folders_;  // for logs, the deepest first
 };
 
 using TextPairs = std::vector<std::pair<std::string, std::string>>;

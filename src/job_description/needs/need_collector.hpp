@@ -79,6 +79,7 @@ class NeedCollector {
   JobNeeds needs;
   std::set<std::string> prefixes;  // folders of which a tool takes only the parts that were noted
   std::string conda_root;          // of the conda that the script has set up
+  bool is_of_wrapper = false;      // it only lists the programs that an installed script calls
   bool has_conda_function = false;
   std::optional<std::string> user_packages;  // that the last Python sees; empty: none
   std::set<std::string> container_paths;     // that the job gives to its own containers

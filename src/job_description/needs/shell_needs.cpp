@@ -247,8 +247,24 @@ class CommandReader {
   std::string note_call(const std::string& word, std::string sent_file) {
     const auto path = scope_.path_of(word);
     if (word.empty() || scope_.is_startup || found_.around().sends_any_of(path) || !is_runnable(path)) return sent_file;
-    if (!small_text_file(sent_file).starts_with("#!")) found_.needs.programs.emplace(last_name_of(path), path);
+    if (!small_text_file(sent_file).starts_with("#!") && !note_calls_of_wrapper(path))
+      found_.needs.programs.emplace(last_name_of(path), path);
     return sent_file;
+  }
+
+  // A few lines of shell outside the system stand for the programs that they call. False for any other file.
+  bool note_calls_of_wrapper(const std::string& path) {
+    constexpr std::size_t wrapper_bytes_max = 1'024;
+    const auto text = is_on_every_machine(path) || found_.is_of_wrapper ? "" : small_text_file(path);
+    if (!text.starts_with("#!") || text.size() > wrapper_bytes_max ||
+        !text.substr(0, text.find('\n')).ends_with("sh") || !found_.spend(text.size()))
+      return false;
+    NeedCollector inner(found_.around());
+    inner.is_of_wrapper = true;
+    auto child = scope_.for_file(path);
+    read_shell(text, child, inner);
+    found_.needs.programs.merge(inner.needs.programs);
+    return true;
   }
 
   // Returns the argument that was read as code.

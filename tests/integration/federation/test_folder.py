@@ -81,7 +81,8 @@ class Folder(AtHome):
 
     def test_keys_and_ignored_files_stay_at_home(self):
         self.me.shell("mkdir -p .ssh sub/.aws; touch .ssh/id sub/.aws/credentials big data; echo big > .hansaignore")
-        self.assertEqual(self.me.output("find . -type f | sort", AWAY).split(), ["./.hansaignore", "./data"])
+        self.assertEqual(self.me.output("find . -type f ! -name slurm-$SLURM_JOB_ID.out | sort", AWAY).split(),
+                         ["./.hansaignore", "./data"])
 
     def test_a_home_folder_and_a_large_one_keep_the_job_at_home(self):
         self.assertRegex(self.me.run("cd; hansa-sbatch --wrap true").stderr, "stays at home.*is a home folder")

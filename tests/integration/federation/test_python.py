@@ -143,7 +143,7 @@ class AnyUser:
 
     def test_the_example_of_the_manual_runs(self):
         write({"train.py": "print('epoch 1'); open('model.pt', 'w').write('weights')"})
-        [example] = re.findall(r"(?s)```python\n(.*?)```", (ROOT / "docs/users/python.md").read_text(encoding="utf-8"))
+        example, _ = re.findall(r"(?s)```python\n(.*?)```", (ROOT / "docs/users/python.md").read_text(encoding="utf-8"))
         self.assertIn("CNY\nepoch 1\n", self.output(sys.executable, "-c", example))
         self.assertEqual(Path("results/model.pt").read_text(), "weights")
 

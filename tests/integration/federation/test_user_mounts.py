@@ -180,7 +180,7 @@ class FromALaptop(MountRuns, AtHome):
                            "a.py > new; rm old; ls -A; exit 3'")
         self.assertEqual(done.returncode, 3, done.stderr)
         self.assertEqual(self.me.shell("cat new log; ls").split(),
-                         [f"{self.me.home}/env", "a.py", "new", "a.py", "log", "new"])
+                         [f"{self.me.home}/env", "a.py", "log", "new", "a.py", "log", "new"])
 
     def test_fetch_merges_each_task_once_and_names_a_conflict(self):
         self.me.shell("echo head > table; echo 0 > a")

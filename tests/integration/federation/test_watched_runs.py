@@ -105,7 +105,8 @@ class WatchedRuns(Leaving):
 
     def test_a_program_counts_also_in_a_list_or_behind_a_function(self):
         self.put("a.py", 'import subprocess\nwords = ["perl"]\nsubprocess.run(words)')
-        for line in ('words=(perl a.pl); "${words[@]}"', 'start() { "$@"; }; start perl', "python3 a.py", "$(which perl)"):
+        self.put("~/wrap", "#!/bin/sh\nexec perl")
+        for line in ('words=(perl a.pl); "${words[@]}"', 'start() { "$@"; }; start perl', "python3 a.py", "$(which perl)", "../wrap"):
             self.script(line)
             self.assertIn("hansa prepare --run --array 1-3 job.sh", self.why_it_stays("-a 1-3 job.sh"), line)
 
