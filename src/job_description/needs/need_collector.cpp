@@ -159,7 +159,7 @@ void NeedCollector::note_possible_program(const std::string& word, const TextSco
   const auto folders = scope.variable("PATH");
   if (scope.is_startup || word.find('/') != std::string::npos || !spend(folders.size())) return;
   const auto path = scope.search(split_at_any(folders, ":"), word);
-  if (!path.empty() && !around_.sends_any_of(scope.path_of(path)))
+  if (!path.empty() && ::access(scope.path_of(path).c_str(), X_OK) == 0 && !around_.sends_any_of(scope.path_of(path)))
     needs.possible_programs.emplace(word, scope.path_of(path));
 }
 

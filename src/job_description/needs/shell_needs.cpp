@@ -287,8 +287,8 @@ class CommandReader {
     if (name == "trap" && !arguments.empty()) read_code(arguments[0]);
     if (const auto program = name == "find" ? value_after(" -exec -execdir ", arguments) : ""; !program.empty())
       locate(program);
-    const bool may_be_function =
-        name == words[0] && !is_among(name, shell_builtins) && !is_among(name, " for function unset ");
+    const bool may_be_function = name == words[0] && !is_among(name, shell_builtins) &&
+                                 !is_among(name, " for function unset conda mamba micromamba ");
     if (may_be_function && !arguments.empty() && !is_hansas_own(name) && in_search_path(name).empty())
       found_.note_possible_program(arguments[0], scope_);
     if (name == "eval") read_code(as_one_line(arguments));
