@@ -80,13 +80,13 @@ std::size_t bytes_of_job(const Submission& job) {
   return bytes + bytes_of_lists(job.array.tasks, job.needs.modules, job.needs.paths, job.needs.features,
                                 request.dependencies, request.resources.models, request.resources.labels,
                                 request.resources.pools, request.wishes.sites, request.wishes.excluded,
-                                request.wishes.datasets, request.volumes);
+                                request.wishes.datasets, request.wishes.programs, job.needs.programs, request.volumes);
 }
 
 }  // namespace
 
 ReadingBudget::ReadingBudget(std::size_t body_bytes, std::size_t base_bytes)
-    : bytes_max_(16 * body_bytes + base_bytes / 4 * 3) {}
+    : bytes_max_(16 * body_bytes + base_bytes / 16 * 13) {}
 
 Status ReadingBudget::admit_json(std::string_view text) {
   const JsonCost cost(text);
