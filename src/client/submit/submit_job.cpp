@@ -24,6 +24,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
+#include "src/job_description/script_paths.hpp"
 #include "src/job_description/submit_json.hpp"
 #include "src/job_description/submitter.hpp"
 #include "src/os/file_identity.hpp"
@@ -78,6 +79,14 @@ void adopt_image_of_steps(Daemon& daemon, const Work& work, SubmitForm& form) {
   form.image = image;
   form.images_of_files.insert(image);
   remark(tr("the whole script runs in the image {}, which its srun lines name", image));
+}
+
+// submitit names a step's input after the job's number, so that file appears only after sbatch has returned. A copy of
+// the folder that is made at once would lack it.
+void wait_for_files_of_submitit(const Work& work, const Evidence& evidence, SubmitForm& form) {
+  constexpr std::uint64_t wait_s = 10;
+  const auto tool = evidence.is_prepared && form.travel != "never" ? workflow_tool_of(work.script) : std::nullopt;
+  if (tool && tool->name == "submitit") form.begin_after_s = std::max(form.begin_after_s, wait_s);
 }
 
 // "1042" of "wujiang-1042", as Slurm's commands name jobs.
@@ -236,6 +245,8 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!bundle) return bundle.error();
   if (auto looked = mounts.look_at_files(folder); !looked) return looked.error();
   if (auto packed = mounts.pack(*bundle); !packed) return packed.error();
+  const auto evidence = Evidence::of(*project);
+  wait_for_files_of_submitit(work, evidence, form);
   auto job = job_json(work, form, *shape);
   project->pass_on(job);
   if (!bundle->manifest.empty()) {
@@ -243,7 +254,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
     job["inputs"] = bundle->json();
   }
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  auto ties = add_needs(context, {work, form, folder, *bundle, Evidence::of(*project)}, job);
+  auto ties = add_needs(context, {work, form, folder, *bundle, evidence}, job);
   if (!ties) return ties.error();
   if (auto withheld = withhold_variables(context.daemon, work, form, job); !withheld) return withheld.error();
   mounts.add_to(job, ties->need);

@@ -171,6 +171,7 @@ class WatchedRuns(Leaving):
         self.assertIn("hansa prepare", self.why_it_stays(step))
         self.me.shell("hansa prepare")
         self.assertEqual(self.result(step), "away")
+        self.assertIn("BeginTime", self.me.shell("hansa job $(sbatch --parsable --wrap 'true -m submitit.core._submit')"))
         for tool in ("snakemake --executor slurm", "dask worker", "jupyter lab"):
             self.assertRegex(self.why_it_stays(f"--wrap '{tool}'"), f"(?i)uses {tool.split()[0]}")
 
