@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/url_password.hpp"
 #include "src/bundle/inputs/credentials.hpp"
 #include "src/job_description/needs/job_needs.hpp"
 #include "src/job_description/shell_words.hpp"
@@ -11,17 +12,9 @@
 namespace hansa::client {
 namespace {
 
-bool is_url_with_password(const std::string& word) {
-  const auto scheme = word.find("://");
-  const auto host = scheme == std::string::npos ? "" : word.substr(scheme + 3, word.find('/', scheme + 3) - scheme - 3);
-  return host.find('@') != std::string::npos && host.find(':') < host.find('@');
-}
-
 // Names are compared whole, and numbers are no passwords: a model's files have "eos_token" and {"password": 9205}.
 bool sets_password(const std::string& line, bool is_hidden_file) {
-  if (line.find("private key-----") != std::string::npos ||
-      std::ranges::any_of(split_at_any(line, " \"'"), is_url_with_password))
-    return true;
+  if (line.find("private key-----") != std::string::npos || has_url_password(line)) return true;
   return std::ranges::any_of(split_at_any(line, ",{"), [&](const std::string& part) {
     const auto words = split_at_any(part, " \t\"'=:<>}");
     if (words.size() < 2 || part.find_first_of("=:>") == std::string::npos) return false;
