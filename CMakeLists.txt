@@ -73,6 +73,7 @@ file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS src/messages/*.toml src/client/te
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src/messages/catalogues.py)
 execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
 include(cmake/CredentialNames.cmake)
+include(cmake/EmbedText.cmake)
 include_directories(${HANSA_GENERATED})
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

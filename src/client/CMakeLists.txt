@@ -39,3 +39,6 @@ hansa_library(hansa_client LIGHT
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_accelerators hansa_stream_frames hansa_api_json hansa_bundle hansa_images hansa_step_log hansa_toml)
 target_compile_definitions(hansa_client PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
+
+# The Python client starts sshd with the same script.
+hansa_embed_text(../python/hansa/start_sshd.sh)

@@ -25,7 +25,7 @@ def record_line(name: str, content: bytes) -> str:
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
     [version] = re.findall(r"project\(hansa VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
     about, wheel = f"hansa-{version}.dist-info", f"hansa-{version}-py3-none-any.whl"
-    sources = [*sorted(HERE.glob("hansa/*.py")), HERE / "hansa/credential_names.txt", HERE / "hansa/py.typed"]
+    sources = sorted(HERE.glob("hansa/*.*"))
     files = {f"hansa/{path.name}": path.read_bytes() for path in sources}
     files[f"{about}/METADATA"] = METADATA.format(version).encode()
     files[f"{about}/WHEEL"] = WHEEL.encode()

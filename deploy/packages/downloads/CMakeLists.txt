@@ -14,7 +14,7 @@ add_custom_command(OUTPUT ${public}/manual/sections.js
 set(wheel hansa-${PROJECT_VERSION}-py3-none-any.whl)
 configure_file(index.html ${public}/downloads/index.html @ONLY)
 configure_file(address.js ${public}/downloads/address.js COPYONLY)
-file(GLOB modules CONFIGURE_DEPENDS ${top}/src/python/*.py ${top}/src/python/hansa/*.py)
+file(GLOB modules CONFIGURE_DEPENDS ${top}/src/python/*.py ${top}/src/python/hansa/*.*)
 add_custom_command(OUTPUT ${public}/downloads/${wheel}
   COMMAND rm -f *.whl
   COMMAND python3 ${top}/src/python/wheel_backend.py .

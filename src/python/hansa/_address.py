@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -29,18 +30,26 @@ def plain_url(text: str) -> str:
     return url
 
 
-def stored_logins() -> list[Address]:
-    """The latest first."""
+def settings_folder() -> Path:
     folder = os.environ.get("XDG_CONFIG_HOME", "")
-    path = Path(folder if os.path.isabs(folder) else os.path.expanduser("~/.config"), "hansa", "logins")
-    if os.name != "posix" or not os.path.isfile(path) or path.stat().st_uid != os.geteuid():
+    return Path(folder if os.path.isabs(folder) else os.path.expanduser("~/.config"), "hansa")
+
+
+def stored_logins() -> list[Address]:
+    """The latest first. Windows has no file modes, and keeps other users out of a profile's folder."""
+    path, has_modes = settings_folder() / "logins", hasattr(os, "geteuid")
+    if not os.path.isfile(path) or (has_modes and path.stat().st_uid != os.geteuid()):
         return []
-    if path.stat().st_mode & 0o077:
+    if has_modes and path.stat().st_mode & 0o077:
         raise Error("refused", "bad_logins", f"your sign-in is open to others: run chmod 600 {path}")
     words = path.read_text("utf-8-sig", "replace").split() if path.stat().st_size <= LOGINS_BYTES_MAX else None
     if words is None or len(words) % 2 or not all(map(URL.fullmatch, words[::2])):
         raise Error("refused", "bad_logins", f"{path} is not as hansa login wrote it: remove it, and sign in again")
     return [Address(url=plain_url(url), token=token) for url, token in zip(words[::2], words[1::2])]
+
+
+def not_signed_in() -> Error:
+    return Error("usage", "not_signed_in", "you are not signed in: run python -m hansa login ADDRESS")
 
 
 def find_address(url: str, token: str, socket: str) -> Address:
@@ -58,4 +67,6 @@ def find_address(url: str, token: str, socket: str) -> Address:
     for login in [] if token else stored_logins():
         if url in ("", login.url):
             return login
+    if not url and sys.platform != "linux":  # no site runs on this machine
+        raise not_signed_in()
     return Address(url=url, token=token) if url else Address(socket=SYSTEM_SOCKET)

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Mapping
 
 from ._address import Address
-from ._errors import Error
+from ._errors import EXIT_CODES, Error
 from ._script import Command, option_words, script_of
 
-KINDS_BY_EXIT_CODE = {2: "usage", 69: "unreachable", 75: "overloaded"}
+KINDS_BY_EXIT_CODE = {code: kind for kind, code in EXIT_CODES.items()}
 
 
 def words_of(command: Command) -> list[str]:

@@ -3,6 +3,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
+EXIT_CODES = {"usage": 2, "unreachable": 69, "overloaded": 75}  # of the command, by kind; 1 for any other
+
 
 class Error(Exception):
     """Decide by `kind`, `code` and `values`, which are the API's. The sentence in `detail` may change."""

@@ -35,6 +35,13 @@ def network_errors(address: Address) -> Iterator[None]:
                                                 "with HANSA_SOCKET, or HANSA_URL and HANSA_TOKEN") from error
 
 
+def trusted_authorities() -> ssl.SSLContext:
+    try:
+        return ssl.create_default_context(cafile=os.environ.get("HANSA_CA_FILE") or None)
+    except OSError as error:
+        raise Error("usage", "tls_authorities_unreadable", f"HANSA_CA_FILE must name a PEM file ({error})") from error
+
+
 class UnixConnection(http.client.HTTPConnection):
     def __init__(self, path: str) -> None:
         super().__init__("hansa")
@@ -123,11 +130,7 @@ class Api:
         url = urlsplit(self.address.url)
         if url.scheme == "http":
             return http.client.HTTPConnection(url.netloc, timeout=SILENCE_S_MAX)
-        try:
-            trust = ssl.create_default_context(cafile=os.environ.get("HANSA_CA_FILE") or None)
-        except OSError as error:
-            raise Error("usage", "tls_authorities_unreadable", f"HANSA_CA_FILE must name a PEM file ({error})") from error
-        return http.client.HTTPSConnection(url.netloc, timeout=SILENCE_S_MAX, context=trust)
+        return http.client.HTTPSConnection(url.netloc, timeout=SILENCE_S_MAX, context=trusted_authorities())
 
     def _exchange(self, method: str, target: str, body: bytes | None, headers: Any, read: Callable[[Answer], Any]) -> Any:
         connection = self._connection()

@@ -1,0 +1,24 @@
+"""Questions and remarks for the person who runs `python -m hansa`."""
+from __future__ import annotations
+
+import codecs
+import getpass
+import sys
+
+
+def printable(text: str) -> str:
+    """A site's text must not steer the terminal."""
+    return "".join(letter if letter.isprintable() else " " for letter in text)
+
+
+def remark(text: str) -> None:
+    print(f"hansa: {printable(text)}", file=sys.stderr, flush=True)
+
+
+def typed_secret(question: str) -> str:
+    """Without a terminal, the first line of the input. PowerShell saves files as UTF-16."""
+    if sys.stdin.isatty():
+        return getpass.getpass(question)
+    content = sys.stdin.buffer.read(16 << 10)
+    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return content.decode("utf-16" if is_wide else "utf-8-sig", "replace").partition("\n")[0].rstrip("\r")
