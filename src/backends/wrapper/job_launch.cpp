@@ -21,6 +21,7 @@
 #include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/wrapper/as_at_home.hpp"
 #include "src/backends/wrapper/image/image_layer.hpp"
+#include "src/backends/wrapper/image/lasting_packages.hpp"
 #include "src/backends/wrapper/image/setup_step.hpp"
 #include "src/backends/wrapper/limits/limit_watch.hpp"
 #include "src/backends/wrapper/mounted_steps.hpp"
@@ -146,6 +147,7 @@ std::optional<ReasonId> start_in_mounts(Child& child) {
   if (!start_step_server(spec)) return ReasonCode::process_not_created;
   if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report))
     return ReasonCode::image_not_entered;
+  if (child.has_layer) send_pip_to_workspace(spec);
   if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
   link_into_home(spec);
   link_to_mounts(spec);

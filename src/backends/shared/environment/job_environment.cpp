@@ -100,6 +100,17 @@ static void add_workspace(const JobRequest& request, std::map<std::string, std::
     out.erase(name);
 }
 
+// An image forgets what is installed into it. Debian's pip refuses even the home without the last variable.
+static void install_into_workspace(std::map<std::string, std::string>& out) {
+  if (!out.contains(workspace_variable) || !out.contains("HANSA_IMAGE")) return;
+  const auto put_first = [&](const char* name, const char* folder) {
+    out[name] = workspace_path + (folder + (out[name].empty() ? "" : ":" + out[name]));
+  };
+  put_first("PATH", "/.local/bin");
+  put_first(out.contains("CONDA_ENVS_PATH") ? "CONDA_ENVS_PATH" : "CONDA_ENVS_DIRS", "/.conda/envs");  // never both
+  out.emplace("PIP_BREAK_SYSTEM_PACKAGES", "1");
+}
+
 // A daemon that the user named stays.
 static void add_commands(const JobHome& home, const JobPlace& place, std::map<std::string, std::string>& out) {
   if (!place.socket.empty() && !out.contains("HANSA_URL")) out.emplace("HANSA_SOCKET", place.socket);
@@ -151,12 +162,13 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   if (start.origin == place.site && start.request->home->runs_as_account) {
     for (const auto* name : {"USER", "LOGNAME"}) out.emplace(name, place.account.user);
   }
+  add_volumes(start, place, out);
+  install_into_workspace(out);
   add_commands(*start.request->home, place, out);
   add_job(start, place, out);
   add_checkpoint(start, payload, place, out);
   add_allocation(start.allocation, out);
   add_accelerators(start, place, out);
-  add_volumes(start, place, out);
   add_slurm_variables(start, payload, place, out);
   if (!place.commands_folder.empty()) keep_commands_through_login(payload.script, out);
   return out;

@@ -32,7 +32,7 @@ PATH=$hansa_commands:$PATH
 constexpr const char* setup_lines = R"sh(
 hansa_setup=$1; shift
 export PATH="${PATH%%:*}:$hansa_own/bin:$hansa_own/local/bin:$PATH:$HOME/.local/bin"
-[ -n "$PYTHONUSERBASE" ] || [ -d "$HOME/.local/lib" ] || export PYTHONUSERBASE="$hansa_own"
+[ -n "$PYTHONUSERBASE$HANSA_WORKSPACE" ] || [ -d "$HOME/.local/lib" ] || export PYTHONUSERBASE="$hansa_own"
 if [ ! -e "$hansa_own-done" ]; then
   mkdir -p "$hansa_own/bin" 2>/dev/null
   (
