@@ -63,7 +63,7 @@ struct Billing {
   billing::Metering metering{site, host, lists, reservations, booking};
   billing::Bills bills{site, lists};
   billing::BidCounts bid_counts{site};
-  billing::Rentals rentals{site, lists, reservations};
+  billing::Rentals rentals{site, lists, reservations, booking, recovery};
   billing::RentedNodes rented_nodes{host, rentals};
   billing::Credit credit{site, lists, bills, metering, recovery, rentals};
   billing::ListSync sync{site, lists, bills, reservations, booking, metering, recovery, rentals};

@@ -232,6 +232,8 @@ void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   if (const auto* sale = std::get_if<Sale>(&record->content)) keep(*sale, out);
   if (const auto* part = std::get_if<BookedPart>(&record->content)) keep(*part, out);
   if (const auto* changes = std::get_if<OutsideChanges>(&record->content)) keep(now, *changes, out);
+  if (const auto* contract = std::get_if<ConfirmedContract>(&record->content))
+    on_returned_contract(now, *contract, out);
   const auto* row = std::get_if<ChargeRow>(&record->content);
   if (row == nullptr) return;
   const auto& charge = row->charge.value;

@@ -29,6 +29,8 @@ class Booking {
                   Effects& out);
   // Sends it to the holders, and to one more site if that keeps sealed lists.
   void seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also = {});
+  // Rentals sets it.
+  std::function<void(Now, const ConfirmedContract&, Effects&)> on_returned_contract = [](auto&&...) {};
 
   // --- booking_returned.cpp: what has come back from the holders, and waits for its use.
   void restore(const Documents& documents);

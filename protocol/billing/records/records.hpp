@@ -144,10 +144,17 @@ struct OutsideChanges {
   HANSA_FIELDS(bytes)
 };
 
+// A rental's contract, from its confirmation on. The renter has it too, but both sites may be restored.
+struct ConfirmedContract {
+  std::string bytes;
+
+  HANSA_FIELDS(bytes)
+};
+
 // What no second site has, and holders therefore keep sealed.
 struct OwnRecord {
   std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord, BookedPart, OutsideChanges,
-               TopUpRequest, StatementClosing, SellingPrices, Sale, StorageAccount>
+               TopUpRequest, StatementClosing, SellingPrices, Sale, StorageAccount, ConfirmedContract>
       content;
 
   HANSA_FIELDS(content)

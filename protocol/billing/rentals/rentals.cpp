@@ -18,8 +18,10 @@ Month month_in_rental(const Rental& rental, std::uint32_t day) {
 
 }  // namespace
 
-Rentals::Rentals(const Context& site, ChargeLists& lists, Reservations& reservations)
-    : site_(site), reservations_(reservations) {
+Rentals::Rentals(const Context& site, ChargeLists& lists, Reservations& reservations, Booking& booking,
+                 const Recovery& recovery)
+    : site_(site), reservations_(reservations), booking_(booking), recovery_(recovery) {
+  booking.on_returned_contract = [this](Now now, const auto& copy, Effects& out) { take_back(now, copy, out); };
   lists.on_rented = [this](const ChargeRow& row, Effects& out) { count(row, out); };
   lists.month_of_day = [this](const Charge& line) { return month_of_day(line); };
 }
@@ -58,8 +60,10 @@ void Rentals::add(Now now, const Rental& rental, RentalAct act, Effects& out) {
   act.at = now.wall;
   const auto bytes = to_bytes(act);
   auto changed = rental;
-  if (add_act(changed.contract, {std::move(act), bytes, site_.crypto.sign(rental_act_kind, bytes)}))
-    save(now, std::move(changed), out);
+  if (!add_act(changed.contract, {std::move(act), bytes, site_.crypto.sign(rental_act_kind, bytes)})) return;
+  const auto& saved = save(now, std::move(changed), out);
+  if (is_host(saved) && act_of(saved.contract, RentalActKind::confirm, true))
+    booking_.seal(now, {ConfirmedContract{to_bytes(saved.contract)}}, out);
 }
 
 void Rentals::drop_draft(ContentHash id, Effects& out) {
@@ -214,6 +218,12 @@ void Rentals::merge(Now now, const SiteName& from, const std::string& bytes, Eff
   bool has_news = known == all_.end();
   for (const auto& act : theirs->acts) has_news = add_act(merged.contract, act) || has_news;
   if (has_news && is_authentic(merged.contract, site_.crypto)) save(now, std::move(merged), out);
+}
+
+// Only a host that still waits for its peers is sure to get the renter's charges before it charges a day again.
+void Rentals::take_back(Now now, const ConfirmedContract& copy, Effects& out) {
+  const auto contract = from_bytes<RentalContract>(copy.bytes);
+  if (contract && !recovery_.is_complete()) merge(now, contract->offer.value.renter, copy.bytes, out);
 }
 
 bool Rentals::has_room_for(const RentalOffer& text) const {

@@ -1,7 +1,7 @@
 // Rentals: the contracts that this site has as a host or as a renter.
 //
 // They travel with the heads of the lists of charges (ListSync), so they are repeated until both sites have the same,
-// and a restored site waits for them.
+// and a restored site waits for them. The host's holders keep a third copy of those that it has confirmed.
 // Invariant: at the renter, exactly the days that may still be charged have money set aside.
 #pragma once
 
@@ -9,7 +9,9 @@
 #include <set>
 
 #include "protocol/billing/budgets/reservations.hpp"
+#include "protocol/billing/charges/booking.hpp"
 #include "protocol/billing/charges/charge_lists.hpp"
+#include "protocol/billing/charges/recovery.hpp"
 #include "protocol/billing/records/rental_records.hpp"
 
 namespace hansa::billing {
@@ -20,7 +22,8 @@ class Rentals {
   static constexpr std::size_t offers_max = 1'024;
 
   // All that is referred to outlives it.
-  Rentals(const Context& site, ChargeLists& lists, Reservations& reservations);
+  Rentals(const Context& site, ChargeLists& lists, Reservations& reservations, Booking& booking,
+          const Recovery& recovery);
   void restore(const Documents& documents);
 
   // --- Both sign, store, and have the other site told.
@@ -58,6 +61,7 @@ class Rentals {
   bool is_shared_with(const Rental& rental, const SiteName& peer) const;
   std::vector<ContentHash> versions_with(const SiteName& peer) const;
   void merge(Now now, const SiteName& from, const std::string& bytes, Effects& out);
+  void take_back(Now now, const ConfirmedContract& copy, Effects& out);
   Rental& keep(Rental rental);
   const Rental& save(Now now, Rental rental, Effects& out);
   void set_days_aside(const Rental& rental, Effects& out);
@@ -66,6 +70,8 @@ class Rentals {
 
   const Context& site_;
   Reservations& reservations_;
+  Booking& booking_;
+  const Recovery& recovery_;
   std::map<ContentHash, Rental> all_;
   std::map<std::string, RentalTally> tallies_;
   std::map<SiteName, std::vector<ContentHash>> theirs_;  // as each peer last listed them

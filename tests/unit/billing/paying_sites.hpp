@@ -33,6 +33,7 @@ struct PayingSites : testing::Test {
   sim::RunPlan plan{.duration = 10s};
   std::shared_ptr<MoneyLimits> limits = std::make_shared<MoneyLimits>();
   sim::SimSiteOptions home_options = options_of("home", 1), away_options = options_of("away", 2);
+  std::vector<sim::SimSiteOptions> further_sites;
   // May change a message; false drops it.
   std::function<bool(Message&)> on_the_way = [](Message&) { return true; };
   sim::Federation federation{
@@ -58,6 +59,7 @@ struct PayingSites : testing::Test {
   void start(std::int64_t balance = 1000) {
     federation.add(home_options);
     federation.add(away_options);
+    for (const auto& options : further_sites) federation.add(options);
     for (auto& site : federation.sites()) federation.start(*site);
     pass(5s);
     must(home(), SetBudget{.name = "lab", .create = true, .members = std::vector<std::string>{"mei"}});

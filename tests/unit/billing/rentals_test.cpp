@@ -369,6 +369,23 @@ TEST_F(Renting, EitherSiteGetsTheContractBackAfterARestore) {
   EXPECT_EQ(rental(away()).days_charged, 2u);
 }
 
+struct RentingBesideAThirdSite : Renting {
+  RentingBesideAThirdSite() { further_sites = {options_of("third", 3)}; }
+};
+
+TEST_F(RentingBesideAThirdSite, AContractThatBothSitesHaveLostReturnsFromTheHostsHolders) {
+  const auto of_home = home().back_up(), of_away = away().back_up();
+  rent();
+  federation.crash(away(), &sim::SimSite::crash);
+  restore(home(), of_home);
+  restore(away(), of_away);
+  offer.nodes = 3;
+  EXPECT_EQ(refusal_of(away(), offer), "rental_nodes_taken");
+  EXPECT_EQ(lab().set_aside, yuan(576));
+  for (int day = 0; day < 4; ++day) skip_to(0h);
+  EXPECT_EQ(lab().charged, yuan(576));
+}
+
 TEST_F(Renting, AWaitingRunIsGivenBackIfTheRentalEndedWhileItsHostWasDown) {
   rent();
   const auto id = run(named(on_nodes(1)));
