@@ -57,7 +57,8 @@ else()
   # A restored host opened a rented node to others; a clock that was set after a restart shortened a least run.
   # A host with a full disk denied a run that its journal still had.
   # A node was rented out while a task that had its units still got its folder.
-  foreach(seed IN ITEMS 1089 2046 3022 3009 3276)
+  # A write-off freed the money of a job that was moving.
+  foreach(seed IN ITEMS 1089 2046 2763 3022 3009 3276)
     hansa_add_test(sim.rentals_seed_${seed} sim_seeds --seeds 1 --from ${seed} --restores --money --lending --rentals)
     set_tests_properties(sim.rentals_seed_${seed} PROPERTIES LABELS unit TIMEOUT 600)
   endforeach()

@@ -144,6 +144,12 @@ Status CallHandler::operator()(const WriteOff& call) {
     report.written_off += std::exchange(rest.amount, {});
     rest.promised = {};
     books.reservations.put(rest, out);
+    // A job that moves had counted on this money for its next run (B8).
+    const auto* next = books.reservations.find({run.job, run.epoch.next()});
+    if (next == nullptr || !next->host.empty()) continue;
+    auto whole = *next;
+    whole.amount = std::max(whole.amount, whole.payers_terms().most());
+    books.reservations.put(whole, out);
   }
   return (*this)(ListBudgets{call.name});
 }
