@@ -107,13 +107,17 @@ void Engine::on_link(const SiteName& peer, bool up) {
   loop_.post([this, peer, up] { downloads_.link(peer, up, boot_now()); });
 }
 
-void Engine::with_chunk(std::function<void()> work) {
+void Engine::keep_chunk_memory() {
   loop_.offer([this] { memory_.use(boot_now()); });
+}
+
+void Engine::with_chunk(std::function<void()> work) {
+  keep_chunk_memory();
   workers_.chunks().submit(std::move(work));
 }
 
 void Engine::with_upload(const ShareHolder& holder, std::function<void()> work) {
-  loop_.offer([this] { memory_.use(boot_now()); });
+  keep_chunk_memory();
   workers_.uploads().of(holder).submit(std::move(work));
 }
 

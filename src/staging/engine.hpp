@@ -41,6 +41,8 @@ class Engine {
   void on_missing(const SiteName& from, const ChunkMissing& missing);
   void on_link(const SiteName& peer, bool up);
 
+  // Chunks move now, so their buffers are kept for the next ones (ChunkMemory).
+  void keep_chunk_memory();
   // Slow work on one chunk, for the service's callers.
   void with_chunk(std::function<void()> work);
   void with_upload(const ShareHolder& holder, std::function<void()> work);

@@ -85,6 +85,8 @@ StagingService::~StagingService() {
 }
 
 void StagingService::on_bulk_frame(const SiteName& from, BulkMessage message) {
+  if (std::holds_alternative<VolumeGet>(message) || std::holds_alternative<ChunkData>(message))
+    engine_.keep_chunk_memory();
   if (volumes_ != nullptr && volumes_->take(from, message)) return;
   struct Forward {
     StagingService& service;

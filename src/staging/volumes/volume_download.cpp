@@ -46,9 +46,12 @@ void VolumeDownload::send_requests() {
 }
 
 Status VolumeDownload::receive() {
+  // Several chunks are checked at once in little more time than one.
+  const auto is_due = [this](const auto& chunk) { return !arrived_.contains(chunk.first); };
+  const auto batch = std::clamp<std::size_t>(std::ranges::count_if(ahead_, is_due), 1, hash_lanes);
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, std::chrono::milliseconds(200),
-                    [this] { return is_stopped_ || !inbox_.chunks.empty() || inbox_.refusal || inbox_.link; });
+                    [&] { return is_stopped_ || inbox_.chunks.size() >= batch || inbox_.refusal || inbox_.link; });
   auto news = std::exchange(inbox_, {});
   lock.unlock();
   if (is_stopped_) return internal_error(ReasonCode::transfer_stopped);
