@@ -5,7 +5,7 @@ hansa_library(hansa_job_description LIGHT
     sbatch_options.cpp sbatch_table.cpp sbatch_values.cpp script_paths.cpp submit_json.cpp submit_options.cpp
     mounts/mount_option.cpp
     repeated_options.cpp submit_shape.cpp submitter.cpp variant_options.cpp wish_options.cpp work.cpp
-    needs/callback_address.cpp needs/command_habits.cpp needs/elf_file.cpp needs/folder_needs.cpp
+    needs/callback_address.cpp needs/called_programs.cpp needs/command_habits.cpp needs/elf_file.cpp needs/folder_needs.cpp
     needs/job_needs.cpp needs/module_needs.cpp needs/need_collector.cpp needs/python_environment.cpp needs/shell_expansion.cpp
     needs/installed_programs.cpp needs/shell_needs.cpp shell_words.cpp needs/source_needs.cpp
     needs/module_file.cpp needs/module_tree.cpp needs/conda_needs.cpp needs/python_habits.cpp needs/startup_files.cpp

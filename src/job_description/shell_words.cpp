@@ -45,7 +45,7 @@ class ShellSplitter {
     } else if (is_at("<>")) {
       redirect();
     } else if (is_at(";&|()\n")) {
-      separate(take(rest_.starts_with("&&") ? 2 : 1));
+      separate(take(rest_.starts_with("&&") || rest_.starts_with("||") ? 2 : 1));
     } else {
       current_.words.push_back(word());
     }
@@ -53,6 +53,7 @@ class ShellSplitter {
 
   void separate(std::string_view mark) {
     current_.in_background = mark == "&";
+    current_.is_tested = mark.size() == 2;
     end_command();
     if (mark == "(" || mark == ")") commands_.push_back({.words = {std::string(mark)}});
     if (mark == "\n" && !document_end_.empty()) read_document();

@@ -14,6 +14,7 @@ struct ShellCommand {
   std::vector<std::string> written;  // after >
   std::string document;              // after <<
   bool in_background = false;
+  bool is_tested = false;  // by && or ||
 };
 
 std::vector<ShellCommand> shell_commands(std::string_view script);

@@ -64,10 +64,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   (void)staging::appended_names(text);
   read_as_program(text);
-  client::FileUses uses;
+  client::RunTrace trace;
   std::istringstream log{std::string(text)};
-  client::read_strace_log(log, "/nonexistent", uses);
-  for (const auto& use : uses) fuzz::promise(use.first.starts_with('/'), "a watched path is absolute");
+  client::read_strace_log(log, "/nonexistent", trace);
+  for (const auto& use : trace.uses) fuzz::promise(use.first.starts_with('/'), "a watched path is absolute");
   for (const bool is_lua : {false, true}) {
     for (const auto& path : client::read_module_text(text, "gcc/12", is_lua).searched)
       fuzz::promise(path.starts_with('/'), "a module's folders are absolute");

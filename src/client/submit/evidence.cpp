@@ -1,5 +1,6 @@
 #include "src/client/submit/evidence.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "hansa/types/utf8.hpp"
@@ -24,6 +25,10 @@ RunEvidence run_of_record(const nlohmann::json& record) {
   RunEvidence run;
   run.job_hash = text_of(record, "job_hash");
   run.further_programs = names_in_record(record, "further_programs");
+  run.unused_programs = names_in_record(record, "unused_programs");
+  run.ended_s = static_cast<std::int64_t>(std::clamp(number_of(record, "ended_s"), 0.0, 1e12));
+  run.paths_in_variables = names_in_record(record, "paths_in_variables");
+  run.missing_paths = names_in_record(record, "missing_paths");
   for (const auto& file : list_of(record, "system_files"))
     run.system_files.emplace(text_of(file, "of"), text_of(file, "path"));
   for (const auto& use : list_of(record, "uses"))
@@ -35,7 +40,12 @@ RunEvidence run_of_record(const nlohmann::json& record) {
 }
 
 nlohmann::json record_of_run(const RunEvidence& run) {
-  nlohmann::json record{{"job_hash", run.job_hash}, {"further_programs", run.further_programs}};
+  nlohmann::json record{{"job_hash", run.job_hash},
+                        {"further_programs", run.further_programs},
+                        {"unused_programs", run.unused_programs},
+                        {"ended_s", run.ended_s},
+                        {"paths_in_variables", run.paths_in_variables},
+                        {"missing_paths", run.missing_paths}};
   for (const auto& [whole, path] : run.system_files) record["system_files"].push_back({{"of", whole}, {"path", path}});
   // A name that is not UTF-8 can't be stored, and no mount can give it. Without a path it keeps the job at home.
   for (const auto& use : run.findings)
@@ -56,6 +66,8 @@ Evidence Evidence::of(const Project& project) {
   evidence.is_prepared = flag_of(record, "is_prepared");
   for (const auto& each : of_programs.items()) evidence.programs[each.key()] = run_of_record(each.value());
   for (const auto& each : of_scripts.items()) evidence.scripts[each.key()] = run_of_record(each.value());
+  const auto of_jobs = object_of(record, "jobs");
+  for (const auto& each : of_jobs.items()) evidence.jobs[each.key()] = run_of_record(each.value());
   return evidence;
 }
 
@@ -63,6 +75,7 @@ Status Evidence::record(const Project& project) const {
   nlohmann::json whole{{"project", project.file().folder}, {"is_prepared", is_prepared}};
   for (const auto& [name, run] : programs) whole["programs"][name] = record_of_run(run);
   for (const auto& [key, run] : scripts) whole["scripts"][key] = record_of_run(run);
+  for (const auto& [hash, run] : jobs) whole["jobs"][hash] = record_of_run(run);
   return write_record(project.evidence_path(), whole.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
 }
 

@@ -19,6 +19,10 @@ struct RunEvidence {
   std::vector<Finding> findings;           // one for each mount that the run needed
   std::set<std::string> further_programs;  // of the system: it ran them, but its texts do not say so
   std::set<std::pair<std::string, std::string>> system_files;  // as in system_files_variable
+  std::set<std::string> unused_programs;  // that its texts seemed to name, and that a whole run never called
+  std::int64_t ended_s = 0;               // since 1970
+  std::set<std::string> paths_in_variables;
+  std::set<std::string> missing_paths;  // outside its folder and its mounts: it looked for them in vain
 };
 
 struct Evidence {
@@ -29,6 +33,7 @@ struct Evidence {
   bool is_prepared = false;                     // its user has been through hansa prepare
   std::map<std::string, RunEvidence> programs;  // by name: the latest run of each
   std::map<std::string, RunEvidence> scripts;   // by script_key()
+  std::map<std::string, RunEvidence> jobs;  // by job_hash(): the latest few, since arguments choose what a script does
 };
 
 std::string job_hash(const Work& work);

@@ -146,6 +146,7 @@ class JobSurveyor {
     if (found.installs_packages) needs_.install_target = found.install_target;
     if (!has_image && !found.makes_environment) needs_.programs.merge(found.programs);
     if (!has_image && !found.makes_environment) needs_.possible_programs.merge(found.possible_programs);
+    if (!has_image) needs_.own_programs.merge(found.own_programs);
     needs_.optional_programs.merge(found.optional_programs);
     needs_.is_workflow_step = needs_.is_workflow_step || found.is_workflow_step;
     needs_.environments.merge(found.environments);

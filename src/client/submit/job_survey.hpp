@@ -17,6 +17,8 @@ struct JobSurvey {
   bool keeps_home = false;                      // another site gives it another home folder, unless --export names HOME
   std::set<std::string> host_programs = {};     // that a host must have
   std::set<std::string> unknown_programs = {};  // that need evidence, and have none
+  std::set<std::string> unwatched_programs = {};  // of its folder, without evidence: they only cause a warning
+  std::string new_file = {};                      // that has made a watched run's evidence void
   std::set<std::pair<std::string, std::string>> system_files = {};  // as in RunEvidence
   bool was_watched = false;                                         // with this script and these arguments
 };
@@ -26,8 +28,11 @@ Result<JobSurvey> survey_job(Context& context, const SubmitParts& parts, nlohman
 
 // A step of that (survey_evidence.cpp).
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey);
+// The outside files and folders that the job's variables name, except those of the sign-in and of Python.
+std::set<std::string> paths_in_variables(const Surroundings& around);
 // Words that follow "the job".
 std::string calls_unknown_programs(const JobSurvey& survey);
+std::string calls_programs(const std::set<std::string>& names);
 
 // Further steps. Each removes the findings that then go along.
 void settle_by_environment(Daemon& daemon, JobSurvey& survey);

@@ -7,7 +7,6 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
-#include "src/api/secret_variables.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
@@ -62,12 +61,6 @@ std::string folder_around(const Finding& finding, bool is_written) {
   return finding.kind == NeedKind::software || !companions_of(path).empty() ? above : path;
 }
 
-bool sets_secret(const std::string& text) {
-  return std::ranges::any_of(split_at_any(text, " \t\r\n;#"), [](const std::string& word) {
-    return word[name_length(word)] == '=' && gateway::is_secret_variable(word.substr(0, name_length(word)));
-  });
-}
-
 }  // namespace
 
 // Thousands of links may lead into one folder, so each folder is listed once.
@@ -101,9 +94,7 @@ bool may_stand_for_its_files(const std::string& folder, const std::string& job_f
 
 Status check_mountable(const std::string& path) {
   const auto home = from_environment("HOME");
-  const bool is_setting =
-      is_startup_file(path, home) || (path.starts_with(home + "/.") && staging::parent_of(path) == home);
-  if (staging::holds_secrets(real_path(path)) || (is_setting && sets_secret(small_text_file(path))))
+  if (staging::holds_secrets(real_path(path)) || sets_secret_variable(path))
     return refusal(tr("it holds keys, which never travel"));
   if (!staging::why_folder_stays(path, home).empty())
     return refusal(tr("that folder is too wide: name a folder within it"));

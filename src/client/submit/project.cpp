@@ -5,14 +5,18 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
+#include "hansa/types/url_password.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/bundle/chunk.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/ignore_files.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
+#include "src/client/submit/mount_groups.hpp"
 #include "src/client/submit/submit_environment.hpp"
 #include "src/client/submit/travel_option.hpp"
+#include "src/client/submit/written_passwords.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
 #include "src/images/reference.hpp"
@@ -70,6 +74,22 @@ std::vector<std::string> sites_that_share(const std::vector<Finding>& files, con
     if (is_allowed_site(form, name) && declares_all(site, files)) names.push_back(name);
   }
   return names;
+}
+
+// Folders of data are too large to read at each submission.
+bool may_be_settings(const std::string& path) {
+  constexpr std::uint64_t bytes_max = 16U << 20, files_max = 200;
+  return !holds_more_than(path, bytes_max, files_max);
+}
+
+// Advice is stored with the job, so it must show no secret's value.
+bool may_be_repeated(const std::string& export_words) {
+  constexpr std::size_t bytes_max = 200;
+  const auto sets_secret = [](const std::string& word) {
+    return word.find('=') != word.npos && gateway::is_secret_variable(word.substr(0, word.find('=')));
+  };
+  return export_words.size() <= bytes_max && is_utf8(export_words) && !has_url_password(export_words) &&
+         std::ranges::none_of(split(export_words, ','), sets_secret);
 }
 
 }  // namespace
@@ -180,7 +200,13 @@ std::string Project::own_folder(const Work& work) const {
 Status Project::record_consent(const std::vector<MountForm>& mounts) const {
   auto consent = recorded();
   for (const auto& mount : mounts) consent[shown_as_utf8(real_path(mount.source))] |= mount.writable;
-  const nlohmann::json record{{"project", shown_as_utf8(file_.folder)}, {"is_writable", consent}};
+  nlohmann::json record{{"project", shown_as_utf8(file_.folder)}, {"is_writable", consent}};
+  auto had_no_keys = settings_with_new_keys();
+  for (const auto& [path, is_written] : consent) {
+    had_no_keys.erase(path);
+    if (!is_written && may_be_settings(path) && !has_written_keys(path)) had_no_keys.insert(path);
+  }
+  record["had_no_keys"] = had_no_keys;
   return write_record(record_path(), record.dump(2));
 }
 
@@ -210,7 +236,17 @@ Consent Project::recorded() const {
   for (const auto& entry : paths.items()) {
     if (entry.value().is_boolean()) consent[entry.key()] = entry.value().get<bool>();
   }
+  for (const auto& path : settings_with_new_keys()) consent.erase(path);
   return consent;
+}
+
+std::set<std::string> Project::settings_with_new_keys() const {
+  std::set<std::string> paths;
+  const auto record = nlohmann::json::parse(small_text_file(record_path()), nullptr, false);
+  for (const auto& path : list_of(record, "had_no_keys")) {
+    if (path.is_string() && has_written_keys(path.get<std::string>())) paths.insert(path.get<std::string>());
+  }
+  return paths;
 }
 
 bool Project::travels_anyway(const std::string& path) const {
@@ -223,6 +259,8 @@ std::string options_to_watch(const SubmitForm& form) {
   std::string words = form.is_remote ? "--run --here" : "--run";
   if (!typed.array.empty()) words += " --array " + as_shell_word(typed.array);
   if (const auto gpus = typed.gpus ? typed.gpus : typed.gpus_per_node) words += " --gpus " + std::to_string(*gpus);
+  if (typed.export_words != "ALL" && may_be_repeated(typed.export_words))
+    words += " " + as_shell_word("--export=" + typed.export_words);
   return words;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "src/client/http/daemon.hpp"
 #include "src/client/submit/project_file.hpp"
@@ -38,6 +39,8 @@ class Project {
   std::string own_folder(const Work& work) const;
 
   Consent recorded() const;
+  // Settings that had no key when their user agreed, and have one now. Their consent has ended.
+  std::set<std::string> settings_with_new_keys() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
   // And the evidence.
   void forget_consent() const;

@@ -44,6 +44,7 @@ class ProjectPlanner {
     evidence_ = Evidence::of(project);
     evidence_.is_prepared = true;
     auto lacking = project.check_consent(form_);
+    refuse_new_keys(project.settings_with_new_keys(), lacking);
     const bool stays = is_asked_to_stay(form_);
     form_.travel.clear();
     for (int round = 0; round < rounds_max; ++round) {
@@ -77,6 +78,7 @@ class ProjectPlanner {
     if (folder.stays()) plan_.obstacles.insert(tr("has a folder that {}", tr(folder.obstacle())));
     plan_.host_programs = survey->host_programs;
     plan_.unknown_programs = survey->unknown_programs.empty() ? "" : calls_unknown_programs(*survey);
+    plan_.unwatched_programs = survey->unwatched_programs.empty() ? "" : calls_programs(survey->unwatched_programs);
     plan_.was_watched = survey->was_watched;
     for (const auto* findings : {&survey->needs.findings, &survey->mounted}) {
       for (const auto& finding : *findings) {
@@ -181,6 +183,15 @@ class ProjectPlanner {
     for (const auto& each : reasons) used.whole.insert(each.first);
     for (const auto& path : group_into_mounts(used))
       propose({.source = path, .path = path}, reasons.lower_bound(reasons.contains(path) ? path : path + "/")->second);
+  }
+
+  void refuse_new_keys(const std::set<std::string>& paths, std::vector<MountForm>& lacking) {
+    std::erase_if(lacking, [&](const MountForm& mount) {
+      if (!paths.contains(real_path(mount.source))) return false;
+      lasting_.insert(tr("mounts {}, which now holds keys: take them out, or agree to send them with --mount",
+                         staging::in_quotes(mount.source)));
+      return true;
+    });
   }
 
   // Those of the command line go into the project's file.

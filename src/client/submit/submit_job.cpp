@@ -8,6 +8,7 @@
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/bundle/files.hpp"
 #include "src/bundle/inputs/appended_names.hpp"
 #include "src/client/files/image.hpp"
 #include "src/client/files/merge_results.hpp"
@@ -62,6 +63,15 @@ void tell_if_site_hands_nothing_on(Daemon& daemon, const SubmitForm& form) {
         tr("warning: at this site's release ({}), a reclaimed run keeps only the folder of --checkpoint: write results "
            "that must add up into it",
            version));
+}
+
+// hansa prepare wrote them, so their user may never have seen that file.
+void tell_of_gone_mounts(const ProjectFile& file) {
+  for (const auto& mount : file.mounts) {
+    if (!mount.source.empty() && !mount.writable && !path_exists(mount.source))
+      complain(tr("if the project no longer needs {}, remove it from the mounts in {}",
+                  staging::in_quotes(mount.source), staging::in_quotes(file.path())));
+  }
 }
 
 void tell_if_no_result_is_named(const SubmitForm& form) {
@@ -243,7 +253,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   const SubmitFolder folder(form);
   auto bundle = pack_with_consent(context, *project, work, form, folder);
   if (!bundle) return bundle.error();
-  if (auto looked = mounts.look_at_files(folder); !looked) return looked.error();
+  if (auto looked = mounts.look_at_files(folder); !looked) return tell_of_gone_mounts(project->file()), looked.error();
   if (auto packed = mounts.pack(*bundle); !packed) return packed.error();
   const auto evidence = Evidence::of(*project);
   wait_for_files_of_submitit(work, evidence, form);

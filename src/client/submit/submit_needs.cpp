@@ -33,8 +33,10 @@ class NeedsOfSubmission {
     if (write_programs()) {
       need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
       advice = tr("to let Hansa watch what the job uses, and send that along, run: {}",
-                  prepare_command(parts_.work, options_to_watch(form_)));
+                  needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
+                                          : prepare_command(parts_.work, options_to_watch(form_)));
     }
+    if (advice.empty()) advice = warning_of_own_programs();
     write_system_files();
     keep_user_for_mounts();
     write_machine();
@@ -126,6 +128,15 @@ class NeedsOfSubmission {
       return false;
     job_["needs"]["lacks_evidence"] = true;
     return true;
+  }
+
+  // A program of the job's folder is no installed one, so the job may leave.
+  std::string warning_of_own_programs() const {
+    if (survey_.unwatched_programs.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};
+    const auto version = read_json(context_.daemon, "/v1/version");
+    if (!version || !waits_for_evidence(context_.daemon, *version, form_)) return {};
+    return tr("warning: the job {}; to see them, run: {}", calls_programs(survey_.unwatched_programs),
+              prepare_command(parts_.work, options_to_watch(form_)));
   }
 
   // A host gives USER its own value, and the job would then look for /scratch/$USER in vain.

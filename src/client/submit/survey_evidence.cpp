@@ -1,13 +1,18 @@
 // Adds to a job's survey what watched runs have shown, and finds the programs of which nothing is known.
+#include <sys/stat.h>
+
 #include <algorithm>
+#include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/inputs/credentials.hpp"
 #include "src/client/submit/brought_modules.hpp"
 #include "src/client/submit/job_survey.hpp"
 #include "src/job_description/needs/installed_programs.hpp"
+#include "src/job_description/shell_words.hpp"
 
 namespace hansa::client {
 namespace {
@@ -43,13 +48,45 @@ void add_watched_finding(Finding finding, JobSurvey& survey) {
   if (std::ranges::count(all, finding.text, &Finding::text) == 0) all.push_back(std::move(finding));
 }
 
+// A setting that was edited since the run may name further files.
+void read_if_edited(const std::string& path, const RunEvidence& run, JobSurvey& survey) {
+  struct stat facts {};
+  if (::stat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_mtime < run.ended_s) return;
+  for (auto& finding : find_needs({.arguments = {"cat", path}}, survey.around).findings) {
+    if (!finding.path.empty() && finding.path != path && path_exists(finding.path))
+      survey.needs.findings.push_back(std::move(finding));
+  }
+}
+
 void add_watched_run(const RunEvidence& run, JobSurvey& survey) {
-  for (const auto& finding : run.findings) add_watched_finding(finding, survey);
+  for (const auto& finding : run.findings) {
+    add_watched_finding(finding, survey);
+    if (finding.access == PathAccess::read) read_if_edited(finding.path, run, survey);
+  }
   survey.host_programs.insert(run.further_programs.begin(), run.further_programs.end());
   survey.system_files.insert(run.system_files.begin(), run.system_files.end());
   // A scene or a project file may name the job's own folder by its absolute path.
   if (!run.job_hash.empty() && survey.has_own_folder && !is_system_path(survey.around.folder))
     survey.needs.host_labels.insert(mounts_folder_label);
+}
+
+// A program would now read a setting that its watched run looked for in vain, or one that a new variable names.
+bool is_outdated(const RunEvidence& run, JobSurvey& survey) {
+  if (run.ended_s == 0) return false;
+  std::vector paths(run.missing_paths.begin(), run.missing_paths.end());
+  std::ranges::set_difference(paths_in_variables(survey.around), run.paths_in_variables, std::back_inserter(paths));
+  const auto made = std::ranges::find_if(
+      paths, [&](const std::string& path) { return path_exists(path) && !is_within_any(path, survey.around.mounted); });
+  if (made != paths.end()) survey.new_file = *made;
+  return made != paths.end();
+}
+
+// False if the program has no evidence that still holds.
+bool add_evidence_of(const std::string& program, const Evidence& evidence, JobSurvey& survey) {
+  const auto known = evidence.programs.find(program);
+  if (known == evidence.programs.end()) return false;
+  add_watched_run(known->second, survey);
+  return !is_outdated(known->second, survey);
 }
 
 // Whether a run of this very job has shown better what a path in its texts stands for.
@@ -65,6 +102,25 @@ bool is_overtaken(const Finding& named, const RunEvidence& run, const std::strin
   });
 }
 
+// Of the same script with the same arguments, or else of the same file before it was edited. Null: neither was watched.
+const RunEvidence* own_run_in(const Evidence& evidence, const Work& work) {
+  if (evidence.scripts.empty() && evidence.jobs.empty()) return nullptr;
+  if (const auto job = evidence.jobs.find(job_hash(work)); job != evidence.jobs.end()) return &job->second;
+  const auto script = evidence.scripts.find(script_key(work));
+  return script == evidence.scripts.end() ? nullptr : &script->second;
+}
+
+void add_own_run(const RunEvidence& run, const Work& work, JobSurvey& survey) {
+  add_watched_run(run, survey);
+  survey.was_watched = run.job_hash == job_hash(work);
+  if (survey.was_watched) {
+    for (const auto& name : run.unused_programs) survey.unknown_programs.erase(name);
+    std::erase_if(survey.needs.findings,
+                  [&](const Finding& named) { return is_overtaken(named, run, survey.around.home); });
+  }
+  if (is_outdated(run, survey) && survey.unknown_programs.empty()) survey.unknown_programs.insert(work.default_name);
+}
+
 }  // namespace
 
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey) {
@@ -74,29 +130,47 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
   drop_programs_of_modules(survey);
   for (const auto& [name, path] : survey.needs.programs) {
     if (must_be_at_host(path) && !survey.needs.optional_programs.contains(name)) survey.host_programs.insert(name);
-    if (const auto known = evidence.programs.find(name); known != evidence.programs.end()) {
-      add_watched_run(known->second, survey);
-    } else if (needs_evidence(path)) {
-      survey.unknown_programs.insert(name);
-    }
+    if (!add_evidence_of(name, evidence, survey) && needs_evidence(path)) survey.unknown_programs.insert(name);
+  }
+  for (const auto& name : survey.needs.own_programs) {
+    if (!add_evidence_of(name, evidence, survey)) survey.unwatched_programs.insert(name);
   }
   // The script of a workflow's step does not show its programs, so it may call any that the project's runs did.
-  const auto own_key = evidence.scripts.empty() ? "" : script_key(work);
   for (const auto& [key, run] : evidence.scripts) {
-    if (key == own_key || survey.needs.is_workflow_step) add_watched_run(run, survey);
-    if (key != own_key || run.job_hash != job_hash(work)) continue;
-    survey.was_watched = true;
-    const auto& own_run = run;
-    std::erase_if(survey.needs.findings,
-                  [&](const Finding& named) { return is_overtaken(named, own_run, survey.around.home); });
+    if (survey.needs.is_workflow_step) add_watched_run(run, survey);
   }
+  if (const auto* run = own_run_in(evidence, work)) add_own_run(*run, work, survey);
+}
+
+std::set<std::string> paths_in_variables(const Surroundings& around) {
+  std::set<std::string> paths;
+  for (const auto& [name, value] : around.variables) {
+    if (name.starts_with('_') ||
+        is_among(name.substr(0, name.find('_')),
+                 " CONDA GIT HANSA HOME INFOPATH LMOD MAIL MAMBA MANPATH MODULEPATH MODULES OLDPWD PATH PWD SHELL SLURM"
+                 " SSH TMPDIR VIRTUAL VSCODE XAUTHORITY "))
+      continue;
+    for (const auto& path : split_at_any(value, ":")) {
+      if (!path.starts_with('/') || is_on_every_machine(path) || path_is_within(plain_path(path), around.folder))
+        continue;
+      std::error_code error;
+      if (std::filesystem::is_regular_file(path, error) || std::filesystem::is_directory(path, error))
+        paths.insert(shown_as_utf8(plain_path(path)));
+    }
+  }
+  return paths;
+}
+
+std::string calls_programs(const std::set<std::string>& names) {
+  std::string list;
+  for (const auto& name : names) list.append(list.empty() ? "" : ", ").append(staging::shown_path(name));
+  return tr("calls {}, which may use files or settings that the script does not name", list);
 }
 
 std::string calls_unknown_programs(const JobSurvey& survey) {
-  std::string names;
-  for (const auto& name : survey.unknown_programs)
-    names.append(names.empty() ? "" : ", ").append(staging::shown_path(name));
-  return tr("calls {}, which may use files or settings that the script does not name", names);
+  const auto text = calls_programs(survey.unknown_programs);
+  if (survey.new_file.empty()) return text;
+  return tr("{} ({} is new since the watched run)", text, staging::in_quotes(survey.new_file));
 }
 
 }  // namespace hansa::client

@@ -5,9 +5,12 @@
 
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/url_password.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/bundle/inputs/credentials.hpp"
+#include "src/bundle/paths.hpp"
 #include "src/job_description/needs/job_needs.hpp"
 #include "src/job_description/shell_words.hpp"
+#include "src/os/find_program.hpp"
 
 namespace hansa::client {
 namespace {
@@ -40,6 +43,19 @@ bool holds_password(const std::string& file) {
   return text.find('\0') == std::string::npos && !text.starts_with("#!") &&
          std::ranges::any_of(split_at_any(text, "\r\n"),
                              [&](const std::string& line) { return sets_password(line, is_hidden); });
+}
+
+bool sets_secret_variable(const std::string& file) {
+  const auto home = from_environment("HOME");
+  if (!is_startup_file(file, home) && !(file.starts_with(home + "/.") && staging::parent_of(file) == home))
+    return false;
+  return std::ranges::any_of(split_at_any(small_text_file(file), " \t\r\n;#"), [](const std::string& word) {
+    return word[name_length(word)] == '=' && gateway::is_secret_variable(word.substr(0, name_length(word)));
+  });
+}
+
+bool has_written_keys(const std::string& path) {
+  return holds_password(path) || sets_secret_variable(path) || has_file_with_password(path);
 }
 
 bool has_file_with_password(const std::string& folder) {

@@ -11,4 +11,10 @@ bool holds_password(const std::string& file);
 // Of the first thousand files that a mount of the folder would send.
 bool has_file_with_password(const std::string& folder);
 
+// Whether this is a start-up file or a setting in the home folder, with a line such as API_KEY=….
+bool sets_secret_variable(const std::string& file);
+
+// Any of these, of a file or a folder.
+bool has_written_keys(const std::string& path);
+
 }  // namespace hansa::client

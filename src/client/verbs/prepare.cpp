@@ -146,11 +146,15 @@ Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool ag
 
 void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
   const auto watch = prepare_command(work, options_to_watch(form));
+  if (!plan.unwatched_programs.empty())
+    print(tr("warning: the job {}; to see them, run: {}", plan.unwatched_programs, watch) + "\n");
   if (!plan.unknown_programs.empty()) {
     const auto version = read_json(daemon, "/v1/version");
     const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);
     print(stays ? tr("the job still stays at home: it {}\n", plan.unknown_programs)
                 : tr("warning: the job {}\n", plan.unknown_programs));
+    if (plan.was_watched)
+      print(tr("the last watched run of this job has not shown that: watch it with other inputs, or another task\n"));
     print(tr("to let Hansa watch what the job uses, and send that along, run: {}", watch) + "\n");
     print(tr("if you know that it needs nothing more, say so: {}\n", prepare_command(work, "--vouch")));
   } else if (plan.obstacles.empty() && plan.was_watched) {

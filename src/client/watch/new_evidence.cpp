@@ -1,5 +1,7 @@
 #include "src/client/watch/new_evidence.hpp"
 
+#include <algorithm>
+
 #include "src/bundle/files.hpp"
 #include "src/client/submit/brought_modules.hpp"
 #include "src/client/text/json_read.hpp"
@@ -36,6 +38,14 @@ void tell_what_is_unknown(const WatchedRun& run, const RunFindings& found) {
   for (const auto& folder : found.partial_folders)
     print(tr("{} holds much more than the run used, so only those files are proposed; --mount sends all of it\n",
              staging::in_quotes(folder)));
+  for (const auto& folder : found.unsent_listings)
+    print(tr("warning: the run listed {}, which is not sent: a host shows only the job's folder and mounts there\n",
+             staging::in_quotes(folder)));
+  if (const auto& [from, to] = found.crossing_rename; !from.empty())
+    print(
+        tr("warning: the run renamed {} to {}. Between two mounts that fails, unless the program copies instead: "
+           "write the file where it belongs, or name a folder that holds both with --mount FOLDER:rw\n",
+           staging::in_quotes(from), staging::in_quotes(to)));
   for (const auto& path : found.refused_writes)
     print(
         tr("warning: the run changed {}, which holds settings, programs or a cache. A host could plant code there, so "
@@ -65,15 +75,22 @@ Status learn_from_run(const JobToPrepare& job, const SubmitForm& as_given, const
   found.evidence.job_hash = job_hash(job.work);
   auto evidence = Evidence::of(job.project);
   evidence.scripts[script_key(job.work)] = found.evidence;
+  constexpr std::size_t jobs_max = 32;
+  if (evidence.jobs.size() >= jobs_max)
+    evidence.jobs.erase(
+        std::ranges::min_element(evidence.jobs, {}, [](const auto& each) { return each.second.ended_s; }));
+  evidence.jobs[found.evidence.job_hash] = found.evidence;
   for (const auto& name : found.programs) evidence.programs[name] = found.evidence;
   return evidence.record(job.project);
 }
 
 Status vouch_for_programs(const JobToPrepare& job) {
-  const auto survey = survey_texts(job);
+  auto survey = survey_texts(job);
   if (!survey) return survey.error();
+  survey->unknown_programs.merge(survey->unwatched_programs);
   auto evidence = Evidence::of(job.project);
   evidence.scripts.erase(script_key(job.work));
+  evidence.jobs.erase(job_hash(job.work));
   for (const auto& name : survey->unknown_programs) {
     evidence.programs[name] = {};
     print(tr("you have vouched for {} in this project\n", staging::shown_path(name)));

@@ -1,6 +1,7 @@
 #include "src/client/watch/run_findings.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
@@ -48,6 +49,11 @@ class RunJudge {
     for (const auto& [path, use] : uses_) sort(path, use);
     propose_results();
     propose_inputs();
+    keep_missing_paths();
+    keep_unused_programs();
+    find_rename_between_mounts();
+    found_.evidence.ended_s = std::time(nullptr);
+    found_.evidence.paths_in_variables = paths_in_variables(survey_.around);
     found_.evidence.system_files = name_system_files(of_system_);
     return std::move(found_);
   }
@@ -100,6 +106,8 @@ class RunJudge {
       if (is_file && use.is_read) of_system_.insert(path);
       return;
     }
+    if (use.is_listed && path != folder_ && (path == home_ || path_is_within(folder_, path)))
+      found_.unsent_listings.insert(path);
     if (comes_anyway(path) || path_is_within(folder_, path) || survey_.around.sends_any_of(path)) return;
     const bool is_outside = !path_is_within(path, folder_);
     if (use.is_written && is_outside) written_.insert(path);
@@ -184,6 +192,40 @@ class RunJudge {
       } else {
         add({.path = folder, .is_too_large = true});
       }
+    }
+  }
+
+  // Caches and temporary files come and go, and change no result.
+  void keep_missing_paths() {
+    constexpr std::size_t paths_max = 2'000;
+    std::set<std::string> covered{folder_, home_ + "/.cache"};
+    for (const auto& finding : found_.evidence.findings) covered.insert(finding.path);
+    for (const auto& named : run_.missing) {
+      const auto path = plain_path(named);
+      if (is_of_system(path) || is_within_any(path, covered) || comes_anyway(path) || uses_.contains(path)) continue;
+      if (is_among(staging::parent_of(path), " /tmp /var/tmp ") || !may_stand_for_its_files(path, folder_)) continue;
+      if (!path_exists(path) && found_.evidence.missing_paths.size() < paths_max)
+        found_.evidence.missing_paths.insert(path);
+    }
+  }
+
+  // Another task, or the rest of a run, may call any of them.
+  void keep_unused_programs() {
+    if (run_.tasks > 1 || run_.was_cut_short) return;
+    for (const auto& [name, path] : survey_.needs.possible_programs) {
+      if (!found_.programs.contains(name)) found_.evidence.unused_programs.insert(name);
+    }
+  }
+
+  // rename() can't cross a mount.
+  void find_rename_between_mounts() {
+    const auto mount_of = [&](const std::string& named) {
+      const auto path = path_to_mount(named);
+      const auto mount = std::ranges::find_if(results_, [&](const auto& each) { return path_is_within(path, each); });
+      return mount != results_.end() ? *mount : path_is_within(path, folder_) ? folder_ : "";
+    };
+    for (const auto& [from, to] : run_.renames) {
+      if (mount_of(from) != mount_of(to)) found_.crossing_rename = {plain_path(from), plain_path(to)};
     }
   }
 

@@ -11,6 +11,8 @@ struct RunFindings {
   std::set<std::string> programs;         // that ran, and need evidence
   std::set<std::string> refused_writes;   // proposed mounts that the run changed, and that stay read-only
   std::set<std::string> partial_folders;  // of which only the files that were used are proposed
+  std::set<std::string> unsent_listings;  // folders that the run listed, and that are too wide for a mount
+  std::pair<std::string, std::string> crossing_rename;  // from one mount to another; empty: the run had none
 };
 
 // `survey` is what the job's texts say, without evidence.

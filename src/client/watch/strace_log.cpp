@@ -20,7 +20,7 @@ struct TracedCall {
   std::vector<std::string> paths;  // each behind the folder of the descriptor before it, if there is one
   std::string descriptor;          // the path of the last one that no name followed
   std::string flags;               // all other text between the brackets
-  std::string result;              // digits
+  std::string result;              // digits; empty: its path does not exist
 
   bool has(const char* flag) const { return flags.find(flag) != std::string::npos; }
 };
@@ -48,7 +48,7 @@ std::string take_text_until(char end, std::string_view& rest) {
   return text;
 }
 
-// Nothing unless it succeeded.
+// Nothing if it failed for another cause than a missing path.
 std::optional<TracedCall> parse_traced_call(std::string_view rest) {
   TracedCall call;
   call.name = take_text_until('(', rest);
@@ -67,13 +67,14 @@ std::optional<TracedCall> parse_traced_call(std::string_view rest) {
     }
   }
   if (rest.empty()) return std::nullopt;
+  if (rest.starts_with(" = -1 ENOENT")) return call;
   call.result = rest.substr(3, rest.find_first_not_of("0123456789", 3) - 3);
   return call.result.empty() ? std::nullopt : std::optional(std::move(call));
 }
 
 class StraceReader {
  public:
-  StraceReader(std::string folder, FileUses& uses) : first_folder_(std::move(folder)), uses_(uses) {}
+  StraceReader(std::string folder, RunTrace& trace) : first_folder_(std::move(folder)), trace_(trace) {}
 
   // A call that another process interrupts is written in two lines.
   void read(const std::string& line) {
@@ -107,7 +108,7 @@ class StraceReader {
     std::shared_ptr<std::string> folder;  // threads share it; null until the parent's fork() has returned
     std::deque<std::string> waiting;      // its calls until then
     std::string unfinished;
-    bool is_hansa = false;
+    std::string program;  // its name
   };
 
   void follow(const std::string& first) {
@@ -124,10 +125,10 @@ class StraceReader {
   }
 
   void follow(const TracedCall& call, Process& process) {
-    if (is_among(call.name, " clone clone3 fork vfork ")) {
+    if (!call.result.empty() && is_among(call.name, " clone clone3 fork vfork ")) {
       auto& child = processes_[call.result];
       child.folder = call.has("CLONE_FS") ? process.folder : std::make_shared<std::string>(*process.folder);
-      child.is_hansa = process.is_hansa;
+      child.program = process.program;
       ready_.push_back(call.result);
     }
     if (call.name == "fchdir" && !call.descriptor.empty()) *process.folder = call.descriptor;
@@ -136,9 +137,15 @@ class StraceReader {
       return (name.starts_with('/') ? name : *process.folder + "/" + name).substr(0, PATH_MAX);
     };
     const auto path = absolute(call.paths.front());
+    if (call.result.empty()) {
+      if (!is_hansas_own(process.program)) trace_.missing.insert(path);
+      return;
+    }
     if (call.name == "chdir") *process.folder = real_path(path);
-    if (call.name.starts_with("execve")) process.is_hansa = is_hansas_own(path.substr(path.rfind('/') + 1));
-    if (!process.is_hansa) note(call, path, absolute(call.paths.back()));
+    if (call.name.starts_with("execve")) process.program = path.substr(path.rfind('/') + 1);
+    if (call.name.starts_with("rename") && process.program != "mv")
+      trace_.renames.emplace(path, absolute(call.paths.back()));
+    if (!is_hansas_own(process.program)) note(call, path, absolute(call.paths.back()));
   }
 
   void note(const TracedCall& call, const std::string& path, const std::string& last_path) {
@@ -160,15 +167,16 @@ class StraceReader {
   }
 
   const std::string first_folder_;
-  FileUses& uses_;
+  RunTrace& trace_;
+  FileUses& uses_ = trace_.uses;
   std::map<std::string, Process> processes_;
   std::deque<std::string> ready_;  // processes whose folder has become known
 };
 
 }  // namespace
 
-void read_strace_log(std::istream& log, const std::string& folder, FileUses& uses) {
-  StraceReader reader(folder, uses);
+void read_strace_log(std::istream& log, const std::string& folder, RunTrace& trace) {
+  StraceReader reader(folder, trace);
   for (std::string line; std::getline(log, line);) reader.read(line);
   reader.finish();
 }

@@ -224,7 +224,7 @@ class RunWatcher {
     for (const auto& entry : std::filesystem::directory_iterator(own_, error)) {
       if (entry.path().stem() != "log") continue;
       std::ifstream log(entry.path());
-      read_strace_log(log, folder_, run_.uses);
+      read_strace_log(log, folder_, run_);
     }
     if (run_.uses.empty()) return refusal(tr("the run could not be watched: {}", tr("its script did not start")));
     // SQLite and others open a file for writing even if they only read it.

@@ -16,8 +16,7 @@ struct WatchOptions {
   std::optional<std::uint64_t> seconds;  // else until the job ends or reaches its time limit
 };
 
-struct WatchedRun {
-  FileUses uses;
+struct WatchedRun : RunTrace {
   std::set<std::string> given_paths;  // that every host gives to a job: its temporary folder and its data sets
   std::size_t tasks = 1;              // of its array, of which the first has run
   int exit_code = 0;

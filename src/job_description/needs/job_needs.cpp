@@ -146,6 +146,9 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
     for (const auto& word : arguments) read_words(expand_word(word, scope, found), scope, PathUse::read, found);
     found.note_address(scope.variable("@"), scope);
   }
+  if (found.computes_commands) {
+    for (const auto& file : found.files_of_commands) note_programs_in_file(file, scope, found);
+  }
   for (const auto* name : server_variables) found.note_address("server " + scope.variable(name), scope);
   for (auto& finding : found.needs.findings) {
     finding.is_file &= !found.made_folders.contains(finding.path);

@@ -78,6 +78,7 @@ struct JobNeeds {
   std::map<std::string, std::string> programs;           // installed ones that it calls: their paths, by name
   std::set<std::string> optional_programs;               // that it looks for first, as with `command -v`
   std::map<std::string, std::string> possible_programs;  // whose names stand where a command may be put together
+  std::set<std::string> own_programs;                    // compiled ones of its folder that it calls, by name
   bool is_workflow_step = false;
 };
 

@@ -155,12 +155,10 @@ void NeedCollector::note_mounts(const std::string& list, const TextScope& scope)
   }
 }
 
-void NeedCollector::note_possible_program(const std::string& word, const TextScope& scope) {
-  const auto folders = scope.variable("PATH");
-  if (scope.is_startup || word.find('/') != std::string::npos || !spend(folders.size())) return;
-  const auto path = scope.search(split_at_any(folders, ":"), word);
-  if (!path.empty() && ::access(scope.path_of(path).c_str(), X_OK) == 0 && !around_.sends_any_of(scope.path_of(path)))
-    needs.possible_programs.emplace(word, scope.path_of(path));
+void NeedCollector::note_file_of_commands(const std::string& word, const TextScope& scope) {
+  constexpr std::size_t words_max = 10'000;
+  if (word.size() <= named_path_bytes_max && files_of_commands.size() < words_max)
+    files_of_commands.insert(scope.path_of(word));
 }
 
 void NeedCollector::note_address(std::string_view line, const TextScope& scope) {

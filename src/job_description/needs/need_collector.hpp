@@ -59,8 +59,8 @@ class NeedCollector {
   std::vector<std::string> files_matching(const std::string& word, const TextScope& scope);
 
   void note_mounts(const std::string& list, const TextScope& scope);  // "SOURCE:TARGET,…"
-  // The first word of a list, or of the arguments of a function.
-  void note_possible_program(const std::string& word, const TextScope& scope);
+  // Such files are read last, and only if the job computes a command.
+  void note_file_of_commands(const std::string& word, const TextScope& scope);
   void note_repository(const TextScope& scope);
   void note_address(std::string_view line, const TextScope& scope);
   // False for a file that is not compiled.
@@ -86,8 +86,10 @@ class NeedCollector {
   std::set<std::string> variables_used;
   std::map<std::string, std::set<std::string>> values_assigned;  // to each variable, in any branch or turn of a loop
   std::set<std::string> replaced_paths;
-  std::set<std::string> made_folders;  // by the job, for its results
-  bool starts_servers = false;         // it may: it runs something in the background
+  std::set<std::string> made_folders;       // by the job, for its results
+  bool starts_servers = false;              // it may: it runs something in the background
+  bool computes_commands = false;           // it runs one that is known only when it runs
+  std::set<std::string> files_of_commands;  // from which it may take these
 
  private:
   std::string note_inside(const std::string& path, const TextScope& scope, PathUse use);
@@ -116,6 +118,14 @@ bool read_startup_file(const std::string& word, TextScope& scope, NeedCollector&
 void read_login_files(TextScope& scope, NeedCollector& found);
 // What a program needs beside its own file, wherever that lies.
 void note_program(const std::string& marked, const TextScope& scope, NeedCollector& found);
+// `word` is a program's path, and `sent_file` its file if that is sent.
+void note_call(const std::string& word, const std::string& sent_file, const TextScope& scope, NeedCollector& found);
+// The first word of a list, or of the arguments of a function.
+void note_possible_program(const std::string& word, const TextScope& scope, NeedCollector& found);
+// Of a text or a file that may hold commands, one on each line or in quotes.
+void note_programs_in_text(const std::string& text, const TextScope& scope, NeedCollector& found);
+void note_programs_in_file(const std::string& file, const TextScope& scope, NeedCollector& found);
+bool is_runnable(const std::string& marked);
 // `user` is a module of Python, a command, or a variable that the job sets.
 void note_caches_of(const std::string& user, const TextScope& scope, NeedCollector& found);
 // `typed` are the command's words before they were expanded.
@@ -134,6 +144,10 @@ void read_words(const std::string& text, const TextScope& scope, PathUse use, Ne
 // Replaces ~, variables and commands in $( ).
 std::string expand_word(std::string_view word, const TextScope& scope, NeedCollector& found);
 
+// Their arguments are another command.
+inline constexpr std::string_view launchers =
+    " srun mpirun mpiexec env exec command time timeout nohup nice stdbuf taskset numactl xargs parallel setsid"
+    " chrt flock ionice ";
 inline constexpr std::size_t program_text_bytes_max = 512u << 10;
 inline constexpr int text_depth_max = 24;
 

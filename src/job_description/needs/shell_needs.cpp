@@ -4,6 +4,7 @@
 #include <span>
 
 #include "hansa/types/modules.hpp"
+#include "src/api/usual_programs.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/installed_programs.hpp"
 #include "src/job_description/needs/need_collector.hpp"
@@ -12,14 +13,12 @@
 namespace hansa::client {
 namespace {
 
+using namespace std::string_literals;
 using CommandWords = std::span<const std::string>;
 
 constexpr std::string_view shell_keywords = " if then else elif do while until ! { export local declare readonly ";
 constexpr std::string_view shell_builtins =
     " : [ [[ } case done echo esac exit false fi kill printf pwd read set test time trap true wait module ml ";
-constexpr std::string_view launchers =
-    " srun mpirun mpiexec env exec command time timeout nohup nice stdbuf taskset numactl xargs parallel setsid"
-    " chrt flock ionice ";
 constexpr std::string_view shell_names = " sh bash dash zsh ksh csh tcsh ";
 
 std::string last_name_of(const std::string& path) {
@@ -77,6 +76,13 @@ bool looks_for_program(CommandWords words) {
   return words.size() > 1 && (is_among(words[0], " which type hash ") || (words[0] == "command" && words[1] == "-v"));
 }
 
+// A step runs one of the rules, and its script does not show which programs that calls.
+void note_rules_of_snakemake(CommandWords words, const TextScope& scope, NeedCollector& found) {
+  if (last_name_of(words[0]) != "snakemake" && value_after(" -m ", words) != "snakemake") return;
+  for (const auto& file : {value_after(" --snakefile -s ", words), "Snakefile"s, "workflow/Snakefile"s})
+    note_programs_in_file(scope.path_of(file), scope, found);
+}
+
 class CommandReader {
  public:
   CommandReader(TextScope& scope, NeedCollector& found) : scope_(scope), found_(found) {}
@@ -85,7 +91,11 @@ class CommandReader {
   std::string read(const ShellCommand& command) {
     found_.starts_servers = found_.starts_servers || command.in_background;
     for (const auto& word : command.written) found_.note_path(expanded(word), scope_, PathUse::written);
-    for (const auto& word : command.read) read_words(expanded(word), scope_, PathUse::read, found_);
+    for (const auto& word : command.read) {
+      const auto file = expanded(word);
+      read_words(file, scope_, PathUse::read, found_);
+      found_.note_file_of_commands(file, scope_);
+    }
     std::vector<std::string> words;
     for (const auto& word : command.words) {
       if (words.empty() && is_among(word, shell_keywords)) continue;
@@ -99,7 +109,9 @@ class CommandReader {
     }
     if (words.empty() || change_folder(words)) return unknown_text;
     if (looks_for_program(words)) {
-      found_.needs.optional_programs.insert(words.begin() + 1, words.end());
+      // Many scripts call `which` only to put the program's path into their log.
+      if (words[0] != "which" || command.is_tested || command.words[0] != "which")
+        found_.needs.optional_programs.insert(words.begin() + 1, words.end());
       if (auto path = in_search_path(words.back()); must_be_at_host(path)) return path;
     }
     if (!command.document.empty()) read_document(command.document, words);
@@ -126,6 +138,7 @@ class CommandReader {
       locate(command[0]);
       command = launched(command.subspan(1));
     }
+    note_computed_commands(words, command);
     const auto code = command.empty() ? "" : start(command);
     if (rewrites_files(command)) note_rewritten(command);
     if (!command.empty() && is_among(command[0], " awk sed grep egrep tr ")) return read_patterns(words.subspan(1));
@@ -150,7 +163,7 @@ class CommandReader {
     scope_.access = PathAccess::read;
     scope_.only_assigns = false;
     if (const auto list = split_at_any(value, "( \t\n\"')"); value.starts_with('(') && !list.empty())
-      found_.note_possible_program(list[0], scope_);
+      note_possible_program(list[0], scope_, found_);
     found_.note_address(name + "=" + value, scope_);
     if (const auto old = value.find(unknown_text); name == "PATH" && old != value.npos)
       value.replace(old, 1, scope_.variable(name));
@@ -222,12 +235,6 @@ class CommandReader {
     return {std::ranges::find_if(words, is_program), words.end()};
   }
 
-  static bool is_runnable(const std::string& marked) {
-    const auto path = without_marks(marked);
-    std::error_code error;
-    return ::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, error);
-  }
-
   std::string in_search_path(const std::string& name) const {
     const auto folders = scope_.variable("PATH");
     return found_.spend(folders.size()) ? scope_.search(split_at_any(folders, ":"), name) : "";
@@ -235,36 +242,32 @@ class CommandReader {
 
   // The program's file, if it is one of the folder.
   std::string locate(const std::string& word) {
-    if (word.find('/') != word.npos) return note_program(word, scope_, found_), note_call(word, note_script(word));
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
-    read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
-    const auto path = in_search_path(word);
+    const bool is_path = word.find('/') != word.npos;
+    if (!is_path) read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
+    const auto path = is_path ? word : in_search_path(word);
     if (!is_among(word, " apptainer singularity ")) note_program(path, scope_, found_);
-    return note_call(path, found_.note_software(path, word, scope_));
+    auto file = is_path ? note_script(word) : found_.note_software(path, word, scope_);
+    note_call(path, file, scope_, found_);
+    return file;
   }
 
-  // A script that is sent is read instead, and a program of the job's folder is not an installed one.
-  std::string note_call(const std::string& word, std::string sent_file) {
-    const auto path = scope_.path_of(word);
-    if (word.empty() || scope_.is_startup || found_.around().sends_any_of(path) || !is_runnable(path)) return sent_file;
-    if (!small_text_file(sent_file).starts_with("#!") && !note_calls_of_wrapper(path))
-      found_.needs.programs.emplace(last_name_of(path), path);
-    return sent_file;
-  }
-
-  // A few lines of shell outside the system stand for the programs that they call. False for any other file.
-  bool note_calls_of_wrapper(const std::string& path) {
-    constexpr std::size_t wrapper_bytes_max = 1'024;
-    const auto text = is_on_every_machine(path) || found_.is_of_wrapper ? "" : small_text_file(path);
-    if (!text.starts_with("#!") || text.size() > wrapper_bytes_max ||
-        !text.substr(0, text.find('\n')).ends_with("sh") || !found_.spend(text.size()))
-      return false;
-    NeedCollector inner(found_.around());
-    inner.is_of_wrapper = true;
-    auto child = scope_.for_file(path);
-    read_shell(text, child, inner);
-    found_.needs.programs.merge(inner.needs.programs);
-    return true;
+  // `command` is what remains of `words` behind their launchers.
+  void note_computed_commands(CommandWords words, CommandWords command) {
+    if (scope_.is_startup) return;
+    const auto name = last_name_of(command.empty() ? words[0] : command[0]);
+    const auto is_option = [](const std::string& word) { return word.starts_with('-'); };
+    const bool runs_its_input = command.empty()
+                                    ? is_among(name, " parallel xargs ")
+                                    : is_among(name, shell_names) && std::ranges::all_of(command.subspan(1), is_option);
+    if (runs_its_input || command.empty() || command[0].starts_with(unknown_text)) found_.computes_commands = true;
+    if (runs_its_input) note_programs_in_text(std::exchange(printed_, {}), scope_, found_);
+    if (!command.empty() && !gateway::is_base_utility(name)) return;
+    for (const auto& word : words.subspan(1)) {
+      if (command.empty() || word.find("system(") != word.npos) note_programs_in_text(word, scope_, found_);
+      found_.note_file_of_commands(word, scope_);
+    }
+    if (is_among(name, " echo printf awk sed ")) printed_.append(as_one_line(command.subspan(1))).push_back('\n');
   }
 
   // Returns the argument that was read as code.
@@ -272,6 +275,7 @@ class CommandReader {
     const auto name = last_name_of(words[0]);
     const auto arguments = words.subspan(1);
     note_habits(words[0], as_one_line(arguments), scope_, found_);
+    note_rules_of_snakemake(words, scope_, found_);
     read_environment_command({words.begin(), words.end()}, scope_, found_);
     if (is_among(name, " source . ") && !arguments.empty()) return include(arguments[0]), "";
     if (const auto file = locate(words[0]); !file.empty() && !found_.note_compiled(file, scope_))
@@ -290,7 +294,7 @@ class CommandReader {
     const bool may_be_function = name == words[0] && !is_among(name, shell_builtins) &&
                                  !is_among(name, " for function unset conda mamba micromamba ");
     if (may_be_function && !arguments.empty() && !is_hansas_own(name) && in_search_path(name).empty())
-      found_.note_possible_program(arguments[0], scope_);
+      note_possible_program(arguments[0], scope_, found_);
     if (name == "eval") read_code(as_one_line(arguments));
     return is_among(name, shell_names) ? start_shell(arguments) : "";
   }
@@ -375,6 +379,7 @@ class CommandReader {
   TextScope& scope_;
   NeedCollector& found_;
   std::vector<std::string> folders_;  // to return to
+  std::string printed_;               // texts that the script may later give to a shell
 };
 
 }  // namespace
@@ -397,7 +402,9 @@ void read_command(const std::vector<std::string>& words, TextScope& scope, NeedC
 void read_program_text(const std::string& text, TextScope& scope, NeedCollector& found) {
   const auto first_line = text.starts_with("#!") ? text.substr(2, text.find('\n') - 2) : "";
   const auto words = split_at_any(first_line, " \t\r");
+  const bool computed_before = found.computes_commands;
   read_command(words, scope, found);
+  found.computes_commands = computed_before;  // this shell runs the text, not its input
   const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
   if (words.empty() || std::ranges::any_of(words, is_shell)) {
     if (!words.empty() && is_among(words.back(), " -l --login -le -el ") && !environment_chosen_by(text).empty() &&

@@ -95,6 +95,22 @@ PathAccess access_in(const SourceLine& line) {
              : PathAccess::read;
 }
 
+// Where the arguments begin of a call that starts a program; npos if the line has none.
+std::size_t start_of_command(const std::string& code) {
+  for (const auto* call : {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}) {
+    if (const auto at = code.find(call); at != code.npos) return std::min(code.find('(', at), code.size() - 1) + 1;
+  }
+  return code.find("shell=True") == code.npos ? code.npos : code.find('(') + 1;
+}
+
+// Whether the program comes from a variable or a file.
+bool computes_command(const SourceLine& line) {
+  const auto first = line.code.find_first_not_of(" [(", start_of_command(line.code));
+  if (first == line.code.npos || line.code[first] == ')') return false;
+  const bool is_text = line.code[first] == '"' || line.code.compare(first + 1, 1, "\"") == 0;
+  return !is_text || line.texts.empty() || line.texts.front().text.starts_with('{');
+}
+
 class SourceReader {
  public:
   SourceReader(std::string_view text, const TextScope& scope, NeedCollector& found)
@@ -116,13 +132,12 @@ class SourceReader {
       texts.push_back(meaning_of(quoted, line.code));
       whole.append(" ").append(texts.back());
     }
+    keep_possible_commands(line, whole);
     if (texts.empty()) return;
     found_.note_address(whole, scope_);
-    if (has_any_of(line.code,
-                   {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}))
-      return note_folder(base), read_commands(texts);
+    if (start_of_command(line.code) != line.code.npos) return note_folder(base), read_commands(texts);
     if (starts_programs_ && has_any_of(line.code, {"= [\"\"", "=[\"\""}))
-      found_.note_possible_program(texts.front(), scope_);
+      note_possible_program(texts.front(), scope_, found_);
     if (texts.size() == 2 && line.code.find("environ[\"\"] = ") != line.code.npos)
       scope_.variables[line.texts[0].text] = texts[1];
     if (!base.empty()) texts.front().insert(0, base + "/");
@@ -130,7 +145,32 @@ class SourceReader {
     read_paths(texts, line);
   }
 
+  // A file that computes a command may make it of any of its texts, or read it from a file that it names.
+  void finish() {
+    if (computing_lines_.empty()) return;
+    found_.computes_commands = true;
+    const auto names = split_at_any(computing_lines_, " ()[]{},+%\"");
+    const std::set<std::string> used(names.begin(), names.end());
+    for (const auto& [name, text] : assigned_) {
+      if (used.contains(name)) note_possible_program(text, scope_, found_);
+    }
+    for (const auto& text : texts_) {
+      note_programs_in_text(text, scope_, found_);
+      found_.note_file_of_commands(text, scope_);
+    }
+  }
+
  private:
+  void keep_possible_commands(const SourceLine& line, const std::string& with_texts) {
+    if (computes_command(line)) computing_lines_.append(with_texts).push_back(' ');
+    if (const auto words = split_at_any(line.code, " \t\r=<-");
+        words.size() == 2 && words[1] == "\"\"" && line.texts.size() == 1)
+      assigned_.emplace(words[0], line.texts.front().text);
+    for (const auto& quoted : line.texts) {
+      if (quoted.may_be_path) texts_.insert(quoted.text);
+    }
+  }
+
   // The value of a variable for its name, and the home folder for its signs.
   std::string meaning_of(const QuotedText& quoted, const std::string& code) {
     const auto& text = quoted.text;
@@ -217,6 +257,9 @@ class SourceReader {
   NeedCollector& found_;
   bool knows_own_place_;
   bool starts_programs_;
+  std::string computing_lines_;
+  std::set<std::string> texts_;
+  std::set<std::pair<std::string, std::string>> assigned_;  // a variable and its text
 };
 
 // Where Python looks before it looks into its own installation.
@@ -238,6 +281,7 @@ void read_source(std::string_view text, const TextScope& scope, NeedCollector& f
   if (scope.depth > text_depth_max) return;
   SourceReader reader(text, scope, found);
   while (!text.empty() && found.spend(1)) reader.read(take_source_line(text));
+  reader.finish();
 }
 
 void read_python_module(const std::string& name, const TextScope& scope, NeedCollector& found) {

@@ -53,6 +53,11 @@ class WatchedRuns(Leaving):
         self.me.shell("rm hansa.toml")
         self.assertIn("was seen to read", self.why_it_stays())
 
+    def test_the_advice_repeats_exported_variables_but_no_secret(self):
+        self.scene()
+        self.assertIn("--run --export=ALL,SHOT=7 job.sh", self.why_it_stays("--export=ALL,SHOT=7 job.sh"))
+        self.assertNotIn("hf_7", self.why_it_stays("--export=ALL,HF_TOKEN=hf_7 job.sh"))
+
     def test_a_watched_run_is_no_consent_and_agreeing_needs_no_second_run(self):
         self.put("~/textures/sky", "green")
         self.scene("../textures/sky", ">>runs")
@@ -110,6 +115,97 @@ class WatchedRuns(Leaving):
             self.script(line)
             self.assertIn("hansa prepare --run --array 1-3 job.sh", self.why_it_stays("-a 1-3 job.sh"), line)
 
+    def test_a_program_counts_also_if_its_command_is_read_from_a_file_or_put_together(self):
+        self.put("commands", "A=1 perl a.pl\nperl b.pl")
+        self.put("lines.py", 'import os\nos.system(open("commands").readlines()[1])')
+        self.put("helper.py", 'import subprocess\ndef sh(line):\n    subprocess.run(line, shell=True)\nsh("perl a.pl")')
+        self.put("named.py", 'from subprocess import call\nprogram = "perl"\ncall(f"{program} a.pl", shell=True)')
+        self.put("~/wrap", '#!/bin/sh\nexec "$RENDERER" "$@"')
+        for line in ('eval "$(sed -n 1p commands)"', "head -1 commands | bash", "while read c; do $c; done < commands",
+                     "c=$(awk NR==1 commands); srun $c", "python3 lines.py", "python3 helper.py", "python3 named.py",
+                     """ls | awk '{print "perl " $1}' | sh""", """awk 'BEGIN{system("perl a.pl")}'""", "flock lock -c 'perl a.pl'"):
+            self.script(line)
+            self.assertIn("calls perl", self.why_it_stays(), line)
+        self.assertIn("calls wrap", self.why_it_stays("--wrap ../wrap"))
+        self.assertEqual(self.result("--wrap 'wc -l < commands; echo $HANSA_SITE'"), "2\naway")
+
+    def test_a_whole_run_shows_that_a_guessed_program_is_not_called(self):
+        self.put("commands", "echo $HANSA_SITE\nperl b.pl")
+        self.script("head -1 commands | bash")
+        self.assertIn("calls perl", self.watch("--array 1-2 job.sh"))
+        self.watch()
+        self.assertEqual(self.result(), "away")
+
+    def test_a_rename_from_one_mount_to_another_is_warned_of(self):
+        self.me.shell("mkdir ~/stage ~/frames")
+        self.script("echo 1 > ../stage/a; mv ../stage/a ../frames/a")
+        self.assertNotIn("renamed", self.watch())
+        self.script("""echo 1 > ../stage/a; perl -e 'rename "../stage/a", "../frames/a"'""")
+        self.assertIn("warning: the run renamed", self.watch())
+
+    def test_a_setting_that_is_made_after_the_watch_asks_for_another(self):
+        self.scene("HOME/.renderrc")
+        self.watch()
+        self.assertEqual(self.result(), "magenta\naway")
+        self.put("~/.renderrc", "sharp")
+        self.assertIn(".renderrc' is new since the watched run", self.why_it_stays())
+        self.watch()
+        self.assertEqual(self.result(), "sharp\naway")
+        self.assertIn("hansa.toml", self.me.run("rm ~/.renderrc; sbatch job.sh").stderr)
+
+    def test_a_new_variable_or_an_edited_setting_that_names_an_outside_file_keeps_the_job_at_home(self):
+        self.put("~/.renderrc", "sharp")
+        self.put("~/looks/warm", "1")
+        self.scene("HOME/.renderrc")
+        self.watch()
+        self.assertIn("looks/warm' is new", self.why_it_stays("--export=ALL,LOOK=$HOME/looks/warm job.sh"))
+        self.put("~/.renderrc", "soft")
+        self.assertEqual(self.result(), "soft\naway")
+        self.put("~/.renderrc", 'include("~/looks/warm")')
+        self.follow_advice()
+        self.assertEqual(self.mounts(), ["~/.renderrc", "~/looks/warm"])
+
+    def test_a_key_that_is_added_to_an_agreed_setting_stays_until_the_setting_is_named(self):
+        self.put("~/.renderrc", "sharp")
+        self.scene("HOME/.renderrc")
+        self.watch()
+        self.put("~/.renderrc", "OPENAI_API_KEY=sk-example")
+        self.why_it_stays("--wrap true")
+        self.assertIn("now holds keys", self.watch())
+        self.why_it_stays()
+        self.me.shell("hansa prepare --yes --mount ~/.renderrc job.sh")
+        self.assertIn("away", self.result())
+
+    def test_a_watch_with_other_arguments_forgets_nothing_of_the_first(self):
+        self.put("~/textures/sky", "green")
+        self.scene("../textures/sky")
+        self.script('perl "$@"')
+        self.me.shell("hansa prepare --run --here job.sh render.pl")
+        self.watch("job.sh -e 1")
+        self.assertIn("was seen to read", self.why_it_stays("job.sh render.pl"))
+
+    def test_a_listing_of_the_home_folder_is_warned_of(self):
+        self.script("perl -e 'print glob(q(.) x 2 . q(/part*))'")
+        self.assertIn(f"the run listed '{self.me.home}'", self.watch())
+
+    def test_a_compiled_program_of_the_folder_leaves_with_a_warning_until_it_is_watched(self):
+        self.me.shell("cp /usr/bin/perl solver")
+        self.scene()
+        self.script("./solver render.pl")
+        self.assertIn("warning: the job calls solver", self.me.run("hansa-sbatch -W -o log job.sh").stderr)
+        self.assertEqual(self.me.read("log"), "away")
+        self.watch()
+        self.assertNotIn("warning", self.me.run("hansa-sbatch -H --wrap './solver -e 1'").stderr)
+
+    def test_a_step_of_snakemake_stays_until_the_programs_of_its_rules_have_evidence(self):
+        self.put("Snakefile", 'import os\ninclude: "rules/a.smk"')
+        self.put("rules/a.smk", 'rule a:\n  shell: "sort a | perl a.pl > {output}"')
+        step = "--wrap 'python3 -m snakemake --snakefile Snakefile --mode remote 2> /dev/null; echo $HANSA_SITE'"
+        self.me.shell("hansa prepare")
+        self.assertIn("calls perl", self.why_it_stays(step))
+        self.me.shell("hansa prepare --vouch -- snakemake")
+        self.assertEqual(self.result(step), "away")
+
     def test_one_task_brings_the_clips_of_all_but_not_the_storage_around_them(self):
         self.me.shell("mkdir -p ~/group/clips; cd ~/group; echo 0 > table; truncate -s 5G others; "
                       "for n in {1..100}; do echo $n > clips/clip$n; done")
@@ -148,6 +244,14 @@ class WatchedRuns(Leaving):
         job = self.me.shell("sbatch --parsable job.sh")
         self.addCleanup(self.me.shell, f"scancel {job}")
         wait_until(lambda: "lacks the program ptx: bring it along in an image" in self.me.shell(f"hansa why {job}"), "away declines")
+
+    def test_a_program_is_optional_only_if_the_script_tests_for_it(self):
+        self.script("which ptx && ptx --version; echo $HANSA_SITE")
+        self.me.shell("hansa prepare --vouch job.sh")
+        self.assertEqual(self.result(), "away")
+        job = self.me.shell("sbatch --parsable --wrap 'which ptx; ptx --version'")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        wait_until(lambda: "lacks the program ptx" in self.me.shell(f"hansa why {job}"), "away declines")
 
     def test_the_log_names_a_watched_package_that_the_host_lacks(self):
         self.script("perl -e 'eval { require Text::Abbrev }'")

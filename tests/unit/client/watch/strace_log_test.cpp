@@ -8,10 +8,10 @@ namespace hansa::client {
 namespace {
 
 FileUses uses_in(const std::string& text) {
-  FileUses uses;
+  RunTrace trace;
   std::istringstream log(text);
-  read_strace_log(log, "/first", uses);
-  return uses;
+  read_strace_log(log, "/first", trace);
+  return trace.uses;
 }
 
 TEST(StraceLog, AChildThatRunsBeforeItsForkReturnsHasTheFolderOfItsParent) {
