@@ -103,11 +103,13 @@ function filledIn({ template, datasets }: Choices): Filled {
   };
 }
 
-function Fields({ template, datasets, budgets, filled }: Choices & { filled: Filled }) {
+function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
+  const { template, datasets, budgets } = choices;
   const bound = (part: keyof Filled, name: string) => ({
     value: filled[part][name],
     set(value: string) {
-      const changed = { ...filled, [part]: { ...filled[part], [name]: value } };
+      const now = filledIn(choices); // another field may have changed since the form was drawn
+      const changed = { ...now, [part]: { ...now[part], [name]: value } };
       history.replaceState(null, "", addressOf(template.name, changed, place().query.get("original")));
       redraw();
     },

@@ -75,6 +75,7 @@ await run({
     await price(/at most3.40 CNY.*balance10.00 CNY/);
     await fill("Note", "--all");
     await fill("Time limit", "2小时");
+    await price(/13.60 CNY.*does not cover/); // Chromium reloads the old address if the new one is only moments old
     await page.reload();
     await price(/13.60 CNY.*does not cover/);
     await press("Submit");
