@@ -24,6 +24,13 @@ struct DatasetVersion {
   std::string linked_to{};  // "s3://lab/scans", if its files stay there
 };
 
+// What makes a workspace a development machine.
+struct MachineRecord {
+  std::uint64_t job = 0;     // the number of its latest job
+  std::uint64_t time_s = 0;  // that job is stopped so long after its start
+  std::string settings;      // as JSON
+};
+
 struct Dataset {
   std::string name;
   std::string owner;
@@ -32,6 +39,7 @@ struct Dataset {
   std::uint32_t last_number = 0;         // that of a removed version is not used again
   std::optional<RunKey> writer{};        // of a workspace: only this run and later ones of its job add versions
   std::string image{};                   // of a saved image: where it came from, with its digest
+  std::optional<MachineRecord> machine{};
 };
 
 struct Workspace {
@@ -40,6 +48,7 @@ struct Workspace {
   std::vector<DatasetVersion> versions;
   std::string job{};  // that has it now
   Reason problem{};   // why that job's last save failed
+  std::optional<MachineRecord> machine{};
 };
 
 struct NewDataset {
@@ -90,6 +99,8 @@ class VolumeHandler {
   // With `of_organisation`, also those of colleagues and former members. Their hashes are zero.
   virtual std::vector<Workspace> list_workspaces(const Caller& caller, bool of_organisation) = 0;
   virtual Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) = 0;
+  // Creates the workspace if the caller has none of that name.
+  virtual Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) = 0;
 
   // Returns how many bytes of that file have arrived.
   virtual Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) = 0;

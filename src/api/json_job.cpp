@@ -7,7 +7,7 @@
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/option_texts.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
 #include "messages/requests.hpp"
@@ -230,11 +230,11 @@ Complaint read_output_datasets(const json& value, Draft& draft) {
   });
 }
 
-Complaint read_workspace(const json& value, Draft& draft) {
+Complaint read_home_volume(const json& value, std::string_view prefix, Draft& draft) {
   std::string name;
   if (auto complaint = read_word(value, name); !complaint.empty()) return complaint;
   if (!is_dataset_name(name)) return {ReasonCode::workspace_name_invalid, {{"text", name}}};
-  draft.form.request.volumes.push_back({.name = std::string(workspace_prefix) + name});
+  draft.form.request.volumes.push_back({.name = std::string(prefix) + name});
   return {};
 }
 
@@ -362,7 +362,8 @@ const FormField<Draft> job_fields[] = {
     {"variants", [](const json& v, Draft& d) { return read_variants(v, d.form); }},
     {"inputs", read_inputs},
     {"volumes", [](const json& v, Draft& d) { return read_volumes(v, d.form.request.volumes); }},
-    {"workspace", read_workspace},
+    {"workspace", [](const json& v, Draft& d) { return read_home_volume(v, workspace_prefix, d); }},
+    {"workspace_copy", [](const json& v, Draft& d) { return read_home_volume(v, workspace_copy_prefix, d); }},
     {"folder", [](const json& v, Draft& d) { return read_form(v, d, folder_fields); }},
     {"mounts", [](const json& v, Draft& d) { return read_mounts(v, d.form.request); }},
     {"remote", [](const json& v, Draft& d) { return read_flag(v, home_of(d).is_remote); }},

@@ -24,6 +24,7 @@ hansa_library(hansa_gateway
     routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
     files/routes_images.cpp files/routes_workspaces.cpp files/routes_dataset_files.cpp files/routes_result_datasets.cpp
     apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp
+    jobs/routes_machines.cpp jobs/workspace_copies.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_stream_frames hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL sodium Threads::Threads ZLIB::ZLIB)

@@ -66,6 +66,7 @@ class HttpSession final : public Session {
   void read_header();
   void on_header(error_code error);
   std::string_view header_value(http::field name) const { return view(parser_->get()[name]); }
+  std::string authorization_in_websocket() const;
   std::optional<HttpResponse> check_access();
   std::optional<HttpResponse> check_person_again();
   std::string address_of_visitor() const;
@@ -210,6 +211,11 @@ void HttpSession::pass_to_app() {
                   make_app_session(server_, {id_, std::move(socket_), slot_, std::move(request), std::move(received)}));
 }
 
+std::string HttpSession::authorization_in_websocket() const {
+  if (match_.route->run != open_stream) return {};
+  return authorization_in_protocols(header_value(http::field::sec_websocket_protocol));
+}
+
 // Nothing when the request may go on; its caller is known then.
 std::optional<HttpResponse> HttpSession::check_access() {
   if (!needs_token_) return server_.authorize(request_.caller, match_);
@@ -221,7 +227,8 @@ std::optional<HttpResponse> HttpSession::check_access() {
   if (const auto host = header_value(http::field::host); checks_host && !is_known_host(host, options.http_hosts))
     return problem(421, "refused", {ReasonCode::host_unknown, {{"host", host.substr(0, host.find(':'))}}});
   if (is_public(route) && !(route.run == get_metrics && options.page.faces_public)) return std::nullopt;
-  const auto authorization = header_value(http::field::authorization);
+  const auto of_browser = authorization_in_websocket();
+  const auto authorization = of_browser.empty() ? header_value(http::field::authorization) : of_browser;
   auto caller = server_.authenticate(authorization, route);
   // Not 401, after which the page would forget a session that is still valid.
   if (!caller && caller.error().kind == ErrorKind::internal) return problem(caller.error());
@@ -421,7 +428,7 @@ void HttpSession::begin_websocket() {
   const auto websocket =
       std::make_shared<StreamSocket>(std::move(socket_), std::move(*stream), [self = self()] { self->close(); });
   websocket_ = websocket;
-  websocket->start(header_value(http::field::sec_websocket_key),
+  websocket->start(header_value(http::field::sec_websocket_key), !authorization_in_websocket().empty(),
                    {static_cast<const char*>(buffer_.data().data()), buffer_.size()});
 }
 

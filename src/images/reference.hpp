@@ -10,6 +10,8 @@ namespace hansa::images {
 
 // "saved:NAME" is an image that the site keeps for its user.
 inline constexpr std::string_view saved_prefix = "saved:";
+// "listed:NAME" is an image of the operator's list.
+inline constexpr std::string_view listed_prefix = "listed:";
 
 struct Reference {
   std::string transport =

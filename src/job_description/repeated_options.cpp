@@ -3,7 +3,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/job_description/mounts/mount_option.hpp"
 
@@ -85,7 +85,7 @@ OptionValues repeat_datasets(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& wish : request.wishes.datasets) values.push_back(wish.name + (wish.required ? ":require" : ""));
   for (const auto& volume : request.volumes) {
-    if (volume.kind == VolumeKind::dataset && !is_mount_volume(volume) && !is_workspace(volume))
+    if (volume.kind == VolumeKind::dataset && !is_mount_volume(volume) && !is_home_volume(volume))
       values.push_back(volume.name + (volume.version == 0 ? "" : "@" + std::to_string(volume.version)));
   }
   return values;
@@ -98,6 +98,10 @@ OptionValues repeat_idle(const JobRequest&, const JobPayload& payload) {
 
 OptionValues repeat_workspace(const JobRequest& request, const JobPayload&) {
   return option_values(workspace_name_in(request.volumes));
+}
+
+OptionValues repeat_workspace_copy(const JobRequest& request, const JobPayload&) {
+  return option_values(copied_workspace_in(request.volumes));
 }
 
 OptionValues repeat_output_datasets(const JobRequest& request, const JobPayload&) {

@@ -16,7 +16,7 @@ using RepeatOption = OptionValues(const JobRequest& request, const JobPayload& p
 
 RepeatOption repeat_pflops, repeat_gpu_memory, repeat_pools, repeat_labels, repeat_prefer, repeat_speeds,
     repeat_deadline, repeat_max_cost, repeat_within, repeat_datasets, repeat_mounts, repeat_output_datasets,
-    repeat_workspace, repeat_idle, repeat_on_partition, repeat_lease, repeat_reclaimable;
+    repeat_workspace, repeat_workspace_copy, repeat_idle, repeat_on_partition, repeat_lease, repeat_reclaimable;
 
 OptionValues option_values(bool is_set);
 OptionValues option_values(std::uint32_t number);

@@ -116,6 +116,7 @@ struct SubmitForm {
   std::string checkpoint;
   std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
   std::string workspace;
+  std::string workspace_copy;
 
   std::string array;
   std::vector<DependencyWord> dependencies;

@@ -152,6 +152,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (form.least_notice_s > 0u) json["least_notice_s"] = *form.least_notice_s;
   if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;
   if (!form.workspace.empty()) json["workspace"] = form.workspace;
+  if (!form.workspace_copy.empty()) json["workspace_copy"] = form.workspace_copy;
   for (const auto& [name, folder] : form.output_datasets)
     json["output_datasets"].push_back({{"name", name}, {"folder", folder}});
   if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);

@@ -141,9 +141,10 @@ Status add_output_dataset(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+template <std::string SubmitForm::*Field>
 Status set_workspace(const std::string& value, SubmitForm& form) {
   if (!is_dataset_name(value)) return usage_error({ReasonCode::workspace_name_invalid, {{"text", value}}});
-  form.workspace = value;
+  form.*Field = value;
   return success();
 }
 
@@ -280,8 +281,12 @@ const SubmitOption settings[] = {
      repeat_output_datasets},
     {{"workspace", 0, "NAME",
       N_("a home of yours that keeps its files between jobs, at any site; one job has it at a time")},
-     set_workspace,
+     set_workspace<&SubmitForm::workspace>,
      repeat_workspace},
+    {{"workspace-copy", 0, "NAME",
+      N_("run in a copy of this workspace; the files that the job changes are its results")},
+     set_workspace<&SubmitForm::workspace_copy>,
+     repeat_workspace_copy},
     {{"idle", 0, "TIME",
       N_("stop the job after this time without input or work, or never (default: 30m for notebooks, else never)")},
      set_idle,

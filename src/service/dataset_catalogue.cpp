@@ -20,6 +20,8 @@ std::string dataset_text(const Dataset& dataset) {
   text << dataset.name << ' ' << std::quoted(dataset.owner) << ' ' << dataset.last_number << '\n';
   if (dataset.writer) text << "writer " << file_name(*dataset.writer) << '\n';
   if (!dataset.image.empty()) text << "image " << dataset.image << '\n';
+  if (const auto& machine = dataset.machine)
+    text << "machine " << machine->job << ' ' << machine->time_s << ' ' << std::quoted(machine->settings) << '\n';
   for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
   for (const auto& each : dataset.versions) {
     text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
@@ -38,6 +40,10 @@ std::optional<Dataset> read_dataset_file(const std::string& path) {
   if (std::string run; file >> word && word == "writer" && file >> run >> word)
     dataset.writer = parse_run_file_name(run);
   if (word == "image") file >> dataset.image >> word;
+  if (word == "machine") {
+    auto& machine = dataset.machine.emplace();
+    file >> machine.job >> machine.time_s >> std::quoted(machine.settings) >> word;
+  }
   for (; file && word == "site"; file >> word) file >> dataset.sites.emplace_back().value;
   for (; file && word == "version"; file >> word) {
     auto& version = dataset.versions.emplace_back();
@@ -127,6 +133,14 @@ Status DatasetCatalogue::set_sites(const DatasetRestriction& restriction) {
   }
   dataset.sites = sites;
   return save(restriction.user, dataset);
+}
+
+Status DatasetCatalogue::set_machine(const ContentHash& user, const std::string& name, const MachineRecord& machine) {
+  const std::lock_guard lock(mutex_);
+  if (!by_user_[user].contains(name)) return not_found({ReasonCode::dataset_not_found, {{"dataset", name}}});
+  auto dataset = by_user_[user].at(name);
+  dataset.machine = machine;
+  return save(user, dataset);
 }
 
 Result<std::vector<DatasetVersion>> DatasetCatalogue::remove(const ContentHash& user, const DatasetChoice& choice) {

@@ -37,6 +37,7 @@ class DatasetCatalogue {
                       DatasetVersion version, const std::optional<RunKey>& writer = {});
   // `not_found` if there is no such data set.
   Status set_sites(const DatasetRestriction& restriction);
+  Status set_machine(const ContentHash& user, const std::string& name, const MachineRecord& machine);
   // Returns the versions that went.
   Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <future>
 
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "messages/datasets.hpp"
 #include "messages/limits.hpp"
 #include "messages/platform.hpp"
@@ -135,7 +135,7 @@ Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::Vo
 
 Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
   for (auto& volume : request.volumes) {
-    if (is_workspace(volume)) continue;
+    if (is_home_volume(volume)) continue;
     if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read when the job is about to leave
     if (is_mount_volume(volume) && caller.confined_to) volume.hash = mounted_at(*request_of(caller.job), volume.mount);
     auto stored = find(caller, volume.hash);
@@ -149,6 +149,10 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
   if (auto settled = settle_outputs(caller, request); !settled) return settled.error();
   if (workspace_in(request.volumes) != nullptr) {
     if (auto settled = workspaces_.settle(caller, *request_of(caller.job), request); !settled) return settled.error();
+  }
+  if (!copied_workspace_in(request.volumes).empty()) {
+    auto settled = workspaces_.settle_copy(caller, *request_of(caller.job), request, is_quote);
+    if (!settled) return settled.error();
   }
   auto notes = settle_datasets(caller, request);
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);

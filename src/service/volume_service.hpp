@@ -75,6 +75,9 @@ class VolumeService final : public VolumeHandler {
   Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) override {
     return workspaces_.remove(caller, which, owner);
   }
+  Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) override {
+    return workspaces_.keep_machine(caller, name, machine);
+  }
 
   // In saved_images.cpp. An image has a volume for each architecture, and replaces one of the same name.
   Status save_image(const Caller& caller, const std::string& name, const std::vector<Volume>& image);

@@ -1,6 +1,6 @@
 #include "src/service/workspace_catalogue.hpp"
 
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "messages/access.hpp"
 #include "messages/sessions.hpp"
 #include "src/bundle/files.hpp"
@@ -27,6 +27,13 @@ Result<Volume> commit_empty_volume(staging::UserVolumes& store) {
   return stored ? store.commit(hash) : stored.error();
 }
 
+// Those that operators declare are no volumes, so the command in a job can't see them to pass them on.
+void add_declared_datasets(const std::vector<DatasetWish>& of_parent, std::vector<DatasetWish>& wishes) {
+  for (const auto& wish : of_parent) {
+    if (std::ranges::count(wishes, wish.name, &DatasetWish::name) == 0) wishes.push_back(wish);
+  }
+}
+
 }  // namespace
 
 bool WorkspaceCatalogue::is_workspace_entry(const Dataset& dataset) {
@@ -50,6 +57,13 @@ Result<Volume> WorkspaceCatalogue::open(const OpenWorkspace& command) {
 std::optional<RunIndex::Placed> WorkspaceCatalogue::job_of(const Dataset& entry) const {
   const auto job = entry.writer ? jobs_.find(entry.writer->job) : std::nullopt;
   return job && !job->ended ? job : std::nullopt;
+}
+
+std::optional<JobId> WorkspaceCatalogue::job_that_needs(const Dataset& entry) const {
+  if (entry.writer && job_of(entry)) return entry.writer->job;
+  const auto id = entry.machine ? jobs_.resolve({volumes_->options().self, entry.machine->job}) : std::nullopt;
+  const auto job = id ? jobs_.find(*id) : std::nullopt;
+  return job && !job->ended && workspace_entry_of(*job->request).name == entry.name ? id : std::nullopt;
 }
 
 std::map<RunKey, SiteName> WorkspaceCatalogue::running() const {
@@ -113,6 +127,55 @@ Status WorkspaceCatalogue::settle(const Caller& caller, const JobRequest& parent
   return success();
 }
 
+// A job in a copy passes on the version that it started from.
+Status WorkspaceCatalogue::settle_copy(const Caller& caller, const JobRequest& parent, JobRequest& request,
+                                       bool is_quote) const {
+  const auto copy = std::ranges::find_if(request.volumes, is_workspace_copy);
+  const auto name = workspace_name_of(*copy);
+  const auto* of_parent = home_volume_in(parent.volumes);
+  const bool is_of_parent = of_parent != nullptr && workspace_name_of(*of_parent) == name;
+  if ((caller.family_only || caller.confined_to) && !is_of_parent) return refusal(ReasonCode::workspace_not_of_job);
+  auto volume = is_of_parent && is_workspace_copy(*of_parent) ? *of_parent : newest_for_copy(caller, name, !is_quote);
+  if (!volume) return volume.error();
+  volume->name = copy->name;
+  *copy = std::move(*volume);
+  request.resources.labels.emplace_back(workspace_copies_label);
+  if (is_of_parent) add_declared_datasets(parent.wishes.datasets, request.wishes.datasets);
+  return success();
+}
+
+Result<Volume> WorkspaceCatalogue::newest_for_copy(const Caller& caller, const std::string& name,
+                                                   bool saves_first) const {
+  constexpr auto patience = std::chrono::minutes(4);  // the gateway and a job's socket wait longer
+  const auto party = volume_owner_of(caller);
+  const DatasetChoice choice{workspace_entry(caller.user, name)};
+  const auto before = datasets_.find(party, choice);
+  if (const auto job = saves_first && before && before->writer ? jobs_.find(before->writer->job) : std::nullopt) {
+    const auto host = job->accepted && !job->ended ? job->host : SiteName();
+    auto saved = volumes_->workspaces().catch_up({before->writer->job, job->epoch}, host, patience);
+    if (!saved) return saved.error();
+  }
+  const auto entry = datasets_.find(party, choice);
+  if (!entry) return not_found({ReasonCode::workspace_not_found, {{"workspace", name}}});
+  auto volume = volumes_->store().of(party).find(entry->versions.back().hash);
+  if (volume) volume->version = entry->versions.back().number;
+  return volume;
+}
+
+Status WorkspaceCatalogue::keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) {
+  const auto party = volume_owner_of(caller);
+  const auto entry = workspace_entry(caller.user, name);
+  const std::lock_guard lock(mutex_);
+  if (!datasets_.find(party, {entry})) {
+    const auto empty = commit_empty_volume(volumes_->store().of(party));
+    const auto added =
+        empty ? datasets_.add(party, caller.user, {.name = entry}, {.hash = empty->hash, .added = clock_()})
+              : empty.error();
+    if (!added) return added.error();
+  }
+  return datasets_.set_machine(party, entry, machine);
+}
+
 bool WorkspaceCatalogue::hides(const Caller& caller, const ContentHash& volume) const {
   if (!is_platform_user(caller.user)) return false;
   bool is_of_colleague = false;
@@ -135,6 +198,7 @@ std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller, bool of_or
       all.back().job = format_job(volumes_->options().self, entry.writer->job);
       all.back().problem = volumes_->workspaces().problem_of({entry.writer->job, job->epoch});
     }
+    all.back().machine = is_of_other ? std::nullopt : entry.machine;
     if (!is_of_other) continue;
     all.back().problem = {};  // it may name a file
     for (auto& version : all.back().versions) version.hash = {};
@@ -157,9 +221,10 @@ Status WorkspaceCatalogue::remove(const Caller& caller, const std::string& which
     return not_found({administers ? ReasonCode::workspace_not_of_owner : ReasonCode::workspace_not_found,
                       {{"workspace", staging::shown_path(which, 80)}}});
   }
-  if (entry->writer && job_of(*entry) && (choice.version == 0 || choice.version == entry->versions.back().number))
+  const auto job = job_that_needs(*entry);
+  if (job && (choice.version == 0 || choice.version == entry->versions.back().number))
     return refusal({ReasonCode::workspace_has_job,
-                    {{"job", format_job(volumes_->options().self, entry->writer->job)}, {"workspace", choice.name}}});
+                    {{"job", format_job(volumes_->options().self, *job)}, {"workspace", choice.name}}});
   return drop(party, {name, choice.version});
 }
 

@@ -25,14 +25,20 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
 
   // Checks a new job's workspace, and gives it today's size for policy and quotes.
   Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
+  // Gives a new job the newest version for its copy. A workspace that a run has is saved first, unless for a quote.
+  Status settle_copy(const Caller& caller, const JobRequest& parent, JobRequest& request, bool is_quote) const;
   // Whether the volume is only in the workspaces of the caller's colleagues.
   bool hides(const Caller& caller, const ContentHash& volume) const;
   std::vector<Workspace> list(const Caller& caller, bool of_organisation) const;
   Status remove(const Caller& caller, const std::string& which, const std::string& owner);
+  Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine);
 
  private:
   // Its writer, unless that has ended.
   std::optional<RunIndex::Placed> job_of(const Dataset& entry) const;
+  // The job that has the workspace, or the job of its machine that waits for it.
+  std::optional<JobId> job_that_needs(const Dataset& entry) const;
+  Result<Volume> newest_for_copy(const Caller& caller, const std::string& name, bool saves_first) const;
   Result<Volume> store(const JobRequest& request, Volume volume, const std::optional<RunKey>& writer);
   Status drop(const ContentHash& party, const DatasetChoice& choice);
 

@@ -18,6 +18,6 @@ hansa_library(hansa_staging
     volumes/volumes.cpp volumes/folder_uploads.cpp volumes/output_pull.cpp volumes/output_volumes.cpp
     volumes/cached_files.cpp volumes/fill_files.cpp volumes/fill_image.cpp volumes/fill_link.cpp volumes/fill_source.cpp
     volumes/user_links.cpp volumes/volume_relatives.cpp
-    workspaces/workspace_folder.cpp workspaces/workspace_host.cpp workspaces/workspace_saves.cpp
+    workspaces/copy_changes.cpp workspaces/workspace_folder.cpp workspaces/workspace_host.cpp workspaces/workspace_saves.cpp
   LINKS hansa_bundle hansa_event_loop hansa_shares hansa_types
   PRIVATE_LINKS hansa_wire PkgConfig::SODIUM Threads::Threads)

@@ -5,6 +5,7 @@
 
 #include "messages/jobs.hpp"
 #include "messages/requests.hpp"
+#include "messages/sessions.hpp"
 #include "src/api/json_common.hpp"
 #include "src/bundle/files.hpp"
 #include "src/job_description/submit_json.hpp"
@@ -44,35 +45,54 @@ ordered_json template_json(const Template& each) {
 
 }  // namespace
 
-void Catalogue::replace(std::vector<Template> all) {
+void Catalogue::replace(CatalogueContent all) {
   const std::lock_guard lock(mutex_);
-  templates_ = std::make_shared<std::vector<Template>>(std::move(all));
+  content_ = std::make_shared<CatalogueContent>(std::move(all));
 }
 
-Catalogue::Templates Catalogue::in_force() const {
+Catalogue::Content Catalogue::in_force() const {
   const std::lock_guard lock(mutex_);
-  return templates_;
+  return content_;
 }
 
 bool Catalogue::names_image(const images::Reference& image) const {
   const auto all = in_force();
-  return std::any_of(all->begin(), all->end(), [&](const Template& each) {
-    const auto own = images::parse_reference(each.form.image);
+  const auto is_it = [&](const std::string& reference) {
+    const auto own = images::parse_reference(reference);
     return own && *own == image;
-  });
+  };
+  return std::ranges::any_of(all->templates, [&](const Template& each) { return is_it(each.form.image); }) ||
+         std::ranges::any_of(all->images, is_it, &ListedImage::reference);
+}
+
+Result<std::string> Catalogue::reference_of_listed(const std::string& name) const {
+  const auto all = in_force();
+  const auto found = std::ranges::find(all->images, name, &ListedImage::name);
+  if (found != all->images.end()) return found->reference;
+  std::string names;
+  for (const auto& each : all->images) names += (names.empty() ? "" : ", ") + each.name;
+  return not_found({ReasonCode::image_not_listed, {{"image", staging::shown_path(name, 80)}, {"names", names}}});
+}
+
+std::string Catalogue::list_images() const {
+  const auto all = in_force();
+  auto shown = ordered_json::array();
+  for (const auto& each : all->images)
+    shown.push_back({{"name", each.name}, {"title", translated_json(each.title)}, {"models", each.models}});
+  return gateway::to_text(shown);
 }
 
 std::string Catalogue::list() const {
   const auto all = in_force();
   auto shown = ordered_json::array();
-  for (const auto& each : *all) shown.push_back(template_json(each));
+  for (const auto& each : all->templates) shown.push_back(template_json(each));
   return gateway::to_text({{"templates", std::move(shown)}});
 }
 
 Result<TemplateJob> Catalogue::make_job(const std::string& name, std::string_view request, bool is_quote) const {
   const auto all = in_force();
-  const auto chosen = std::find_if(all->begin(), all->end(), [&](const Template& each) { return each.name == name; });
-  if (chosen == all->end())
+  const auto chosen = std::ranges::find(all->templates, name, &Template::name);
+  if (chosen == all->templates.end())
     return not_found({ReasonCode::template_not_found, {{"name", staging::shown_path(name, 80)}}});
   const auto typed = nlohmann::json::parse(request.empty() ? "{}" : request, nullptr, false);
   auto body = typed.is_discarded() ? usage_error(ReasonCode::not_json) : job_of(*chosen, typed, is_quote);

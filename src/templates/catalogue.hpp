@@ -1,4 +1,4 @@
-// Catalogue: the templates that are in force. Any thread.
+// Catalogue: the templates and listed images that are in force. Any thread.
 #pragma once
 
 #include <memory>
@@ -6,24 +6,26 @@
 
 #include "src/gateway/access/template_access.hpp"
 #include "src/images/reference.hpp"
-#include "src/templates/template_job.hpp"
+#include "src/templates/catalogue_file.hpp"
 
 namespace hansa::templates {
 
 class Catalogue final : public TemplateAccess {
  public:
-  void replace(std::vector<Template> all);
+  void replace(CatalogueContent all);
   bool names_image(const images::Reference& image) const;
+  Result<std::string> reference_of_listed(const std::string& name) const;
 
   std::string list() const override;
+  std::string list_images() const override;
   Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote) const override;
 
  private:
-  using Templates = std::shared_ptr<const std::vector<Template>>;
-  Templates in_force() const;
+  using Content = std::shared_ptr<const CatalogueContent>;
+  Content in_force() const;
 
   mutable std::mutex mutex_;
-  Templates templates_ = std::make_shared<std::vector<Template>>();
+  Content content_ = std::make_shared<CatalogueContent>();
 };
 
 }  // namespace hansa::templates

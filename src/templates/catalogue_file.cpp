@@ -23,6 +23,7 @@ namespace keys = policy_keys;
 
 constexpr std::size_t file_bytes_max = 1u << 20;  // of the catalogue, and of each file that it names
 constexpr std::size_t templates_max = 100;
+constexpr std::size_t images_max = 100;
 constexpr std::size_t fields_max = 16;
 constexpr std::size_t files_max = 16;
 constexpr std::size_t list_items_max = 256;
@@ -108,10 +109,12 @@ class CatalogueReader {
  public:
   explicit CatalogueReader(const std::string& path) : path_(path) {}
 
-  Result<std::vector<Template>> read(const toml::table& root) const {
-    std::vector<Template> all;
-    auto status = keys::read_keys(root, path_, "the catalogue", {tables_key("template")});
-    if (status) status = read_each(root["template"].as_array(), templates_max, &CatalogueReader::read_template, all);
+  Result<CatalogueContent> read(const toml::table& root) const {
+    CatalogueContent all;
+    auto status = keys::read_keys(root, path_, "the catalogue", {tables_key("template"), tables_key("image")});
+    if (status)
+      status = read_each(root["template"].as_array(), templates_max, &CatalogueReader::read_template, all.templates);
+    if (status) status = read_each(root["image"].as_array(), images_max, &CatalogueReader::read_image, all.images);
     if (!status) return status.error();
     return all;
   }
@@ -183,8 +186,17 @@ class CatalogueReader {
     if (status) status = at(table, "command", take_command(words, made));
     if (status) status = at(table, "files", take_files(files, made));
     if (status) status = at(table, "outputs", settle_outputs(made.form.outputs));
-    if (status && image) status = at(table, "image", take_image(*image, made));
+    if (status && image) status = at(table, "image", take_image(*image, made.form.image));
     return status && table.contains("resources") ? read_resources(*table["resources"].as_table(), made.form) : status;
+  }
+
+  Status read_image(const toml::table& table, ListedImage& made) const {
+    std::optional<std::string> image;
+    auto status = keys::read_keys(table, path_, "[[image]]",
+                                  {keys::name_key(made.name), translated_key("title", made.title),
+                                   scalar_key("image", image), list_key("models", made.models)});
+    if (status) status = require(table, {"name", "title", "image"});
+    return status && image ? at(table, "image", take_image(*image, made.reference)) : status;
   }
 
   Status read_resources(const toml::table& table, client::SubmitForm& form) const {
@@ -230,11 +242,11 @@ class CatalogueReader {
     return success();
   }
 
-  Status take_image(const std::string& text, Template& made) const {
+  Status take_image(const std::string& text, std::string& reference) const {
     auto image = images::parse_reference(text);
     if (!image) return image.error();
     if (image->is_archive()) image->path = beside_catalogue(image->path);
-    made.form.image = image->is_archive() ? image->source() : text;
+    reference = image->is_archive() ? image->source() : text;
     return image->is_archive() ? check_readable(image->path) : success();
   }
 
@@ -243,14 +255,14 @@ class CatalogueReader {
 
 }  // namespace
 
-Result<std::vector<Template>> parse_templates(std::string_view text, const std::string& path) {
+Result<CatalogueContent> parse_templates(std::string_view text, const std::string& path) {
   const auto root = parse_toml(text, path);
   if (!root) return root.error();
   return CatalogueReader(path).read(*root);
 }
 
-Result<std::vector<Template>> load_templates(const std::string& path) {
-  if (path.empty()) return std::vector<Template>();
+Result<CatalogueContent> load_templates(const std::string& path) {
+  if (path.empty()) return CatalogueContent();
   const auto bytes = read_small_file(path);
   if (!bytes) return usage_error(concerning("platform.templates", bytes.error()));
   const auto text = text_of_file(*bytes);

@@ -8,7 +8,7 @@
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/pod_images.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/cluster/rights.hpp"
@@ -112,14 +112,14 @@ void offer_networks(const Cluster& cluster, BackendAbilities& abilities) {
 }
 
 BackendAbilities abilities_in(const Cluster& cluster, const BackendSettings& settings) {
-  BackendAbilities abilities{
-      .holds_leases = true,
-      .has_own_queue = true,
-      .labels = {mounts_folder_label, mounts_environments_label, user_mounts_label, workspaces_label},
-      .limits = "set by Kubernetes",
-      .site_folders = {in_pod::root},
-      .shared_folders = settings.shared_paths,
-      .isolates_guests = true};
+  BackendAbilities abilities{.holds_leases = true,
+                             .has_own_queue = true,
+                             .labels = {mounts_folder_label, mounts_environments_label, user_mounts_label,
+                                        workspaces_label, workspace_copies_label},
+                             .limits = "set by Kubernetes",
+                             .site_folders = {in_pod::root},
+                             .shared_folders = settings.shared_paths,
+                             .isolates_guests = true};
   for (const auto& [name, path] : settings.datasets) abilities.site_folders.push_back(path);
   for (const auto& label : labels_of_views(cluster.pools)) abilities.labels.push_back(label);
   if (settings.takes_images) abilities.labels.emplace_back(mounts_images_label);

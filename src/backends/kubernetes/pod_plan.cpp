@@ -6,7 +6,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/pod_images.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/checkpoint_shards.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
@@ -39,7 +39,7 @@ class PodPlanner {
              .checkpoint = plain_checkpoint_path(command_.request->checkpoint),
              .grace = settings_.grace};
     plan_.copied_bytes = programs_bytes_max + command_.request->bundle_bytes;
-    if (const auto* workspace = workspace_in(command_.request->volumes)) plan_.copied_bytes += workspace->bytes;
+    if (const auto* workspace = home_volume_in(command_.request->volumes)) plan_.copied_bytes += workspace->bytes;
     plan_.claim = means.claim;
     plan_.first_port = uses_host_network(pool.pod_template) ? means.free_port : 0;
     if (command_.loan.exists()) lend();
@@ -59,7 +59,7 @@ class PodPlanner {
     if (const auto& workdir = spec_.launch.image_workdir)
       spec_.start_folder = std::filesystem::path(spec_.start_folder) / *workdir;
     for (const auto& output : command_.request->datasets->outputs) spec_.results.push_back(output.folder);
-    if (workspace_in(command_.request->volumes) != nullptr) spec_.results.emplace_back(workspace_folder);
+    if (home_volume_in(command_.request->volumes) != nullptr) spec_.results.emplace_back(workspace_folder);
     if (plan_.pods > 1) spec_.mounts.of_host.push_back({Bind::read_only, in_pod::hosts, "/etc/hosts"});
     std::ranges::sort(spec_.mounts.brought, {}, &Bind::path);
     copy_volumes_without_mount_points(spec_.mounts.brought, plan_);
@@ -149,7 +149,7 @@ class PodPlanner {
     const auto& volume = staged.volume;
     if (staged.folder.empty()) return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(ENOENT)}}});
     if (volume.kind == VolumeKind::image) return take_image(staged);
-    if (is_mount_volume(volume) || is_workspace(volume)) return success();
+    if (is_mount_volume(volume) || is_home_volume(volume)) return success();
     const bool is_dataset = volume.kind == VolumeKind::dataset;
     const bool is_file = !is_dataset && ::access((staged.folder + "/" + single_file_name).c_str(), F_OK) == 0;
     const auto source = place_volume(staged, is_file ? single_file_name : "", settings_.site, plan_);
@@ -253,7 +253,7 @@ Result<PodPlan> plan_pods(const StartRun& command, const JobPayload& payload, co
 StartRun without_mounts(StartRun command) {
   command.volumes.clear();
   command.account.clear();
-  std::erase_if(command.request.edit().volumes, is_workspace);
+  std::erase_if(command.request.edit().volumes, is_home_volume);
   auto& home = command.request.edit().home.edit();
   home.folder.clear();
   home.mounts.clear();

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/allowed.hpp"
 #include "src/backends/shared/run/run_files.hpp"
@@ -133,7 +133,8 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   labels.emplace_back(setup_label);
   if (guests_see(found.find("apptainer"), settings)) labels.emplace_back(apptainer_label);
   if (own.mounts_folders)
-    labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label, workspaces_label});
+    labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label, workspaces_label,
+                                 workspace_copies_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
     abilities.limits += "; no images run here (" + why + ")";

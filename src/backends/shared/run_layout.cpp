@@ -11,7 +11,7 @@
 
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/reason.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
@@ -212,7 +212,8 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.boot = boot_;
   spec.work_folder = folders_.work_of(command.run);
   spec.start_folder = payload.workdir.empty() ? spec.work_folder : spec.work_folder + "/" + payload.workdir;
-  spec.users_folder = payload.passed_through.chdir.value_or("");
+  const bool has_copy = !copied_workspace_in(command.request->volumes).empty();
+  spec.users_folder = payload.passed_through.chdir.value_or(has_copy ? start_in_copy(payload.workdir) : "");
   const bool in_place = command.origin == settings_.site && command.request->home->in_place;
   if (in_place && !reachable)
     return refusal(quoting(ReasonCode::folder_not_entered, "error",
@@ -263,7 +264,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   spec.names_results = true;
   spec.results = payload.outputs;
   if (payload.passed_through.hands_on) spec.results.insert(spec.results.end(), {"*", ".*"});
-  if (workspace_in(command.request->volumes) != nullptr) spec.results.emplace_back(workspace_folder);
+  if (home_volume_in(command.request->volumes) != nullptr) spec.results.emplace_back(workspace_folder);
   if (!command.request->checkpoint.empty()) spec.results.push_back(command.request->checkpoint);
   return spec;
 }

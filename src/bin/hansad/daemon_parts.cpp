@@ -329,6 +329,21 @@ PageAccess Daemon::Parts::open_page() {
               }};
 }
 
+MachineAccess* Daemon::Parts::open_machines() {
+  const auto mail_warning = [this](const JobView& job) {
+    if (platform_mail) platform_mail->machine_ending(job);
+  };
+  machines = std::make_unique<dev_machines::DevMachines>(
+      dev_machines::Surroundings{.site = config.site,
+                                 .api = *api,
+                                 .volumes = *volume_service,
+                                 .streams = *job_streams,
+                                 .adapters = *runtime,
+                                 .clock = [this] { return clock.now().wall; },
+                                 .mail_warning = mail_warning});
+  return machines.get();
+}
+
 Status Daemon::Parts::open_gateway(const StoredState& stored) {
   std::string token;
   if (!config.http.empty()) {
@@ -394,6 +409,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.platform.templates = &catalogue;
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue, *runtime);
   options.images = image_fetcher.get();
+  options.platform.machines = open_machines();
   if (auto opened = open_platform(options); !opened) return opened;
   if (auto opened = open_sealed_changes(stored, options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);

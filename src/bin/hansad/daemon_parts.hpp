@@ -24,6 +24,7 @@
 #include "src/bin/hansad/platform_mail.hpp"
 #include "src/bin/hansad/storage_meter.hpp"
 #include "src/clock/boot_clock.hpp"
+#include "src/dev_machines/dev_machines.hpp"
 #include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/home/call_relay.hpp"
@@ -116,6 +117,7 @@ struct Daemon::Parts {
   std::unique_ptr<ImageFetcher> image_fetcher;
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<PlatformMail> platform_mail;    // null: no platform, or no mailer
+  std::unique_ptr<dev_machines::DevMachines> machines;
   std::unique_ptr<sealed::Revocations> revocations;
   std::unique_ptr<sealed::SealedChanges> sealed_changes;
   std::unique_ptr<StorageMeter> storage_meter;  // null: this site is no platform
@@ -141,6 +143,7 @@ struct Daemon::Parts {
   void watch_peers();
   SettleHome open_home();
   PageAccess open_page();
+  MachineAccess* open_machines();
   Status open_platform(GatewayOptions& options);
   Status open_platform_mail(PlatformAccess& access);
   platform::ChangeLog* watch_platform_changes();

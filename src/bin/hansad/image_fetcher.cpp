@@ -130,7 +130,10 @@ ImageFetcher::Fetched ImageFetcher::fetch(const Caller& caller, const std::strin
     if (const auto own = saved(caller); own.contains(name)) return own.at(name);
     return not_found({ReasonCode::image_not_saved, {{"image", staging::shown_path(name, 80)}}});
   }
-  const auto image = images::parse_reference(reference);
+  const auto named = reference.starts_with(images::listed_prefix) && !caller.family_only
+                         ? catalogue_.reference_of_listed(reference.substr(images::listed_prefix.size()))
+                         : reference;
+  const auto image = named ? images::parse_reference(*named) : named.error();
   if (!image) return image.error();
   if (caller.family_only)  // another site's machine must not use this site's logins
     return refusal({ReasonCode::image_registry_not_listed, {{"repository", image->repository()}}});

@@ -1,5 +1,5 @@
 // ImageFetcher: fetches images for users of the API and the page, from the registries that the policy lists.
-// The operator's templates may name any image, also an archive.
+// The operator's templates and list may name any image, also an archive.
 #pragma once
 
 #include <atomic>

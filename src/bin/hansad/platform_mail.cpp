@@ -102,14 +102,16 @@ class PlatformMail::IdleSessions final : public AdapterState {
  private:
   static constexpr std::uint64_t log_bytes_max = 64u << 20, reads_max = 32;
   static constexpr Duration mails_apart = std::chrono::minutes(10);  // a job can print the warning by itself
-  static constexpr std::string_view warning = "hansa: this session is idle";
+  static constexpr std::string_view idle_warning = "hansa: this session is idle";
+  static constexpr std::string_view limit_warning = "hansa: this session reaches its time limit";
 
   struct Session {
     JobView job;
     bool is_new_log = false;  // else an earlier daemon may have read it
     std::uint64_t round = 0, offset = 0;
     std::string tail{};
-    WallTime next_mail{};
+    WallTime next_mail{};  // of the idle stop
+    bool has_told_limit = false;
   };
 
   template <class Key, class Answer>
@@ -162,8 +164,14 @@ class PlatformMail::IdleSessions final : public AdapterState {
     if (piece->bytes.empty()) return;
     const auto text = session.tail + piece->bytes;
     session.offset += piece->bytes.size();
-    session.tail = text.substr(text.size() - std::min(text.size(), warning.size() - 1));
-    if (session.is_new_log && text.find(warning) != text.npos) warn(session);
+    session.tail = text.substr(text.size() - std::min(text.size(), limit_warning.size() - 1));
+    const auto is_new = [&](std::string_view warning) {
+      const auto old_bytes = text.size() - piece->bytes.size();
+      return session.is_new_log && text.find(warning, old_bytes - std::min(old_bytes, warning.size() - 1)) != text.npos;
+    };
+    if (is_new(idle_warning)) warn(session);
+    if (is_new(limit_warning) && !std::exchange(session.has_told_limit, true))
+      site_.tell_of_session(session.job, ReasonCode::mail_ending_subject, ReasonCode::mail_ending);
     unread_.push_back(run);
   }
 
@@ -171,9 +179,7 @@ class PlatformMail::IdleSessions final : public AdapterState {
     const auto now = site_.options_.clock();
     if (now < session.next_mail) return;
     session.next_mail = later(now, mails_apart);
-    const auto& job = session.job;
-    site_.send(organisation_id_of(job.user), person_id_of(job.user), ReasonCode::mail_idle_subject,
-               {ReasonCode::mail_idle, {{"job", job.id_text}}}, site_.options_.url + "/#/jobs/" + job.id_text + "\n");
+    site_.tell_of_session(session.job, ReasonCode::mail_idle_subject, ReasonCode::mail_idle);
   }
 
   const PlatformMail& site_;
@@ -226,6 +232,17 @@ void PlatformMail::account_changed(const AccountChange& change) const {
     if (addresses.empty()) addresses = platform::addresses_of(store_, change.organisation);
     send_to(addresses, change.organisation, texts.first, {texts.second, {{"name", change.name}}}, options_.url + "/\n");
   });
+}
+
+void PlatformMail::tell_of_session(const JobView& job, ReasonId subject, ReasonId text) const {
+  send(organisation_id_of(job.user), person_id_of(job.user), subject, {text, {{"job", job.id_text}}},
+       options_.url + "/#/jobs/" + job.id_text + "\n");
+}
+
+void PlatformMail::machine_ending(const JobView& job) const {
+  if (!is_platform_user(job.user)) return;
+  adapter_.tell(
+      [this, job](Expiry&) { tell_of_session(job, ReasonCode::mail_ending_subject, ReasonCode::mail_ending); });
 }
 
 void PlatformMail::approved(const std::string& organisation) const {

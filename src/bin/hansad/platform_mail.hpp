@@ -1,5 +1,5 @@
-// PlatformMail: tells organisations of their approval, a low balance, idle sessions, and results that will expire.
-// It tells a member of changes to the account.
+// PlatformMail: tells organisations of their approval, a low balance, sessions that will stop, and results that will
+// expire. It tells a member of changes to the account.
 //
 // Each mail is in Chinese and English, and is sent once at most. Any thread; no call waits.
 #pragma once
@@ -32,6 +32,7 @@ class PlatformMail {
   void approved(const std::string& organisation) const;
   void balance_low(const std::string& budget, const std::string& balance) const;
   void account_changed(const AccountChange& change) const;
+  void machine_ending(const JobView& job) const;
   // Once the controller runs.
   void watch_jobs() const;
 
@@ -39,6 +40,7 @@ class PlatformMail {
   class Expiry;
   class IdleSessions;
   PlatformMail(Options options, platform::PlatformStore& store, const JobMail& mailer, AdapterHost& adapters);
+  void tell_of_session(const JobView& job, ReasonId subject, ReasonId text) const;
   // Without a member: to the administrators.
   void send(const std::string& organisation, const std::string& member, const Reason& subject, const Reason& text,
             const std::string& links) const;

@@ -149,7 +149,13 @@ Result<std::vector<Volume>> send_image(Daemon& daemon, const std::string& refere
 }  // namespace
 
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) {
-  return gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
+  const auto image = job.value("image", "");
+  const bool is_listed = image.starts_with(images::listed_prefix);  // the daemon fetches it
+  if (is_listed) job.erase("image");
+  auto sent =
+      gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
+  if (is_listed) job["image"] = image;
+  return sent;
 }
 
 static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, const std::string& site = {},

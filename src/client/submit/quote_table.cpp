@@ -22,6 +22,15 @@ std::string decimal(double number, const char* format) {
   return text;
 }
 
+std::string price_text(const nlohmann::json& line) {
+  return flag_of(line, "price_hidden") ? tr("hidden") : decimal(number_of(line, "price_per_hour"), "%.2f");
+}
+
+bool hides_prices(const nlohmann::json& answer) {
+  const auto lines = list_of(answer, "quotes");
+  return !lines.empty() && flag_of(lines.front(), "price_hidden");
+}
+
 bool lacks_money(const nlohmann::json& line) {
   return text_of(line, "left").starts_with('-') && text_of(line, "at_most") != "0.00";
 }
@@ -58,7 +67,7 @@ Cell cost_remark(const nlohmann::json& line) {
 void add_figures(Table& table, const nlohmann::json& answer, bool always) {
   const auto lines = list_of(answer, "quotes");
   const auto ranked_by = text_of(answer, "ranked_by");
-  if (ranked_by.empty() || (ranked_by == "time" && !always)) return;
+  if (ranked_by.empty() || hides_prices(answer) || (ranked_by == "time" && !always)) return;
   table.header.insert(table.header.end() - 1, N_("COST"));
   for (std::size_t i = 0; i < lines.size(); ++i)
     table.rows[i].insert(table.rows[i].end() - 1,
@@ -86,13 +95,18 @@ std::vector<Cell> cost_row(const nlohmann::json& line) {
           text_of(line, "pool"),
           text_of(line, "model"),
           offered(start_s > 0 ? format_span(start_s) : tr("now")),
-          offered(decimal(number_of(line, "price_per_hour"), "%.2f")),
+          offered(price_text(line)),
           known("at_most", money_of(line, "at_most")),
           known("left", text_of(line, "left")),
           cost_remark(line)};
 }
 
 }  // namespace
+
+std::string why_prices_are_hidden() {
+  return tr(
+      "a job is not told the prices, since its host could read them: see them on the page. Jobs are charged as usual");
+}
 
 Result<int> print_quote(const std::string& body, bool json, bool coloured) {
   if (json) return print(body + "\n"), 0;
@@ -112,13 +126,13 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
     const auto model = text_of(line, "model");
     const auto start_s = number_of(line, "start_s");
     table.rows.push_back({text_of(line, "site"), text_of(line, "pool"), model.empty() ? "cpu" : model,
-                          Cell::number(start_s > 0 ? format_span(start_s) : tr("now")),
-                          Cell::number(decimal(number_of(line, "price_per_hour"), "%.2f")),
+                          Cell::number(start_s > 0 ? format_span(start_s) : tr("now")), Cell::number(price_text(line)),
                           Cell::number(decimal(number_of(line, "tflops"), "%.0f")), cost_remark(line)});
   }
   add_figures(table, *answer, false);
   print(table.text(coloured));
   print_usual_memory(*answer);
+  if (hides_prices(*answer)) remark(why_prices_are_hidden());
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
 }
@@ -137,6 +151,7 @@ Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloure
   add_figures(table, *answer, true);
   print(table.text(coloured));
   print_usual_memory(*answer);
+  if (hides_prices(*answer)) remark(why_prices_are_hidden());
   for (const auto& line : list_of(*answer, "quotes")) {
     if (line.contains("voucher_part") && flag_of(line, "chosen"))
       print("\n" + tr("a voucher pays up to {} of that", money_of(line, "voucher_part")) + "\n");

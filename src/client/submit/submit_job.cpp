@@ -21,6 +21,7 @@
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/submit_needs.hpp"
 #include "src/client/submit/withheld_variables.hpp"
+#include "src/client/submit/workspace_copy.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/image_option.hpp"
@@ -240,6 +241,8 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!shape) return shape.error();
   if (names_rental(context.daemon, form)) std::erase(form.left_out, "--reservation");
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
+  WorkspaceCopy copy;
+  if (auto taken = copy.take_over(context.daemon, form); !taken) return taken.error();
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
   if (auto completed = complete_form(context.daemon, *project, work, form); !completed) return completed.error();
@@ -264,7 +267,10 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
     job["inputs"] = bundle->json();
   }
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
-  auto ties = add_needs(context, {work, form, folder, *bundle, evidence}, job);
+  copy.add_image(job);
+  // In a copy, the job finds all that it names in its home.
+  auto ties =
+      form.workspace_copy.empty() ? add_needs(context, {work, form, folder, *bundle, evidence}, job) : JobTies{};
   if (!ties) return ties.error();
   if (auto withheld = withhold_variables(context.daemon, work, form, job); !withheld) return withheld.error();
   mounts.add_to(job, ties->need);
@@ -278,6 +284,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   auto reply = post_job(context.daemon, std::move(job), form.manner);
   if (reply && mounts.home().is_remote && !form.manner.test_only) remember_for_merge(*reply, work, form, mounts.home());
   if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, ties->need);
+  if (reply) copy.tell(*reply, form);
   if (reply && !ties->advice.empty() && !form.manner.quiet && !form.manner.json && !form.manner.parsable)
     remark(ties->advice);
   return reply;

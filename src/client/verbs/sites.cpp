@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/submit/quote_table.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
@@ -87,7 +88,7 @@ std::vector<Cell> pool_row(const nlohmann::json& pool) {
           Cell::number(text_of(pool, "nodes")),
           Cell::number(known(pool, "units_free") + "/" + known(pool, "units")),
           Cell::number(amount(pool, "tflops_per_unit")),
-          Cell::number(amount(pool, "price_per_unit_hour")),
+          Cell::number(flag_of(pool, "price_hidden") ? tr("hidden") : amount(pool, "price_per_unit_hour")),
           Cell::number(number_of(pool, "wait_small_s") >= UINT32_MAX ? "?" : span_or(pool, "wait_small_s", "?")),
           Cell::number(format_span(number_of(pool, "age_s")))};
 }
@@ -149,6 +150,8 @@ Outcome show(Context& context, const Args& args, const Listing& listing) {
   add_card_facts(list_of(*answer, listing.list), table);
   for (const auto& site : list_of(*answer, "not_heard")) table.rows.push_back(unheard_row(site));
   print(table.text(context.coloured));
+  if (const auto rows = list_of(*answer, listing.list); !rows.empty() && flag_of(rows.front(), "price_hidden"))
+    remark(why_prices_are_hidden());
   for (const auto& item : list_of(*answer, listing.list)) complain_of_closed_port(item);
   return 0;
 }

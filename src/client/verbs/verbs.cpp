@@ -220,6 +220,25 @@ const Option workspace_options[] = {
     help_option,
 };
 
+const Option machine_options[] = {
+    {"gpu", 0, "MODEL", N_("the model of its card, or none")},
+    {"gpus", 'G', "N", N_("how many cards it has")},
+    {"gpu-memory", 0, "SIZE", N_("the least memory of each accelerator: 80G")},
+    {"cpus", 'c', "N", N_("how many cores it has")},
+    {"mem", 0, "SIZE", N_("its memory: 16G")},
+    {"image", 0, "REF", N_("its image, as hansa machine images shows it, or none")},
+    {"dataset", 0, "NAME", N_("a data set that it reads, or none; repeatable")},
+    {"time", 't', "TIME", N_("stop it so long after its start (default 2h)")},
+    {"idle", 0, "TIME", N_("stop it after this time without input or work, or never (default 30m)")},
+    {"sites", 0, "SITE[,SITE…]", N_("only these sites")},
+    {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
+    {"restart", 0, "", N_("start: if it runs, save its files and stop it first")},
+    {"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
+    json_option,
+    noheader_option,
+    help_option,
+};
+
 const Option web_options[] = {
     {"port", 0, "PORT", N_("the loopback port of the page (default: any free one)")},
     {"no-open", 0, "", N_("only print the address; start no browser")},
@@ -347,6 +366,13 @@ const Verb job_verbs[] = {
     {"workspace", N_("list, get or remove the homes that your jobs keep"), "list | get NAME [FOLDER] | remove NAME",
      "  hansa workspace get lab\n  hansa workspace remove lab@7\n", workspace_options, run_workspace, Words::anywhere,
      N_("A job with --workspace NAME makes one. NAME@2 names one version.\n"), "list"},
+    {"machine", N_("start, stop or extend a development machine, which keeps its files"),
+     "[list] | images | create NAME [options] | start NAME [options]\n"
+     "       hansa machine stop NAME | extend NAME TIME | remove NAME",
+     "  hansa machine create lab --gpu a100 --image listed:pytorch --dataset scans\n  hansa machine extend lab 1h\n"
+     "  hansa machine start lab --gpu none\n",
+     machine_options, run_machine, Words::anywhere,
+     N_("A machine remembers its options for the next start. remove deletes its files too.\n"), "list images"},
 };
 
 const Verb money_verbs[] = {

@@ -18,6 +18,7 @@ Outcome run_history(Context&, const Args&);
 Outcome run_job(Context&, const Args&);
 Outcome run_dataset(Context&, const Args&);
 Outcome run_workspace(Context&, const Args&);
+Outcome run_machine(Context& context, const Args& args);
 Outcome run_template(Context&, const Args&);
 Outcome run_why(Context&, const Args&);
 Outcome run_wait(Context&, const Args&);

@@ -11,6 +11,7 @@
 
 namespace hansa {
 
+class MachineAccess;
 class TemplateAccess;
 
 namespace platform {
@@ -45,6 +46,7 @@ struct PlatformAccess {
   bool separate_networks_only = false;
 
   TemplateAccess* templates = nullptr;  // also without platform.enabled
+  MachineAccess* machines = nullptr;    // likewise
   // Likewise. Known while a restored site has not learnt what was revoked since its backup. Newer tokens are sound.
   std::function<WallTime()> in_doubt_before = [] { return WallTime{}; };
 };

@@ -17,7 +17,8 @@ struct TemplateJob {
 class TemplateAccess {
  public:
   virtual ~TemplateAccess() = default;
-  virtual std::string list() const = 0;  // as JSON
+  virtual std::string list() const = 0;         // as JSON
+  virtual std::string list_images() const = 0;  // likewise
   virtual Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote) const = 0;
 };
 

@@ -1,9 +1,11 @@
-// The files of a data set, for clients that know nothing of chunks. These routes block, on the workers of volumes.
+// The files of a data set or a workspace, for clients that know nothing of chunks. These routes block, on the workers
+// of volumes.
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/volume_handler.hpp"
 #include "messages/datasets.hpp"
+#include "messages/sessions.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_run_files.hpp"
 #include "src/bundle/chunk.hpp"
@@ -19,6 +21,7 @@ namespace {
 struct OwnDataset {
   VolumeHandler& volumes;
   const Caller& caller;
+  bool is_workspace = false;
   ContentHash volume{};
 
   Result<std::string> operator()(const ContentHash& hash) const {
@@ -28,13 +31,18 @@ struct OwnDataset {
 
   Status find(const std::string& which) {
     const auto choice = parse_dataset_choice(which).value_or(DatasetChoice{});
-    for (const auto& dataset : volumes.list_datasets(caller)) {
-      if (dataset.name != choice.name || (caller.is_operator && dataset.owner != caller.user)) continue;
-      for (const auto& version : dataset.versions) {
-        if (choice.version == 0 || choice.version == version.number) volume = version.hash;
+    const auto look_among = [&](const auto& all) {
+      for (const auto& each : all) {
+        if (each.name != choice.name || (caller.is_operator && each.owner != caller.user)) continue;
+        for (const auto& version : each.versions) {
+          if (choice.version == 0 || choice.version == version.number) volume = version.hash;
+        }
       }
-    }
+    };
+    is_workspace ? look_among(volumes.list_workspaces(caller, false)) : look_among(volumes.list_datasets(caller));
     if (!volume.is_zero()) return success();
+    if (is_workspace)
+      return not_found({ReasonCode::workspace_not_found, {{"workspace", staging::shown_path(which, 80)}}});
     return not_found({ReasonCode::dataset_not_found, {{"dataset", staging::shown_path(which, 80)}}});
   }
 
@@ -92,7 +100,7 @@ void list_dataset_files(const RouteContext& context, HttpRequest request, const 
     if (!has_more) files.push_back({{"path", escape_path(entry.path)}, {"kind", kind}, {"size_bytes", entry.bytes}});
     return !has_more;
   };
-  OwnDataset dataset{*context.volumes, request.caller};
+  OwnDataset dataset{*context.volumes, request.caller, request.path.starts_with("/v1/workspaces")};
   if (const auto walked = dataset.walk(arguments.front(), add); !walked) return respond(problem(walked.error()));
   respond({.body = to_text({{"files", std::move(files)}, {"more", has_more}})});
 }
@@ -103,7 +111,7 @@ void read_dataset_file(const RouteContext& context, HttpRequest request, const P
   if (!read_number(request, "offset", offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
   const auto path = path_parameter(request, "path");
   Result<std::string> bytes = not_found({ReasonCode::dataset_file_not_found, {{"path", staging::shown_path(path)}}});
-  OwnDataset dataset{*context.volumes, request.caller};
+  OwnDataset dataset{*context.volumes, request.caller, request.path.starts_with("/v1/workspaces")};
   const auto take = [&](const staging::VolumePart& part, const staging::VolumeEntry& entry, std::uint64_t start) {
     if (entry.path != path || entry.kind != EntryKind::file) return true;
     bytes = offset < entry.bytes ? dataset.read(part, start + offset, entry.bytes - offset) : std::string();

@@ -3,6 +3,7 @@
 #include "src/api/json_common.hpp"
 #include "src/api/json_volume.hpp"
 #include "src/gateway/access/image_access.hpp"
+#include "src/gateway/access/template_access.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
@@ -32,7 +33,10 @@ void list_images(const RouteContext& context, HttpRequest request, const PathArg
     rows.push_back({{"name", name}, {"volumes", nlohmann::ordered_json::array()}});
     for (const auto& volume : volumes) rows.back()["volumes"].push_back(volume_json(volume));
   }
-  respond({.body = to_text({{"images", std::move(rows)}, {"registries", context.images->registries()}})});
+  const auto* catalogue = context.platform.templates;
+  const auto listed = nlohmann::ordered_json::parse(catalogue != nullptr ? catalogue->list_images() : "[]");
+  respond({.body = to_text(
+               {{"images", std::move(rows)}, {"listed", listed}, {"registries", context.images->registries()}})});
 }
 
 void save_image(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {

@@ -43,16 +43,19 @@ bool gzip_body(HttpResponse& response, const std::string& tag) {
   return true;
 }
 
+std::string policy_of_document(const HttpResponse& response) {
+  return std::string("script-src 'self'; style-src 'self'") + (response.has_inline_styles ? " 'unsafe-inline'" : "") +
+         "; connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'\r\n"
+         "Referrer-Policy: no-referrer\r\n";
+}
+
 }  // namespace
 
 void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, std::string_view if_none_match) {
   const auto& type = response.content_type;
   auto& headers = response.headers;
   headers += "X-Content-Type-Options: nosniff\r\nContent-Security-Policy: default-src 'none'; ";
-  headers += type.starts_with("text/html") ? "script-src 'self'; style-src 'self'; connect-src 'self'; "
-                                             "img-src 'self' data:; base-uri 'none'; form-action 'none'; "
-                                             "frame-ancestors 'none'\r\nReferrer-Policy: no-referrer\r\n"
-                                           : "sandbox\r\n";
+  headers += type.starts_with("text/html") ? policy_of_document(response) : "sandbox\r\n";
   const bool is_jobs_data = type.starts_with("application/") && type != "application/json";
   if (response.status != 200 || is_jobs_data) {
     headers += "Cache-Control: no-store\r\n";

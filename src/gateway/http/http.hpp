@@ -41,6 +41,7 @@ struct HttpResponse {
   std::uint64_t further_bytes = 0;
   std::function<void(std::function<void(HttpResponse)>)> more = {};
   bool is_constant = false;  // one of the few bodies that are part of the program
+  bool has_inline_styles = false;
 };
 
 // May be called from any thread, once.

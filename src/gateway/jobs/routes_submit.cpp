@@ -23,6 +23,8 @@
 #include "src/gateway/http/reading_budget.hpp"
 #include "src/gateway/jobs/mount_rules.hpp"
 #include "src/gateway/jobs/submission_size.hpp"
+#include "src/gateway/jobs/workspace_copies.hpp"
+#include "src/gateway/money/hidden_prices.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
@@ -140,6 +142,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   require_able_hosts(form->request, form->payload.passed_through);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (auto inherited = inherit_mounts(reading.request.caller, *form); !inherited) return inherited;
+  if (auto settled = settle_workspace_copy(*form); !settled) return settled;
   if (reading.limits.settle_home) {
     auto notes = reading.limits.settle_home(reading.request.caller, form->request, form->needs);
     if (!notes) return notes.error();
@@ -229,6 +232,14 @@ Result<Parsed> parse_body(const Reading& reading) {
   return parsed;
 }
 
+Result<Parsed> parse_submissions(const RouteContext& context, const HttpRequest& request) {
+  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
+  return parse_body({.request = request,
+                     .context = {.site = context.site, .store = context.store, .caller = request.caller},
+                     .limits = context,
+                     .budget = budget});
+}
+
 // What the site decided about a single job's account and folder.
 std::string with_home(const std::string& text, const SiteName& site, const JobRequest& request,
                       const std::vector<std::string>& notes) {
@@ -250,23 +261,29 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
 
 void quote(const RouteContext& context, const Caller& caller, Parsed parsed, Respond respond) {
   if (parsed.jobs.size() != 1) return respond(bad_parameter("test_only", ReasonCode::one_quote_at_once));
-  const auto render = [](const Quote& answer) { return HttpResponse{.body = to_text(quote_json(answer))}; };
+  const auto render = [caller](const Quote& answer) {
+    auto shown = quote_json(answer);
+    note_hidden_prices(caller, "quotes", "price_per_hour", shown);
+    return HttpResponse{.body = to_text(shown)};
+  };
   context.handler.call(caller, QuoteJob{std::move(parsed.jobs.front().request), std::move(parsed.jobs.front().needs)},
                        answering<Quote>(std::move(respond), render));
 }
 
 }  // namespace
 
+Result<Submission> read_submission(const RouteContext& context, const HttpRequest& request) {
+  auto parsed = parse_submissions(context, request);
+  if (!parsed) return parsed.error();
+  return std::move(parsed->jobs.front());
+}
+
 void submit_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   if (request.idempotency_key.size() > idempotency_key_bytes_max) {
     return respond(
         bad_parameter("Idempotency-Key", {ReasonCode::must_be_shorter, {{"most", idempotency_key_bytes_max}}}));
   }
-  ReadingBudget budget(request.body.size(), context.request_memory_bytes);
-  auto parsed = parse_body({.request = request,
-                            .context = {.site = context.site, .store = context.store, .caller = request.caller},
-                            .limits = context,
-                            .budget = budget});
+  auto parsed = parse_submissions(context, request);
   if (!parsed) return respond(problem(parsed.error()));
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
   const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {

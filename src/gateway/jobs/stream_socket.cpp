@@ -27,6 +27,19 @@ Result<Fd> open_job_stream(const GatewayOptions& options, const Caller& caller, 
   return options.streams->open(caller, *name);
 }
 
+std::string authorization_in_protocols(std::string_view protocols) {
+  constexpr std::string_view mark = "bearer.";
+  const auto at = protocols.find(mark);
+  if (at == std::string_view::npos) return {};
+  std::string authorization = "Bearer ";
+  for (auto digits = protocols.substr(at + mark.size()); digits.size() >= 2; digits.remove_prefix(2)) {
+    unsigned char byte = 0;
+    if (std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr != digits.data() + 2) break;
+    authorization += static_cast<char>(byte);
+  }
+  return authorization;
+}
+
 // The session takes a request for a WebSocket itself. Any other comes here.
 void open_stream(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto job = read_job_name(arguments.front(), context.site);
@@ -42,9 +55,9 @@ StreamSocket::StreamSocket(GatewayServer::Socket client, Fd stream, std::functio
   if (!error) stream.release();
 }
 
-void StreamSocket::start(std::string_view key, std::string_view early) {
+void StreamSocket::start(std::string_view key, bool names_protocol, std::string_view early) {
   send("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: " +
-       websocket_accept(key) + "\r\n\r\n");
+       websocket_accept(key) + (names_protocol ? "\r\nSec-WebSocket-Protocol: hansa" : "") + "\r\n\r\n");
   take_from_client(early);
 }
 

@@ -11,6 +11,10 @@ namespace hansa::gateway {
 
 Result<Fd> open_job_stream(const GatewayOptions& options, const Caller& caller, const std::string& job);
 
+// A browser can set no header on a WebSocket. So it offers the subprotocols "hansa" and "bearer.TOKEN", with the token
+// in hexadecimal digits. Returns the Authorization header that they stand for, or nothing.
+std::string authorization_in_protocols(std::string_view protocols);
+
 class StreamSocket : public std::enable_shared_from_this<StreamSocket> {
  public:
   using Time = std::chrono::steady_clock::time_point;
@@ -18,7 +22,7 @@ class StreamSocket : public std::enable_shared_from_this<StreamSocket> {
   StreamSocket(GatewayServer::Socket client, Fd stream, std::function<void()> on_closed);
 
   // `key` is the request's Sec-WebSocket-Key, and `early` what came behind the request.
-  void start(std::string_view key, std::string_view early);
+  void start(std::string_view key, bool names_protocol, std::string_view early);
   // Ends the stream at once, and tells the client why.
   void fail(ReasonId why);
   void sweep(Time now);

@@ -26,12 +26,14 @@ bool is_one_small_job(const HttpRequest& request) {
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
   return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
          !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
-         !has("workspace\"") && !has("image\"") && !has("\\u00");
+         !has("workspace\"") && !has("workspace_copy\"") && !has("image\"") && !has("\\u00");
 }
 
-// The field, not the value "image" of a volume's kind.
-bool names_image(std::string_view body) {
-  return body.find("\"image\":") != std::string_view::npos || body.find("\"image\" :") != std::string_view::npos;
+// For an image to be fetched, or a workspace to be saved. "image" is the field, not the value of a volume's kind.
+bool may_wait_for_minutes(const Route& route, std::string_view body) {
+  const auto has = [&](std::string_view text) { return body.find(text) != std::string_view::npos; };
+  if (route.run != submit_jobs) return route.run == submit_template || route.run == start_machine;
+  return has("\"image\":") || has("\"image\" :") || has("\"workspace_copy\"");
 }
 
 void run_long(const LongRoute& route, const RouteContext& context, HttpRequest request, const PathArguments& arguments,
@@ -64,8 +66,7 @@ void RouteRunner::run(const RouteMatch& match, HttpRequest request, Share memory
   if (route->runs == Runs::at_once || (route->run == submit_jobs && is_one_small_job(request)))
     return match.route->run(context_, std::move(request), match.arguments, std::move(respond));
   const auto holder = holder_of_request(request);
-  const bool may_fetch = route->run == submit_template || (route->run == submit_jobs && names_image(request.body));
-  auto& workers = may_fetch ? image_workers_ : workers_;
+  auto& workers = may_wait_for_minutes(*route, request.body) ? image_workers_ : workers_;
   auto task = [this, route, request = std::move(request), arguments = match.arguments, memory = std::move(memory),
                respond]() mutable {
     memory.reset();

@@ -49,7 +49,10 @@ HttpResponse show_source(const JobRequest& request, const JobPayload& source,
 void get_page(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   const auto file = context.page.files.find(request.path);
   if (file == context.page.files.end()) return respond(problem(not_found(ReasonCode::no_web_page)));
-  respond({.content_type = type_of_file(request.path), .body = std::string(file->second), .is_constant = true});
+  respond({.content_type = type_of_file(request.path),
+           .body = std::string(file->second),
+           .is_constant = true,
+           .has_inline_styles = request.path == "/terminal"});  // xterm.js writes them
 }
 
 static bool is_about_setup(ReasonId code) {

@@ -8,6 +8,7 @@
 #include "src/api/json_fields.hpp"
 #include "src/api/json_views.hpp"
 #include "src/gateway/money/billing_figures.hpp"
+#include "src/gateway/money/hidden_prices.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 #include "src/gateway/site/figures_text.hpp"
@@ -74,7 +75,11 @@ void list_sites(const RouteContext& context, HttpRequest request, const PathArgu
 }
 
 void list_capacity(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto render = [](const SiteList& list) { return HttpResponse{.body = to_text(capacity_json(list))}; };
+  const auto render = [caller = request.caller](const SiteList& list) {
+    auto shown = capacity_json(list);
+    note_hidden_prices(caller, "pools", "price_per_unit_hour", shown);
+    return HttpResponse{.body = to_text(shown)};
+  };
   context.handler.call(request.caller, ListSites{}, answering<SiteList>(std::move(respond), render));
 }
 

@@ -1,6 +1,6 @@
 #include "src/staging/inputs/input_fetcher.hpp"
 
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/staging/checkpoints/checkpoint_inputs.hpp"
@@ -196,12 +196,12 @@ void InputFetcher::finish(const Op& op) {
     fetches_.end(op);
     context_.seams.handler.on_event(InputsReady{op->run, op->command.makes_folder});
   };
-  const auto* workspace = workspace_in(op->command.volumes);
+  const auto* workspace = home_volume_in(op->command.volumes);
   if (workspace == nullptr || !op->command.makes_folder) return tell(success());
   const auto copy = [this, op, workspace]() -> Status {
     const auto work = context_.seams.folders.folder_of(op->run);
     const auto cached = context_.seams.volumes->staged(op->command.origin, {*workspace}).front().folder;
-    return work ? lay_out_workspace(cached, *work, op->run, op->cancelled) : work.error();
+    return work ? lay_out_workspace(*workspace, cached, *work, op->run, op->cancelled) : work.error();
   };
   fetches_.in_background(op, context_.file_workers(op->run), copy, tell);
 }

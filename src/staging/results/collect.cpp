@@ -10,6 +10,7 @@
 #include <set>
 
 #include "hansa/types/reason.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/chunk.hpp"
@@ -125,7 +126,9 @@ std::vector<Glob> Collection::usable_globs() {
 }
 
 Status Collection::add_files(const Result<std::string>& folder, const std::vector<Glob>& globs) {
-  const auto root = folder.ok() ? open_folder(*folder) : Result<Fd>(folder.error());
+  auto root = folder.ok() ? open_folder(*folder) : Result<Fd>(folder.error());
+  if (root.ok() && wanted_.changed_in_copy != nullptr)
+    root = open_beneath(root->get(), workspace_files, O_RDONLY | O_DIRECTORY);
   if (!root.ok()) {
     for (const auto& glob : globs) {
       miss(glob.pattern(), quoting(ReasonCode::file_unreadable, "error", reason_of(root.error())));
@@ -184,6 +187,7 @@ WalkOptions Collection::walk_options(const std::vector<Glob>& globs) {
     for (const auto& entry : wanted_.unless_in->entries) sent.insert(entry.path);
   }
   return {.ignores = [this, &globs, sent = std::move(sent)](const std::string& path, bool is_folder) {
+    if (wanted_.changed_in_copy != nullptr && !wanted_.changed_in_copy->contains(path)) return true;
     if (is_folder) return std::ranges::count(wanted_.dataset_folders, path) > 0;
     return !sent.contains(path) && std::ranges::any_of(globs, [&](const Glob& glob) { return glob.matches(path); }) &&
            surplus_.skips(path);

@@ -8,6 +8,7 @@
 // As much comes home as can: each result that can't is left out and named with its reason.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,8 @@ struct WantedOutputs {
   Reason beyond_share{};
   std::vector<std::string> dataset_folders{};    // they travel as volumes, and their namesakes at home stay as they are
   std::map<std::string, std::string> options{};  // they name the paths of its mounts
+  // Of a job in the copy of a workspace: the globs select among these paths of the copy.
+  const std::set<std::string>* changed_in_copy = nullptr;
 };
 
 WantedOutputs wanted_outputs(const JobPayload& payload);

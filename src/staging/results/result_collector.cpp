@@ -11,6 +11,8 @@
 #include "src/staging/results/handed_on.hpp"
 #include "src/staging/store/holders.hpp"
 #include "src/staging/store/sink_and_source.hpp"
+#include "src/staging/workspaces/copy_changes.hpp"
+#include "src/staging/workspaces/workspace_folder.hpp"
 
 namespace hansa::staging {
 
@@ -22,6 +24,12 @@ static void forget_special_files(MissingResults& missing, const PathFilter& is_r
            !one.path.starts_with('/') && !is_result(one.path);
   });
   missing.count = missing.named.size();
+}
+
+static std::optional<CopyChanges> changes_of_run(RunFolders& folders, const RunKey& run) {
+  const auto work = folders.folder_of(run);
+  const auto root = work ? open_folder(*work) : work.error();
+  return root && has_whole_copy(root->get(), run) ? changes_in_copy(root->get()) : std::nullopt;
 }
 
 ResultCollector::ResultCollector(const Context& context, CheckpointWatcher& watcher, Recollector& recollector)
@@ -71,6 +79,8 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   }
   make_datasets(collection, wanted);
   if (command.has_workspace) wanted.dataset_folders.emplace_back(workspace_folder);
+  const auto of_copy = wanted.globs.empty() ? std::nullopt : changes_of_run(context_.seams.folders, command.run);
+  if (of_copy) wanted.changed_in_copy = &of_copy->paths;
   StoreSink sink(context_.chunks, collection);
   const bool hands_on =
       decoded.ok() && decoded->passed_through.hands_on && command.continued->hands_files_on() && !command.in_place;
@@ -81,6 +91,8 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   if (collection.lacks_room && collection.room_wait.goes_on(context_.options))
     return overloaded({ReasonCode::file_beyond_share, {{"site", context_.options.self.value}}});
   found->missing.add_all(collection.datasets.missing);
+  if (of_copy && !of_copy->problem.empty())
+    found->missing.add({"*", quoting(ReasonCode::file_refused, "why", of_copy->problem)});
   if (!decoded.ok()) found->missing.add({"*", quoting(ReasonCode::file_refused, "why", reason_of(decoded.error()))});
   const auto held = hold(collection, *found);
   if (held.ok()) return found;

@@ -3,12 +3,13 @@
 #include <fcntl.h>
 #include <sys/sendfile.h>
 
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "messages/transfers.hpp"
 #include "src/bundle/beneath.hpp"
 #include "src/bundle/file_time.hpp"
 #include "src/bundle/files.hpp"
 #include "src/staging/volumes/disk_space.hpp"
+#include "src/staging/workspaces/copy_changes.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -16,10 +17,6 @@ namespace {
 // It is made last, and names the run: the job's inputs may hold the copy of an earlier one.
 std::string mark_of_whole_copy(const RunKey& run) {
   return workspace_folder + ("/" + file_name(run));
-}
-
-bool has_whole_copy(int work, const RunKey& run) {
-  return open_beneath(work, mark_of_whole_copy(run), O_PATH | O_DIRECTORY).valid();
 }
 
 // False with errno set.
@@ -48,7 +45,11 @@ bool copy_workspace_entry(const VolumeSource& source, const VolumeEntry& entry, 
 
 }  // namespace
 
-Status lay_out_workspace(const std::string& cached, const std::string& work, const RunKey& run,
+bool has_whole_copy(int work, const RunKey& run) {
+  return open_beneath(work, mark_of_whole_copy(run), O_PATH | O_DIRECTORY).valid();
+}
+
+Status lay_out_workspace(const Volume& volume, const std::string& cached, const std::string& work, const RunKey& run,
                          const std::atomic<bool>& cancelled) {
   const auto root = open_folder(work);
   if (!root) return root.error();
@@ -63,6 +64,7 @@ Status lay_out_workspace(const std::string& cached, const std::string& work, con
     if (copy_workspace_entry(source, entry, home->get())) return success();
     return file_error(ReasonCode::path_not_written, entry.path, errno);
   });
+  if (copied && is_workspace_copy(volume)) copied = note_copied_files(root->get());
   for (const auto& path : {std::string(workspace_cover), mark_of_whole_copy(run)}) {
     if (copied && ::mkdirat(root->get(), path.c_str(), 0700) != 0)
       copied = file_error(ReasonCode::path_not_created, path, errno);

@@ -1,4 +1,4 @@
-// The copy of a workspace in a run's work folder. Both calls wait for the disk.
+// The copy of a workspace in a run's work folder. All calls wait for the disk.
 #pragma once
 
 #include <atomic>
@@ -10,8 +10,11 @@
 namespace hansa::staging {
 
 // From the cache. A whole copy stays as it is, because its job may have started. Only its owner can read it.
-Status lay_out_workspace(const std::string& cached, const std::string& work, const RunKey& run,
+Status lay_out_workspace(const Volume& volume, const std::string& cached, const std::string& work, const RunKey& run,
                          const std::atomic<bool>& cancelled);
+
+// Whether the run's folder holds all of its workspace.
+bool has_whole_copy(int work, const RunKey& run);
 
 // Packs one run's copy again and again, and reads only the files that have changed.
 struct WorkspacePacker {

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "messages/sessions.hpp"
+
 namespace hansa::staging {
 
 void WorkspaceSaves::open(const OpenWorkspace& command) {
@@ -20,17 +22,38 @@ void WorkspaceSaves::save_running() {
 }
 
 void WorkspaceSaves::save(const RunKey& run, const SiteName& host, Done done) {
-  const auto queue =
-      workers_.of(seams_.directory.holder_of_run(run).at(host));  // a host that is away holds up no other
   const std::lock_guard lock(mutex_);
+  const auto saving = saving_of(run, host);
+  if (done) saving->done = std::move(done);
+  begin(saving);
+}
+
+std::shared_ptr<WorkspaceSaves::Saving> WorkspaceSaves::saving_of(const RunKey& run, const SiteName& host) {
   auto& saving = savings_[run];
   if (!saving) {
     saving = std::make_shared<Saving>();
     saving->run = run;
     saving->host = host;
   }
-  if (done) saving->done = std::move(done);
-  if (!std::exchange(saving->is_busy, true)) queue.submit([this, saving] { work(*saving); });
+  return saving;
+}
+
+// Each host has its own queue, so one that is away holds up no other.
+void WorkspaceSaves::begin(const std::shared_ptr<Saving>& saving) {
+  if (std::exchange(saving->is_busy, true)) return;
+  workers_.of(seams_.directory.holder_of_run(saving->run).at(saving->host)).submit([this, saving] { work(*saving); });
+}
+
+Status WorkspaceSaves::catch_up(const RunKey& run, const SiteName& host, Duration patience) {
+  std::unique_lock lock(mutex_);
+  if (host.empty() && !savings_.contains(run)) return success();
+  const auto saving = saving_of(run, host);
+  const auto place = ++saving->awaited;
+  begin(saving);
+  if (!changed_.wait_for(lock, patience, [&] { return saving->served >= place || saving->cancelled; }))
+    return overloaded(ReasonCode::workspace_still_saved);
+  if (saving->problem.empty()) return success();
+  return refusal({ReasonCode::workspace_copy_not_saved, {{"why", saving->problem}}});
 }
 
 // The last save is tried again, because a host that restarts forgets what it has packed.
@@ -39,6 +62,7 @@ void WorkspaceSaves::work(Saving& saving) {
   std::unique_lock lock(mutex_);
   do {
     const auto done = std::exchange(saving.done, {});
+    const auto awaited = saving.awaited;
     lock.unlock();
     auto saved = save_once(saving);
     for (int tries = 1; done && !saved && saved.error().kind != ErrorKind::refused && tries < tries_max; ++tries)
@@ -46,8 +70,10 @@ void WorkspaceSaves::work(Saving& saving) {
     if (done && !is_stopping_) done(saved);
     lock.lock();
     saving.problem = saved ? Reason() : reason_of(saved.error());
+    saving.served = done ? saving.awaited : awaited;
+    changed_.notify_all();
     if (done) savings_.erase(saving.run);
-  } while (saving.done);
+  } while (saving.done || saving.served < saving.awaited);
   saving.is_busy = false;
 }
 

@@ -25,6 +25,9 @@ class WorkspaceSaves {
   void save_running();
   // With `done`, the run has ended. It is called once, also after give_up().
   void save(const RunKey& run, const SiteName& host, Done done = {});
+  // Waits until the newest version has what the run has written so far. `host` is empty once the run has ended: then
+  // it only waits for a save that is under way.
+  Status catch_up(const RunKey& run, const SiteName& host, Duration patience);
   void give_up(const RunKey& run);
   // Why its latest save failed.
   Reason problem_of(const RunKey& run);
@@ -39,10 +42,15 @@ class WorkspaceSaves {
     // Under the mutex.
     bool is_busy = false;
     Done done;
+    std::uint64_t awaited = 0;  // counts the calls of catch_up()
+    std::uint64_t served = 0;   // so many of them came before the latest save began
     std::uint64_t request = 0;
     std::optional<WorkspaceData> answer;
     Reason problem;
   };
+  // These two are called under the mutex.
+  std::shared_ptr<Saving> saving_of(const RunKey& run, const SiteName& host);
+  void begin(const std::shared_ptr<Saving>& saving);
   void work(Saving& saving);
   Result<Volume> save_once(Saving& saving);
   Result<ContentHash> ask_host(Saving& saving);

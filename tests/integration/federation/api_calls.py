@@ -13,6 +13,11 @@ def read_events(answer, last):
     return text
 
 
+def headers_of_browsers_websocket(token):
+    return {"Upgrade": "websocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "a2V5",
+            "Sec-WebSocket-Protocol": f"hansa, bearer.{token.encode().hex()}"}
+
+
 def call(request, port, token):
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=180)
     if not token:
@@ -21,7 +26,8 @@ def call(request, port, token):
         folder = os.open(os.path.dirname(os.environ["HANSA_SOCKET"]), os.O_PATH)  # the whole path may be too long
         connection.sock.connect(f"/proc/self/fd/{folder}/{os.path.basename(os.environ['HANSA_SOCKET'])}")
         os.close(folder)
-    connection.request(request["method"], request["target"], request["body"], {"Authorization": f"Bearer {token}"})
+    headers = headers_of_browsers_websocket(token) if request.get("websocket") else {"Authorization": f"Bearer {token}"}
+    connection.request(request["method"], request["target"], request["body"], headers)
     with connection.getresponse() as answer:
         is_stream = answer.headers["Content-Type"] == "text/event-stream"
         body = read_events(answer, request["last_event"]) if is_stream else answer.read()

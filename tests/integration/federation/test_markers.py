@@ -1,6 +1,6 @@
 """Three users and two hosts call every route with each other's ids, names and hashes, and learn nothing.
 
-Each user's jobs hold a marker in script, environment, comment, input, log and result. No answer to another caller has
+Each user's jobs hold a marker in script, environment, comment, input, log, result and workspace. No answer to another caller has
 it, and a question about these jobs is answered like one about jobs that never existed. HANSA_TEST_SEED chooses markers,
 names, hosts and the order of the calls.
 """
@@ -64,7 +64,7 @@ class Belongings:
         job = {"name": self.name, "environment": {"MARK": self.marker}, "passed_through": {"comment": self.marker},
                "inputs": {"entries": [{"path": "input", **file}]}, "outputs": ["result"], "placement": {"sites": ["home"]}}
         script = f"#!/bin/sh\necho {self.marker} | tee result\n"
-        forms = [{"script": script, "idempotency_key": self.key},
+        forms = [{"script": script + "cp result ~/file\n", "idempotency_key": self.key, "workspace": self.name},
                  {"script": script + "exec sleep 600\n", "placement": {"sites": [host]}},
                  {"script": script + "exec sleep 600\n", "array": "1-3%1"}]
         self.ended, self.running, self.array = (owner.json("POST", "/v1/jobs", job | form)["number"] for form in forms)
@@ -81,11 +81,15 @@ class Belongings:
                 if "{job}" in path:
                     body = {"name": "taken"} if path.endswith("update") else None
                     yield request(method, path.format(job=job, hash=self.hashes[1], port="web"), body)
+            yield request("GET", f"/v1/jobs/{job}/stream") | {"websocket": True}
             yield request("POST", "/v1/jobs/actions", {"act": "cancel", "jobs": [job]})
             for query in ("", "?test_only=1"):
                 yield request("POST", "/v1/jobs" + query, HELD | {"dependencies": [{"kind": "afterok", "job": job}]})
         for query in (f"name={self.name}", f"search={self.name[:9]}", f"number={self.array}&arrays=fold"):
             yield request("GET", f"/v1/jobs?history=all&{query}")
+        for target in (f"workspaces/{self.name}/files", f"workspaces/{self.name}/content?path=file"):
+            yield request("GET", f"/v1/{target}")
+        yield request("POST", "/v1/jobs", HELD | {"workspace_copy": self.name})
         for chunk in self.hashes:
             entry = {"path": "input", "size_bytes": len(self.marker) + 1, "chunks": [chunk]}
             yield request("PUT", f"/v1/chunks/{chunk}", "")
@@ -170,6 +174,9 @@ class Markers(unittest.TestCase):
             told = {question["target"].partition("?")[0].rpartition("/")[2]
                     for question, (_, body) in zip(questions, user.call_all(questions)) if own.marker in body}
             self.assertLessEqual({"jobs", "why", "logs", "source", "download", "content"}, told, user.name)
+            [(_, file), (status, _)] = user.call_all([request("GET", f"/v1/workspaces/{own.name}/content?path=file"),
+                                                      request("GET", f"/v1/jobs/{own.running}/stream") | {"websocket": True}])
+            self.assertEqual((file.strip(), status), (own.marker, 101))
             self.assertEqual(user.json("POST", "/v1/chunks/missing", {"hashes": own.hashes[:1]})["missing"], [])
 
     def test_no_user_learns_of_anothers_jobs(self):

@@ -30,6 +30,7 @@ LEFT_OUT = {
     "leave_federation": "the platform needs its peers", "rotate_key": "test_years.py restores a site that did",
     "forget_site": "the story calls it after the restore", "adopt_site": "no peer is lost", "entrust_site": "no peer is lost",
     "write_off": "no run is given up", "import_bill": "no peer has left",
+    "stop_machine": "it is cancel_job by another name",
     "finish_code_flow": "no provider", "finish_device_flow": "no provider",
     "put_chunk": "the command sends it", "put_volume_chunk": "the command sends it", "put_volume": "the command sends it",
 }
@@ -385,13 +386,20 @@ class Workspaces(State):
     def prepare(self):
         for name in ("changed", "removed"):
             self.site.ended("echo 1 > ~/file", workspace=name)
+        self.call("start_machine", "kept", body={"options": {"time": "9m", "sites": "away"}, "limit_s": 540}, by=self.ana)
+        self.call("stop_machine", "kept", by=self.ana)
+        wait_until(lambda: self.get("machines", self.ana)["machines"][0]["state"] == "stopped", "the machine has stopped")
 
     def change(self):
         self.site.ended("echo 2 > ~/file", workspace="changed")
         self.call("remove_workspace", "removed", by=self.ana)
+        self.call("start_machine", "kept", body={"options": {"cpus": "2"}, "limit_s": 540}, by=self.ana)
+        self.call("set_machine_time", "kept", body={"time_s": 0}, by=self.ana)
+        wait_until(lambda: self.get("machines", self.ana)["machines"][0]["state"] == "stopped", "the machine's time is over")
 
     def look(self):
-        return fields(self.get("workspaces")["workspaces"], "name", "version", "hash")
+        return (fields(self.get("workspaces")["workspaces"], "name", "version", "hash"),
+                fields(self.get("machines", self.ana)["machines"], "name", "options", "time_s"))
 
 
 class Settings(State):

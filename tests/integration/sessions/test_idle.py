@@ -36,6 +36,13 @@ class IdleSessions(AtHome):
         self.assertIn("stopped after 4 s without input or work", self.me.shell(f"hansa job {silent}"))
         self.assertEqual({name: self.home.state(job) for name, job in kept.items()}, dict.fromkeys(kept, "RUNNING"))
 
+    def test_a_session_is_warned_of_its_time_limit_and_told_when_it_is_in_use_again(self):
+        wakes = self.start("until grep -q 'is idle' slurm-*.out; do sleep 1; done; until grep -q 'in use again' slurm-*.out; do :; done", "--idle 9s")
+        ending = [self.me.shell(f"hansa submit --parsable --sites away --pool cpu --time 12s {options} --wrap 'sleep 600'")
+                  for options in ("--idle never", "")]
+        self.assertRegex(self.me.log(wakes), "(?s)this session is idle.*in use again")
+        self.assertEqual(["reaches its time limit" in self.me.log(job) for job in ending], [True, False])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -183,6 +183,14 @@ class Stories(Entering, HostedCompany):
         self.assertIn("this session is idle", self.told(idle))
         self.assertGreater(Decimal(charge_of(self.home, idle)["amount"]), 0)
 
+    def test_a_job_from_a_workspaces_folder_runs_in_a_copy_and_brings_only_its_changes_home(self):
+        parent = self.submit("mkdir ~/p; cd ~/p; echo 1 >rate; echo same >same; "
+                             "sbatch --parsable -p cpu --wrap 'echo $PWD $(cat rate); python >model; echo 2 >rate'", "--workspace copied")
+        job = "wujiang-" + self.output(parent)[-1]
+        self.assertEqual(self.firm.log_of(job).split()[-2:], ["/hansa-home/p", "1"])
+        self.assertEqual(self.firm.hansa("wait", job).returncode, 0)
+        self.assertEqual({each["path"] for each in self.firm.json(f"/v1/jobs/{job}/outputs")["entries"]}, {".hansa/stdout", "p", "p/model", "p/rate"})
+
     def test_srun_runs_at_the_host_with_the_laptops_folder(self):
         done = self.me.run(f"echo input >in; srun -M taihu -p cpu -t 5 --container-image {self.image} sh -c 'python; cat - in >out; exit 3'",
                            input="typed\n")

@@ -13,6 +13,7 @@
 #include "src/backends/kubernetes/pod/container_variables.hpp"
 #include "src/backends/kubernetes/pod/pod_programs.hpp"
 #include "src/backends/shared/channel/tcp.hpp"
+#include "src/backends/wrapper/image/lasting_packages.hpp"
 #include "src/backends/wrapper/root/job_root.hpp"
 #include "src/backends/wrapper/run_steps.hpp"
 #include "src/backends/wrapper/wrapper.hpp"
@@ -44,6 +45,7 @@ void make_task_server(RunSpec& spec) {
 void leave_view_to_kubelet(RunSpec& spec) {
   std::error_code ignored;  // the wrapper says that it can't enter it
   std::filesystem::create_directories(spec.start_folder, ignored);
+  send_pip_to_workspace(spec);
   spec.mounts = {.entrypoint = spec.mounts.entrypoint};
   spec.cards.are_given = true;
   spec.cards.must_be_unused = false;  // a cluster may share or divide its cards

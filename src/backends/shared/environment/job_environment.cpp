@@ -3,7 +3,7 @@
 #include <cstdlib>
 
 #include "hansa/types/datasets.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/backends/shared/run/batch_environment.hpp"
@@ -93,8 +93,9 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
 // The submitter's folders for settings and packages would lead past it.
 static void add_workspace(const JobRequest& request, std::map<std::string, std::string>& out) {
   if (out.erase(workspace_variable) > 0 && out.contains("HOME") && out.at("HOME") == workspace_path) out.erase("HOME");
-  if (workspace_in(request.volumes) == nullptr) return;
-  out[workspace_variable] = workspace_name_in(request.volumes);
+  const auto* home = home_volume_in(request.volumes);
+  if (home == nullptr) return;
+  out[workspace_variable] = workspace_name_of(*home);
   out["HOME"] = workspace_path;
   for (const auto* name : {"XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME", "PYTHONUSERBASE"})
     out.erase(name);
@@ -170,6 +171,8 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   add_allocation(start.allocation, out);
   add_accelerators(start, place, out);
   add_slurm_variables(start, payload, place, out);
+  if (!copied_workspace_in(start.request->volumes).empty())
+    out["SLURM_SUBMIT_DIR"] = out["PWD"] = start_in_copy(payload.workdir);
   if (!place.commands_folder.empty()) keep_commands_through_login(payload.script, out);
   return out;
 }

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "hansa/types/mount_path.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
@@ -114,7 +114,7 @@ class MountChoice {
 
   Status add_volume(const StagedVolume& staged) {
     const auto& volume = staged.volume;
-    if (is_workspace(volume)) return success();
+    if (is_home_volume(volume)) return success();
     errno = ENOENT;
     if (staged.folder.empty() ||
         (spec_.switch_user && !own_.has_private_view && !open_volume_to(staged.folder, spec_.uid)))

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
-#include "hansa/types/sessions/workspace.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/bundle/files.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/bundle/paths.hpp"
@@ -114,7 +114,7 @@ Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
 
 // Without the cover, a job that empties its folder would empty its home.
 std::vector<PlacedMount> place_workspace(const StartRun& command, const std::string& folder) {
-  if (workspace_in(command.request->volumes) == nullptr) return {};
+  if (home_volume_in(command.request->volumes) == nullptr) return {};
   return {{.source = workspace_files, .path = workspace_path, .writable = true},
           {.source = workspace_cover, .path = staging::join_paths(folder, workspace_folder)}};
 }

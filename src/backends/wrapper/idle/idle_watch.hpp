@@ -1,4 +1,4 @@
-// IdleWatch: tells when a session has been idle for its time, and has been warned.
+// IdleWatch: tells when a session has been idle for its time, and has been warned. It also warns of the time limit.
 //
 // It looks from a process of its own: a driver or a file system that hangs must not keep the wrapper from its lease.
 #pragma once

@@ -1,0 +1,191 @@
+#include "src/dev_machines/dev_machines.hpp"
+
+#include <future>
+#include <nlohmann/json.hpp>
+
+#include "messages/limits.hpp"
+#include "messages/sessions.hpp"
+#include "src/api/json_common.hpp"
+#include "src/api/json_views.hpp"
+#include "src/bundle/files.hpp"
+
+namespace hansa::dev_machines {
+namespace {
+
+using gateway::to_text;
+using nlohmann::ordered_json;
+
+constexpr std::size_t machines_per_user_max = 50;
+
+std::uint64_t whole_seconds(Duration time) {
+  return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::seconds>(time).count());
+}
+
+Error no_such_machine(const std::string& name) {
+  return not_found({ReasonCode::machine_not_found, {{"machine", staging::shown_path(name, 80)}}});
+}
+
+std::string choice_text(const LimitChoice& choice, Duration time) {
+  return to_text({{"time_s", whole_seconds(time)},
+                  {"for_time", gateway::quote_json(choice.for_time)},
+                  {"limit_s", whole_seconds(choice.limit)},
+                  {"for_limit", gateway::quote_json(choice.for_limit)}});
+}
+
+}  // namespace
+
+// --- Looking --------------------------------------------------------------------------------------------------------
+
+const char* DevMachines::Machine::state() const {
+  if (is_started()) return job->state == "PENDING" || job->state == "CONFIGURING" ? "starting" : "running";
+  return job && job->state == "COMPLETING" ? "saving" : "stopped";
+}
+
+ordered_json DevMachines::Machine::to_json() const {
+  ordered_json shown{{"name", workspace.name}, {"state", state()}};
+  shown.update(Settings::from_text(record.settings).to_json());
+  shown["bytes"] = workspace.versions.back().bytes;
+  shown["time_s"] = record.time_s;
+  shown["stops_at"] = gateway::time_json(job && is_started() ? stop_of(record, *job) : WallTime{});
+  shown["job"] = job ? gateway::job_json(*job) : ordered_json();
+  if (!workspace.problem.empty()) shown["problem"] = hansa::to_text(workspace.problem);
+  return shown;
+}
+
+ApiReply DevMachines::ask(const Caller& caller, ApiCall call) const {
+  const auto told = std::make_shared<std::promise<ApiReply>>();
+  auto answer = told->get_future();
+  around_.api.call(caller, std::move(call), [told](ApiReply reply) { told->set_value(std::move(reply)); });
+  if (answer.wait_for(std::chrono::seconds(30)) == std::future_status::ready) return answer.get();
+  return unreachable({ReasonCode::site_not_ready, {{"site", around_.site.value}}});
+}
+
+// An operator too has only its own machines.
+std::vector<Workspace> DevMachines::workspaces_with_machines(Caller caller) const {
+  caller.is_operator = false;
+  auto all = around_.volumes.list_workspaces(caller, false);
+  std::erase_if(all, [](const Workspace& each) { return !each.machine; });
+  return all;
+}
+
+Result<DevMachines::Machine> DevMachines::with_job(const Caller& caller, const Workspace& workspace) const {
+  Machine machine{workspace, workspace.machine.value_or(MachineRecord{})};
+  const auto reply = ask(caller, GetJob{{around_.site, machine.record.job}});
+  if (!reply && reply.error().kind != ErrorKind::not_found) return reply.error();
+  if (reply && is_job_of(workspace, std::get<JobView>(*reply))) machine.job = std::get<JobView>(*reply);
+  return machine;
+}
+
+Result<DevMachines::Machine> DevMachines::find(const Caller& caller, const std::string& name) const {
+  const auto all = workspaces_with_machines(caller);
+  const auto found = std::ranges::find(all, name, &Workspace::name);
+  return found == all.end() ? no_such_machine(name) : with_job(caller, *found);
+}
+
+Result<std::string> DevMachines::show(const Caller& caller, const std::string& name) const {
+  const auto machine = find(caller, name);
+  if (!machine) return machine.error();
+  return to_text(machine->to_json());
+}
+
+Result<std::string> DevMachines::list(const Caller& caller) {
+  auto rows = ordered_json::array();
+  for (const auto& workspace : workspaces_with_machines(caller)) {
+    const auto machine = with_job(caller, workspace);
+    if (!machine) return machine.error();
+    rows.push_back(machine->to_json());
+  }
+  return to_text({{"machines", std::move(rows)}});
+}
+
+// --- Changing -------------------------------------------------------------------------------------------------------
+
+Status DevMachines::act(const Caller& caller, JobAct act, std::uint64_t job) const {
+  const auto reply = ask(caller, ActOnJob{.act = act, .job = {around_.site, job}});
+  return reply ? success() : Status(reply.error());
+}
+
+Status DevMachines::keep(const Caller& caller, const std::string& name, const MachineRecord& record) const {
+  auto kept = around_.volumes.keep_machine(caller, name, record);
+  if (kept) watch_.follow({.name = name, .owner = caller.user, .machine = record});
+  return kept;
+}
+
+Result<LimitChoice> DevMachines::quote(const Caller& caller, const Submission& job) const {
+  return choose_limit(job.request->resources.time_limit, [&](Duration limit) -> Result<Quote> {
+    QuoteJob question{job.request, job.needs};
+    question.request.edit().resources.time_limit = limit;
+    const auto reply = ask(caller, std::move(question));
+    if (!reply) return reply.error();
+    return std::get<Quote>(*reply);
+  });
+}
+
+// A new job waits for the workspace by itself, until the former one has saved it.
+Status DevMachines::make_way(const Caller& caller, const std::string& name, bool restarts) const {
+  const auto before = find(caller, name);
+  if (!before && before.error().kind != ErrorKind::not_found) return before.error();
+  if (!before && workspaces_with_machines(caller).size() >= machines_per_user_max)
+    return refusal({ReasonCode::machines_too_many, {{"most", machines_per_user_max}}});
+  if (!before || !before->job || !before->is_started()) return success();
+  if (restarts) return act(caller, JobAct::cancel, before->record.job);
+  return refusal({ReasonCode::machine_running, {{"machine", name}, {"job", before->job->id_text}}});
+}
+
+Status DevMachines::submit(const Caller& caller, const std::string& name, Submission job, MachineRecord record) const {
+  job.held = true;
+  const auto reply = ask(caller, SubmitJobs{{std::move(job)}});
+  if (!reply) return reply.error();
+  record.job = std::get<Submitted>(*reply).jobs.front().number;
+  auto started = keep(caller, name, record);
+  if (started) started = act(caller, JobAct::release, record.job);
+  if (!started) (void)act(caller, JobAct::cancel, record.job);
+  return started;
+}
+
+// Only a request with options creates a machine, so that a mistyped name starts nothing.
+Result<std::string> DevMachines::start(const Caller& caller, const MachineStart& start) {
+  const auto request = StartRequest::from_text(start.request);
+  if (!request) return request.error();
+  const auto before = find(caller, start.name);
+  if (!before && (before.error().kind != ErrorKind::not_found || !request->options)) return before.error();
+  const auto settings = request->applied_to(before ? Settings::from_text(before->record.settings) : Settings{});
+  const auto body = job_of(start.name, settings, request->max_run_cost);
+  auto job = body ? start.read_job(*body) : body.error();
+  if (!job) return job.error();
+  const auto time = job->request->resources.time_limit;
+  auto limit = std::max<Duration>(time, std::chrono::seconds(request->limit_s));
+  if (start.is_quote || request->limit_s == 0) {
+    const auto choice = quote(caller, *job);
+    if (!choice) return choice.error();
+    if (start.is_quote) return choice_text(*choice, time);
+    limit = choice->limit;
+  }
+  job->request.edit().resources.time_limit = limit;
+  const std::lock_guard lock(mutex_);
+  auto started = make_way(caller, start.name, request->restarts);
+  if (started)
+    started = submit(caller, start.name, std::move(*job), {0, whole_seconds(time), to_text(settings.to_json())});
+  return started ? show(caller, start.name) : started.error();
+}
+
+Result<std::string> DevMachines::stop(const Caller& caller, const std::string& name) {
+  const auto machine = find(caller, name);
+  if (!machine) return machine.error();
+  const auto stopped = machine->is_started() ? act(caller, JobAct::cancel, machine->record.job) : success();
+  return stopped ? show(caller, name) : stopped.error();
+}
+
+Result<std::string> DevMachines::set_time(const Caller& caller, const std::string& name, std::uint64_t time_s) {
+  const std::lock_guard lock(mutex_);
+  auto machine = find(caller, name);
+  if (!machine) return machine.error();
+  if (!machine->job || !machine->is_started()) return refusal({ReasonCode::machine_stopped, {{"machine", name}}});
+  if (const auto limit_s = whole_seconds(machine->job->time_limit); time_s > limit_s)
+    return refusal({ReasonCode::machine_beyond_limit, {{"machine", name}, {"limit_s", limit_s}}});
+  machine->record.time_s = time_s;
+  if (auto kept = keep(caller, name, machine->record); !kept) return kept.error();
+  return to_text(machine->to_json());
+}
+
+}  // namespace hansa::dev_machines

@@ -1,0 +1,24 @@
+// The time limit with which a machine's job is awarded.
+//
+// A run's signed terms never change, so a machine can get more time only within a limit that is longer from the start.
+// That limit is a day, or less where a longer one would start later, cost more an hour, or set aside more than half of
+// the budget. The other half stays free for the jobs that the user submits from the machine.
+#pragma once
+
+#include <functional>
+
+#include "hansa/types/api.hpp"
+
+namespace hansa::dev_machines {
+
+struct LimitChoice {
+  Quote for_time;  // the offers for the time that the user chose
+  Duration limit{0};
+  Quote for_limit;  // the offer that allows the limit; without any offer, no line
+};
+
+using AskForQuote = std::function<Result<Quote>(Duration time_limit)>;
+
+Result<LimitChoice> choose_limit(Duration time, const AskForQuote& ask);
+
+}  // namespace hansa::dev_machines

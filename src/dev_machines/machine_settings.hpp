@@ -1,0 +1,39 @@
+// What a development machine remembers between its starts, and the job that a start makes of it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+
+namespace hansa::dev_machines {
+
+struct Settings {
+  std::map<std::string, std::string> options;  // of hansa submit, by their names
+  std::vector<std::string> datasets;
+
+  nlohmann::ordered_json to_json() const;
+  static Settings from_text(std::string_view json);
+};
+
+// The body of POST /v1/machines/NAME/start.
+struct StartRequest {
+  std::optional<std::map<std::string, std::string>> options;  // an empty value removes a remembered one
+  std::optional<std::vector<std::string>> datasets;
+  std::uint64_t limit_s = 0;  // from a quote; 0: the site chooses it
+  std::string max_run_cost;
+  bool restarts = false;
+
+  static Result<StartRequest> from_text(std::string_view json);
+  Settings applied_to(Settings remembered) const;
+};
+
+// A body for POST /v1/jobs. Its time limit is the time that the user chose.
+Result<std::string> job_of(const std::string& name, const Settings& settings, const std::string& max_run_cost);
+
+}  // namespace hansa::dev_machines

@@ -1,0 +1,105 @@
+"""A development machine remembers its settings, keeps its files, and stops at the chosen time."""
+import json
+import subprocess
+import time
+import unittest
+from datetime import datetime
+from decimal import Decimal
+from pathlib import Path
+
+from fixtures import PROGRAMS, refusal, wait_until
+from machine_sites import MachineSites
+
+
+class Machines(MachineSites):
+    def quote(self, person, **options):
+        return person.json("/v1/machines/dev/start?test_only=1", {"options": options})
+
+    def test_it_starts_again_with_another_card_or_none_at_any_owner_and_keeps_the_rest(self):
+        ana = self.customer("Silk")
+        Path(self.sites.folder, "scans").mkdir()
+        Path(self.sites.folder, "scans/a").write_text("scan")
+        ana.hansa("dataset", "add", "scans", f"{self.sites.folder}/scans", check=True)
+        facts = "echo $HANSA_SITE $HANSA_GPUS $HANSA_CPUS $PWD $(cat /mark $HANSA_DATASET_SCANS/a ~/note)"
+        first = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "-c", "2", "--image", "listed:python", "--dataset", "scans")
+        self.assertEqual(self.inside(ana, first, f"echo kept >~/note; {facts}"), "taihu 1 2 /hansa-home in the imagescankept")
+        self.assertIn("started already", ana.hansa("machine", "start", "dev").stderr)
+        self.assertIn("end it first", ana.hansa("machine", "remove", "dev").stderr)
+        second = self.started(ana, "start", "dev", "--gpu", "none", "--restart")
+        self.assertEqual(self.inside(ana, second, facts), "kunshan 0 1 /hansa-home in the imagescankept")
+        ana.hansa("machine", "stop", "dev", check=True)
+        self.when(ana, "stopped")
+        self.assertRegex(ana.hansa("machine", "list", "-h").stdout, f"dev +stopped +- +listed:python +{second} ")
+        self.assertEqual([each["path"] for each in ana.json("/v1/workspaces/dev/files")["files"]], ["note"])
+        self.assertEqual(ana.ask("/v1/workspaces/dev/content?path=note").body, b"kept\n")
+        ben = ana.invite("Ben", "administrator")
+        self.assertEqual(ben.json("/v1/machines"), {"machines": []})
+        self.assertEqual(refusal(ben.ask("/v1/workspaces/dev/content?path=note")), (404, "workspace_not_found"))
+        ana.hansa("machine", "remove", "dev", check=True)
+        self.assertEqual((ana.json("/v1/machines")["machines"], ana.json("/v1/workspaces")["workspaces"]), ([], []))
+
+    def test_it_warns_and_stops_at_the_extended_time_also_after_a_restart_and_costs_no_more_than_shown(self):
+        ana = self.customer("Tea")
+        ana.ask("/v1/me/password", {"email": "ana@tea.example", "password": "green tea leaves 7"}, "PUT")
+        job = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "--time", "10m")
+        self.assertEqual(self.machine(ana)["job"]["time_limit_s"], 86400)
+        self.assertIn("--restart", ana.hansa("machine", "extend", "dev", "24h").stderr)
+        self.assertEqual(json.loads(ana.hansa("machine", "extend", "dev", "1h", "--json").stdout)["time_s"], 4200)
+        self.home.stop()
+        self.home.start()
+        wait_until(lambda: ana.hansa("shell", "-n", job, "true").returncode == 0, "the machine can be entered again")
+        self.assertEqual(self.machine(ana)["time_s"], 4200)
+        with subprocess.Popen([f"{PROGRAMS}/hansa", "shell", "-t", job, "echo open; exec sleep 600"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              env={"HANSA_URL": f"http://127.0.0.1:{self.port}", "HANSA_TOKEN": ana.token}, text=True) as terminal:
+            terminal.stdout.readline()
+            left_s = datetime.fromisoformat(self.machine(ana)["stops_at"]).timestamp() - time.time()
+            time_s = 4200 - int(left_s) + 30
+            ana.json("/v1/machines/dev/time", {"time_s": time_s})
+            self.assertRegex(terminal.stdout.read(), "(?s)this machine stops in .*延长时间")
+        self.assertEqual(self.when(ana, "stopped")["job"]["state"], "CANCELLED")
+        self.assertLess(self.cost_of(ana, job), Decimal("6.8") * (time_s + 60) / 3600)
+        wait_until(lambda: f"The session {job} reaches the end of its time" in self.mails.read_text(), "the warning is mailed")
+
+    def test_the_limit_leaves_half_of_the_balance_for_jobs(self):
+        poor = self.customer("Rice", balance=68)
+        limits = [self.quote(poor, gpu="nvidia-a100", time=span)["limit_s"] for span in ("1h", "7h")]
+        self.assertEqual(limits, [5 * 3600, 7 * 3600])
+        self.assertEqual(self.quote(poor, gpu="nvidia-a100")["for_limit"]["quotes"][0]["at_most"], "34.00")
+        self.assertIn("extended to 5:00:00 in all, which costs at most 34.00 CNY",
+                      poor.hansa("machine", "create", "dev", "--gpu", "nvidia-a100", "--test-only").stdout)
+        self.assertEqual(poor.json("/v1/machines"), {"machines": []})
+
+    def test_a_machine_that_waits_can_be_stopped_but_not_removed(self):
+        ana = self.customer("Jade", balance=1)
+        ana.json("/v1/machines/dev/start", {"options": {"gpu": "nvidia-a100"}})
+        self.assertEqual(refusal(ana.ask("/v1/workspaces/dev", method="DELETE"))[1], "workspace_has_job")
+        ana.json("/v1/machines/dev/stop", {})
+        self.when(ana, "stopped")
+        self.assertEqual(refusal(ana.ask("/v1/machines/dev/time", {"time_s": 9}))[1], "machine_stopped")
+        self.assertEqual(ana.ask("/v1/workspaces/dev", method="DELETE").status, 204)
+
+    def test_a_mistake_is_named_and_creates_nothing(self):
+        ana = self.customer("Fan")
+        for words, cause in (("start typo", "no development machine typo"), ("create 开发", "not a name for a workspace"),
+                             ("create a --image listed:torch", "lists these: python, cann"), ("create a --time soon", "soon"),
+                             ("create a --image python:3.12", "docker.io"), ("stop a --gpu none", "only machine create")):
+            self.assertIn(cause, ana.hansa("machine", *words.split()).stderr)
+        self.assertEqual(refusal(ana.ask("/v1/machines/a/start", {"options": {"array": "1-9"}}))[0], 400)
+        self.assertEqual(refusal(ana.ask("/v1/machines/a/start", {})), (404, "machine_not_found"))
+        self.assertEqual(ana.json("/v1/workspaces"), {"workspaces": []})
+
+    def test_its_host_can_neither_give_it_time_nor_read_a_selling_price(self):
+        ana = self.customer("Ink")
+        self.operator.json("/v1/selling", {"margin": "0"})
+        job = self.started(ana, "create", "dev")
+        for words in ("extend dev 1h", "stop dev", "create other", "list"):
+            self.assertNotEqual(ana.hansa("shell", "-n", job, f"hansa machine {words}").returncode, 0, words)
+        for words in ("quote --gpus 1", "submit --test-only --gpus 1 --wrap true", "capacity"):
+            told = self.inside(ana, job, f"hansa {words} 2>&1")
+            self.assertRegex(told, "(?s)hidden.*a job is not told the prices")
+            self.assertNotRegex(told, r"0\.00|6\.8")
+        self.assertEqual(self.machine(ana)["time_s"], 7200)
+
+
+if __name__ == "__main__":
+    unittest.main()
