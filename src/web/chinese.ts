@@ -270,7 +270,7 @@ export const chinese: typeof english = {
   moreFiles: "另有 {0} 个文件",
   notUploaded: "{0} 上传失败。{1}",
   folderStays: "原作业在目录 {0} 中运行。网页无法发送该目录，请添加所需的文件。",
-  imageExample: "可不填，如 python:3.12",
+  imageExample: "可不填，如 {0}",
   allFiles: "新生成和修改的文件",
   startOver: "清空重填",
   confirmStartOver: "确定清空表单并移除已添加的文件吗？",

@@ -102,7 +102,7 @@ export async function draftOf(id: string): Promise<Draft> {
   const shell = imageOf(job) ? "sh" : "bash"; // many images have no bash
   const text = asWritten(own) || `#!/bin/${shell}\n${fields.arguments.splice(0).map(quoted).join(" ")}\n`;
   for (const name in fields.environment) if (name.startsWith("SLURM_ARRAY_TASK_")) delete fields.environment[name];
-  const isSaved = option(text, "image").startsWith("saved:");
+  const isSaved = /^(saved|listed):/.test(option(text, "image"));
   const isArchive = !isSaved && imageOf(job).startsWith("archive/");
   const namesArchive = /^(oci|docker)-archive:/.test(option(text, "image"));
   const sized = withOptions(text, {

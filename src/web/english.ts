@@ -268,7 +268,7 @@ export const english = {
   moreFiles: "and {0} more",
   notUploaded: "{0} was not uploaded. {1}",
   folderStays: "The first job ran in {0}. The page can't send that folder: add the files that this one needs.",
-  imageExample: "none, or python:3.12",
+  imageExample: "none, or {0}",
   allFiles: "new and changed ones",
   startOver: "Start over",
   confirmStartOver: "Empty the form and remove its files?",

@@ -1,4 +1,4 @@
-// Reads a file among a job's results, at its host, or in a data set.
+// Reads a file among a job's results, at its host, or in a data set or workspace.
 import { request } from "./api";
 import { t } from "./text";
 
@@ -34,8 +34,9 @@ export function resultFile(job: string, path: string, size: number): RemoteFile 
   return { name: path.replace(/^\.hansa\//, ""), size, read };
 }
 
-export function datasetFile(dataset: string, path: string, size: number): RemoteFile {
-  const address = `datasets/${dataset}/content?path=${encodeURIComponent(path)}`;
+// `route` is "datasets/NAME" or "workspaces/NAME".
+export function storedFile(route: string, path: string, size: number): RemoteFile {
+  const address = `${route}/content?path=${encodeURIComponent(path)}`;
   const pieceAt = async (offset: number) => (await request(`${address}&offset=${offset}`, { signal: null })).blob();
   return { name: shownPath(path).split("/").pop()!, size, read: (most) => inPieces(Math.min(size, most), pieceAt) };
 }

@@ -49,8 +49,8 @@ export async function follow(path: string, signal: AbortSignal, show: (tail: Tai
 }
 
 // All that the job has written until now. A short piece is the last, so that a log that keeps growing has an end.
-export async function* piecesOf(path: string, signal: AbortSignal | null): AsyncGenerator<ArrayBuffer> {
-  for (let offset = 0; ; ) {
+export async function* piecesOf(path: string, signal: AbortSignal | null, from = 0): AsyncGenerator<ArrayBuffer> {
+  for (let offset = from; ; ) {
     const { bytes, complete } = await read(path, signal, offset);
     yield bytes;
     offset += bytes.byteLength;

@@ -1,8 +1,8 @@
 // What all screens share. Whatever changes it calls redraw().
 import type { Front, Me, News, Site } from "./types";
 
-// A proxy may serve several sites, each below its own path.
-export const tokenKey = `token ${location.pathname}`;
+// A proxy may serve several sites, each below its own path. The terminal's document lies beside the page.
+export const tokenKey = `token ${location.pathname.replace(/terminal$/, "")}`;
 
 export const state = {
   token: localStorage.getItem(tokenKey),

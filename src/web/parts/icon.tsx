@@ -14,6 +14,7 @@ const drawings = {
   building: "M5 21V3h10v18M15 9h4v12M3 21h18M9 7h2M9 11h2M9 15h2",
   folder: "M3 5h6l2 3h10v11H3z",
   box: "M12 3l8 4v10l-8 4-8-4V7zM4 7l8 4 8-4M12 11v10",
+  screen: "M3 4h18v13H3zM8 21h8M7 8l3 2.5L7 13M12 13h4",
   chart: "M4 4v16h16M9 16v-4M13 16V7M17 16v-6",
   ticket: "M3 6h18v4a2 2 0 0 0 0 4v4H3v-4a2 2 0 0 0 0-4zM10 15l4-6",
   tag: "M3 3h8l10 10-8 8L3 11zM7 7h1",

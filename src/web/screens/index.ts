@@ -6,7 +6,7 @@ import type { Me } from "../types";
 import { Audit } from "./audit";
 import { BalanceScreen, MyBalance } from "./balance";
 import { Bills, BillScreen } from "./bills";
-import { DatasetFiles } from "./dataset_files";
+import { DatasetFiles, MachineFiles } from "./dataset_files";
 import { Datasets } from "./datasets";
 import { Earnings } from "./earnings";
 import { Funds } from "./funds";
@@ -14,6 +14,8 @@ import { Images } from "./images";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
 import { Lending } from "./lending";
+import { MachineForm } from "./machine_form";
+import { Machines } from "./machines";
 import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
@@ -81,6 +83,8 @@ const work: Screen[] = [
     nameOf: String,
   },
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
+  { path: "machines", title: "machines", icon: "screen", roles: submitters, View: Machines, Detail: MachineFiles, nameOf: String },
+  { path: "machine", title: "machineNew", roles: submitters, View: MachineForm },
   { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets, Detail: DatasetFiles, nameOf: String },
   { path: "images", title: "images", icon: "box", roles: submitters, View: Images },
   {

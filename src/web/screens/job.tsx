@@ -1,5 +1,6 @@
 // One job: why it waits and until when, its log and results, and last how its site was chosen.
 import { get, useAnswer } from "../api";
+import { terminalAddress } from "../machines";
 import { Figure, Panel, Pending, State } from "../parts";
 import { UserName } from "../parts/user_name";
 import { Bids } from "../parts/bids";
@@ -38,6 +39,7 @@ function Facts({ job }: { job: Job }) {
       {request.max_run_cost && <Figure label="maxRunCost">{cost(request.max_run_cost, money?.currency)}</Figure>}
       {imageOf(job) && <Figure label="image">{imageOf(job).replace(/(@sha256:.{12}).*/, "$1")}</Figure>}
       {request.workspace && <Figure label="workspace">{request.workspace}</Figure>}
+      {request.workspace_copy && <Figure label="workspaceCopy">{request.workspace_copy}</Figure>}
       {outcome && job.started && (
         <>
           <Figure label="ranFor">{span(outcome.elapsed_s)}</Figure>
@@ -73,6 +75,11 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {isMine(job) && (
           <div class="row">
             <Actions jobs={[job]} />
+            {job.state === "RUNNING" && job.user === state.me!.user && !job.array_counts && (
+              <a class="button" href={terminalAddress(job)} target="_blank">
+                {t("terminal")}
+              </a>
+            )}
             {job.state === "PENDING" && <ChangeTimeLimit job={job} />}
             <a class="button" href={`#/new?again=${job.id}`}>
               {t("again")}

@@ -1,18 +1,19 @@
 // The parts of the form for a job that pick from a list: its card, its image and its data sets.
+import { useRef } from "preact/hooks";
 import { useAnswer } from "../api";
 import { type Card, cardIn, cardsOnOffer, countOption, optionsFor } from "../cards";
 import { datasetChoices, readDatasets } from "../datasets";
-import { theDraft } from "../draft";
 import { Chip, Choice } from "../parts";
 import { CardPicker } from "../parts/card_picker";
 import { option, valuesOf, withOptions, withValues } from "../script";
 import { state } from "../state";
+import { translated } from "../templates";
 import { bytes, t } from "../text";
 import { AddImage, type SavedImages } from "./images";
-import { type Edited, fieldsNamed, JobFields } from "./job_fields";
+import { type Edited, fieldsNamed, type JobField, JobFields } from "./job_fields";
 
 // Cores and memory follow the number of cards. A company that names only a number gets the cheapest card.
-export function CardChoice({ script, setScript, reading }: Edited) {
+export function CardChoice({ script, setScript, reading, timeField = fieldsNamed("time")[0] }: Edited & { timeField?: JobField }) {
   const cards = cardsOnOffer();
   const chosen = cardIn(script, cards);
   const pick = (card: Card) => {
@@ -31,21 +32,42 @@ export function CardChoice({ script, setScript, reading }: Edited) {
   return (
     <>
       <CardPicker {...{ cards, chosen, pick }} />
-      <JobFields fields={fieldsNamed(countOption(chosen), "time")} {...{ script, reading }} setScript={setFollowing} />
+      <JobFields fields={[...fieldsNamed(countOption(chosen)), timeField]} {...{ script, reading }} setScript={setFollowing} />
       {chosen && memory_bytes_per_node && <small>{t("cardsInclude", nodes * cores_per_node, bytes(nodes * memory_bytes_per_node))}</small>}
     </>
   );
 }
 
+// Without a card, any image suits.
+export function imagesThatSuit(script: string, listed: SavedImages["listed"]): SavedImages["listed"] {
+  const model = (cardIn(script, cardsOnOffer())?.model ?? option(script, "gpu")).toLowerCase();
+  return listed.filter(({ models }) => !model || models.length === 0 || models.some((word) => model.includes(word.toLowerCase())));
+}
+
+// Of an image that the site would fetch.
+function exampleOf(registries: string[]): string {
+  const hasDockerHub = registries.some((each) => /^docker\.io(\/library)?\/?$/.test(each));
+  return t("imageExample", hasDockerHub ? "python:3.12" : `${registries[0]}/…`);
+}
+
+// An address can be typed only where the site fetches from a registry, or where the script has one already.
 export function ImageChoice(edited: Edited) {
-  const { images = [], registries } = useAnswer<SavedImages>("images").value ?? {};
-  const set = (image: string) => edited.setScript(withOptions(theDraft().script, { image }));
-  const saved = images.map(({ name }) => [`saved:${name}`, name]);
-  const value = saved.find(([each]) => each === option(edited.script, "image"))?.[0] ?? "";
+  const { images = [], listed = [], registries } = useAnswer<SavedImages>("images").value ?? {};
+  const latest = useRef(edited); // an upload ends long after it began
+  latest.current = edited;
+  const set = (image: string) => latest.current.setScript(withOptions(latest.current.script, { image }));
+  const image = option(edited.script, "image");
+  const choices = [
+    ...imagesThatSuit(edited.script, listed).map(({ name, title }) => [`listed:${name}`, translated(title)]),
+    ...images.map(({ name }) => [`saved:${name}`, name]),
+  ];
+  const value = choices.some(([each]) => each === image) ? image : "";
+  const example = registries?.length ? exampleOf(registries) : "";
+  const address = { ...fieldsNamed("image")[0], placeholder: example };
   return (
     <>
-      {saved.length > 0 && <Choice label="imagesSaved" options={[["", t("noSavedImage")], ...saved]} {...{ value, set }} />}
-      {!value && <JobFields fields={fieldsNamed("image")} {...edited} />}
+      {choices.length > 0 && <Choice label="imageChoice" options={[["", t("noSavedImage")], ...choices]} {...{ value, set }} />}
+      {!value && (image || example) && <JobFields fields={[address]} {...edited} />}
       {!value && registries?.length === 0 && <small>{t("noRegistries")}</small>}
       <AddImage registries={registries} added={(name) => set(`saved:${name}`)} />
     </>

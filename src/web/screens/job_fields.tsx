@@ -14,6 +14,7 @@ export interface JobField {
   min?: number; // makes it a number
   read?: (typed: string) => string; // what is written into the script
   usual?: (job: Reading["job"]) => string | number | undefined; // shown while it is empty
+  placeholder?: string; // likewise, if it does not depend on the job
   choices?: (value: string, script: string) => string[][]; // the first one writes no line
 }
 
@@ -53,7 +54,7 @@ const mainFields: JobField[] = [
   { option: "prefer", label: "prefer", choices: preferences },
   { option: "deadline", label: "deadlineField", read: asDeadline, usual: () => t("notSet") },
   { option: "max-cost", label: "maxCost", read: asAmount, usual: () => t("notSet") },
-  { option: "image", label: "image", read: plain, usual: () => t("imageExample") },
+  { option: "image", label: "image", read: plain },
   { option: "setup", label: "setupLine", usual: () => "pip install -r requirements.txt" },
   { option: "name", label: "name", usual: (job) => job.name },
 ];
@@ -97,7 +98,7 @@ function OptionField({ field, script, setScript, reading }: Edited & { field: Jo
     const options = choices(value, script);
     return <Choice label={label} options={options} value={options.some(([key]) => key === value) ? value : ""} set={set} />;
   }
-  const placeholder = String((reading && field.usual?.(reading.job)) ?? "");
+  const placeholder = String((reading && field.usual?.(reading.job)) ?? field.placeholder ?? "");
   const shown = { label, set, placeholder, value: read(typed) === value ? typed : value };
   if (read === asTime || read === asDeadline) return <TimeField {...shown} />;
   return <Field type={min === undefined ? "text" : "number"} min={min} {...shown} />;

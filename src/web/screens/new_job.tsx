@@ -39,12 +39,25 @@ function begin(draft: Draft): void {
   else setDraft(draft);
 }
 
-function withWanted(draft: Draft, wanted: Record<string, string>): Draft {
-  const known = Object.entries(wanted).filter(([name, value]) => /^[a-z]+$/.test(name) && /^(saved:)?[\w.@-]*$/.test(value));
-  const { dataset, ...options } = Object.fromEntries(known);
-  const script = withOptions(draft.script, options);
-  const others = valuesOf(script, "dataset").filter((each) => each.split("@")[0] !== dataset?.split("@")[0]);
-  return { ...draft, script: dataset ? withValues(script, "dataset", [...others, dataset]) : script };
+// A job in the copy of a machine takes nothing over from an earlier draft.
+function withWanted(draft: Draft, wanted: URLSearchParams): Draft {
+  const known = [...wanted].filter(([name, value]) => /^[a-z][a-z-]*$/.test(name) && /^[\w.@:/,-]*$/.test(value));
+  const before = wanted.has("workspace-copy") ? blank : draft;
+  const script = withOptions(before.script, Object.fromEntries(known.filter(([name]) => name !== "dataset")));
+  const datasets = known.filter(([name, value]) => name === "dataset" && value).map(([, value]) => value);
+  const others = valuesOf(script, "dataset").filter((each) => !datasets.some((one) => one.split("@")[0] === each.split("@")[0]));
+  return { ...before, script: datasets.length > 0 ? withValues(script, "dataset", [...others, ...datasets]) : script };
+}
+
+function CopyOfMachine({ name, remove }: { name: string; remove: () => void }) {
+  return (
+    <div>
+      <Chip name={name} remove={remove}>
+        {t("formCopyOf", name)}
+      </Chip>
+      <small>{t("formCopy", name)}</small>
+    </div>
+  );
 }
 
 // "?again=JOB" begins a draft, and "?gpus=8" changes it. The address then loses it, so a reload keeps later changes.
@@ -52,7 +65,8 @@ function useBeginning(): boolean {
   const query = String(place().query);
   useEffect(() => {
     if (!query) return;
-    const { again, ...wanted } = Object.fromEntries(place().query);
+    const wanted = place().query;
+    const again = wanted.get("again");
     (again ? draftOf(encodeURIComponent(again)) : Promise.resolve(withWanted(theDraft(), wanted)))
       .then(begin)
       .catch(report)
@@ -136,6 +150,7 @@ function Form({ draft }: { draft: Draft }) {
   const setScript = (text: string) => setDraft({ ...theDraft(), script: text });
   const edited = { script, setScript, reading: offers.value };
   const [head, commands] = parts(script);
+  const copied = option(script, "workspace-copy");
   const lacking = offers.value?.inputs.filter(
     (path) => !draft.fields.inputs.entries.some((each) => `${each.path}/`.startsWith(path.replace(/\/?$/, "/"))),
   );
@@ -147,7 +162,11 @@ function Form({ draft }: { draft: Draft }) {
             <CardChoice {...edited} />
           </Panel>
           <Panel title="formCode" class="stack">
-            <JobFiles draft={draft} />
+            {copied ? (
+              <CopyOfMachine name={copied} remove={() => setScript(withOptions(script, { "workspace-copy": "" }))} />
+            ) : (
+              <JobFiles draft={draft} />
+            )}
             {draft.folder && <p class="band warning">{t("folderStays", draft.folder)}</p>}
             <label>
               {t("command")}

@@ -1,7 +1,9 @@
 // What a running job serves, such as a notebook. It opens under an origin of its own, with no way back to this page.
 import { useEffect, useState } from "preact/hooks";
-import { get, post, report } from "../api";
+import { get, post, report, useAnswer } from "../api";
+import { readMachines } from "../machines";
 import { Panel } from "../parts";
+import { SessionWarnings } from "../parts/session_warnings";
 import { span, t } from "../text";
 import type { Job, Reply } from "../types";
 
@@ -13,9 +15,13 @@ async function openPort(job: Job, port: string) {
 export function Ports({ job }: { job: Job }) {
   const [answer, setAnswer] = useState<Reply<"list_ports">>();
   useEffect(() => void get<Reply<"list_ports">>(`jobs/${job.id}/ports`).then(setAnswer, report), [job.id, job.epoch]);
-  if (!answer?.ports.length) return null;
+  const machine = useAnswer(job.request.workspace ? "" : null, readMachines).value?.find((each) => each.job?.id === job.id);
+  if (!answer) return null;
+  const warnings = <SessionWarnings job={job} timeS={machine?.time_s ?? job.time_limit_s} />;
+  if (answer.ports.length === 0) return answer.idle_s > 0 ? warnings : null;
   return (
     <Panel title="jobSession">
+      {warnings}
       {answer.in_browser ? (
         <div class="row">
           {answer.ports.map((port) => (
@@ -30,6 +36,7 @@ export function Ports({ job }: { job: Job }) {
           <pre>{answer.ports.map((port) => `hansa forward ${job.id} ${port}`).join("\n")}</pre>
         </>
       )}
+      {machine && <a href="#/machines">{t("labelled", t("machines"), machine.name)}</a>}
       {answer.idle_s > 0 && <p class="faint">{t("stopsWhenIdle", span(answer.idle_s))}</p>}
     </Panel>
   );

@@ -3,10 +3,12 @@ import { useState } from "preact/hooks";
 import { change, download, report, untilStored, useAnswer } from "../api";
 import { shortName } from "../datasets";
 import { hostFile, resultFile } from "../file_reading";
+import { fetchIntoMachine } from "../machines";
 import { Panel, Pending, Table } from "../parts";
 import { fileCells, Pictures } from "../parts/files";
 import { Guarded } from "../parts/guarded";
 import { Icon } from "../parts/icon";
+import { state, tell } from "../state";
 import { moment, sentence, t } from "../text";
 import type { Entry, Job, Schemas } from "../types";
 
@@ -60,6 +62,21 @@ function KeepAsDataset({ job }: { job: Job }) {
   );
 }
 
+function FetchIntoMachine({ job }: { job: Job }) {
+  const [isBusy, setBusy] = useState(false);
+  const bring = () => {
+    setBusy(true);
+    fetchIntoMachine(job)
+      .then((folder) => tell(t("resultsInMachine", folder)), report)
+      .finally(() => setBusy(false));
+  };
+  return (
+    <button disabled={isBusy} onClick={bring}>
+      <Icon of="screen" /> {t("resultsToMachine")}
+    </button>
+  );
+}
+
 // The log has a panel of its own.
 function isShown(entry: { kind?: string; path: string }): boolean {
   return entry.kind === "file" && !/^\.hansa\/std(out|err)$/.test(entry.path);
@@ -93,6 +110,7 @@ export function Results({ job, entries, whyNone }: Outputs & { job: Job }) {
         <>
           <KeptUntil job={job} />
           <div class="row">
+            {files.length > 0 && job.request.workspace_copy && job.user === state.me!.user && <FetchIntoMachine job={job} />}
             {files.length > 0 && <KeepAsDataset job={job} />}
             <Guarded
               label={t("discardResults")}

@@ -2,6 +2,7 @@
 import operating from "./console";
 import finance from "./finance";
 import lending from "./lending";
+import machines from "./machines";
 import money from "./money";
 import organisations from "./organisations";
 import rentals from "./rentals";
@@ -14,6 +15,7 @@ export const areaTexts = {
   ...operating,
   ...finance,
   ...lending,
+  ...machines,
   ...money,
   ...organisations,
   ...rentals, ...selling,

@@ -87,6 +87,7 @@ export default {
   imageUploaded: ["an uploaded file", "上传的文件"],
   imageProcessor: ["Architecture", "架构"],
   noImages: ["There is no image yet. Add one above.", "还没有镜像，请在上方添加。"],
+  imageChoice: ["Pick an image", "选择镜像"],
   noSavedImage: ["None of these", "不使用"],
   confirmImageRemove: ["Remove the image {0}? Submitted jobs still run.", "删除镜像 {0}？已提交的作业不受影响。"],
   useInJob: ["Use in a job", "用于作业"],

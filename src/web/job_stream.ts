@@ -1,0 +1,89 @@
+// A command in a running job, over a WebSocket (docs/contributors/protocol/streams.md).
+import { pause, type Problem, request } from "./api";
+import { state } from "./state";
+import { sentence } from "./text";
+
+const kinds = { open: 1, data: 3, errorData: 4, end: 5, resize: 6, exit: 8, failed: 9 };
+const pieceBytes = 60 << 10;
+const unsentBytesMax = 4 << 20;
+
+const encoded = (text: string) => new TextEncoder().encode(text);
+
+function failureIn(payload: Uint8Array): Error {
+  const [code, detail = ""] = new TextDecoder().decode(payload).split("\0");
+  return new Error(sentence(code.startsWith("stream_") ? code : "stream_broken", { detail }));
+}
+
+export class JobStream {
+  // The command's exit code. It fails if the stream ends in any other way.
+  readonly ended: Promise<number>;
+
+  private constructor(
+    private readonly socket: WebSocket,
+    show: (output: Uint8Array) => void,
+  ) {
+    this.ended = new Promise((exit, fail) => {
+      socket.onclose = () => fail(new Error(sentence("stream_broken")));
+      socket.onmessage = ({ data }) => {
+        const [kind, payload] = [new Uint8Array(data)[0], new Uint8Array(data, 1)];
+        if (kind === kinds.data || kind === kinds.errorData) show(payload);
+        if (kind === kinds.exit) exit(payload[0]);
+        if (kind === kinds.failed) fail(failureIn(payload));
+      };
+    });
+  }
+
+  // `words` are such as "terminal=24x80". A browser hides why a WebSocket is refused, so a plain request asks first.
+  static async open(job: string, words: string[], show: (output: Uint8Array) => void): Promise<JobStream> {
+    const path = `jobs/${encodeURIComponent(job)}/stream`;
+    await request(path).catch((error: Problem) => error.code === "stream_needs_websocket" || Promise.reject(error));
+    const digits = [...encoded(state.token!)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+    const address = new URL(`v1/${path}`, location.href).href.replace(/^http/, "ws");
+    const socket = new WebSocket(address, ["hansa", `bearer.${digits}`]);
+    socket.binaryType = "arraybuffer";
+    const stream = new JobStream(socket, show);
+    await Promise.race([new Promise((opened) => (socket.onopen = opened)), stream.ended]);
+    stream.send(kinds.open, encoded(words.map((word) => `${word}\0`).join("")));
+    return stream;
+  }
+
+  write(input: Uint8Array): void {
+    for (let at = 0; at < input.length; at += pieceBytes) this.send(kinds.data, input.subarray(at, at + pieceBytes));
+  }
+
+  resize(rows: number, columns: number): void {
+    this.send(kinds.resize, encoded(`${rows}x${columns}`));
+  }
+
+  // Reads no faster than the job takes it. Input that breaks off must not pass for whole, so it ends the stream.
+  async writeAll(input?: ReadableStream<Uint8Array>): Promise<void> {
+    const isOpen = () => this.socket.readyState === WebSocket.OPEN;
+    const reader = input?.getReader();
+    try {
+      for (let piece = await reader?.read(); piece?.value && isOpen(); piece = await reader!.read()) {
+        this.write(piece.value);
+        while (isOpen() && this.socket.bufferedAmount > unsentBytesMax) await pause(20);
+      }
+      this.send(kinds.end, new Uint8Array());
+      await reader?.cancel();
+    } catch {
+      this.socket.close();
+    }
+  }
+
+  private send(kind: number, payload: Uint8Array): void {
+    const frame = new Uint8Array(payload.length + 1);
+    frame[0] = kind;
+    frame.set(payload, 1);
+    if (this.socket.readyState === WebSocket.OPEN) this.socket.send(frame);
+  }
+}
+
+// Runs a line in the job's shell. Returns its exit code, and the beginning of what it printed.
+export async function runInJob(job: string, line: string, input?: ReadableStream<Uint8Array>) {
+  let printed = "";
+  const keep = (output: Uint8Array) => (printed = (printed + new TextDecoder().decode(output)).slice(0, 500));
+  const stream = await JobStream.open(job, [`line=${line}`], keep);
+  void stream.writeAll(input);
+  return { code: await stream.ended, printed };
+}

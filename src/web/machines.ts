@@ -1,0 +1,62 @@
+// Development machines: what their screens ask of the site.
+import { change, fetchingMs, get, post, request } from "./api";
+import { runInJob } from "./job_stream";
+import { tell } from "./state";
+import { t } from "./text";
+import type { Job, Quote, Reply, Schemas } from "./types";
+
+export type Machine = Schemas["Machine"];
+export type MachineQuotes = Omit<Schemas["MachineQuotes"], "for_time"> & { for_time: Quote };
+
+// What the machine remembers stays unless it is given.
+export type Wishes = Partial<Pick<Machine, "options" | "datasets">>;
+
+export async function readMachines(): Promise<Machine[]> {
+  return (await get<Reply<"list_machines">>("machines")).machines;
+}
+
+export function quoteMachine(name: string, wishes: Wishes): Promise<MachineQuotes> {
+  return post(`machines/${encodeURIComponent(name)}/start?test_only=1`, wishes, {}, fetchingMs);
+}
+
+// With the limit and the cost that its user was shown.
+export function startMachine(name: string, wishes: Wishes, terms: { limit_s: number; max_run_cost?: string; restart?: boolean }) {
+  return post<Machine>(`machines/${encodeURIComponent(name)}/start`, { ...wishes, ...terms }, {}, fetchingMs);
+}
+
+export const stopMachine = (name: string) => change("POST", `machines/${name}/stop`);
+
+export const terminalAddress = (job: Job) => `terminal#${job.id}`;
+
+// Its notebook if it has Jupyter, and else its terminal.
+async function addressToOpen(job: Job): Promise<string> {
+  const look = 'PATH=$HOME/.local/bin:$PATH; command -v jupyter-lab || command -v jupyter-notebook';
+  const [{ in_browser }, { code }] = await Promise.all([get<Reply<"list_ports">>(`jobs/${job.id}/ports`), runInJob(job.id, look)]);
+  if (code !== 0) tell(t("machineWithoutJupyter"));
+  if (code !== 0) return terminalAddress(job);
+  return in_browser ? (await post<Reply<"make_port_ticket">>(`jobs/${job.id}/ports/lab/ticket`, {})).url : `#/jobs/${job.id}`;
+}
+
+// Browsers open a tab only right after a click, so it is opened before its address is known.
+export async function openMachine(job: Job): Promise<void> {
+  const tab = open("", "_blank");
+  if (tab) tab.opener = null;
+  try {
+    (tab ?? window).location.href = new URL(await addressToOpen(job), location.href).href;
+  } catch (error) {
+    tab?.close();
+    throw error;
+  }
+}
+
+// Into a folder of their own, so that they replace nothing that was edited meanwhile. Returns that folder.
+export async function fetchIntoMachine(job: Job): Promise<string> {
+  const name = job.request.workspace_copy!;
+  const machine = (await readMachines()).find((each) => each.name === name);
+  if (machine?.state !== "running") throw new Error(t("machineMustRun", name));
+  const folder = `~/results/${job.id}`;
+  const { body } = await request(`jobs/${job.id}/download`, { signal: null });
+  const { code, printed } = await runInJob(machine.job!.id, `mkdir -p ${folder} && tar -xf - -C ${folder}`, body!);
+  if (code !== 0) throw new Error(t("resultsNotInMachine", printed));
+  return folder;
+}

@@ -1,0 +1,44 @@
+// More time for a running machine. Beyond its job's limit, the machine saves its files and starts again.
+import { useState } from "preact/hooks";
+import { change, useAnswer } from "../api";
+import { type Machine, quoteMachine, startMachine } from "../machines";
+import { Pending } from "../parts";
+import { Guarded } from "../parts/guarded";
+import { secondsUntil } from "../parts/session_warnings";
+import { TimeField } from "../parts/time_field";
+import { roundedUp } from "../price";
+import { refresh } from "../state";
+import { cost, span, t } from "../text";
+import { secondsIn, timeWord } from "../typed";
+import { MachinePrice, useMachinePrice } from "./machine_price";
+
+export function MoreTime({ machine }: { machine: Machine }) {
+  const { name, time_s } = machine;
+  const job = machine.job!;
+  const [time, setTime] = useState("1h");
+  const [isAsked, setAsked] = useState(false);
+  const more = secondsIn(time);
+  const restarts = time_s + more > job.time_limit_s;
+  const left = Math.ceil(secondsUntil(Date.parse(machine.stops_at!)) / 60) * 60;
+  const wishes = { options: { time: timeWord(left + more) } };
+  const question = restarts && isAsked ? wishes.options.time : null;
+  const quotes = useAnswer(question, () => quoteMachine(name, wishes), 300);
+  const price = useMachinePrice(quotes.key === question ? quotes.value : undefined);
+  const run = async () => {
+    if (!more) throw new Error(t("timeExample"));
+    if (!restarts) return change("POST", `machines/${name}/time`, { time_s: time_s + more });
+    if (!price.terms) throw new Error(t("noOffer"));
+    await startMachine(name, wishes, { ...price.terms, restart: true }).finally(refresh);
+  };
+  const money = job.cost?.at_most && cost(roundedUp((Number(job.cost.at_most) * more) / job.time_limit_s), job.cost.currency);
+  return (
+    <span onClick={() => setAsked(true)}>
+      <Guarded label={t("machineMoreTime")} question={t("machineMoreTimeFor", name)} detail={t("machineLimitIs", span(job.time_limit_s))} run={run}>
+        <TimeField label="machineAddTime" value={time} set={setTime} />
+        {!restarts && money && <p>{t("machineMoreCosts", money)}</p>}
+        {restarts && <p class="band warning">{t("machineRestarts")}</p>}
+        {restarts && (quotes.key === question && quotes.value ? <MachinePrice quotes={quotes.value} {...price} /> : <Pending answer={quotes} />)}
+      </Guarded>
+    </span>
+  );
+}

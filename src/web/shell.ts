@@ -1,0 +1,68 @@
+// The terminal of a running job, at terminal#JOB. It is a document of its own: xterm.js is large and needs inline styles.
+import { FitAddon } from "@xterm/addon-fit";
+import { Terminal } from "@xterm/xterm";
+import "@xterm/xterm/css/xterm.css";
+import { JobStream } from "./job_stream";
+import { state, tokenKey } from "./state";
+import "./styles/shell.css";
+import { language, speak, t } from "./text";
+
+// A WebSocket can't be slowed down. Beyond this backlog output is dropped, so that Ctrl-C still acts at once.
+const unshownBytesMax = 4 << 20;
+
+const job = location.hash.slice(1);
+const terminal = new Terminal({
+  fontFamily: 'ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace',
+  scrollback: 10_000,
+  theme: { background: "#0e141d" },
+});
+const fit = new FitAddon();
+let stream: JobStream | undefined;
+let isOver = false;
+let unshownBytes = 0;
+
+function show(output: Uint8Array): void {
+  if (unshownBytes > unshownBytesMax) return;
+  unshownBytes += output.length;
+  terminal.write(output, () => (unshownBytes -= output.length));
+}
+
+function say(text: string): void {
+  terminal.writeln(`\r\n${text.replace(/\p{Cc}/gu, " ")}`);
+}
+
+async function connect(): Promise<void> {
+  isOver = false;
+  state.token = localStorage.getItem(tokenKey);
+  try {
+    if (!state.token) throw new Error(t("terminalSignIn"));
+    const words = [`terminal=${terminal.rows}x${terminal.cols}`, "variable=TERM=xterm-256color"];
+    stream = await JobStream.open(job, words, show);
+    stream.resize(terminal.rows, terminal.cols); // the window may have changed meanwhile
+    await stream.ended;
+  } catch (error) {
+    say((error as Error).message);
+  }
+  stream = undefined;
+  isOver = true;
+  say(t("terminalEnded"));
+}
+
+// The browser then copies the selection and pastes, as in any other page.
+function isForTerminal({ ctrlKey, key }: KeyboardEvent): boolean {
+  return !(ctrlKey && (key === "v" || (key === "c" && terminal.hasSelection())));
+}
+
+terminal.loadAddon(fit);
+terminal.open(document.querySelector("main")!);
+terminal.attachCustomKeyEventHandler(isForTerminal);
+terminal.onData((text) => (isOver && text === "\r" ? connect() : stream?.write(new TextEncoder().encode(text))));
+terminal.onBinary((bytes) => stream?.write(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))));
+terminal.onResize(({ rows, cols }) => stream?.resize(rows, cols));
+addEventListener("resize", () => fit.fit());
+addEventListener("hashchange", () => location.reload());
+addEventListener("beforeunload", (event) => stream && event.preventDefault()); // Ctrl-W deletes a word in a shell
+document.title = `${job} · ${t("terminal")}`;
+fit.fit();
+terminal.focus();
+void speak(language).then(connect);
