@@ -18,6 +18,7 @@ from command import DemoError  # noqa: E402
 from federation import Federation, Site, free_ports  # noqa: E402
 from image_job import build_image, missing_tools  # noqa: E402
 from isolation import has_sandbox, note_on_guests  # noqa: E402
+from python_image import build_python_image  # noqa: E402
 from scenario import Scenario, load  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -26,6 +27,12 @@ CITY = "苏州市"
 SETTINGS = {"enabled": True, "front_page": True, "applications": True, "templates": "catalogue/templates.toml",
             "name": "苏州公共算力服务平台（演示）", "contact": "platform@example.org",
             "join": "在线申请，审核通过后即可使用。 Apply here, and start once the operator has approved."}
+LISTED_IMAGE = """
+[[image]]
+name = "python"
+title = { en = "Python 3 with Jupyter", zh = "Python 3（含 Jupyter）" }
+image = "oci-archive:image/python.tar"
+"""
 
 
 @dataclass(frozen=True)
@@ -66,6 +73,9 @@ def make_platform(site: Site, port: int) -> None:
     shutil.copytree(HERE / "workloads", catalogue / "workloads")
     shutil.copy(HERE / "templates.toml", catalogue)
     build_image(catalogue / "image")
+    if build_python_image(catalogue / "image/python.tar"):
+        with open(catalogue / "templates.toml", "a", encoding="utf-8") as listed:
+            listed.write(LISTED_IMAGE)
     site.configure("", f'http = "127.0.0.1:{port}"')
     site.configure("", 'apps_domain = "apps.localhost"')
     site.configure("billing", 'bank = "示例银行"')
@@ -134,7 +144,7 @@ def instructions(platform: Platform, programs: Path) -> str:
 3. As the company, upload this folder under "Data sets". Then choose the task "Train a classifier".
   {platform.sample}
 
-4. Choose the task "Jupyter notebook", and press "Open notebook". The next session has your files, at any site.
+4. Press "Start a development machine", "Start" and "Open". Its next start has your files and packages, at any site.
 
 The operator's and the city's commands; ORG is the company's id:
   export PATH={shlex.quote(str(programs))}:"$PATH" HANSA_SOCKET={shlex.quote(platform.sockets[HOME])}

@@ -52,6 +52,8 @@ class Platform(unittest.TestCase):
         _, result = self.run_template(company, "search", "data=parts", "text=scrap", "--sites", "kunshan")
         self.assertIn(b"archive/tool.tar@sha256:", result(".hansa/stdout"))
         self.assertEqual(result("matches.txt").count(b"\n"), sum(f.read_text().count("scrap") for f in sample.rglob("*.csv")))
+        job = company.submit('python3 -m pip --version; echo "$HANSA_IMAGE"', image="listed:python")
+        self.assertRegex(company.log_of(job), r"pip \d.*\narchive/python.tar@")
 
 
 class Training(unittest.TestCase):
