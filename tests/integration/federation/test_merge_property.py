@@ -34,8 +34,9 @@ def database(path):
 
 
 def repository(path):
-    questions = ("fsck", "log --all --format=%H%d", "ls-files --stage")
-    return (sorted(str(each.relative_to(path)) for each in path.rglob("*")),
+    """A pack counts by its objects. Its name follows the order in which a file system lists the reflogs."""
+    questions = ("fsck", "log --all --format=%H%d", "ls-files --stage", "cat-file --batch-all-objects --batch-check")
+    return (sorted(re.sub(r"pack-\w+", "pack", str(each.relative_to(path))) for each in path.rglob("*")),
             [subprocess.run(["git", f"--git-dir={path}", *each.split()], check=True, capture_output=True).stdout
              for each in questions])
 
