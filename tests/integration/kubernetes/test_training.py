@@ -1,6 +1,7 @@
 """Jobs on several nodes under an AI centre's templates, a lost node, a full claim. A part of `./dev long kubernetes`."""
 import json
 import subprocess
+import sys
 import unittest
 from pathlib import Path
 
@@ -8,6 +9,9 @@ from kube import cut_off, kubectl, sites, testbed
 from kube_sites import WithKubernetes
 from images import Image, closed_folder
 from test_data import WithClaim
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "sessions"))
+from test_lasting_packages import PIP, PYTHON, files_of_python, write_wheel  # noqa: E402
 
 
 class WithTemplates(WithKubernetes):
@@ -41,6 +45,13 @@ class RootOnTheNodesNetwork(WithTemplates):
         job = self.submit("id -u; pwd; mkdir /new && /root/conda/bin/python",
                           f"--image {name} --container-writable --container-remap-root --container-workdir /workspace")
         self.assertEqual(self.output(job).split(), ["0", "/workspace", "trained"])
+
+    def test_what_root_installs_with_a_plain_pip_stays_in_the_workspace(self):
+        image = Image({**files_of_python(), f"usr/local/lib/{PYTHON.name}/dist-packages/empty": ""}, {"PATH": "/usr/local/bin:/usr/bin:/bin"})
+        options = f"--workspace dev --image {testbed('push', image.archive(self.me.home / 'i'), 'python:1')}"
+        write_wheel(self.me.folder, 1)
+        self.end_of(self.submit(f"{PIP} silk*.whl", f"{options} --input silk-1-py3-none-any.whl"))
+        self.assertEqual(self.output(self.submit("silk", options)), "silk 1")
 
 
 class OnePoolBehindAGate(WithTemplates):

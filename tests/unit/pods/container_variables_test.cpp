@@ -8,17 +8,21 @@ namespace hansa::kubernetes {
 namespace {
 
 RunSpec in_container(RunSpec spec) {
-  const std::vector<std::string> container{"PATH=/opt/conda/bin",
-                                           "LANG=C",
-                                           "MODE=image",
-                                           "HOME=/root",
-                                           "NVIDIA_VISIBLE_DEVICES=GPU-7",
-                                           "KUBERNETES_PORT=443",
-                                           "ASCEND_RT_VISIBLE_DEVICES=0,1"};
+  const std::vector<std::string> container{"PATH=/opt/conda/bin", "LANG=C",
+                                           "MODE=image",          "CONDA_ENVS_PATH=/opt/envs",
+                                           "HOME=/root",          "NVIDIA_VISIBLE_DEVICES=GPU-7",
+                                           "KUBERNETES_PORT=443", "ASCEND_RT_VISIBLE_DEVICES=0,1"};
   spec.environment.insert(spec.environment.end(), {"PATH=/hansa/bin:/venv/bin", "LANG=zh_CN", "MODE=user", "HOME=/h",
                                                    "NVIDIA_VISIBLE_DEVICES=all"});
   add_container_variables(c_strings(container).data(), spec);
   return spec;
+}
+
+TEST(ContainerVariables, WhatAWorkspaceHoldsComesBeforeWhatTheImageHas) {
+  const auto spec = in_container({.environment = {"HANSA_IMAGE=app", "HANSA_WORKSPACE=dev", "CONDA_ENVS_DIRS=/own"}});
+  EXPECT_EQ(spec.variable("PATH"), "/hansa/bin:/hansa-home/.local/bin:/opt/conda/bin");
+  EXPECT_EQ(spec.variable("CONDA_ENVS_DIRS"), "/own:/opt/envs");
+  EXPECT_EQ(spec.variable("CONDA_ENVS_PATH"), "");
 }
 
 TEST(ContainerVariables, AJobsOwnImageWinsOverAllThatItsUserDidNotName) {
