@@ -7,8 +7,8 @@ import { state, tokenKey } from "./state";
 import "./styles/shell.css";
 import { language, speak, t } from "./text";
 
-// A WebSocket can't be slowed down. Beyond this backlog output is dropped, so that Ctrl-C still acts at once.
-const unshownBytesMax = 4 << 20;
+// A WebSocket can't be slowed down. Beyond this backlog the older output is dropped, so that Ctrl-C still acts at once.
+const unshownBytesMax = 1 << 20;
 
 const job = location.hash.slice(1);
 const terminal = new Terminal({
@@ -19,16 +19,24 @@ const terminal = new Terminal({
 const fit = new FitAddon();
 let stream: JobStream | undefined;
 let isOver = false;
+let unshown: Uint8Array[] = [];
 let unshownBytes = 0;
+let isWriting = false;
 
-function show(output: Uint8Array): void {
-  if (unshownBytes > unshownBytesMax) return;
-  unshownBytes += output.length;
-  terminal.write(output, () => (unshownBytes -= output.length));
+const lineOf = (text: string) => new TextEncoder().encode(`\r\n${text.replace(/\p{Cc}/gu, " ")}\r\n`);
+
+function writeUnshown(): void {
+  isWriting = unshown.length > 0;
+  for (const output of unshown) terminal.write(output);
+  if (isWriting) terminal.write("", writeUnshown);
+  [unshown, unshownBytes] = [[], 0];
 }
 
-function say(text: string): void {
-  terminal.writeln(`\r\n${text.replace(/\p{Cc}/gu, " ")}`);
+function show(output: Uint8Array): void {
+  if (unshownBytes > unshownBytesMax) [unshown, unshownBytes] = [[lineOf(t("terminalSkipped"))], 0];
+  unshown.push(output);
+  unshownBytes += output.length;
+  if (!isWriting) writeUnshown();
 }
 
 async function connect(): Promise<void> {
@@ -41,11 +49,11 @@ async function connect(): Promise<void> {
     stream.resize(terminal.rows, terminal.cols); // the window may have changed meanwhile
     await stream.ended;
   } catch (error) {
-    say((error as Error).message);
+    show(lineOf((error as Error).message));
   }
   stream = undefined;
   isOver = true;
-  say(t("terminalEnded"));
+  show(lineOf(t("terminalEnded")));
 }
 
 // The browser then copies the selection and pastes, as in any other page.

@@ -45,6 +45,10 @@ export default {
   machineDataAndName: ["Data and name", "数据和名称"],
   machineExists: ["You have a machine {0} already. Choose another name.", "您已有名为 {0} 的开发机，请换一个名称。"],
   machineGoesOn: ["{0} starts with the files that it had.", "{0} 将带着原有的文件启动。"],
+  machineGoesBack: [
+    "The latest changes of {0} could not be saved, so it starts with older files. Fetch them from its host first:",
+    "{0} 最近的改动未能保存，因此它将带着较早的文件启动。请先从运行站点取回这些改动：",
+  ],
   machineKeeps: [
     "Everything in your home folder stays, also what pip installs and new conda environments.",
     "主目录中的内容都会保留，包括 pip 安装的软件包和新建的 conda 环境。",
@@ -57,8 +61,8 @@ export default {
   machinePerHour: ["{0} an hour", "每小时 {0}"],
   machinePays: ["For {0}. If you stop earlier, you pay less.", "按 {0} 计算，提前停止则按实际时长计费。"],
   machineSetAside: [
-    "You can extend it to {0} without a restart. For that, up to {1} is set aside while it runs.",
-    "无需重启即可延长至 {0}；为此，运行期间最多预留 {1}。",
+    "You can extend it to {0} without a restart. For that, up to {1} is set aside while it runs. It never costs more, even if a fault delays its stop.",
+    "无需重启即可延长至 {0}；为此，运行期间最多预留 {1}。即使因故障未能按时停止，费用也不会超过此金额。",
   ],
   machineLacksMoney: ["The balance does not cover this. Choose a shorter time, or top up.", "余额不足，请缩短时长或先充值。"],
 
@@ -67,6 +71,7 @@ export default {
   machineAddTime: ["Time to add (30m, 2h)", "延长多久（如 30m、2h）"],
   machineLimitIs: ["Without a restart, it can run for {0} in all.", "不重启的情况下，总共最长可运行 {0}。"],
   machineMoreCosts: ["This adds at most {0}.", "最多增加费用 {0}。"],
+  machineNotRestarted: ["It could not start again for that time, so it goes on as it is.", "开发机无法按该时长重新启动，将保持原样继续运行。"],
   machineRestarts: [
     "That is beyond its limit, so the machine saves its files and starts again now. Its programs end: save open notebooks first.",
     "这超出了本次的上限，开发机将立即保存文件并重新启动。正在运行的程序会结束，请先保存打开的笔记本。",
@@ -85,6 +90,7 @@ export default {
 
   terminal: ["Terminal", "终端"],
   terminalEnded: ["The terminal has ended. Press Enter for a new one.", "终端已结束。按回车键可重新打开。"],
+  terminalSkipped: ["[Output came too fast. A part was left out here.]", "［输出过快，此处省略了一部分。］"],
   terminalSignIn: ["Sign in on the page first.", "请先在网页上登录。"],
   sessionEnds: ["The time is over in {0}. Save your work.", "时间将在 {0} 后用完，请保存您的工作。"],
   sessionIdle: [

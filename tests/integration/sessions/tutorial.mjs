@@ -128,7 +128,7 @@ await run({
     await openTab(() => follow(say("Terminal", "终端")));
     await type("python3 train.py; rm model.json; echo $HANSA_SITE 训练$((6 * 7))", /trained on 600 rows.*taihu 训\s*练\s*42/);
   },
-  async "the terminal follows its window, takes a long paste, and opens again after its end"() {
+  async "the terminal follows its window, takes a long paste, shows the end of a flood, and opens again after its end"() {
     await tab.setViewportSize({ width: 700, height: 400 });
     await tab.waitForFunction(() => document.querySelectorAll(".xterm-rows > div").length < 30);
     await type("stty size", new RegExp(`${await tab.locator(".xterm-rows > div").count()} \\d\\d\\D`));
@@ -136,6 +136,7 @@ await run({
     await paste(`${"x".repeat(999)}\n`.repeat(300));
     await tab.keyboard.press("Control+d");
     await terminalShows("300000");
+    await type("seq 1500000; echo end$((2 + 2))", /1500000\s*end4/);
     await type("exit", say("Press Enter", /按\s*回\s*车/));
     await tab.keyboard.press("Enter");
     await type("echo again$((1 + 2))", "again3");
