@@ -41,6 +41,11 @@ const char* DevMachines::Machine::state() const {
   return job && job->state == "COMPLETING" ? "saving" : "stopped";
 }
 
+Amount DevMachines::Machine::unused_in(const std::string& budget) const {
+  if (!job || job->request->home->budget != budget) return {};
+  return std::max(job->cost->set_aside - job->cost->running, Amount{});
+}
+
 ordered_json DevMachines::Machine::to_json() const {
   ordered_json shown{{"name", workspace.name}, {"state", state()}};
   shown.update(Settings::from_text(record.settings).to_json());
@@ -111,13 +116,14 @@ Status DevMachines::keep(const Caller& caller, const std::string& name, const Ma
   return kept;
 }
 
-Result<LimitChoice> DevMachines::quote(const Caller& caller, const Submission& job) const {
+Result<LimitChoice> DevMachines::quote(const Caller& caller, const Submission& job, const Machine& before) const {
   return choose_limit(job.request->resources.time_limit, [&](Duration limit) -> Result<Quote> {
     QuoteJob question{job.request, job.needs};
     question.request.edit().resources.time_limit = limit;
     const auto reply = ask(caller, std::move(question));
     if (!reply) return reply.error();
-    return std::get<Quote>(*reply);
+    const auto& offers = std::get<Quote>(*reply);
+    return with_freed(offers, before.unused_in(offers.budget));
   });
 }
 
@@ -155,11 +161,14 @@ Result<std::string> DevMachines::start(const Caller& caller, const MachineStart&
   if (!job) return job.error();
   const auto time = job->request->resources.time_limit;
   auto limit = std::max<Duration>(time, std::chrono::seconds(request->limit_s));
-  if (start.is_quote || request->limit_s == 0) {
-    const auto choice = quote(caller, *job);
+  const bool ends_a_run = before && before->is_started() && request->restarts;
+  if (start.is_quote || request->limit_s == 0 || ends_a_run) {
+    const auto choice = quote(caller, *job, before ? *before : Machine{});
     if (!choice) return choice.error();
     if (start.is_quote) return choice_text(*choice, time);
-    limit = choice->limit;
+    if (ends_a_run && choice->for_limit.lines.empty())
+      return refusal({ReasonCode::machine_not_restarted, {{"machine", start.name}}});
+    if (request->limit_s == 0) limit = choice->limit;
   }
   job->request.edit().resources.time_limit = limit;
   const std::lock_guard lock(mutex_);

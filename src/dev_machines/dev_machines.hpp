@@ -32,6 +32,8 @@ class DevMachines final : public MachineAccess {
 
     const char* state() const;
     bool is_started() const { return job && !job->outcome && job->state != "COMPLETING"; }
+    // What its job has set aside in that budget, and not used.
+    Amount unused_in(const std::string& budget) const;
     nlohmann::ordered_json to_json() const;
   };
 
@@ -41,7 +43,7 @@ class DevMachines final : public MachineAccess {
   Result<Machine> with_job(const Caller& caller, const Workspace& workspace) const;
   Result<Machine> find(const Caller& caller, const std::string& name) const;
   Result<std::string> show(const Caller& caller, const std::string& name) const;
-  Result<LimitChoice> quote(const Caller& caller, const Submission& job) const;
+  Result<LimitChoice> quote(const Caller& caller, const Submission& job, const Machine& before) const;
   Status make_way(const Caller& caller, const std::string& name, bool restarts) const;
   Status submit(const Caller& caller, const std::string& name, Submission job, MachineRecord record) const;
   Status keep(const Caller& caller, const std::string& name, const MachineRecord& record) const;

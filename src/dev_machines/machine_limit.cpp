@@ -18,12 +18,30 @@ Duration limit_within_budget(const Quote& quote, const QuoteLine& offer) {
   return std::chrono::floor<minutes>(covered);
 }
 
+bool can_be_paid(const Quote& quote, const QuoteLine& line) {
+  return line.offers && (quote.budget.empty() || line.terms.most() <= quote.available.amount + line.voucher_part);
+}
+
 Quote with_only(Quote quote, const QuoteLine& offer) {
   quote.lines = {offer};
   return quote;
 }
 
 }  // namespace
+
+// The site chose among the offers that the budget covers now.
+Quote with_freed(Quote quote, Amount freed) {
+  if (freed.is_zero() || quote.lines.empty()) return quote;
+  quote.available.amount += freed;
+  for (auto& line : quote.lines) {
+    line.chosen = false;
+    line.time_covered.reset();
+  }
+  const auto rank = [&](const QuoteLine& line) { return std::pair(!can_be_paid(quote, line), line.rank); };
+  auto& best = *std::ranges::min_element(quote.lines, {}, rank);
+  best.chosen = can_be_paid(quote, best);
+  return quote;
+}
 
 Result<LimitChoice> choose_limit(Duration time, const AskForQuote& ask) {
   const auto first = ask(time);

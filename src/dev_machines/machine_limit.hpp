@@ -17,6 +17,9 @@ struct LimitChoice {
   Quote for_limit;  // the offer that allows the limit; without any offer, no line
 };
 
+// The quote as it will be when the budget has got `freed` back, from the run that the new one replaces.
+Quote with_freed(Quote quote, Amount freed);
+
 using AskForQuote = std::function<Result<Quote>(Duration time_limit)>;
 
 Result<LimitChoice> choose_limit(Duration time, const AskForQuote& ask);

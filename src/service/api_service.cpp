@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/sessions/dev_machine.hpp"
 #include "messages/access.hpp"
 #include "messages/health.hpp"
 #include "messages/jobs.hpp"
 #include "messages/run_files.hpp"
+#include "messages/sessions.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/bundle/mounts/mount_layout.hpp"
 #include "src/service/operator_audit.hpp"
@@ -92,7 +94,10 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   keep_keys_apart(caller, call);
   if (auto note = note_of(caller, call, parts_.site, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
-  if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
+  if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) {
+    attach_payload(*act);
+    if (copies_a_machine(caller, *act)) return answer(refusal(ReasonCode::machine_not_rerun));
+  }
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));
   if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (const auto* job = job_shown_by(call); job && are_results_discarded(*job, *parts_.directory, *parts_.staging))
@@ -130,6 +135,14 @@ void ApiService::attach_payload(ActOnJob& call) const {
   const auto decoded = decode<JobPayload>(*call.payload);
   if (!decoded) return;
   if (const auto first = parts_.staging->as_submitted(*id, *decoded); first != *decoded) call.payload = encode(first);
+}
+
+// The new job would have the machine's longer limit, and nobody would stop it at the chosen time.
+bool ApiService::copies_a_machine(const Caller& caller, const ActOnJob& rerun) const {
+  const auto job = find(caller, rerun.job);
+  if (!job || !job->placed.ended || rerun.payload->empty()) return false;
+  const auto payload = decode<JobPayload>(*rerun.payload);
+  return payload && payload->script.starts_with(machine_script_head);
 }
 
 // Who did what to a site stays in its log, done or refused.

@@ -1,4 +1,7 @@
 // machine list, images, create, start, stop, extend, remove.
+#include <fmt/format.h>
+
+#include <cstdlib>
 #include <ctime>
 
 #include "src/client/jobs/job_list.hpp"
@@ -36,6 +39,15 @@ std::vector<Cell> machine_row(const nlohmann::json& machine) {
           Cell::number(or_dash(money_of(cost, "amount")))};
 }
 
+void warn_of_unsaved_files(const nlohmann::json& machine) {
+  const auto job = object_of(machine, "job");
+  if (list_of(object_of(object_of(job, "outcome"), "missing"), "files").empty()) return;
+  remark(
+      tr("the latest changes of {} could not be saved, so it starts with older files. They are still at its host: "
+         "hansa fetch --from-host --only .hansa-workspace/home {}",
+         text_of(machine, "name"), text_of(job, "id")));
+}
+
 Outcome print_machines(const Context& context, const Args& args, const nlohmann::json& machines) {
   Table table{
       .header = {N_("NAME"), N_("STATE"), N_("CARD"), N_("IMAGE"), N_("JOB"), N_("HOST"), N_("TIME LEFT"), N_("COST")},
@@ -45,6 +57,11 @@ Outcome print_machines(const Context& context, const Args& args, const nlohmann:
     table.rows.push_back(machine_row(machine));
     if (machine.contains("problem"))
       remark(tr("the latest save of {} failed: {}", text_of(machine, "name"), text_of(machine, "problem")));
+    warn_of_unsaved_files(machine);
+    const auto job = object_of(machine, "job");
+    if (text_of(job, "state") == "PENDING" && text_of(job, "reason_code") != "bidding")
+      remark(tr("{} waits as {}: hansa why {} says more", text_of(machine, "name"), text_of(job, "reason"),
+                text_of(job, "id")));
   }
   print(table.text(context.coloured));
   return 0;
@@ -118,6 +135,24 @@ Outcome quote_machine(Context& context, const Args& args) {
   return shown;
 }
 
+// No dearer site may take the machine. The margin is for prices by hour, which can rise each second.
+nlohmann::ordered_json held_to(const nlohmann::json& quotes, nlohmann::ordered_json request) {
+  constexpr double margin = 1.02;
+  request["limit_s"] = static_cast<std::uint64_t>(number_of(quotes, "limit_s"));
+  for (const auto& offer : list_of(object_of(quotes, "for_limit"), "quotes")) {
+    if (const auto most = std::strtod(text_of(offer, "at_most").c_str(), nullptr); most > 0)
+      request["max_run_cost"] = fmt::format("{:.6f}", most * margin);
+  }
+  return request;
+}
+
+void tell_price(const nlohmann::json& quotes) {
+  for (const auto& offer : list_of(object_of(quotes, "for_time"), "quotes")) {
+    if (offer.value("chosen", false) && !money_of(offer, "at_most").empty())
+      remark(tr("at {}, that time costs at most {}", text_of(offer, "site"), money_of(offer, "at_most")));
+  }
+}
+
 Outcome start_machine(Context& context, const Args& args) {
   const auto before = find_machine(context, args.words[1]);
   const bool creates = args.words[0] == "create";
@@ -125,12 +160,16 @@ Outcome start_machine(Context& context, const Args& args) {
   if (before && creates)
     return refusal(tr("you have a machine {} already: hansa machine start starts it", args.words[1]));
   if (args.has("test-only")) return quote_machine(context, args);
-  const auto machine = post_to_machine(context, args, "start", start_request_of(args));
+  const auto quotes = post_to_machine(context, args, "start?test_only=1", start_request_of(args));
+  if (!quotes) return quotes.error();
+  const auto machine = post_to_machine(context, args, "start", held_to(*quotes, start_request_of(args)));
+  if (machine && before) warn_of_unsaved_files(*before);
   if (machine && !args.has("json")) {
     const auto job = object_of(*machine, "job");
     remark(tr("the machine stops {} after its start, and can be extended to {}. Enter it with hansa shell {}",
               format_elapsed(number_of(*machine, "time_s")), format_elapsed(number_of(job, "time_limit_s")),
               text_of(job, "id")));
+    tell_price(*quotes);
   }
   return show_changed(context, args, machine);
 }

@@ -4,7 +4,7 @@
 import { useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
 import { cardsOnOffer, optionsFor } from "../cards";
-import { type Machine, quoteMachine, readMachines, startMachine, type Wishes } from "../machines";
+import { lacksSave, type Machine, quoteMachine, readMachines, startMachine, type Wishes } from "../machines";
 import { Field, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { option, valuesOf, withOptions, withValues } from "../script";
@@ -58,6 +58,15 @@ function freeName(machines: Machine[]): string {
   }
 }
 
+function FormerFiles({ machine }: { machine: Machine }) {
+  if (!lacksSave(machine)) return <p>{t("machineGoesOn", machine.name)}</p>;
+  return (
+    <p class="band problem">
+      {t("machineGoesBack", machine.name)} <a href={`#/jobs/${machine.job!.id}`}>{t("machineJob", machine.job!.id)}</a>
+    </p>
+  );
+}
+
 function Form({ machines, images, machine }: { machines: Machine[]; images: SavedImages; machine?: Machine }) {
   const [script, keepScript] = useState(() => firstScript(images, machine));
   const [typedName, setName] = useState(() => machine?.name ?? freeName(machines));
@@ -106,7 +115,7 @@ function Form({ machines, images, machine }: { machines: Machine[]; images: Save
         </div>
         <div class="order">
           <Panel title="formPrice" class={quotes.key === question ? "" : "stale"}>
-            {machine && <p>{t("machineGoesOn", machine.name)}</p>}
+            {machine && <FormerFiles machine={machine} />}
             {quotes.value ? <MachinePrice quotes={quotes.value} {...price} /> : <Pending answer={quotes} />}
             {problem && <Pending answer={{ error: problem }} />}
             <div class="row">

@@ -3,19 +3,18 @@ import type { MachineQuotes } from "../machines";
 import { Figure } from "../parts";
 import { mostOf, roundedUp, shopPrice, usePrice } from "../price";
 import { state } from "../state";
-import { best } from "../templates";
 import { cost, siteName, span, t, wait } from "../text";
 
 // The job carries the second amount as its limit. That also keeps it from any offer that is dearer an hour.
 export function useMachinePrice(quotes?: MachineQuotes) {
-  const bid = quotes && (quotes.for_time.quotes.find((each) => each.chosen) ?? best(quotes.for_time));
+  const bid = quotes && quotes.for_time.quotes.find((each) => each.chosen);
   const { limit, confirm } = usePrice(quotes?.for_limit.quotes[0], quotes?.for_time.quotes);
   return { bid, confirm, terms: quotes && bid && { limit_s: quotes.limit_s, max_run_cost: limit } };
 }
 
 export function MachinePrice({ quotes, bid, terms }: { quotes: MachineQuotes } & ReturnType<typeof useMachinePrice>) {
   const { budget } = quotes.for_time;
-  const lacksMoney = (bid ? [bid] : quotes.for_time.quotes).some((each) => Number(each.left) < 0);
+  const lacksMoney = !bid && quotes.for_time.quotes.some((each) => Number(each.left) < 0);
   const limit = terms?.max_run_cost;
   return (
     <>

@@ -27,7 +27,7 @@ export function MoreTime({ machine }: { machine: Machine }) {
   const run = async () => {
     if (!more) throw new Error(t("timeExample"));
     if (!restarts) return change("POST", `machines/${name}/time`, { time_s: time_s + more });
-    if (!price.terms) throw new Error(t("noOffer"));
+    if (!price.terms) throw new Error(t("machineNotRestarted"));
     await startMachine(name, wishes, { ...price.terms, restart: true }).finally(refresh);
   };
   const money = job.cost?.at_most && cost(roundedUp((Number(job.cost.at_most) * more) / job.time_limit_s), job.cost.currency);

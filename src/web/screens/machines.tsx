@@ -1,7 +1,7 @@
 // A person's development machines, each with its state, its cost and its buttons.
 import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
-import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
+import { lacksSave, type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
 import { Figure, Pending } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { secondsUntil, SessionWarnings } from "../parts/session_warnings";
@@ -99,7 +99,6 @@ function remarkOn({ job, state }: Machine): string {
 
 function Row({ machine }: { machine: Machine }) {
   const { name, job, state, problem } = machine;
-  const lacksSave = job?.outcome?.missing.files.length;
   return (
     <section class="machine" aria-label={name}>
       <div class="heading">
@@ -110,7 +109,7 @@ function Row({ machine }: { machine: Machine }) {
       </div>
       {state === "running" && <SessionWarnings job={job!} timeS={machine.time_s} />}
       {problem && <p class="band problem">{t("workspaceUnsaved", problem)}</p>}
-      {!!lacksSave && <p class="band problem">{t("machineUnsaved")}</p>}
+      {lacksSave(machine) && <p class="band problem">{t("machineUnsaved")}</p>}
       <Facts machine={machine} />
       {job && (
         <small>

@@ -25,7 +25,7 @@ class Machines(MachineSites):
         self.assertEqual(self.inside(ana, first, f"echo kept >~/note; {facts}"), "taihu 1 2 /hansa-home in the imagescankept")
         self.assertIn("started already", ana.hansa("machine", "start", "dev").stderr)
         self.assertIn("end it first", ana.hansa("machine", "remove", "dev").stderr)
-        second = self.started(ana, "start", "dev", "--gpu", "none", "--restart")
+        second = self.started(ana, "start", "dev", "--gpu", "none", "--restart", "--sites", "kunshan")
         self.assertEqual(self.inside(ana, second, facts), "kunshan 0 1 /hansa-home in the imagescankept")
         ana.hansa("machine", "stop", "dev", check=True)
         self.when(ana, "stopped")
@@ -69,9 +69,28 @@ class Machines(MachineSites):
                       poor.hansa("machine", "create", "dev", "--gpu", "nvidia-a100", "--test-only").stdout)
         self.assertEqual(poor.json("/v1/machines"), {"machines": []})
 
+    def test_a_restart_counts_what_the_old_run_frees_and_is_refused_if_the_money_is_not_enough(self):
+        ana = self.customer("Lotus", balance=20)
+        job = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "--time", "2h")
+        self.assertIn("goes on as it is", ana.hansa("machine", "start", "dev", "--restart", "--time", "3h").stderr)
+        self.assertEqual((self.machine(ana)["state"], self.machine(ana)["job"]["id"]), ("running", job))
+        self.assertIn("at taihu, that time costs at most 17.00 CNY", ana.hansa("machine", "start", "dev", "--restart", "--time", "150m").stderr)
+        self.assertEqual(self.when(ana, "running")["time_s"], 9000)
+        self.assertEqual(self.machine(ana)["job"]["request"]["max_run_cost"], "17.34")
+        self.assertIn("hansa machine start", ana.hansa("rerun", job).stderr)
+
+    def test_a_start_after_a_failed_save_says_where_the_latest_files_are(self):
+        ana = self.customer("Moss")
+        job = self.started(ana, "create", "dev")
+        self.inside(ana, job, "dd if=/dev/null of=big bs=1G seek=300 2>&1")
+        ana.hansa("machine", "stop", "dev", check=True)
+        self.when(ana, "stopped")
+        self.assertRegex(ana.hansa("machine", "start", "dev").stderr, f"older files.*--from-host .* {job}")
+
     def test_a_machine_that_waits_can_be_stopped_but_not_removed(self):
         ana = self.customer("Jade", balance=1)
         ana.json("/v1/machines/dev/start", {"options": {"gpu": "nvidia-a100"}})
+        wait_until(lambda: "dev waits as Budget" in ana.hansa("machine", "list").stderr, "the list says why it waits")
         self.assertEqual(refusal(ana.ask("/v1/workspaces/dev", method="DELETE"))[1], "workspace_has_job")
         ana.json("/v1/machines/dev/stop", {})
         self.when(ana, "stopped")
