@@ -174,7 +174,7 @@ class Stories(Entering, HostedCompany):
 
     def test_a_workspace_is_saved_while_its_job_runs_and_when_it_stops_for_being_idle(self):
         first = self.submit("mkdir ~/.cache; echo early >~/.cache/a; ln -s /bin/sh ~/sh; exec sleep 600", "--workspace lab")
-        self.wait(first, lambda: any(each["files"] == 3 for each in self.firm.json("/v1/workspaces")["workspaces"]))
+        self.wait(first, lambda: any((each["name"], each["files"]) == ("lab", 3) for each in self.firm.json("/v1/workspaces")["workspaces"]))
         idle = self.submit("trap 'mv ~/.cache/a ~/b; exit 1' TERM; sleep 600 & wait", "--workspace lab --idle 3s")
         last = self.submit("ls ~/.cache; ~/sh -c 'cat ~/b; echo $HOME'", "--workspace lab")
         self.me.shell(f"scancel {first}")

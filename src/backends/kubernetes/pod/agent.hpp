@@ -46,6 +46,7 @@ class Agent {
   bool send_logs(Channel& channel);
   void keep_checkpoints();
   void mirror_workspace();
+  void send_workspace();
   struct CheckpointStamp {
     std::string with_logs, without_logs;
   };
@@ -55,7 +56,7 @@ class Agent {
   // Of another pod than the first, only what has changed since then is its own.
   std::int64_t own_since() const;
   bool send_results(Channel& channel) const;
-  void serve_calls(const Fd& listener) const;
+  void serve_calls(const Fd& listener);
 
   const std::string name_ = from_environment("HANSA_POD_NAME");
   const std::string secret_ = from_environment("HANSA_POD_SECRET");
@@ -71,6 +72,9 @@ class Agent {
   std::string checkpoint_;  // its folder; empty: none
   CheckpointStamp first_stamp_;
   std::int64_t laid_out_at_ = 0;
+
+  std::mutex sends_workspace_;
+  std::string sent_workspace_;  // the stamp of what the daemon has
 
   std::mutex mutex_;  // what follows
   std::condition_variable changed_;

@@ -130,17 +130,22 @@ void Agent::keep_checkpoints() {
 void Agent::mirror_workspace() {
   constexpr auto pause_min = std::chrono::milliseconds(2'000);
   if (!is_first_ || !spec_.has_workspace()) return;
-  const auto home = in_pod::work + std::string("/") + workspace_files;
-  std::string sent;
   for (auto pause = pause_min; !has_ended_within(pause);) {
     const auto begun = std::chrono::steady_clock::now();
-    const auto stamp = stamp_of_folder(home);
-    if (auto channel = stamp != sent ? dial(Purpose::workspace) : std::nullopt) {
-      set_patience(channel->socket(), 120);
-      if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent = stamp;
-    }
+    send_workspace();
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(pause_min, 20 * took);
+  }
+}
+
+void Agent::send_workspace() {
+  if (!is_first_ || !spec_.has_workspace()) return;
+  const std::lock_guard lock(sends_workspace_);
+  const auto home = in_pod::work + std::string("/") + workspace_files;
+  const auto stamp = stamp_of_folder(home);
+  if (auto channel = stamp != sent_workspace_ ? dial(Purpose::workspace) : std::nullopt) {
+    set_patience(channel->socket(), 120);
+    if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent_workspace_ = stamp;
   }
 }
 
@@ -176,7 +181,7 @@ bool Agent::send_results(Channel& channel) const {
 }
 
 // A call waits for a daemon that restarts.
-void Agent::serve_calls(const Fd& listener) const {
+void Agent::serve_calls(const Fd& listener) {
   while (true) {
     Fd accepted(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
     if (!accepted.valid()) {
@@ -184,6 +189,7 @@ void Agent::serve_calls(const Fd& listener) const {
       continue;
     }
     std::thread([this, connection = std::move(accepted)] {
+      send_workspace();  // the caller may submit a job in a copy of it
       const auto until = std::chrono::steady_clock::now() + call_patience;
       pollfd closed{.fd = connection.get(), .events = 0};
       do {
