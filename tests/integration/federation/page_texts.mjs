@@ -13,7 +13,7 @@ const resolveDir = `${world.build}/web`;
 const contents = ["terminal", "typed", "text", "state", "cards", "file_reading", "price", "upload", "left_out"]
   .map((name) => `export * from "./${name}";`)
   .join("");
-const browser = `const sessionStorage = { getItem() {} }, localStorage = sessionStorage, location = { hash: "" };
+const browser = `const sessionStorage = { getItem() {} }, localStorage = sessionStorage, location = { hash: "", pathname: "/" };
   const navigator = { language: "en" }, document = { documentElement: {} };
   const fetch = (path) => globalThis.fetch("http://127.0.0.1:${world.port}/" + path);`;
 const { outputFiles } = createRequire(`${resolveDir}/`)("esbuild").buildSync({

@@ -20,6 +20,10 @@ class PageSite(WebSite):
 
 
 class Page(PageSite):
+    @classmethod
+    def configure(cls):
+        Path(cls.home.folder, "policy.toml").write_text('[images]\nregistries = ["127.0.0.1:1/team"]\n')  # else the form asks for no address
+
     def test_logs_times_and_reasons_are_read_and_written_for_people(self):
         self.node("page_texts.mjs")
 

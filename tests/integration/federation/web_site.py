@@ -51,7 +51,12 @@ class WebSite(unittest.TestCase):
         cls.sites.taihu.set("", 'title = "太湖 智算"')
         for site, carbon in ((cls.home, 600), (cls.sites.taihu, 100)):
             site.set("billing", f'currency = "CNY"\ncarbon_g_per_kwh = {carbon}')
+        cls.configure()
         cls.sites.start()
+
+    @classmethod
+    def configure(cls):
+        pass
 
     def user(self, name, role="user"):
         made = self.home.hansa("token", "create", "--user", name, "--role", role)

@@ -41,7 +41,8 @@ class IdleSessions(AtHome):
         ending = [self.me.shell(f"hansa submit --parsable --sites away --pool cpu --time 12s {options} --wrap 'sleep 600'")
                   for options in ("--idle never", "")]
         self.assertRegex(self.me.log(wakes), "(?s)this session is idle.*in use again")
-        self.assertEqual(["reaches its time limit" in self.me.log(job) for job in ending], [True, False])
+        logs = [self.me.run(f"hansa wait {job}; hansa logs {job}").stdout for job in ending]
+        self.assertEqual(["reaches its time limit" in log for log in logs], [True, False])
 
 
 if __name__ == "__main__":
