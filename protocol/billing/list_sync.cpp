@@ -18,6 +18,8 @@ std::vector<ListHead> ListSync::heads_for(const SiteName& peer) const {
 
 bool ListSync::is_settled(const SiteName& peer) {
   if (!rentals_.is_settled(peer) || asked_to_bill_.contains(peer)) return false;
+  // This site's disk may be empty, and the peer may have taken a late message of its former life for its present heads.
+  if (!heard_.contains(peer) && site_.peers.is_connected(peer) && site_.keeps_charges(peer)) return false;
   if (booking_.has_doubles(site_.peers.identity_of(peer))) return false;
   for (const auto& own : heads_for(peer)) {
     const auto& theirs = peers_[peer].copies[own.list].head;
@@ -116,6 +118,7 @@ bool ListSync::contradicts(const ListHead& theirs) const {
 }
 
 void ListSync::compare(Now now, const SiteName& from, const std::vector<ListHead>& heads, bool resend, Effects& out) {
+  heard_.insert(from);
   auto& peer = peers_[from];
   std::map<ListId, ListHead> theirs;
   for (const auto& head : heads) theirs[head.list] = head;

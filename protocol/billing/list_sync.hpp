@@ -96,6 +96,7 @@ class ListSync {
   Rentals& rentals_;
   std::set<SiteName> asked_to_bill_;
   std::map<SiteName, Peer> peers_;
+  std::set<SiteName> heard_;  // peers that have named their heads to this daemon
   std::set<SiteName> sealed_back_;
   std::set<SiteName> put_off_;  // hosts whose charges wait for all sealed lists
   Timers<SiteName> timers_;

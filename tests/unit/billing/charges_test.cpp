@@ -112,6 +112,20 @@ TEST_F(RunCharges, ALongListReturnsToARestoredHost) {
   EXPECT_EQ(close_bill(away()).bill.text.value.sum, yuan(300));
 }
 
+TEST_F(RunCharges, AHostWithAnEmptyDiskAsksForItsListsThoughNobodyAsksIt) {
+  start();
+  const auto id = run(job_at("away"));
+  on_the_way = [](Message& message) {
+    const auto* question = std::get_if<AskCharges>(&message);
+    return question == nullptr || question->heads.empty();
+  };
+  federation.crash(away(), &sim::SimSite::crash);
+  away().lose_disk();
+  federation.start(away());
+  pass(60s);
+  EXPECT_EQ(charges(away(), id).size(), 1U);
+}
+
 struct DoubledCharge : PayingSites {};
 
 TEST_F(DoubledCharge, TheHostWithdrawsItOnceAndTheBudgetPaysOnce) {
