@@ -151,6 +151,8 @@ void Origin::step(Now now, const SiteName& from, const Refused& message, Effects
 void Origin::step(Now now, const SiteName& from, const Progress& message, Effects& out) {
   auto* job = find_of(message.run);
   if (!job || standing(job->record, message.run, from) != Standing::delegated) return;
+  const auto& shown = job->dealings->progress;
+  if (shown && (*shown)->phase == RunPhase::running && message.phase < RunPhase::running) return;  // it was overtaken
   auto& delegated = std::get<Delegated>(job->record.state);
   if (from != self_) {  // of an own run this site knows more than it tells itself
     job->dealings.edit().progress = message;

@@ -68,6 +68,13 @@ TEST_F(OriginAnswer, ProgressIsShownAndTheStartIsStoredOnce) {
   EXPECT_TRUE(out.persist.empty());
 }
 
+TEST_F(OriginAnswer, ALateProgressDoesNotShowARunningJobAsWaiting) {
+  const auto id = delegated();
+  hear(taihu, Progress{.run = first(id), .phase = RunPhase::running});
+  hear(taihu, Progress{.run = first(id), .phase = RunPhase::starting});
+  EXPECT_EQ((*origin.find(id)->dealings->progress)->phase, RunPhase::running);
+}
+
 TEST_F(OriginAnswer, RunningDropsAnIfNotStarted) {
   const auto id = delegated();
   did([&] { origin.move(now, id, out); });
