@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <chrono>
 #include <cstring>
 
 #include "hansa/types/sessions/workspace.hpp"
@@ -20,13 +21,32 @@ constexpr std::size_t fingerprints_bytes_max = 256U << 20;
 using Fingerprint = std::uint64_t;
 
 // With whole seconds: the way through a pod or a shared file system may drop the rest.
-Fingerprint fingerprint_of(const VolumeEntry& entry) {
+Fingerprint fingerprint_of(const VolumeEntry& entry, const std::string& more = {}) {
   const auto facts = std::to_string(static_cast<int>(entry.kind)) + (entry.is_executable ? " x " : " - ") +
                      std::to_string(entry.bytes) + " " + std::to_string(entry.modified_ns / 1'000'000'000);
-  const auto hash = chunk_hash(entry.path + '\0' + entry.target + '\0' + facts);
+  const auto hash = chunk_hash(entry.path + '\0' + entry.target + '\0' + facts + more);
   Fingerprint fingerprint = 0;
   std::memcpy(&fingerprint, hash.bytes.data(), sizeof fingerprint);
   return fingerprint;
+}
+
+// A write does not change the time of a file that was written in the same second, so a recent file is told by its
+// content, as git does. It has two fingerprints: one with this word, and one with the hash of its content.
+constexpr const char* recent = " recent";
+
+bool is_recent(const VolumeEntry& entry) {
+  constexpr auto clocks_differ_by = std::chrono::minutes(1);
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return entry.kind == EntryKind::file && std::chrono::nanoseconds(entry.modified_ns) > now - clocks_differ_by;
+}
+
+std::string hash_of_content(int work, const VolumeEntry& entry) {
+  const Fd file = open_beneath(work, workspace_files + ("/" + entry.path), O_RDONLY | O_NONBLOCK | O_NOCTTY);
+  ContentHash hash;
+  std::string piece;
+  for (std::uint64_t at = 0; at < entry.bytes && read_at(file.get(), at, chunk_bytes_max, piece); at += chunk_bytes_max)
+    hash = chunk_hash(piece + to_hex(hash));
+  return to_hex(hash);
 }
 
 Status walk_copy(int work, const std::function<void(const VolumeEntry&)>& visit) {
@@ -54,7 +74,11 @@ std::optional<std::vector<Fingerprint>> read_fingerprints(int work) {
 
 Status note_copied_files(int work) {
   std::vector<Fingerprint> all;
-  auto walked = walk_copy(work, [&](const VolumeEntry& entry) { all.push_back(fingerprint_of(entry)); });
+  auto walked = walk_copy(work, [&](const VolumeEntry& entry) {
+    if (!is_recent(entry)) return all.push_back(fingerprint_of(entry));
+    all.push_back(fingerprint_of(entry, recent));
+    all.push_back(fingerprint_of(entry, hash_of_content(work, entry)));
+  });
   if (!walked) return walked;
   std::ranges::sort(all);
   const Fd file = open_beneath(work, fingerprints_file, O_WRONLY | O_CREAT | O_EXCL, 0600);
@@ -68,7 +92,10 @@ std::optional<CopyChanges> changes_in_copy(int work) {
   if (!copied) return std::nullopt;
   CopyChanges changes;
   const auto walked = walk_copy(work, [&](const VolumeEntry& entry) {
-    if (std::ranges::binary_search(*copied, fingerprint_of(entry))) return;
+    const auto was_noted = [&](const std::string& more) {
+      return std::ranges::binary_search(*copied, fingerprint_of(entry, more));
+    };
+    if (was_noted({}) || (was_noted(recent) && was_noted(hash_of_content(work, entry)))) return;
     for (auto path = entry.path; !path.empty() && changes.paths.insert(path).second;) path = parent_of(path);
   });
   if (!walked) changes.problem = reason_of(walked.error());

@@ -46,6 +46,12 @@ class Copies(MachineSites):
         self.assertEqual(self.machine(self.ana, "first")["state"], "running")
         self.assertNotIn("workspace-copy:", json.dumps(self.ana.json(f"/v1/jobs/{job}")))
 
+    def test_a_file_that_is_rewritten_with_its_size_and_its_second_is_a_result(self):
+        job = self.sbatch(self.project("quick"), "--wrap 'echo 2 >new; touch -r rate new; mv new rate'")
+        self.assertEqual(self.ana.hansa("wait", job).returncode, 0)
+        paths = {each["path"] for each in self.ana.json(f"/v1/jobs/{job}/outputs")["entries"]}
+        self.assertEqual(paths, {".hansa/stdout", "p", "p/rate"})
+
     def test_each_job_and_task_keeps_the_version_of_its_submission_however_many_follow(self):
         machine = self.project("versions")
         early = self.sbatch(machine, "--hold --array 1-2 --wrap 'cat rate; echo x >>rate'")
