@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <map>
+#include <utility>
 
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/elf_file.hpp"
@@ -52,6 +54,15 @@ std::vector<std::string> pieces_of_commands(const std::string& text) {
   return pieces;
 }
 
+// No command of a Snakefile names the program that runs a rule's `script:`.
+void note_script_of_rule(const std::string& file, const TextScope& scope, NeedCollector& found) {
+  static const std::map<std::string, std::string> interpreters{
+      {".R", "Rscript"}, {".Rmd", "Rscript"}, {".jl", "julia"}, {".rs", "rust-script"}};
+  const auto interpreter = interpreters.find(std::filesystem::path(file).extension());
+  if (interpreter != interpreters.end()) note_possible_program(interpreter->second, scope, found);
+  read_named_file(found.note_path(from_folder + file, scope, PathUse::read), scope, found);
+}
+
 }  // namespace
 
 bool is_runnable(const std::string& marked) {
@@ -92,9 +103,13 @@ void note_programs_in_file(const std::string& file, const TextScope& scope, Need
   const auto text = std::filesystem::is_regular_file(file, error) ? found.read_once(file, bytes_max) : std::nullopt;
   if (!text) return;
   note_programs_in_text(*text, scope, found);
+  bool names_script = false;
   for (const auto& piece : pieces_of_commands(*text)) {
-    if (piece.ends_with(".smk"))
-      note_programs_in_file(plain_path(staging::parent_of(file) + "/" + piece), scope, found);
+    const auto words = split_at_any(piece, " \t");
+    if (words.empty()) continue;
+    const auto beside = plain_path(staging::parent_of(file) + "/" + piece);
+    if (piece.ends_with(".smk")) note_programs_in_file(beside, scope, found);
+    if (std::exchange(names_script, words.front() == "script:")) note_script_of_rule(beside, scope, found);
   }
 }
 

@@ -206,6 +206,16 @@ class WatchedRuns(Leaving):
         self.me.shell("hansa prepare --vouch -- snakemake")
         self.assertEqual(self.result(step), "away")
 
+    def test_the_script_of_a_rule_counts_with_its_interpreter_and_its_files(self):
+        self.put("~/table", "1")
+        self.put("scripts/fit.py", 'import os\nopen(os.path.expanduser("~/table"))')
+        self.put("scripts/fit.R", "1")
+        self.me.shell("mkdir ~/r; cp /usr/bin/perl ~/r/Rscript; hansa prepare")
+        step = "--wrap 'PATH=$PATH:~/r; python3 -m snakemake --snakefile Snakefile --mode remote'"
+        for script, cause in (("fit.py", "table"), ("fit.R", "calls Rscript")):
+            self.put("Snakefile", f'rule a:\n  output: "a"\n  script:\n    "scripts/{script}"')
+            self.assertIn(cause, self.why_it_stays(step))
+
     def test_one_task_brings_the_clips_of_all_but_not_the_storage_around_them(self):
         self.me.shell("mkdir -p ~/group/clips; cd ~/group; echo 0 > table; truncate -s 5G others; "
                       "for n in {1..100}; do echo $n > clips/clip$n; done")
