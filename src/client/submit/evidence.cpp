@@ -29,6 +29,8 @@ RunEvidence run_of_record(const nlohmann::json& record) {
   run.ended_s = static_cast<std::int64_t>(std::clamp(number_of(record, "ended_s"), 0.0, 1e12));
   run.paths_in_variables = names_in_record(record, "paths_in_variables");
   run.missing_paths = names_in_record(record, "missing_paths");
+  for (const auto& file : list_of(record, "binary_files"))
+    run.binary_files.emplace(text_of(file, "path"), text_of(file, "stamp"));
   for (const auto& file : list_of(record, "system_files"))
     run.system_files.emplace(text_of(file, "of"), text_of(file, "path"));
   for (const auto& use : list_of(record, "uses"))
@@ -47,6 +49,8 @@ nlohmann::json record_of_run(const RunEvidence& run) {
                         {"paths_in_variables", run.paths_in_variables},
                         {"missing_paths", run.missing_paths}};
   for (const auto& [whole, path] : run.system_files) record["system_files"].push_back({{"of", whole}, {"path", path}});
+  for (const auto& [path, stamp] : run.binary_files)
+    record["binary_files"].push_back({{"path", path}, {"stamp", stamp}});
   // A name that is not UTF-8 can't be stored, and no mount can give it. Without a path it keeps the job at home.
   for (const auto& use : run.findings)
     record["uses"].push_back({{"path", is_utf8(use.path) ? use.path : ""},
@@ -77,6 +81,12 @@ Status Evidence::record(const Project& project) const {
   for (const auto& [key, run] : scripts) whole["scripts"][key] = record_of_run(run);
   for (const auto& [hash, run] : jobs) whole["jobs"][hash] = record_of_run(run);
   return write_record(project.evidence_path(), whole.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
+}
+
+std::string stamp_of_file(const std::string& path) {
+  std::error_code error;
+  return std::to_string(std::filesystem::file_size(path, error)) + " " +
+         std::to_string(std::filesystem::last_write_time(path, error).time_since_epoch().count());
 }
 
 std::string job_hash(const Work& work) {

@@ -23,6 +23,8 @@ struct RunEvidence {
   std::int64_t ended_s = 0;               // since 1970
   std::set<std::string> paths_in_variables;
   std::set<std::string> missing_paths;  // outside its folder and its mounts: it looked for them in vain
+  // Of its folder, such as scenes, which Hansa can't read: stamp_of_file() of each. That of a result is empty.
+  std::map<std::string, std::string> binary_files;
 };
 
 struct Evidence {
@@ -36,6 +38,8 @@ struct Evidence {
   std::map<std::string, RunEvidence> jobs;  // by job_hash(): the latest few, since arguments choose what a script does
 };
 
+// Its size and the time of its last change.
+std::string stamp_of_file(const std::string& path);
 std::string job_hash(const Work& work);
 // The real path of a script's file, else job_hash().
 std::string script_key(const Work& work);

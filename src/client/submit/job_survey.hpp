@@ -18,7 +18,8 @@ struct JobSurvey {
   std::set<std::string> host_programs = {};     // that a host must have
   std::set<std::string> unknown_programs = {};  // that need evidence, and have none
   std::set<std::string> unwatched_programs = {};  // of its folder, without evidence: they only cause a warning
-  std::string new_file = {};                      // that has made a watched run's evidence void
+  std::string unwatched_file = {};  // a scene, say, that no watched run read as it is now; that too is only a warning
+  std::string new_file = {};        // that has made a watched run's evidence void
   std::set<std::pair<std::string, std::string>> system_files = {};  // as in RunEvidence
   bool was_watched = false;                                         // with this script and these arguments
 };
@@ -32,7 +33,8 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
 std::set<std::string> paths_in_variables(const Surroundings& around);
 // Words that follow "the job".
 std::string calls_unknown_programs(const JobSurvey& survey);
-std::string calls_programs(const std::set<std::string>& names);
+// The same, of what only causes a warning. Empty if there is nothing.
+std::string uses_unwatched_parts(const JobSurvey& survey);
 
 // Further steps. Each removes the findings that then go along.
 void settle_by_environment(Daemon& daemon, JobSurvey& survey);

@@ -78,7 +78,7 @@ class ProjectPlanner {
     if (folder.stays()) plan_.obstacles.insert(tr("has a folder that {}", tr(folder.obstacle())));
     plan_.host_programs = survey->host_programs;
     plan_.unknown_programs = survey->unknown_programs.empty() ? "" : calls_unknown_programs(*survey);
-    plan_.unwatched_programs = survey->unwatched_programs.empty() ? "" : calls_programs(survey->unwatched_programs);
+    plan_.unwatched_parts = uses_unwatched_parts(*survey);
     plan_.was_watched = survey->was_watched;
     for (const auto* findings : {&survey->needs.findings, &survey->mounted}) {
       for (const auto& finding : *findings) {

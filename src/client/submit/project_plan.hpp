@@ -20,8 +20,8 @@ struct ProjectPlan {
   std::set<std::string> obstacles;           // that remain; each follows "the job"
   bool needs_apptainer = false;
   std::set<std::string> host_programs;
-  std::string unknown_programs;    // follows "the job"; empty: it calls none
-  std::string unwatched_programs;  // the same, of those in its folder
+  std::string unknown_programs;  // follows "the job"; empty: it calls none
+  std::string unwatched_parts;   // the same, of programs and files in its folder
   bool was_watched = false;
 };
 

@@ -145,6 +145,7 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) 
   }
   if (!withholds_remarks() && path_.empty() && need.empty()) return;
   auto lines = withheld_remarks();
+  for (const auto& line : job["remarks"]["lines"]) lines.push_back(line.get<std::string>());
   if (withholds_remarks() && !secrets_.empty()) lines.push_back(secret_remark());
   job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle())}};
 }

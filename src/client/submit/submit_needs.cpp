@@ -32,11 +32,9 @@ class NeedsOfSubmission {
     write_findings();
     if (write_programs()) {
       need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
-      advice = tr("to let Hansa watch what the job uses, and send that along, run: {}",
-                  needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
-                                          : prepare_command(parts_.work, options_to_watch(form_)));
+      advice = tr("to let Hansa watch what the job uses, and send that along, run: {}", command_to_watch());
     }
-    if (advice.empty()) advice = warning_of_own_programs();
+    if (advice.empty()) advice = warning_of_unwatched_parts();
     write_system_files();
     keep_user_for_mounts();
     write_machine();
@@ -44,8 +42,15 @@ class NeedsOfSubmission {
   }
 
  private:
+  // The script of a workflow's step is a temporary file.
+  std::string command_to_watch() const {
+    return needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
+                                   : prepare_command(parts_.work, options_to_watch(form_));
+  }
+
   std::string advice_to_prepare() const {
-    const auto command = prepare_command(parts_.work);
+    const auto command =
+        needs_.is_workflow_step && around_.is_prepared ? command_to_watch() : prepare_command(parts_.work);
     return form_.is_remote
                ? tr("the job goes without files of this machine that it names; to send them next time, run: {}",
                     command)
@@ -119,10 +124,8 @@ class NeedsOfSubmission {
     const auto version = read_json(context_.daemon, "/v1/version");
     if (!version || !version->contains("travel_needs_evidence")) return false;
     for (const auto& name : survey_.host_programs) job_["needs"]["programs"].push_back(shown_as_utf8(name));
-    if (form_.is_remote && !survey_.unknown_programs.empty() && form_.travel != "always" && !form_.manner.parsable &&
-        !form_.manner.quiet)
-      remark(tr("warning: the job {}; to see them, run: {}", calls_unknown_programs(survey_),
-                prepare_command(parts_.work, options_to_watch(form_))));
+    if (form_.is_remote && form_.travel != "always")
+      warn_laptop(survey_.unknown_programs.empty() ? uses_unwatched_parts(survey_) : calls_unknown_programs(survey_));
     if (parts_.folder.stays() || survey_.unknown_programs.empty() ||
         !waits_for_evidence(context_.daemon, *version, form_))
       return false;
@@ -130,13 +133,21 @@ class NeedsOfSubmission {
     return true;
   }
 
+  // What is not printed stays with the job.
+  void warn_laptop(const std::string& unknown) {
+    if (unknown.empty()) return;
+    const auto warning = tr("warning: the job {}; to see them, run: {}", unknown, command_to_watch());
+    if (!form_.manner.parsable && !form_.manner.quiet) return remark(warning);
+    job_["remarks"]["lines"].push_back(warning);
+  }
+
   // A program of the job's folder is no installed one, so the job may leave.
-  std::string warning_of_own_programs() const {
-    if (survey_.unwatched_programs.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};
+  std::string warning_of_unwatched_parts() const {
+    const auto unwatched = uses_unwatched_parts(survey_);
+    if (unwatched.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};
     const auto version = read_json(context_.daemon, "/v1/version");
     if (!version || !waits_for_evidence(context_.daemon, *version, form_)) return {};
-    return tr("warning: the job {}; to see them, run: {}", calls_programs(survey_.unwatched_programs),
-              prepare_command(parts_.work, options_to_watch(form_)));
+    return tr("warning: the job {}; to see them, run: {}", unwatched, command_to_watch());
   }
 
   // A host gives USER its own value, and the job would then look for /scratch/$USER in vain.

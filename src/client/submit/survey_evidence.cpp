@@ -102,6 +102,11 @@ bool is_overtaken(const Finding& named, const RunEvidence& run, const std::strin
   });
 }
 
+void drop_overtaken_findings(const RunEvidence& run, JobSurvey& survey) {
+  std::erase_if(survey.needs.findings,
+                [&](const Finding& named) { return is_overtaken(named, run, survey.around.home); });
+}
+
 // Of the same script with the same arguments, or else of the same file before it was edited. Null: neither was watched.
 const RunEvidence* own_run_in(const Evidence& evidence, const Work& work) {
   if (evidence.scripts.empty() && evidence.jobs.empty()) return nullptr;
@@ -115,10 +120,51 @@ void add_own_run(const RunEvidence& run, const Work& work, JobSurvey& survey) {
   survey.was_watched = run.job_hash == job_hash(work);
   if (survey.was_watched) {
     for (const auto& name : run.unused_programs) survey.unknown_programs.erase(name);
-    std::erase_if(survey.needs.findings,
-                  [&](const Finding& named) { return is_overtaken(named, run, survey.around.home); });
+    drop_overtaken_findings(run, survey);
   }
   if (is_outdated(run, survey) && survey.unknown_programs.empty()) survey.unknown_programs.insert(work.default_name);
+}
+
+// The binary inputs of the run; or, for another job, the files of the same types that it names.
+std::vector<std::string> likely_inputs(const RunEvidence& run, const Work& work, const JobSurvey& survey) {
+  std::vector<std::string> of_run, named;
+  std::set<std::filesystem::path> types;
+  for (const auto& [path, stamp] : run.binary_files) {
+    if (stamp.empty() || !survey.around.sends_any_of(path)) continue;
+    of_run.push_back(path);
+    types.insert(std::filesystem::path(path).extension());
+  }
+  if (survey.was_watched) return of_run;
+  auto words = split_at_any(work.script, " \t\r\n\"'=");
+  words.insert(words.end(), work.arguments.begin(), work.arguments.end());
+  for (const auto& word : words) {
+    const auto path = (std::filesystem::path(survey.around.folder) / word).lexically_normal();
+    if (path.has_extension() && types.contains(path.extension()) && survey.around.sends_any_of(path))
+      named.push_back(path);
+  }
+  return named.empty() ? of_run : named;
+}
+
+// A scene that was edited or added since may name textures in another folder.
+void find_unwatched_file(const RunEvidence& run, const Evidence& evidence, const Work& work, JobSurvey& survey) {
+  for (const auto& path : likely_inputs(run, work, survey)) {
+    const auto stamp = stamp_of_file(path);
+    const auto has_seen_it = [&](const RunEvidence& each) {
+      const auto seen = each.binary_files.find(path);
+      return seen != each.binary_files.end() && (seen->second.empty() || seen->second == stamp);
+    };
+    if (has_seen_it(run) ||
+        std::ranges::any_of(evidence.jobs, [&](const auto& job) { return has_seen_it(job.second); }))
+      continue;
+    survey.unwatched_file = path;
+    return;
+  }
+}
+
+std::string calls_programs(const std::set<std::string>& names) {
+  std::string list;
+  for (const auto& name : names) list.append(list.empty() ? "" : ", ").append(staging::shown_path(name));
+  return tr("calls {}, which may use files or settings that the script does not name", list);
 }
 
 }  // namespace
@@ -137,9 +183,17 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
   }
   // The script of a workflow's step does not show its programs, so it may call any that the project's runs did.
   for (const auto& [key, run] : evidence.scripts) {
-    if (survey.needs.is_workflow_step) add_watched_run(run, survey);
+    if (!survey.needs.is_workflow_step) break;
+    add_watched_run(run, survey);
+    drop_overtaken_findings(run, survey);
   }
-  if (const auto* run = own_run_in(evidence, work)) add_own_run(*run, work, survey);
+  const auto* own = own_run_in(evidence, work);
+  if (own != nullptr) add_own_run(*own, work, survey);
+  for (const auto& [name, path] : survey.needs.programs) {
+    const auto known = evidence.programs.find(name);
+    if (known != evidence.programs.end() && needs_evidence(path) && !survey.needs.is_workflow_step)
+      find_unwatched_file(own != nullptr ? *own : known->second, evidence, work, survey);
+  }
 }
 
 std::set<std::string> paths_in_variables(const Surroundings& around) {
@@ -161,10 +215,11 @@ std::set<std::string> paths_in_variables(const Surroundings& around) {
   return paths;
 }
 
-std::string calls_programs(const std::set<std::string>& names) {
-  std::string list;
-  for (const auto& name : names) list.append(list.empty() ? "" : ", ").append(staging::shown_path(name));
-  return tr("calls {}, which may use files or settings that the script does not name", list);
+std::string uses_unwatched_parts(const JobSurvey& survey) {
+  if (!survey.unwatched_programs.empty()) return calls_programs(survey.unwatched_programs);
+  if (survey.unwatched_file.empty()) return {};
+  return tr("uses {}, which is new or has changed since the watched run, and may name further outside files",
+            staging::in_quotes(survey.unwatched_file));
 }
 
 std::string calls_unknown_programs(const JobSurvey& survey) {

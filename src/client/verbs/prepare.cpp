@@ -146,8 +146,8 @@ Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool ag
 
 void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
   const auto watch = prepare_command(work, options_to_watch(form));
-  if (!plan.unwatched_programs.empty())
-    print(tr("warning: the job {}; to see them, run: {}", plan.unwatched_programs, watch) + "\n");
+  if (!plan.unwatched_parts.empty())
+    print(tr("warning: the job {}; to see them, run: {}", plan.unwatched_parts, watch) + "\n");
   if (!plan.unknown_programs.empty()) {
     const auto version = read_json(daemon, "/v1/version");
     const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);

@@ -95,6 +95,9 @@ Status vouch_for_programs(const JobToPrepare& job) {
     evidence.programs[name] = {};
     print(tr("you have vouched for {} in this project\n", staging::shown_path(name)));
   }
+  for (const auto& [name, path] : survey->needs.programs) {
+    if (evidence.programs.contains(name)) evidence.programs[name].binary_files.clear();
+  }
   return evidence.record(job.project);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <fstream>
 
 #include "hansa/types/mount_path.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
@@ -32,6 +33,12 @@ bool is_code_file(const std::string& path, const FileUse& use) {
   const auto ending = std::filesystem::path(path).extension().string();
   return !use.is_made && (use.is_run || is_library_name(path) ||
                           is_among(ending, " .py .R .r .rdb .sh .pm .pl .rb .jl .lua .js .jar .m "));
+}
+
+bool is_binary_file(const std::string& path) {
+  std::string head(4'096, ' ');
+  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+  return head.find('\0') != std::string::npos;
 }
 
 class RunJudge {
@@ -106,6 +113,7 @@ class RunJudge {
       if (is_file && use.is_read) of_system_.insert(path);
       return;
     }
+    if (is_file && path_is_within(path, folder_)) keep_if_binary(path, use);
     if (use.is_listed && path != folder_ && (path == home_ || path_is_within(folder_, path)))
       found_.unsent_listings.insert(path);
     if (comes_anyway(path) || path_is_within(folder_, path) || survey_.around.sends_any_of(path)) return;
@@ -118,6 +126,13 @@ class RunJudge {
       inputs_.listed.insert(path);
     if (is_file && is_code_file(path, use)) code_.insert(path);
     if (is_file && (use.is_read || (use.is_run && !use.is_made) || counts_by_presence(path, use))) add_input(path, use);
+  }
+
+  void keep_if_binary(const std::string& path, const FileUse& use) {
+    constexpr std::size_t files_max = 500;
+    auto& files = found_.evidence.binary_files;
+    if (files.size() >= files_max || !(use.is_read || use.is_written) || comes_anyway(path)) return;
+    if (is_binary_file(path) && !read_elf(path)) files[path] = use.is_written ? "" : stamp_of_file(path);
   }
 
   // A program may load any part of its installation later.

@@ -182,6 +182,10 @@ class FromALaptop(MountRuns, AtHome):
         self.assertEqual(self.me.shell("cat new log; ls").split(),
                          [f"{self.me.home}/env", "a.py", "log", "new", "a.py", "log", "new"])
 
+    def test_a_warning_that_sbatch_may_not_print_stays_with_the_job(self):
+        job = self.me.shell("sbatch --parsable -H --wrap 'perl -e 1'")
+        self.assertIn("warning: the job calls perl", self.me.shell(f"hansa why {job}; scancel {job}"))
+
     def test_fetch_merges_each_task_once_and_names_a_conflict(self):
         self.me.shell("echo head > table; echo 0 > a")
         job = self.me.sbatch("echo row$SLURM_ARRAY_TASK_ID >> table; echo job > a; touch .envrc",

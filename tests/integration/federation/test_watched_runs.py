@@ -197,6 +197,22 @@ class WatchedRuns(Leaving):
         self.watch()
         self.assertNotIn("warning", self.me.run("hansa-sbatch -H --wrap './solver -e 1'").stderr)
 
+    def test_a_scene_that_has_changed_or_was_never_watched_leaves_with_a_warning(self):
+        def warning(words="job.sh"):
+            return self.me.run(f"hansa-sbatch -H {words}").stderr
+        self.scene()
+        self.me.shell("cp scene a.blend; cp scene b.blend")
+        self.script("perl render.pl a.blend; cat a.blend > out.blend")
+        self.watch()
+        self.script("perl render.pl a.blend; cat a.blend > out.blend  # edited")
+        self.assertNotIn("warning", warning())
+        self.assertIn("b.blend', which is new or has changed", warning("--wrap 'perl render.pl b.blend'"))
+        self.me.shell("echo ../late >> a.blend")
+        self.assertIn("a.blend', which is new or has changed", warning())
+        self.assertIn("a.blend', which is new or has changed", self.me.shell("hansa prepare job.sh"))
+        self.me.shell("hansa prepare --vouch job.sh")
+        self.assertNotIn("warning", warning())
+
     def test_a_step_of_snakemake_stays_until_the_programs_of_its_rules_have_evidence(self):
         self.put("Snakefile", 'import os\ninclude: "rules/a.smk"')
         self.put("rules/a.smk", 'rule a:\n  shell: "sort a | perl a.pl > {output}"')
@@ -214,7 +230,15 @@ class WatchedRuns(Leaving):
         step = "--wrap 'PATH=$PATH:~/r; python3 -m snakemake --snakefile Snakefile --mode remote'"
         for script, cause in (("fit.py", "table"), ("fit.R", "calls Rscript")):
             self.put("Snakefile", f'rule a:\n  output: "a"\n  script:\n    "scripts/{script}"')
-            self.assertIn(cause, self.why_it_stays(step))
+            self.assertRegex(self.why_it_stays(step), f"(?s)WORKFLOW_COMMAND.*{cause}")
+
+    def test_a_step_leaves_with_the_folder_that_its_watched_script_found_above_its_own(self):
+        self.put("~/refs/a", "7")
+        self.put("fit.py", 'import os\nprint(open(os.path.join(os.path.dirname(os.getcwd()), "re" + "fs/a")).read())')
+        self.put("Snakefile", 'rule a:\n  script: "fit.py"')
+        self.watch("-- python3 fit.py")
+        step = "--wrap 'python3 -m snakemake --snakefile Snakefile --mode remote 2> /dev/null; echo $HANSA_SITE'"
+        self.assertEqual(self.result(step), "away")
 
     def test_one_task_brings_the_clips_of_all_but_not_the_storage_around_them(self):
         self.me.shell("mkdir -p ~/group/clips; cd ~/group; echo 0 > table; truncate -s 5G others; "
