@@ -11,11 +11,13 @@
 #define ACTIVATE "_ZN3caf15scheduled_actor8activateEPNS_14execution_unitE"
 #define REACTIVATE "_ZN3caf15scheduled_actor10reactivateERNS_15mailbox_elementE"
 #define DEREF "_ZNK3caf11ref_counted5derefEv"
+#define BOUNCE "_ZNK3caf6detail20sync_request_bouncerclERKNS_15mailbox_elementE"
 
-void caf_enqueue(void* actor, void* message, void* unit) asm(ENQUEUE);
+void caf_enqueue(void* actor, void** message, void* unit) asm(ENQUEUE);
 bool caf_activate(void* actor, void* unit) asm(ACTIVATE);
 int caf_reactivate(void* actor, void* message) asm(REACTIVATE);
 void caf_deref(void* object) asm(DEREF);
+void caf_bounce(void* bouncer, void* message) asm(BOUNCE);
 
 namespace {
 
@@ -35,9 +37,10 @@ auto in_order(void* actor, Turn* turn, void* argument) {
 
 }  // namespace
 
-void caf_enqueue(void* actor, void* message, void* unit) {
+void caf_enqueue(void* actor, void** message, void* unit) {
   static auto* const original = of_caf(caf_enqueue, ENQUEUE);
   __tsan_release(actor);
+  __tsan_release(*message);
   original(actor, message, unit);
 }
 
@@ -57,4 +60,11 @@ void caf_deref(void* object) {
   __tsan_release(object);
   __tsan_acquire(object);
   original(object);
+}
+
+// An actor that ends empties its mailbox, also of messages that were sent during its last turn.
+void caf_bounce(void* bouncer, void* message) {
+  static auto* const original = of_caf(caf_bounce, BOUNCE);
+  __tsan_acquire(message);
+  original(bouncer, message);
 }
