@@ -11,12 +11,14 @@
 #define ACTIVATE "_ZN3caf15scheduled_actor8activateEPNS_14execution_unitE"
 #define REACTIVATE "_ZN3caf15scheduled_actor10reactivateERNS_15mailbox_elementE"
 #define DEREF "_ZNK3caf11ref_counted5derefEv"
+#define RELEASE "_ZN3caf21intrusive_ptr_releaseEPNS_19actor_control_blockE"
 #define BOUNCE "_ZNK3caf6detail20sync_request_bouncerclERKNS_15mailbox_elementE"
 
 void caf_enqueue(void* actor, void** message, void* unit) asm(ENQUEUE);
 bool caf_activate(void* actor, void* unit) asm(ACTIVATE);
 int caf_reactivate(void* actor, void* message) asm(REACTIVATE);
 void caf_deref(void* object) asm(DEREF);
+void caf_release(void* actor) asm(RELEASE);
 void caf_bounce(void* bouncer, void* message) asm(BOUNCE);
 
 namespace {
@@ -60,6 +62,14 @@ void caf_deref(void* object) {
   __tsan_release(object);
   __tsan_acquire(object);
   original(object);
+}
+
+// So does the last owner of an actor.
+void caf_release(void* actor) {
+  static auto* const original = of_caf(caf_release, RELEASE);
+  __tsan_release(actor);
+  __tsan_acquire(actor);
+  original(actor);
 }
 
 // An actor that ends empties its mailbox, also of messages that were sent during its last turn.
