@@ -39,7 +39,7 @@ VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
                 .owner_of = volume_owner_of_job,
                 .add_version = std::bind_front(&VolumeService::add_made_version, this),
                 .workspaces = &workspaces_,
-                .folder_of = parts_.folder_of,
+                .current_folder_of = parts_.current_folder_of,
                 .may_go_on = std::bind_front(&VolumeService::may_go_on, this)}) {}
 
 Status VolumeService::may_go_on(const std::string& user) const {

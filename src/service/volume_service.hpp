@@ -33,7 +33,7 @@ class VolumeService final : public VolumeHandler {
     StagingHandler& handler;
     std::function<WallTime()> clock;
     std::vector<Pool> pools;
-    std::function<Result<std::string>(const RunKey& run)> folder_of{};
+    staging::CurrentFolder current_folder_of{};
     // Any thread. It may wait briefly.
     std::function<bool(const std::string& user)> is_suspended = [](const std::string&) { return false; };
     // A user has changed where an existing data set may go. Any thread.

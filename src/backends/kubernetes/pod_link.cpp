@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "hansa/types/sessions/workspace.hpp"
+#include "messages/pod_jobs.hpp"
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/shared/run/notice.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
@@ -80,13 +81,21 @@ void PodLink::exchange(Channel& channel, const std::string& instance) {
       if (!report) return;
       pod_clock_us = std::clamp<std::int64_t>(Report::clock_in(*report), 0, INT64_MAX / 4);
       const auto told = Report::from(*report);
-      if (place_.shards && orders().granted == instance) place_.shards->note_idle(place_.index, told.is_idle);
+      if (orders().granted == instance) hear(told);
       listener_.on_report(instance, told);
     }
     if (!pod_clock_us) continue;
     const auto given = orders_for(instance, *pod_clock_us);
     if (!channel.send(given.to_text()) || given.dismissed) return;
   }
+}
+
+void PodLink::hear(const Report& report) {
+  if (place_.shards) place_.shards->note_idle(place_.index, report.is_idle);
+  const std::lock_guard lock(mutex_);
+  report_ = report;
+  reported_us_ = boottime_us();
+  reported_.notify_all();
 }
 
 // The pod read its clock before now, so a delay only shortens the lease.
@@ -102,6 +111,8 @@ Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_u
   given.notice = read_file_at(control.get(), notice_file).value_or("");
   if (place_.shards) given.checkpoint_round = place_.shards->round_due(boottime_us());
   given.execs = waiting_execs();
+  const std::lock_guard lock(mutex_);
+  given.workspace_round = workspace_round_;
   return given;
 }
 
@@ -148,6 +159,21 @@ void PodLink::take_checkpoint(Channel& channel) const {
     return;
   exchange_checkpoint(place_.run_folder, place_.checkpoint, arriving);
   channel.send({});
+}
+
+// A job that ends answers no round. Its results bring the workspace, and then the pod is dismissed.
+Status PodLink::fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled) {
+  std::unique_lock lock(mutex_);
+  const auto round = workspace_round_ = std::max(boottime_us(), workspace_round_ + 1);
+  wake();
+  while (!orders_.granted.empty() && report_.workspace_round) {
+    const bool is_answered = report_.workspace_round == round;
+    if (is_answered && !report_.is_workspace_unsent) break;
+    if (is_answered || cancelled || Duration(boottime_us() - std::max(round, reported_us_)) > patience)
+      return unreachable(ReasonCode::pod_workspace_not_fetched);
+    reported_.wait_for(lock, std::chrono::milliseconds(100));
+  }
+  return success();
 }
 
 // Staging saves this copy. The job's inputs may have a link in its place.

@@ -3,6 +3,8 @@
 
 #include <sys/eventfd.h>
 
+#include <atomic>
+#include <condition_variable>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -42,6 +44,8 @@ class PodLink {
   std::optional<std::int64_t> longest_lease_us() const;
   // The pod's agent joins this socket to an exec in the job.
   void ask_for_exec(Fd stream);
+  // Waits until the run's folder has the workspace as it is now in the pod. Fails if the pod is silent for so long.
+  Status fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled);
   // Until the connection ends.
   void serve(Channel& channel, const Hello& hello);
   // Once its connections are shut down. Nothing writes to the run's folder afterwards.
@@ -50,6 +54,7 @@ class PodLink {
  private:
   Orders orders() const;
   void exchange(Channel& channel, const std::string& instance);
+  void hear(const Report& report);
   Orders orders_for(const std::string& instance, std::int64_t pod_clock_us);
   std::optional<std::int64_t> promise_lease();
   void send_inputs(Channel& channel) const;
@@ -71,6 +76,10 @@ class PodLink {
   Orders orders_;
   std::vector<std::pair<std::string, Fd>> execs_;  // that wait, the oldest first
   std::optional<std::int64_t> longest_lease_us_;
+  std::int64_t workspace_round_ = 0;  // the boot time at which it was asked for
+  Report report_;                     // the latest
+  std::int64_t reported_us_ = 0;
+  std::condition_variable reported_;
   std::mutex writes_logs_, writes_files_;
 };
 

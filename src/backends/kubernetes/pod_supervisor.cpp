@@ -56,7 +56,7 @@ void PodSupervisor::keep_use(const RunKey& run, const Report& report) {
 }
 
 Result<RunSteps> PodSupervisor::steps_of(const RunKey& run) {
-  const std::lock_guard lock(steps_mutex_);
+  const std::lock_guard lock(mutex_);
   return steps_.contains(run) ? steps_.at(run) : RunSteps{};
 }
 
@@ -78,6 +78,13 @@ Result<int> PodSupervisor::open_exec(const RunKey& run) {
     if (runs_.contains(run)) known_.at(runs_.at(run).pods.front().name).link->ask_for_exec(std::move(*far));
   });
   return ends[0];
+}
+
+Status PodSupervisor::fetch_workspace(const RunKey& run, const std::atomic<bool>& cancelled) {
+  std::unique_lock lock(mutex_);
+  const auto link = first_links_.contains(run) ? first_links_.at(run) : nullptr;
+  lock.unlock();
+  return link ? link->fetch_workspace(std::chrono::seconds(30), cancelled) : success();
 }
 
 const PodPool* PodSupervisor::pool_called(const std::string& name) const {
@@ -126,6 +133,10 @@ void PodSupervisor::keep(const RunKey& key, PodRun run, const std::vector<std::s
         PodLink::Place{folders_.of(key), i, volumes, run.checkpoint, settings_.disk.free_bytes_min / 2, shards},
         PodLink::Listener{reported, fetched});
     server_.add(name, link);
+    if (i == 0) {
+      const std::lock_guard lock(mutex_);
+      first_links_[key] = link;
+    }
     known_[name] = {key, i, std::move(link)};
   }
   runs_.emplace(key, std::move(run));
@@ -139,8 +150,9 @@ void PodSupervisor::drop(const RunKey& key) {
     known_.erase(pod.name);
     if (seen_.contains(pod.name)) tend(pod.name, seen_.at(pod.name));
   }
-  const std::lock_guard lock(steps_mutex_);
+  const std::lock_guard lock(mutex_);
   steps_.erase(key);
+  first_links_.erase(key);
 }
 
 void PodSupervisor::learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change) {
@@ -164,7 +176,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
     if (&pod != &run.pods.front() || report.stage != PodStage::running) return;
     const auto& key = known_.at(name).run;
     give_sign_of_life(control_of(key).get());
-    const std::lock_guard lock(steps_mutex_);
+    const std::lock_guard lock(mutex_);
     steps_[key] = report.steps;
   });
 }

@@ -28,6 +28,7 @@
 #include "src/backends/kubernetes/pod_steering.hpp"
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/shared/shim_backend.hpp"
+#include "src/backends/shared/workspace_mirror.hpp"
 
 namespace hansa::kubernetes {
 
@@ -54,7 +55,7 @@ LoadReported::Offer offer_of(const Cluster& cluster, const BackendSettings& sett
 ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site,
                  const std::string& priority_class = {});
 
-class PodSupervisor final : public ShimBackend {
+class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
  public:
   PodSupervisor(BackendSettings settings, BackendAbilities abilities, RunFolders folders, Cluster cluster);
   ~PodSupervisor() override;  // pods and their jobs go on
@@ -63,6 +64,7 @@ class PodSupervisor final : public ShimBackend {
   Result<RunSteps> steps_of(const RunKey& run) override;
   Status signal(const RunKey& run, const RunSignal& signal) override;
   Result<int> open_exec(const RunKey& run) override;
+  Status fetch_workspace(const RunKey& run, const std::atomic<bool>& cancelled) override;
 
  private:
   struct KnownPod {
@@ -161,8 +163,9 @@ class PodSupervisor final : public ShimBackend {
   Instant ask_load_at_{};
   Fd timer_;
 
-  std::mutex steps_mutex_;
+  std::mutex mutex_;  // of what other threads read
   std::map<RunKey, RunSteps> steps_;
+  std::map<RunKey, std::shared_ptr<PodLink>> first_links_;
 
   PodServer server_{std::move(cluster_.listener), cluster_.key, cluster_.programs};
   PodCalls calls_{*cluster_.client, settings_.site, cluster_.programs, loop_};

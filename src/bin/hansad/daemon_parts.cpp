@@ -15,6 +15,7 @@
 #include "src/backends/shared/disk/run_disk.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/hidden_runs.hpp"
+#include "src/backends/shared/workspace_mirror.hpp"
 #include "src/bin/hansad/machine_facts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/bin/hansad/site_modules.hpp"
@@ -215,7 +216,8 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
           .handler = inbox,
           .clock = [this] { return clock.now().wall; },
           .pools = config.pools,
-          .folder_of = [this](const RunKey& run) { return backend->folder_of(run); },
+          .current_folder_of = [this](const auto& run,
+                                      const auto& cancelled) { return current_folder_of(*backend, run, cancelled); },
           .is_suspended = std::bind_front(&Parts::is_suspended, this),
           .on_restricted = [this](const auto& restriction) { note_revocation(sealed::change_by(restriction)); }});
   return volume_service->restore(stored.runs);

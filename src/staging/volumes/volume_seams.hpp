@@ -22,6 +22,9 @@ class WorkspaceVersions {
 };
 
 // All outlive Volumes.
+// A run's work folder, once it has what the job has written to its workspace so far. It may block.
+using CurrentFolder = std::function<Result<std::string>(const RunKey& run, const std::atomic<bool>& cancelled)>;
+
 struct VolumeSeams {
   StagingDirectory& directory;
   BulkSender& sender;
@@ -36,7 +39,7 @@ struct VolumeSeams {
   std::function<Result<std::uint32_t>(const JobRequest& request, const Volume& volume)> add_version{};
   // For workspaces.
   WorkspaceVersions* workspaces = nullptr;
-  std::function<Result<std::string>(const RunKey& run)> folder_of{};
+  CurrentFolder current_folder_of{};
   // Fails once the user's organisation is suspended. It may block.
   std::function<Status(const std::string& user)> may_go_on = [](const std::string&) { return success(); };
 };

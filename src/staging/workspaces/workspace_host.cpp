@@ -20,7 +20,8 @@ void WorkspaceHost::on_get(const SiteName& from, const WorkspaceGet& get) {
 }
 
 void WorkspaceHost::pack(const SiteName& origin, const WorkspaceGet& get, Packing& packing) {
-  const auto hash = packing.pack(seams_.folder_of(get.run), get.run, options_.limits, outputs_.store_of_guest(get.run));
+  const auto work = seams_.current_folder_of(get.run, packing.cancelled);
+  const auto hash = packing.pack(work, get.run, options_.limits, outputs_.store_of_guest(get.run));
   const std::lock_guard lock(mutex_);
   if (packing.cancelled) return;
   if (hash) outputs_.keep_instead(get.run, std::exchange(packing.kept, *hash), *hash);

@@ -82,9 +82,9 @@ Result<Volume> WorkspaceSaves::save_once(Saving& saving) {
   if (is_stopping_ || saving.cancelled || !seams_.workspaces->may_save(run))
     return refusal(ReasonCode::workspace_passed_on);
   auto request = *seams_.request_of(run.job);
-  const auto hash = saving.host == options_.self
-                        ? saving.pack(seams_.folder_of(run), run, options_.limits, users_.of(seams_.owner_of(request)))
-                        : ask_host(saving);
+  const auto hash = saving.host == options_.self ? saving.pack(seams_.current_folder_of(run, saving.cancelled), run,
+                                                               options_.limits, users_.of(seams_.owner_of(request)))
+                                                 : ask_host(saving);
   if (!hash) return hash.error();
   if (hash->is_zero()) return Volume{};
   request.volumes.push_back(saving.saved);

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 
 #include "src/backends/kubernetes/link/file_sync.hpp"
 #include "src/backends/shared/run/run_signs.hpp"
@@ -49,6 +50,20 @@ class PodServerTest : public ::testing::Test {
     return read_file_at(AT_FDCWD, (folder.path() + "/run/work/state/model").c_str()).value_or("");
   }
 
+  // The pod answers the round of a save with this report.
+  Status fetch_workspace_from(const std::function<Report(std::int64_t round)>& answer) {
+    auto fetched = std::async([this] { return link->fetch_workspace(std::chrono::hours(1), cancelled); });
+    auto channel = dial(Purpose::control, "first");
+    channel.send(Report{}.to_text(0));
+    auto round = answered;
+    while (round == answered) round = Orders::from(channel.receive_fields().value()).workspace_round;
+    EXPECT_EQ(fetched.wait_for(Duration(0)), std::future_status::timeout);
+    channel.send(answer(answered = round).to_text(0));
+    return fetched.get();
+  }
+
+  std::int64_t answered = 0;
+  std::atomic<bool> cancelled = false;
   test::TemporaryFolder folder;
   LoopbackPort port;
   const std::map<std::string, PodPrograms> programs{};
@@ -103,6 +118,28 @@ TEST_F(PodServerTest, ACheckpointThatChangedOnItsWayLeavesTheOneBefore) {
   EXPECT_EQ(kept_checkpoint(), "1");
   EXPECT_TRUE(offer_checkpoint("333", true));
   EXPECT_EQ(kept_checkpoint(), "333");
+}
+
+TEST_F(PodServerTest, ASaveWaitsForThePodsWorkspaceAndFailsIfThatCannotBeSent) {
+  link->give({.granted = "first"});
+  EXPECT_TRUE(fetch_workspace_from([](auto round) { return Report{.workspace_round = round}; }).ok());
+  EXPECT_FALSE(fetch_workspace_from([](auto round) {
+                 return Report{.workspace_round = round, .is_workspace_unsent = true};
+               }).ok());
+}
+
+TEST_F(PodServerTest, ASaveDoesNotWaitForAPodOfTheLastRelease) {
+  link->give({.granted = "first"});
+  EXPECT_TRUE(fetch_workspace_from([](auto) { return Report{.workspace_round = std::nullopt}; }).ok());
+}
+
+TEST_F(PodServerTest, ASaveFailsAtASilentPodAndSucceedsOnceThatIsDismissed) {
+  link->give({.granted = "first"});
+  EXPECT_FALSE(link->fetch_workspace({}, cancelled).ok());
+  cancelled = true;
+  EXPECT_FALSE(link->fetch_workspace(std::chrono::hours(1), cancelled).ok());
+  link->close();
+  EXPECT_TRUE(link->fetch_workspace({}, cancelled).ok());
 }
 
 }  // namespace

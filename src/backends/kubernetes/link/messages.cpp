@@ -42,6 +42,8 @@ std::string Report::to_text(std::int64_t clock_us) const {
   out.add("use", use);
   out.add("lacks_room", lacks_room);
   out.add("idle", is_idle);
+  if (workspace_round) out.add("workspace_round", *workspace_round);
+  out.add("workspace_unsent", is_workspace_unsent);
   return out.text();
 }
 
@@ -57,7 +59,10 @@ Report Report::from(const FieldText& in) {
           .steps = steps_in_text(in.find("steps")),
           .use = std::string(in.find("use").substr(0, small_file_bytes_max)),
           .lacks_room = in.number("lacks_room") != 0,
-          .is_idle = in.number("idle") != 0};
+          .is_idle = in.number("idle") != 0,
+          .workspace_round =
+              in.find("workspace_round").empty() ? std::nullopt : std::optional(in.number("workspace_round")),
+          .is_workspace_unsent = in.number("workspace_unsent") != 0};
 }
 
 std::string Orders::to_text() const {
@@ -72,6 +77,7 @@ std::string Orders::to_text() const {
   for (const auto& exec : execs) out.add("door", exec);  // the key that pods of release 0.4.0 read
   out.add("notice", notice);
   out.add("checkpoint_round", checkpoint_round);
+  out.add("workspace_round", workspace_round);
   return out.text();
 }
 
@@ -86,6 +92,7 @@ Orders Orders::from(const FieldText& in) {
   orders.notice = in.find("notice");
   if (!in.find("stop").empty()) orders.stop = static_cast<StopRequest>(in.number("stop"));
   orders.execs = in.all("door");
+  orders.workspace_round = in.number("workspace_round");
   return orders;
 }
 

@@ -52,6 +52,9 @@ struct Report {
   std::string use = {};     // the wrapper's file (use_file.hpp)
   bool lacks_room = false;  // of a filler: the claim is full
   bool is_idle = false;     // runs neither the script nor a task, so it owes no shard
+  // The latest that it has answered. Nothing: an agent of release 0.4.0, which sends only at its own pace.
+  std::optional<std::int64_t> workspace_round = 0;
+  bool is_workspace_unsent = false;
 
   std::string to_text(std::int64_t clock_us) const;
   static Report from(const FieldText& in);
@@ -73,6 +76,7 @@ struct Orders {
   std::int64_t checkpoint_round = 0;    // to be answered by Purpose::unchanged; 0: none
   std::string notice = {};              // the whole file (notice.hpp)
   std::vector<std::string> execs = {};  // streams that wait
+  std::int64_t workspace_round = 0;     // a new number asks for the workspace as it is now
 
   std::string to_text() const;
   static Orders from(const FieldText& in);

@@ -46,7 +46,7 @@ class Agent {
   bool send_logs(Channel& channel);
   void keep_checkpoints();
   void mirror_workspace();
-  void send_workspace();
+  bool send_workspace(std::string& sent_stamp) const;
   struct CheckpointStamp {
     std::string with_logs, without_logs;
   };
@@ -72,9 +72,6 @@ class Agent {
   std::string checkpoint_;  // its folder; empty: none
   CheckpointStamp first_stamp_;
   std::int64_t laid_out_at_ = 0;
-
-  std::mutex sends_workspace_;
-  std::string sent_workspace_;  // the stamp of what the daemon has
 
   std::mutex mutex_;  // what follows
   std::condition_variable changed_;

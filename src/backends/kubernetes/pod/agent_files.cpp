@@ -126,27 +126,39 @@ void Agent::keep_checkpoints() {
   confirm_checkpoint(last_round);
 }
 
-// Looking and sending take a twentieth of the time at most. The last changes go with the results.
+// Unless the daemon asks, looking and sending take a twentieth of the time at most. The last changes go with the
+// results.
 void Agent::mirror_workspace() {
   constexpr auto pause_min = std::chrono::milliseconds(2'000);
-  if (!is_first_ || !spec_.has_workspace()) return;
-  for (auto pause = pause_min; !has_ended_within(pause);) {
+  const auto has_ended = [this] { return report_.stage == PodStage::ended; };
+  std::string sent_stamp;
+  for (auto pause = pause_min;;) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, pause, [&] { return has_ended() || orders_.workspace_round != report_.workspace_round; });
+    if (has_ended()) return;
+    const auto round = orders_.workspace_round;
+    const bool is_asked = round != report_.workspace_round;
+    lock.unlock();
     const auto begun = std::chrono::steady_clock::now();
-    send_workspace();
+    const bool is_sent = !is_first_ || !spec_.has_workspace() || send_workspace(sent_stamp);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(pause_min, 20 * took);
+    if (!is_asked) continue;
+    change([&](Report& report) {
+      report.workspace_round = round;
+      report.is_workspace_unsent = !is_sent;
+    });
   }
 }
 
-void Agent::send_workspace() {
-  if (!is_first_ || !spec_.has_workspace()) return;
-  const std::lock_guard lock(sends_workspace_);
+bool Agent::send_workspace(std::string& sent_stamp) const {
   const auto home = in_pod::work + std::string("/") + workspace_files;
   const auto stamp = stamp_of_folder(home);
-  if (auto channel = stamp != sent_workspace_ ? dial(Purpose::workspace) : std::nullopt) {
+  if (auto channel = stamp != sent_stamp ? dial(Purpose::workspace) : std::nullopt) {
     set_patience(channel->socket(), 120);
-    if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent_workspace_ = stamp;
+    if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent_stamp = stamp;
   }
+  return stamp == sent_stamp;
 }
 
 void Agent::confirm_checkpoint(std::int64_t round) const {
@@ -189,7 +201,6 @@ void Agent::serve_calls(const Fd& listener) {
       continue;
     }
     std::thread([this, connection = std::move(accepted)] {
-      send_workspace();  // the caller may submit a job in a copy of it
       const auto until = std::chrono::steady_clock::now() + call_patience;
       pollfd closed{.fd = connection.get(), .events = 0};
       do {
