@@ -87,8 +87,9 @@ def rsync_seconds(folder):
     return sum(os.times()[2:4]) - before
 
 
-def loopback_bytes():
-    return int(re.search(r"lo: *(\d+)", Path("/proc/net/dev").read_text())[1])
+def bytes_sent(*sites):
+    """By their own counters, since those of the loopback device include other programs' traffic."""
+    return sum(float(count) for site in sites for count in re.findall(r"^hansa_peer_sent_bytes_total\S* (\S+)", ask(site, "/metrics"), re.M))
 
 
 def data_set(mib):
@@ -102,9 +103,9 @@ def data_set(mib):
         def send():
             sites.a.hansa("dataset", "add", "set", folder / "set", check=True)
             use_memory(folder, mib * MIB // 2)
-            cpu, sent = cpu_seconds(sites.a, sites.b), loopback_bytes()
+            cpu, sent = cpu_seconds(sites.a, sites.b), bytes_sent(sites.a, sites.b)
             sites.a.hansa("wait", sites.a.submit("--sites", "b", "--dataset", "set", "--wrap", "true"), check=True)
-            return cpu_seconds(sites.a, sites.b) - cpu, loopback_bytes() - sent
+            return cpu_seconds(sites.a, sites.b) - cpu, bytes_sent(sites.a, sites.b) - sent
 
         ours, _ = send()
         use_memory(folder, mib * MIB // 2)
