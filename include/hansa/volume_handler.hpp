@@ -26,9 +26,10 @@ struct DatasetVersion {
 
 // What makes a workspace a development machine.
 struct MachineRecord {
-  std::uint64_t job = 0;     // the number of its latest job
-  std::uint64_t time_s = 0;  // that job is stopped so long after its start
-  std::string settings;      // as JSON
+  std::uint64_t job = 0;         // the number of its latest job
+  std::uint64_t time_s = 0;      // that job is stopped so long after its start
+  std::string settings;          // as JSON
+  std::uint64_t former_job = 0;  // whose files that job began with
 };
 
 struct Dataset {
@@ -99,6 +100,8 @@ class VolumeHandler {
   // With `of_organisation`, also those of colleagues and former members. Their hashes are zero.
   virtual std::vector<Workspace> list_workspaces(const Caller& caller, bool of_organisation) = 0;
   virtual Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) = 0;
+  // Waits until its newest version has what its job has written so far.
+  virtual Status save_workspace(const Caller& caller, const std::string& name) = 0;
   // Creates the workspace if the caller has none of that name.
   virtual Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) = 0;
 

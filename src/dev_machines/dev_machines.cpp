@@ -3,6 +3,7 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/sessions/dev_machine.hpp"
 #include "messages/limits.hpp"
 #include "messages/sessions.hpp"
 #include "src/api/json_common.hpp"
@@ -53,7 +54,11 @@ ordered_json DevMachines::Machine::to_json() const {
   shown["time_s"] = record.time_s;
   shown["stops_at"] = gateway::time_json(job && is_started() ? stop_of(record, *job) : WallTime{});
   shown["job"] = job ? gateway::job_json(*job) : ordered_json();
-  if (!workspace.problem.empty()) shown["problem"] = hansa::to_text(workspace.problem);
+  if (!unsaved_job.empty()) shown["unsaved_job"] = unsaved_job;
+  if (workspace.problem.empty()) return shown;
+  shown["problem"] = hansa::to_text(workspace.problem);
+  shown["problem_code"] = to_word(workspace.problem.code);
+  shown["problem_values"] = gateway::reason_values_json(workspace.problem);
   return shown;
 }
 
@@ -75,9 +80,15 @@ std::vector<Workspace> DevMachines::workspaces_with_machines(Caller caller) cons
 
 Result<DevMachines::Machine> DevMachines::with_job(const Caller& caller, const Workspace& workspace) const {
   Machine machine{workspace, workspace.machine.value_or(MachineRecord{})};
-  const auto reply = ask(caller, GetJob{{around_.site, machine.record.job}});
-  if (!reply && reply.error().kind != ErrorKind::not_found) return reply.error();
-  if (reply && is_job_of(workspace, std::get<JobView>(*reply))) machine.job = std::get<JobView>(*reply);
+  for (const auto number : {machine.record.former_job, machine.record.job}) {
+    if (number == 0) continue;
+    const auto reply = ask(caller, GetJob{{around_.site, number}});
+    if (!reply && reply.error().kind != ErrorKind::not_found) return reply.error();
+    const auto* job = reply ? std::get_if<JobView>(&*reply) : nullptr;
+    if (job == nullptr || !is_job_of(workspace, *job)) continue;
+    if (number == machine.record.job) machine.job = *job;
+    if (job->outcome && !job->outcome->missing.empty()) machine.unsaved_job = job->id_text;
+  }
   return machine;
 }
 
@@ -127,6 +138,14 @@ Result<LimitChoice> DevMachines::quote(const Caller& caller, const Submission& j
   });
 }
 
+// A run ends only for a start that can follow it, with its files.
+Status DevMachines::check_restart(const Caller& caller, const std::string& name, const LimitChoice& choice) const {
+  if (choice.for_limit.lines.empty()) return refusal({ReasonCode::machine_not_restarted, {{"machine", name}}});
+  const auto saved = around_.volumes.save_workspace(caller, name);
+  return saved ? saved
+               : refusal({ReasonCode::machine_not_saved, {{"machine", name}, {"why", reason_of(saved.error())}}});
+}
+
 // A new job waits for the workspace by itself, until the former one has saved it.
 Status DevMachines::make_way(const Caller& caller, const std::string& name, bool restarts) const {
   const auto before = find(caller, name);
@@ -159,6 +178,7 @@ Result<std::string> DevMachines::start(const Caller& caller, const MachineStart&
   const auto body = job_of(start.name, settings, request->max_run_cost);
   auto job = body ? start.read_job(*body) : body.error();
   if (!job) return job.error();
+  job->request.edit().resources.labels.emplace_back(machine_host_label);
   const auto time = job->request->resources.time_limit;
   auto limit = std::max<Duration>(time, std::chrono::seconds(request->limit_s));
   const bool ends_a_run = before && before->is_started() && request->restarts;
@@ -166,15 +186,17 @@ Result<std::string> DevMachines::start(const Caller& caller, const MachineStart&
     const auto choice = quote(caller, *job, before ? *before : Machine{});
     if (!choice) return choice.error();
     if (start.is_quote) return choice_text(*choice, time);
-    if (ends_a_run && choice->for_limit.lines.empty())
-      return refusal({ReasonCode::machine_not_restarted, {{"machine", start.name}}});
+    if (auto checked = ends_a_run ? check_restart(caller, start.name, *choice) : success(); !checked)
+      return checked.error();
     if (request->limit_s == 0) limit = choice->limit;
   }
   job->request.edit().resources.time_limit = limit;
+  const MachineRecord record{.time_s = whole_seconds(time),
+                             .settings = to_text(settings.to_json()),
+                             .former_job = before ? before->last_run() : 0};
   const std::lock_guard lock(mutex_);
   auto started = make_way(caller, start.name, request->restarts);
-  if (started)
-    started = submit(caller, start.name, std::move(*job), {0, whole_seconds(time), to_text(settings.to_json())});
+  if (started) started = submit(caller, start.name, std::move(*job), record);
   return started ? show(caller, start.name) : started.error();
 }
 
@@ -185,11 +207,12 @@ Result<std::string> DevMachines::stop(const Caller& caller, const std::string& n
   return stopped ? show(caller, name) : stopped.error();
 }
 
-Result<std::string> DevMachines::set_time(const Caller& caller, const std::string& name, std::uint64_t time_s) {
+Result<std::string> DevMachines::set_time(const Caller& caller, const std::string& name, const MachineTime& time) {
   const std::lock_guard lock(mutex_);
   auto machine = find(caller, name);
   if (!machine) return machine.error();
   if (!machine->job || !machine->is_started()) return refusal({ReasonCode::machine_stopped, {{"machine", name}}});
+  const auto time_s = time.time_s.value_or(machine->record.time_s) + time.more_s.value_or(0);
   if (const auto limit_s = whole_seconds(machine->job->time_limit); time_s > limit_s)
     return refusal({ReasonCode::machine_beyond_limit, {{"machine", name}, {"limit_s", limit_s}}});
   machine->record.time_s = time_s;

@@ -22,16 +22,19 @@ class DevMachines final : public MachineAccess {
   Result<std::string> list(const Caller& caller) override;
   Result<std::string> start(const Caller& caller, const MachineStart& start) override;
   Result<std::string> stop(const Caller& caller, const std::string& name) override;
-  Result<std::string> set_time(const Caller& caller, const std::string& name, std::uint64_t time_s) override;
+  Result<std::string> set_time(const Caller& caller, const std::string& name, const MachineTime& time) override;
 
  private:
   struct Machine {
     Workspace workspace;
     MachineRecord record;
     std::optional<JobView> job;  // its latest, while the site remembers it
+    std::string unsaved_job{};   // that one or the one before, if its files could not be saved at its end
 
     const char* state() const;
     bool is_started() const { return job && !job->outcome && job->state != "COMPLETING"; }
+    // The number of its latest job that has started.
+    std::uint64_t last_run() const { return job && job->started.known() ? record.job : record.former_job; }
     // What its job has set aside in that budget, and not used.
     Amount unused_in(const std::string& budget) const;
     nlohmann::ordered_json to_json() const;
@@ -44,6 +47,7 @@ class DevMachines final : public MachineAccess {
   Result<Machine> find(const Caller& caller, const std::string& name) const;
   Result<std::string> show(const Caller& caller, const std::string& name) const;
   Result<LimitChoice> quote(const Caller& caller, const Submission& job, const Machine& before) const;
+  Status check_restart(const Caller& caller, const std::string& name, const LimitChoice& choice) const;
   Status make_way(const Caller& caller, const std::string& name, bool restarts) const;
   Status submit(const Caller& caller, const std::string& name, Submission job, MachineRecord record) const;
   Status keep(const Caller& caller, const std::string& name, const MachineRecord& record) const;

@@ -94,10 +94,7 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   keep_keys_apart(caller, call);
   if (auto note = note_of(caller, call, parts_.site, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
-  if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) {
-    attach_payload(*act);
-    if (copies_a_machine(caller, *act)) return answer(refusal(ReasonCode::machine_not_rerun));
-  }
+  if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));
   if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (const auto* job = job_shown_by(call); job && are_results_discarded(*job, *parts_.directory, *parts_.staging))
@@ -109,6 +106,8 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
     return parts_.trust->call(caller, std::move(*trust), std::move(answer));
   auto admitted = limit_.enter(caller, call, answer);
   if (!admitted) return answer(admitted.error());
+  if (const auto* act = std::get_if<ActOnJob>(&call); act && runs_a_machine_again(caller, *act))
+    return act_on_machine(caller, *act, std::move(*admitted));
   parts_.controller(caller, std::move(call), std::move(*admitted));
 }
 
@@ -137,12 +136,24 @@ void ApiService::attach_payload(ActOnJob& call) const {
   if (const auto first = parts_.staging->as_submitted(*id, *decoded); first != *decoded) call.payload = encode(first);
 }
 
-// The new job would have the machine's longer limit, and nobody would stop it at the chosen time.
-bool ApiService::copies_a_machine(const Caller& caller, const ActOnJob& rerun) const {
-  const auto job = find(caller, rerun.job);
-  if (!job || !job->placed.ended || rerun.payload->empty()) return false;
-  const auto payload = decode<JobPayload>(*rerun.payload);
-  return payload && payload->script.starts_with(machine_script_head);
+bool ApiService::runs_a_machine_again(const Caller& caller, const ActOnJob& call) const {
+  if (call.act != JobAct::rerun && call.act != JobAct::requeue) return false;
+  const auto job = find(caller, call.job);
+  return job && is_of_dev_machine(*job->placed.request);
+}
+
+// Another run would be paid for from its own start, and a new job would have nobody to stop it at the chosen time. But
+// a user can still give up a run whose host is away.
+void ApiService::act_on_machine(const Caller& caller, const ActOnJob& call,
+                                std::function<void(ApiReply)> answer) const {
+  parts_.controller(caller, GetJob{call.job},
+                    [ask = parts_.controller, caller, call, answer = std::move(answer)](const ApiReply& reply) {
+                      if (!reply) return answer(reply);
+                      const auto& job = std::get<JobView>(*reply);
+                      if (job.state == "RUNNING" || (job.outcome && job.state != "COMPLETING"))
+                        return answer(refusal(ReasonCode::machine_not_rerun));
+                      ask(caller, call, answer);
+                    });
 }
 
 // Who did what to a site stays in its log, done or refused.

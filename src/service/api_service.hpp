@@ -79,7 +79,8 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
   Status check_inputs(const Caller& caller, const SubmitJobs& call) const;
   std::function<void(ApiReply)> with_machines(const GetJob& call, std::function<void(ApiReply)> answer) const;
   void attach_payload(ActOnJob& call) const;
-  bool copies_a_machine(const Caller& caller, const ActOnJob& rerun) const;
+  bool runs_a_machine_again(const Caller& caller, const ActOnJob& call) const;
+  void act_on_machine(const Caller& caller, const ActOnJob& call, std::function<void(ApiReply)> answer) const;
   static std::function<void(ApiReply)> audited(const Caller& caller, const ActOnSite& call,
                                                std::function<void(ApiReply)> answer);
 };

@@ -21,7 +21,8 @@ std::string dataset_text(const Dataset& dataset) {
   if (dataset.writer) text << "writer " << file_name(*dataset.writer) << '\n';
   if (!dataset.image.empty()) text << "image " << dataset.image << '\n';
   if (const auto& machine = dataset.machine)
-    text << "machine " << machine->job << ' ' << machine->time_s << ' ' << std::quoted(machine->settings) << '\n';
+    text << "machine " << machine->job << ' ' << machine->time_s << ' ' << std::quoted(machine->settings) << ' '
+         << machine->former_job << '\n';
   for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
   for (const auto& each : dataset.versions) {
     text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
@@ -42,7 +43,9 @@ std::optional<Dataset> read_dataset_file(const std::string& path) {
   if (word == "image") file >> dataset.image >> word;
   if (word == "machine") {
     auto& machine = dataset.machine.emplace();
-    file >> machine.job >> machine.time_s >> std::quoted(machine.settings) >> word;
+    file >> machine.job >> machine.time_s >> std::quoted(machine.settings);
+    if (file.peek() == ' ') file >> machine.former_job;
+    file >> word;
   }
   for (; file && word == "site"; file >> word) file >> dataset.sites.emplace_back().value;
   for (; file && word == "version"; file >> word) {

@@ -7,6 +7,7 @@
 #include "messages/datasets.hpp"
 #include "messages/limits.hpp"
 #include "messages/platform.hpp"
+#include "messages/sessions.hpp"
 #include "src/service/uploaders.hpp"
 
 namespace hansa {
@@ -86,6 +87,18 @@ ApiReply VolumeService::ask(ApiCall call) const {
   return unreachable({ReasonCode::site_not_ready, {{"site", self().value}}});
 }
 
+Reason VolumeService::warning_of_copy(const Caller& caller, const JobRequest& request) const {
+  const auto name = copied_workspace_in(request.volumes);
+  const auto writer = name.empty() || caller.family_only ? std::nullopt : workspaces_.ended_writer_of(caller, name);
+  if (!writer) return {};
+  const auto reply = ask(GetJob{{self(), writer->number, writer->task}});
+  const auto* job = reply ? std::get_if<JobView>(&*reply) : nullptr;
+  if (job == nullptr || !job->outcome ||
+      std::ranges::count(job->outcome->missing.named, workspace_files, &MissingResult::path) == 0)
+    return {};
+  return {ReasonCode::workspace_copy_is_older, {{"workspace", name}, {"job", job->id_text}}};
+}
+
 VolumeQuota VolumeService::quota(const Caller& caller) {
   const auto& options = volumes_.options();
   return {options.limits.bytes_max, options.limits.files_max, options.quota_bytes,
@@ -155,6 +168,8 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
     if (!settled) return settled.error();
   }
   auto notes = settle_datasets(caller, request);
+  if (const auto warning = warning_of_copy(caller, request); notes && !warning.empty())
+    notes->push_back(to_text(warning));
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
   const auto is_linked = [&](const Volume& volume) { return store_of(caller).key_of(volume.hash).ok(); };
   if (std::ranges::any_of(request.volumes, is_linked)) request.wishes.host_labels.emplace_back(object_stores_label);

@@ -75,6 +75,9 @@ class VolumeService final : public VolumeHandler {
   Status remove_workspace(const Caller& caller, const std::string& which, const std::string& owner) override {
     return workspaces_.remove(caller, which, owner);
   }
+  Status save_workspace(const Caller& caller, const std::string& name) override {
+    return workspaces_.save(caller, name);
+  }
   Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) override {
     return workspaces_.keep_machine(caller, name, machine);
   }
@@ -110,6 +113,8 @@ class VolumeService final : public VolumeHandler {
   Shared<JobRequest> request_of(const JobId& job) const;
   std::set<ContentHash> needed_by(const ContentHash& user) const;
   ApiReply ask(ApiCall call) const;
+  // Empty unless the job is to run in the copy of a workspace whose last save failed.
+  Reason warning_of_copy(const Caller& caller, const JobRequest& request) const;
   Result<SiteName> site_declaring(const std::string& name) const;
   Result<Chosen> choose(const Caller& caller, const std::string& which);
   Result<std::vector<std::string>> settle_datasets(const Caller& caller, JobRequest& request);

@@ -97,10 +97,24 @@ Result<Volume> WorkspaceCatalogue::store(const JobRequest& request, Volume volum
       datasets_.add(party, request.user, {.name = workspace_entry_of(request).name},
                     {.hash = volume.hash, .bytes = volume.bytes, .files = volume.files, .added = clock_()}, writer);
   if (!entry) return entry.error();
-  for (std::size_t i = 0; i + workspace_versions_kept < entry->versions.size(); ++i)
-    (void)drop(party, {entry->name, entry->versions[i].number});
+  keep_newest(party, *entry, workspace_versions_kept);
   volume.version = entry->versions.back().number;
   return volume;
+}
+
+bool WorkspaceCatalogue::drop_older_versions(const RunKey& run) {
+  const std::lock_guard lock(mutex_);
+  const auto job = jobs_.find(run.job);
+  if (!job || !may_save(run)) return false;
+  const auto party = volume_owner_of_job(*job->request);
+  const auto entry = datasets_.find(party, workspace_entry_of(*job->request));
+  return entry && keep_newest(party, *entry, 1);
+}
+
+bool WorkspaceCatalogue::keep_newest(const ContentHash& party, const Dataset& entry, std::size_t versions) {
+  for (std::size_t i = 0; i + versions < entry.versions.size(); ++i)
+    (void)drop(party, {entry.name, entry.versions[i].number});
+  return entry.versions.size() > versions;
 }
 
 Status WorkspaceCatalogue::drop(const ContentHash& party, const DatasetChoice& choice) {
@@ -146,20 +160,29 @@ Status WorkspaceCatalogue::settle_copy(const Caller& caller, const JobRequest& p
 
 Result<Volume> WorkspaceCatalogue::newest_for_copy(const Caller& caller, const std::string& name,
                                                    bool saves_first) const {
-  constexpr auto patience = std::chrono::minutes(4);  // the gateway and a job's socket wait longer
+  if (const auto saved = saves_first ? save(caller, name) : success(); !saved)
+    return make_error(saved.error().kind, {ReasonCode::workspace_copy_not_saved, {{"why", reason_of(saved.error())}}});
   const auto party = volume_owner_of(caller);
-  const DatasetChoice choice{workspace_entry(caller.user, name)};
-  const auto before = datasets_.find(party, choice);
-  if (const auto job = saves_first && before && before->writer ? jobs_.find(before->writer->job) : std::nullopt) {
-    const auto host = job->accepted && !job->ended ? job->host : SiteName();
-    auto saved = volumes_->workspaces().catch_up({before->writer->job, job->epoch}, host, patience);
-    if (!saved) return saved.error();
-  }
-  const auto entry = datasets_.find(party, choice);
+  const auto entry = datasets_.find(party, {workspace_entry(caller.user, name)});
   if (!entry) return not_found({ReasonCode::workspace_not_found, {{"workspace", name}}});
   auto volume = volumes_->store().of(party).find(entry->versions.back().hash);
   if (volume) volume->version = entry->versions.back().number;
   return volume;
+}
+
+Status WorkspaceCatalogue::save(const Caller& caller, const std::string& name) const {
+  constexpr auto patience = std::chrono::minutes(4);  // the gateway and a job's socket wait longer
+  const auto entry = datasets_.find(volume_owner_of(caller), {workspace_entry(caller.user, name)});
+  if (!entry || !entry->writer) return success();
+  const auto job = jobs_.find(entry->writer->job);
+  if (!job) return success();
+  const auto host = job->accepted && !job->ended ? job->host : SiteName();
+  return volumes_->workspaces().catch_up({entry->writer->job, job->epoch}, host, patience);
+}
+
+std::optional<JobId> WorkspaceCatalogue::ended_writer_of(const Caller& caller, const std::string& name) const {
+  const auto entry = datasets_.find(volume_owner_of(caller), {workspace_entry(caller.user, name)});
+  return entry && entry->writer && !job_of(*entry) ? std::optional(entry->writer->job) : std::nullopt;
 }
 
 Status WorkspaceCatalogue::keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine) {

@@ -22,6 +22,7 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   std::map<RunKey, SiteName> running() const override;
   bool may_save(const RunKey& run) const override;
   Result<Volume> add(const RunKey& run, Volume volume) override;
+  bool drop_older_versions(const RunKey& run) override;
 
   // Checks a new job's workspace, and gives it today's size for policy and quotes.
   Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
@@ -31,6 +32,10 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   bool hides(const Caller& caller, const ContentHash& volume) const;
   std::vector<Workspace> list(const Caller& caller, bool of_organisation) const;
   Status remove(const Caller& caller, const std::string& which, const std::string& owner);
+  // Waits until its newest version has what its job has written so far.
+  Status save(const Caller& caller, const std::string& name) const;
+  // The job that had it last, if that has ended.
+  std::optional<JobId> ended_writer_of(const Caller& caller, const std::string& name) const;
   Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine);
 
  private:
@@ -40,6 +45,8 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   std::optional<JobId> job_that_needs(const Dataset& entry) const;
   Result<Volume> newest_for_copy(const Caller& caller, const std::string& name, bool saves_first) const;
   Result<Volume> store(const JobRequest& request, Volume volume, const std::optional<RunKey>& writer);
+  // Whether it dropped any.
+  bool keep_newest(const ContentHash& party, const Dataset& entry, std::size_t versions);
   Status drop(const ContentHash& party, const DatasetChoice& choice);
 
   DatasetCatalogue& datasets_;

@@ -24,8 +24,6 @@ export function startMachine(name: string, wishes: Wishes, terms: { limit_s: num
   return post<Machine>(`machines/${encodeURIComponent(name)}/start`, { ...wishes, ...terms }, {}, fetchingMs);
 }
 
-export const lacksSave = ({ job }: Machine) => !!job?.outcome?.missing.files.length;
-
 export const stopMachine = (name: string) => change("POST", `machines/${name}/stop`);
 
 export const terminalAddress = (job: Job) => `terminal#${job.id}`;

@@ -40,12 +40,11 @@ std::vector<Cell> machine_row(const nlohmann::json& machine) {
 }
 
 void warn_of_unsaved_files(const nlohmann::json& machine) {
-  const auto job = object_of(machine, "job");
-  if (list_of(object_of(object_of(job, "outcome"), "missing"), "files").empty()) return;
+  if (!machine.contains("unsaved_job")) return;
   remark(
-      tr("the latest changes of {} could not be saved, so it starts with older files. They are still at its host: "
+      tr("the latest changes of {} could not be saved, so it has older files. They are still at its host: "
          "hansa fetch --from-host --only .hansa-workspace/home {}",
-         text_of(machine, "name"), text_of(job, "id")));
+         text_of(machine, "name"), text_of(machine, "unsaved_job")));
 }
 
 Outcome print_machines(const Context& context, const Args& args, const nlohmann::json& machines) {
@@ -163,7 +162,6 @@ Outcome start_machine(Context& context, const Args& args) {
   const auto quotes = post_to_machine(context, args, "start?test_only=1", start_request_of(args));
   if (!quotes) return quotes.error();
   const auto machine = post_to_machine(context, args, "start", held_to(*quotes, start_request_of(args)));
-  if (machine && before) warn_of_unsaved_files(*before);
   if (machine && !args.has("json")) {
     const auto job = object_of(*machine, "job");
     remark(tr("the machine stops {} after its start, and can be extended to {}. Enter it with hansa shell {}",
@@ -176,10 +174,8 @@ Outcome start_machine(Context& context, const Args& args) {
 
 Outcome extend_machine(Context& context, const Args& args) {
   const auto more_s = parse_time(args.words[2]);
-  const auto machine = more_s ? find_machine(context, args.words[1]) : more_s.error();
-  if (!machine) return machine.error();
-  const auto time_s = static_cast<std::uint64_t>(number_of(*machine, "time_s")) + *more_s;
-  return show_changed(context, args, post_to_machine(context, args, "time", {{"time_s", time_s}}));
+  if (!more_s) return more_s.error();
+  return show_changed(context, args, post_to_machine(context, args, "time", {{"more_s", *more_s}}));
 }
 
 Outcome remove_machine(Context& context, const std::string& name) {

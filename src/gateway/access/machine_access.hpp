@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,14 +20,18 @@ struct MachineStart {
   std::function<Result<Submission>(std::string job)> read_job;
 };
 
+struct MachineTime {
+  std::optional<std::uint64_t> time_s;  // from the machine's start; nothing: as before
+  std::optional<std::uint64_t> more_s;  // is added to that
+};
+
 class MachineAccess {
  public:
   virtual ~MachineAccess() = default;
   virtual Result<std::string> list(const Caller& caller) = 0;
   virtual Result<std::string> start(const Caller& caller, const MachineStart& start) = 0;
   virtual Result<std::string> stop(const Caller& caller, const std::string& name) = 0;
-  // `time_s` counts from the machine's start.
-  virtual Result<std::string> set_time(const Caller& caller, const std::string& name, std::uint64_t time_s) = 0;
+  virtual Result<std::string> set_time(const Caller& caller, const std::string& name, const MachineTime& time) = 0;
 };
 
 }  // namespace hansa

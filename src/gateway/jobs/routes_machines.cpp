@@ -7,8 +7,9 @@
 namespace hansa::gateway {
 namespace {
 
-const FormField<std::uint64_t> machine_time_fields[] = {
-    {"time_s", [](const json& v, std::uint64_t& time_s) { return read_count(v, time_s, UINT32_MAX); }},
+const FormField<MachineTime> machine_time_fields[] = {
+    {"time_s", [](const json& v, MachineTime& time) { return read_count(v, time.time_s.emplace(), UINT32_MAX); }},
+    {"more_s", [](const json& v, MachineTime& time) { return read_count(v, time.more_s.emplace(), UINT32_MAX); }},
 };
 
 template <class Ask>
@@ -39,10 +40,12 @@ void stop_machine(const RouteContext& context, HttpRequest request, const PathAr
 
 void set_machine_time(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
                       Respond respond) {
-  const auto time_s = form_in(request, machine_time_fields, {}, {"time_s"});
-  if (!time_s) return respond(problem(time_s.error()));
+  const auto time = form_in(request, machine_time_fields);
+  if (!time) return respond(problem(time.error()));
+  if (!time->time_s && !time->more_s)
+    return respond(problem(usage_error(in_field("more_s", ReasonCode::must_be_given))));
   respond(answer_of_machines(
-      context, [&](MachineAccess& machines) { return machines.set_time(request.caller, arguments.front(), *time_s); }));
+      context, [&](MachineAccess& machines) { return machines.set_time(request.caller, arguments.front(), *time); }));
 }
 
 }  // namespace hansa::gateway

@@ -19,6 +19,8 @@ class WorkspaceVersions {
   virtual bool may_save(const RunKey& run) const = 0;
   // Returns it with its workspace's name and its number.
   virtual Result<Volume> add(const RunKey& run, Volume volume) = 0;
+  // Of the run's workspace. False if it has only one version.
+  virtual bool drop_older_versions(const RunKey& run) = 0;
 };
 
 // All outlive Volumes.

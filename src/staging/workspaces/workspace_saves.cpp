@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "messages/datasets.hpp"
 #include "messages/sessions.hpp"
 
 namespace hansa::staging {
@@ -52,8 +53,7 @@ Status WorkspaceSaves::catch_up(const RunKey& run, const SiteName& host, Duratio
   begin(saving);
   if (!changed_.wait_for(lock, patience, [&] { return saving->served >= place || saving->cancelled; }))
     return overloaded(ReasonCode::workspace_still_saved);
-  if (saving->problem.empty()) return success();
-  return refusal({ReasonCode::workspace_copy_not_saved, {{"why", saving->problem}}});
+  return saving->problem.empty() ? success() : refusal(saving->problem);
 }
 
 // The last save is tried again, because a host that restarts forgets what it has packed.
@@ -65,6 +65,8 @@ void WorkspaceSaves::work(Saving& saving) {
     const auto awaited = saving.awaited;
     lock.unlock();
     auto saved = save_once(saving);
+    const bool is_over_quota = !saved && reason_of(saved.error()).code == ReasonCode::volume_quota;
+    if (is_over_quota && seams_.workspaces->drop_older_versions(saving.run)) saved = save_once(saving);
     for (int tries = 1; done && !saved && saved.error().kind != ErrorKind::refused && tries < tries_max; ++tries)
       saved = save_once(saving);
     if (done && !is_stopping_) done(saved);

@@ -81,8 +81,8 @@ function Summary({ job, queue_code, queue_values }: Why) {
               </a>
             )}
             {job.state === "PENDING" && <ChangeTimeLimit job={job} />}
-            <a class="button" href={`#/new?again=${job.id}`}>
-              {t("again")}
+            <a class="button" href={job.request.dev_machine ? "#/machines" : `#/new?again=${job.id}`}>
+              {t(job.request.dev_machine ? "machines" : "again")}
             </a>
             {!job.outcome && <Notify />}
           </div>

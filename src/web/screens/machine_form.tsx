@@ -4,7 +4,7 @@
 import { useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
 import { cardsOnOffer, optionsFor } from "../cards";
-import { lacksSave, type Machine, quoteMachine, readMachines, startMachine, type Wishes } from "../machines";
+import { type Machine, quoteMachine, readMachines, startMachine, type Wishes } from "../machines";
 import { Field, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { option, valuesOf, withOptions, withValues } from "../script";
@@ -59,10 +59,10 @@ function freeName(machines: Machine[]): string {
 }
 
 function FormerFiles({ machine }: { machine: Machine }) {
-  if (!lacksSave(machine)) return <p>{t("machineGoesOn", machine.name)}</p>;
+  if (!machine.unsaved_job) return <p>{t("machineGoesOn", machine.name)}</p>;
   return (
     <p class="band problem">
-      {t("machineGoesBack", machine.name)} <a href={`#/jobs/${machine.job!.id}`}>{t("machineJob", machine.job!.id)}</a>
+      {t("machineGoesBack", machine.name)} <a href={`#/jobs/${machine.unsaved_job}`}>{t("machineJob", machine.unsaved_job)}</a>
     </p>
   );
 }

@@ -26,7 +26,7 @@ export function MoreTime({ machine }: { machine: Machine }) {
   const price = useMachinePrice(quotes.key === question ? quotes.value : undefined);
   const run = async () => {
     if (!more) throw new Error(t("timeExample"));
-    if (!restarts) return change("POST", `machines/${name}/time`, { time_s: time_s + more });
+    if (!restarts) return change("POST", `machines/${name}/time`, { more_s: more });
     if (!price.terms) throw new Error(t("machineNotRestarted"));
     await startMachine(name, wishes, { ...price.terms, restart: true }).finally(refresh);
   };

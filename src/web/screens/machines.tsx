@@ -1,12 +1,12 @@
 // A person's development machines, each with its state, its cost and its buttons.
 import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
-import { lacksSave, type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
+import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
 import { Figure, Pending } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { secondsUntil, SessionWarnings } from "../parts/session_warnings";
 import "../styles/machines.css";
-import { amount, bytes, cost, listed, siteName, span, t } from "../text";
+import { amount, bytes, cost, listed, sentence, siteName, span, t } from "../text";
 import type { Job, Reply } from "../types";
 import { whyOf } from "./jobs";
 import { MoreTime } from "./machine_time";
@@ -78,7 +78,12 @@ function Buttons({ machine }: { machine: Machine }) {
       {(state === "running" || state === "stopped") && link(asJobAddress(machine), t("machineAsJob"))}
       {state === "stopped" && link(`#/machines/${name}`, t("machineFiles"))}
       {isStarted && (
-        <Guarded label={t("machineStop")} question={t("confirmMachineStop", name)} detail={t("machineStopDetail")} run={() => stopMachine(name)} />
+        <Guarded
+          label={t("machineStop")}
+          question={t("confirmMachineStop", name)}
+          detail={t(machine.problem ? "machineStopUnsaved" : "machineStopDetail")}
+          run={() => stopMachine(name)}
+        />
       )}
       {state === "stopped" && (
         <Guarded
@@ -97,6 +102,16 @@ function remarkOn({ job, state }: Machine): string {
   return job && state !== "running" && job.reason_code !== "cancelled" ? whyOf(job) : "";
 }
 
+export function UnsavedFiles({ machine }: { machine?: Machine }) {
+  const job = machine?.unsaved_job;
+  if (!job) return null;
+  return (
+    <p class="band problem">
+      {t("machineUnsaved")} <a href={`#/jobs/${job}`}>{t("machineJob", job)}</a>
+    </p>
+  );
+}
+
 function Row({ machine }: { machine: Machine }) {
   const { name, job, state, problem } = machine;
   return (
@@ -108,8 +123,8 @@ function Row({ machine }: { machine: Machine }) {
         <Buttons machine={machine} />
       </div>
       {state === "running" && <SessionWarnings job={job!} timeS={machine.time_s} />}
-      {problem && <p class="band problem">{t("workspaceUnsaved", problem)}</p>}
-      {lacksSave(machine) && <p class="band problem">{t("machineUnsaved")}</p>}
+      {problem && <p class="band problem">{t("workspaceUnsaved", sentence(machine.problem_code, machine.problem_values))}</p>}
+      <UnsavedFiles machine={machine} />
       <Facts machine={machine} />
       {job && (
         <small>

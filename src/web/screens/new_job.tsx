@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { report, useAnswer } from "../api";
 import { modelName } from "../cards";
 import { blank, draftOf, setDraft, theDraft, type Draft } from "../draft";
+import { readMachines } from "../machines";
 import { Chip, Panel, Pending } from "../parts";
 import { Bids } from "../parts/bids";
 import { Checkout, newKey, submitJob } from "../parts/checkout";
@@ -19,6 +20,7 @@ import { isImageUploading } from "./images";
 import { CardChoice, DatasetChoice, ImageChoice } from "./job_choices";
 import { fieldsNamed, JobFields, moreFields } from "./job_fields";
 import { areFilesUploading, JobFiles } from "./job_files";
+import { UnsavedFiles } from "./machines";
 
 function KeptArchive({ draft }: { draft: Draft }) {
   const file = draft.archive!.volumes[0].name!.split(/[/@]/)[1];
@@ -50,12 +52,14 @@ function withWanted(draft: Draft, wanted: URLSearchParams): Draft {
 }
 
 function CopyOfMachine({ name, remove }: { name: string; remove: () => void }) {
+  const machine = useAnswer("", readMachines).value?.find((each) => each.name === name);
   return (
     <div>
       <Chip name={name} remove={remove}>
         {t("formCopyOf", name)}
       </Chip>
       <small>{t("formCopy", name)}</small>
+      <UnsavedFiles machine={machine} />
     </div>
   );
 }

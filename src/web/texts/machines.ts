@@ -29,10 +29,14 @@ export default {
     "Its files are saved, and its programs end. Save open notebooks first.",
     "文件会被保存，正在运行的程序会结束。请先保存打开的笔记本。",
   ],
+  machineStopUnsaved: [
+    "Its latest save failed, so it may lose its newest files. Remove the cause first, or download those files.",
+    "最近一次保存失败，最新的文件可能丢失。请先排除原因，或下载这些文件。",
+  ],
   confirmMachineDelete: ["Delete the machine {0} with all its files?", "删除开发机 {0} 及其全部文件？"],
   machineUnsaved: [
-    "Its latest changes could not be saved, and are still at its host. Its job says why.",
-    "最近的改动未能保存，仍留在运行站点。原因见其作业页面。",
+    "Changes to this machine could not be saved when it stopped, and stay at its host for a week at most. See why, and how to fetch them:",
+    "此开发机停止时有改动未能保存，这些改动在运行站点最多保留一周。原因及取回方法见：",
   ],
   machineWithoutJupyter: [
     "This machine has no Jupyter, so its terminal was opened. For a notebook, run there: pip install jupyterlab",

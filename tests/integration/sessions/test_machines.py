@@ -3,6 +3,7 @@ import json
 import subprocess
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from decimal import Decimal
 from pathlib import Path
@@ -43,8 +44,11 @@ class Machines(MachineSites):
         ana.ask("/v1/me/password", {"email": "ana@tea.example", "password": "green tea leaves 7"}, "PUT")
         job = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "--time", "10m")
         self.assertEqual(self.machine(ana)["job"]["time_limit_s"], 86400)
+        self.assertIn("hansa:workspace-copies", self.machine(ana)["job"]["request"]["labels"], "no host of 0.4.0 takes it")
         self.assertIn("--restart", ana.hansa("machine", "extend", "dev", "24h").stderr)
-        self.assertEqual(json.loads(ana.hansa("machine", "extend", "dev", "1h", "--json").stdout)["time_s"], 4200)
+        with ThreadPoolExecutor(6) as pool:
+            answers = pool.map(lambda _: ana.hansa("machine", "extend", "dev", "10m", "--json").stdout, range(6))
+        self.assertEqual(sorted(json.loads(each)["time_s"] for each in answers), list(range(1200, 4201, 600)))
         self.home.stop()
         self.home.start()
         wait_until(lambda: ana.hansa("shell", "-n", job, "true").returncode == 0, "the machine can be entered again")
@@ -77,15 +81,21 @@ class Machines(MachineSites):
         self.assertIn("at taihu, that time costs at most 17.00 CNY", ana.hansa("machine", "start", "dev", "--restart", "--time", "150m").stderr)
         self.assertEqual(self.when(ana, "running")["time_s"], 9000)
         self.assertEqual(self.machine(ana)["job"]["request"]["max_run_cost"], "17.34")
-        self.assertIn("hansa machine start", ana.hansa("rerun", job).stderr)
+        running = self.machine(ana)["job"]["id"]
+        for act in (f"{job}/rerun", f"{running}/rerun", f"{running}/requeue"):
+            self.assertEqual(refusal(ana.ask(f"/v1/jobs/{act}", {}))[1], "machine_not_rerun", act)
 
-    def test_a_start_after_a_failed_save_says_where_the_latest_files_are(self):
+    def test_a_failed_save_prevents_a_restart_and_after_a_stop_is_told_wherever_the_older_files_are_used(self):
         ana = self.customer("Moss")
         job = self.started(ana, "create", "dev")
         self.inside(ana, job, "dd if=/dev/null of=big bs=1G seek=300 2>&1")
+        self.assertIn("goes on as it is, because its files could not be saved", ana.hansa("machine", "start", "dev", "--restart").stderr)
+        self.assertEqual((self.machine(ana)["state"], self.machine(ana)["job"]["id"]), ("running", job))
         ana.hansa("machine", "stop", "dev", check=True)
         self.when(ana, "stopped")
+        self.assertIn(f"its job {job} could not save", ana.hansa("submit", "--workspace-copy", "dev", "--wrap", "true").stderr)
         self.assertRegex(ana.hansa("machine", "start", "dev").stderr, f"older files.*--from-host .* {job}")
+        self.assertEqual(self.when(ana, "running")["unsaved_job"], job)
 
     def test_a_machine_that_waits_can_be_stopped_but_not_removed(self):
         ana = self.customer("Jade", balance=1)

@@ -72,6 +72,13 @@ class Workspaces(AtHome):
         self.assertEqual((self.me.folder / ".hansa-workspace/home/big").stat().st_size, 21 << 20)
         self.assertEqual(self.me.output("ls ~", "--workspace big --sites away"), "")
 
+    def test_older_versions_make_room_for_a_save(self):
+        for number in "123":
+            for script in (f"head -c 12M /dev/urandom >~/model; echo {number} >~/n", "rm ~/model"):
+                self.me.output(script, "--workspace roomy --sites away")
+        self.assertEqual(self.saved("roomy", "n"), "3")
+        self.me.shell("hansa workspace remove roomy")
+
     def test_a_bad_name_is_refused(self):
         for name in ("''", "../a", "A", "a@2", "a+b", "a" * 64):
             self.assertIn("not a name for a workspace", self.me.run(f"sbatch --workspace {name} --wrap true").stderr)

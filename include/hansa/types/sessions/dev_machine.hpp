@@ -1,11 +1,17 @@
 // How the job of a development machine is told from other jobs with a workspace.
 #pragma once
 
-#include <string_view>
+#include "hansa/types/job.hpp"
+#include "hansa/types/sessions/workspace_copy.hpp"
 
 namespace hansa {
 
-// The first lines of src/dev_machines/run_machine.sh. Stored jobs have them, so they never change.
-inline constexpr std::string_view machine_script_head = "#!/bin/sh\n# The program of a development machine.";
+// A machine runs only at hosts that keep its packages and make copies for its sbatch. Both came with this label.
+inline constexpr const char* machine_host_label = workspace_copies_label;
+
+inline bool is_of_dev_machine(const JobRequest& request) {
+  return workspace_in(request.volumes) != nullptr &&
+         std::ranges::count(request.resources.labels, machine_host_label) > 0;
+}
 
 }  // namespace hansa
