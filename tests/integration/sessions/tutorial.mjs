@@ -169,9 +169,25 @@ await run({
     await isShown(say("Running", "运行中"));
     assert.equal((await machine()).time_s, 25 * 3600);
   },
-  async "it is deleted, and no job has cost more than was shown"() {
+  async "files that can't be saved prevent a restart, and after a stop the page says that they are missing"() {
+    await openTab(() => row().getByRole("link", { name: say("Terminal", "终端") }).click());
+    await type("python3 -c \"print(open('huge', 'w').truncate(300 << 30))\"", String(300 * 2 ** 30));
+    await tab.close();
+    await press(say("More time", "延长时间"));
+    await sees(/17\d\.\d\d/, "dialog");
+    await page.getByRole("dialog").getByRole("button", { name: say("More time", "延长时间") }).click();
+    await sees(say("goes on as it is", "将保持原样"));
+    await page.keyboard.press("Escape");
+    await sees(say("The latest save failed", "最近一次保存失败"));
+    await picture("failed-save");
     await confirm(say("Stop", "停止"));
     await isShown(say("Stopped", "已停止"));
+    await follow(say("Run as a job", "作为作业运行"));
+    await sees(say("could not be saved when it stopped", "停止时有改动未能保存"), "form");
+    await picture("older-copy");
+    await navigate(say("Development machines", "开发机"));
+  },
+  async "it is deleted, and no job has cost more than was shown"() {
     await confirm(say("Delete", "删除"));
     await row().waitFor({ state: "detached" });
     const { jobs } = await api("jobs?history=all", undefined, token);
