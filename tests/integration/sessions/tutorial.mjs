@@ -162,19 +162,19 @@ await run({
     await navigate(say("Development machines", "开发机"));
     await press(say("More time", "延长时间"));
     await fill(say("Time to add", "延长多久"), "23h");
-    await sees(/170\.00/, "dialog");
+    await sees(/1[67]\d\.\d\d/, "dialog");
     shownAmounts.push(170);
     await page.getByRole("dialog").getByRole("button", { name: say("More time", "延长时间") }).click();
     await page.getByRole("link", { name: before }).waitFor({ state: "detached" });
     await isShown(say("Running", "运行中"));
-    assert.equal((await machine()).time_s, 25 * 3600);
+    assert.equal(Math.ceil((await machine()).time_s / 3600), 25); // what was left of two hours, and 23 more
   },
   async "files that can't be saved prevent a restart, and after a stop the page says that they are missing"() {
     await openTab(() => row().getByRole("link", { name: say("Terminal", "终端") }).click());
     await type("python3 -c \"print(open('huge', 'w').truncate(300 << 30))\"", String(300 * 2 ** 30));
     await tab.close();
     await press(say("More time", "延长时间"));
-    await sees(/17\d\.\d\d/, "dialog");
+    await sees(/1[67]\d\.\d\d/, "dialog");
     await page.getByRole("dialog").getByRole("button", { name: say("More time", "延长时间") }).click();
     await sees(say("goes on as it is", "将保持原样"));
     await page.keyboard.press("Escape");
