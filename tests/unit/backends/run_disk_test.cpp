@@ -131,6 +131,20 @@ TEST_F(RunDiskTest, RequestsForRoomAreAnsweredTogetherAfterTheDeletionsUnderWay)
   EXPECT_THAT(freed, ElementsAre(7));
 }
 
+TEST_F(RunDiskTest, AFolderGoesAlsoWhenAFileIsAddedWhileItIsDeleted) {
+  const fs::path top = folders.root() + "/left", many = top / "many";
+  fs::create_directories(many);
+  for (int i = 0; i < 3'000; ++i) std::ofstream(many / std::to_string(i)).put('x');
+  const auto first = fs::directory_iterator(many)->path();
+  std::thread wrapper([&] {
+    while (fs::exists(first)) std::this_thread::yield();
+    std::ofstream(top / "status").put('x');
+  });
+  delete_folder(top);
+  wrapper.join();
+  EXPECT_FALSE(fs::exists(top));
+}
+
 TEST_F(RunDiskTest, FilesOfARunThatNeverStartedGoWithItsRecordsEnd) {
   rules.run_files_free_percent = 100;
   const auto returned = run(1, FilesNeed::none, false);

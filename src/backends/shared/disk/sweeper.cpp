@@ -20,13 +20,24 @@ static void open_folders(const fs::path& folder) {
   }
 }
 
+// A wrapper that has outlived its daemon may still add and remove its last files, and each of them ends a pass.
+static std::error_code remove_changing_folder(const std::string& path) {
+  constexpr int passes_max = 20;
+  std::error_code error;
+  for (int pass = 0; pass < passes_max; ++pass) {
+    fs::remove_all(path, error);
+    if (error != std::errc::directory_not_empty && error != std::errc::no_such_file_or_directory) break;
+  }
+  return error;
+}
+
+// What can't be deleted is tried again by the next daemon.
 void delete_folder(const std::string& path) {
-  std::error_code error;  // what can't be deleted is tried again by the next daemon
-  fs::remove_all(path, error);
+  auto error = remove_changing_folder(path);
   if (error != std::errc::permission_denied || ::geteuid() == 0) return;
   if (fs::symlink_status(path, error).type() != fs::file_type::directory) return;
   open_folders(path);
-  fs::remove_all(path, error);
+  remove_changing_folder(path);
 }
 
 Sweeper::Sweeper(std::function<void()> look, std::function<void(std::uint64_t)> free_space)
