@@ -1,9 +1,14 @@
 // WorkspaceMirror: a backend whose jobs work on disks that the daemon can't see, so a run's folder is only a mirror.
 #pragma once
 
+#include <unistd.h>
+
 #include <atomic>
+#include <cerrno>
+#include <thread>
 
 #include "hansa/ports/backend.hpp"
+#include "src/os/live_folder.hpp"
 
 namespace hansa {
 
@@ -14,11 +19,21 @@ class WorkspaceMirror {
   virtual Status fetch_workspace(const RunKey& run, const std::atomic<bool>& cancelled) = 0;
 };
 
+// While a wrapper brings the results back from a guest's disk, the work folder is whole at neither place.
+inline bool is_being_brought_back(const std::string& work) {
+  return work_folder_in_job(work) != work && ::access(work.c_str(), F_OK) != 0 && errno == ENOENT;
+}
+
 // Of any backend: the run's work folder, with the latest files of its workspace.
 inline Result<std::string> current_folder_of(Backend& backend, const RunKey& run, const std::atomic<bool>& cancelled) {
   auto* mirror = dynamic_cast<WorkspaceMirror*>(&backend);
   const auto fetched = mirror != nullptr ? mirror->fetch_workspace(run, cancelled) : success();
-  return fetched ? backend.folder_of(run) : fetched.error();
+  auto work = fetched ? backend.folder_of(run) : fetched.error();
+  while (work && !cancelled && is_being_brought_back(*work)) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    work = backend.folder_of(run);
+  }
+  return work;
 }
 
 }  // namespace hansa

@@ -86,7 +86,7 @@ Result<ContentHash> WorkspacePacker::pack(const Result<std::string>& work, const
   }, named{};
   if (::fstat(root->get(), &opened) != 0 || ::stat(work->c_str(), &named) != 0 || opened.st_dev != named.st_dev ||
       opened.st_ino != named.st_ino)
-    hash = refusal(about_file(workspace_files, ReasonCode::file_changed));
+    hash = internal_error(about_file(workspace_files, ReasonCode::file_changed));
   const auto volume = hash ? store.commit(*hash) : hash.error();
   if (volume) return hash;
   known.clear();

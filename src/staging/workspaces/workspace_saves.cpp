@@ -56,18 +56,20 @@ Status WorkspaceSaves::catch_up(const RunKey& run, const SiteName& host, Duratio
   return saving->problem.empty() ? success() : refusal(saving->problem);
 }
 
-// The last save is tried again, because a host that restarts forgets what it has packed.
+// A save that someone waits for is tried again: a host that restarts forgets what it has packed, and the files of a run
+// that ends meanwhile move from its disk to its folder.
 void WorkspaceSaves::work(Saving& saving) {
   constexpr int tries_max = 3;
   std::unique_lock lock(mutex_);
   do {
     const auto done = std::exchange(saving.done, {});
     const auto awaited = saving.awaited;
+    const int tries = done || saving.served < awaited ? tries_max : 1;
     lock.unlock();
     auto saved = save_once(saving);
     const bool is_over_quota = !saved && reason_of(saved.error()).code == ReasonCode::volume_quota;
     if (is_over_quota && seams_.workspaces->drop_older_versions(saving.run)) saved = save_once(saving);
-    for (int tries = 1; done && !saved && saved.error().kind != ErrorKind::refused && tries < tries_max; ++tries)
+    for (int tried = 1; !saved && saved.error().kind != ErrorKind::refused && tried < tries; ++tried)
       saved = save_once(saving);
     if (done && !is_stopping_) done(saved);
     lock.lock();

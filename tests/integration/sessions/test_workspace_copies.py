@@ -67,11 +67,13 @@ class Copies(MachineSites):
         self.assertEqual(self.ana.log_of("wujiang-" + self.log_of(parent)).split()[-4:], ["1", "in", "the", "image"])
 
     def test_a_stopped_machines_files_are_copied_from_outside_and_stay_as_they_were(self):
-        self.project("stopped")
+        machine = self.project("stopped")
+        self.inside(self.ana, machine, "for i in $(seq 3000); do echo $i >~/p/old/$i; done")  # it ends while they are read
         self.ana.hansa("machine", "stop", "stopped", check=True)
         for _ in range(2):
-            job = self.ana.hansa("submit", "--parsable", "--workspace-copy", "stopped", "--wrap", "cat p/rate; echo 7 >p/rate").stdout.strip()
-            self.assertEqual(self.log_of(job), "1")
+            sent = self.ana.hansa("submit", "--parsable", "--workspace-copy", "stopped", "--wrap", "cat p/rate; echo 7 >p/rate")
+            self.assertEqual(sent.returncode, 0, sent.stderr)
+            self.assertEqual(self.log_of(sent.stdout.strip()), "1")
 
     def test_what_a_copy_cannot_do_is_refused_and_an_explicit_workspace_waits_for_its_turn(self):
         machine = self.project("refusals")
