@@ -23,6 +23,7 @@ MEMORY_MIB_MORE = 400
 PATIENCE_S = 300  # for what must come in the end, however slow the machine is
 JOBS_AT_ONCE = 20_000  # of all users, until they are in the journal (src/service/request_limit.hpp)
 CALLS_PER_S = 1_000  # what a site thinks about, of one caller (protocol/market/call_quota.hpp)
+CALLS_SAVED = 2_000  # and beyond that at first
 
 
 def ask(site, method, path, body=None, content_type="application/json"):
@@ -114,9 +115,10 @@ class Overload(unittest.TestCase):
     def flood(self, kind, rate_per_s):
         """A third site floods `away`. What it heard."""
         words = [FLOOD_PEER, self.flooder.config, "away", kind, str(rate_per_s), str(FLOOD_S)]
+        begun = time.monotonic()
         done = subprocess.run(words, text=True, capture_output=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
-        heard = json.loads(done.stdout)
+        heard = {**json.loads(done.stdout), "seconds": time.monotonic() - begun}
         print(f"\n  {kind}: {heard}; memory {self.memory_before:.0f} -> {memory_peak_mib(self.away):.0f} MiB", flush=True)
         self.assertNotIn("not understood", heard["heard"])
         return heard
@@ -143,7 +145,10 @@ class Overload(unittest.TestCase):
 
     def test_flood_of_calls_is_declined_and_told_when_to_come_back(self):
         heard = self.flooded_by_a_peer("calls", 10 * CALLS_PER_S)
-        self.assertGreater(heard["declined"].get("too many calls, says when to come back", 0), 0)
+        # On a busy machine, the site may read fewer calls than its quota. Each one beyond that must get the advice.
+        answers = heard["heard"].get("Bid", 0) + heard["heard"].get("Decline", 0)
+        beyond_quota = answers - CALLS_SAVED - CALLS_PER_S * heard["seconds"]
+        self.assertGreaterEqual(heard["declined"].get("too many calls, says when to come back", 0), beyond_quota)
         self.assertGreater(heard["heard"].get("Bid", 0), 0)
         self.assertGreater(heard["probes_answered"], heard["probes_asked"] / 2)
 
