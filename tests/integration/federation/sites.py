@@ -94,6 +94,7 @@ class Site:
         subprocess.run([f"{programs}/hansa", *words], check=True, capture_output=True)
         if programs == PROGRAMS:
             self.set("backend", f"guest_folders = ['{shown or os.path.join(folder, 'witness')}']")
+            self.set("limits", "run_files_free_percent = 0")  # however full the machine's disk is
         self.drop_keys("proxy_from_environment", "utc_offset")  # these facts of the machine are no part of a test
 
     @property
@@ -146,6 +147,7 @@ class Site:
             file.writelines(lines)
 
     def keep_state_in(self, folder):
+        self.drop_keys("run_files_free_percent")
         with open(self.config, encoding="utf-8") as file:
             text = file.read()
         with open(self.config, "w", encoding="utf-8") as file:
