@@ -126,6 +126,9 @@ void read_excluded_nodes(std::string_view text, SlurmState& state) {
     if (bar != line.npos && std::from_chars(line.data(), line.data() + bar, id).ec == std::errc())
       state.excluded_nodes[id] = line.substr(bar + 1);
   }
+  std::erase_if(state.jobs, [&](const slurm::Job& job) {
+    return job.state == "PENDING" && is_owners(job) && !state.excluded_nodes.contains(job.id);
+  });
 }
 
 // The keys of a line share a job, which changes whenever its first one starts. Their epochs are the places in it.

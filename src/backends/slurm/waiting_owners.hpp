@@ -7,6 +7,7 @@ namespace hansa {
 
 // Whether such a job is new since `excluded_nodes` was read, or has some, which its user may have changed.
 bool needs_excluded_nodes(const SlurmState& state);
+// A waiting job that the text lacks has left the queue since the jobs were read, and is forgotten.
 void read_excluded_nodes(std::string_view text, SlurmState& state);
 
 // Fills `owners_wait` of a report that load_of() has made of the same state.

@@ -126,6 +126,16 @@ TEST_F(WaitingOwners, AJobAsksForItsSizeOnTheNodesThatItMayUse) {
   EXPECT_EQ(nodes_for("OK;;(null)", "N/A|N/A||Resources|train|new|"), std::vector{2u});
 }
 
+TEST(ExcludedNodes, AJobThatWasCancelledBeforeTheyWereReadWaitsNoMore) {
+  const auto waiting = [](const std::string& id) {
+    return id + "|PENDING|lab|1|2|N/A|N/A;N/A;0:00|100M;OK;;(null)|cpu=2|N/A|N/A||Resources|train|(null)|\n";
+  };
+  SlurmState state{.jobs = slurm::parse_jobs(waiting("7") + waiting("8"))};
+  read_excluded_nodes("8|g2\n", state);
+  ASSERT_EQ(state.jobs.size(), 1u);
+  EXPECT_EQ(state.jobs[0].id, 8u);
+}
+
 TEST_F(WaitingOwners, NobodyLeavesForAJobThatWouldNotStartOrThatSlurmServes) {
   EXPECT_TRUE(nodes_for("OK;;(null)", "N/A|N/A||Dependency|train|(null)|").empty());
   EXPECT_TRUE(nodes_for("OK;;(null)", "gres:gpu:h100:1|N/A||Resources|train|(null)|").empty());
