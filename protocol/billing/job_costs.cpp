@@ -93,7 +93,7 @@ WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
   if (const auto* run = books.host.find(run_key(task.record))) return run->record.outcome->started;
   const auto& progress = task.dealings->progress;
   if (!progress || (*progress)->phase != RunPhase::running) return {};
-  const auto since = (*progress)->since + (now.instant - task.dealings->heard);
+  const auto since = (*progress)->since + (now.instant - task.dealings->progress_at);
   return {now.wall.unix_ms - since / std::chrono::milliseconds(1)};
 }
 

@@ -77,7 +77,8 @@ class Origin {
     std::uint32_t tries = 0;                   // of the message that is being repeated
     Instant last_grant{};                      // rerun jobs: the lease counts from here
     std::optional<Shared<Progress>> progress;  // of the current epoch
-    Instant heard{};                           // when
+    Instant progress_at{};                     // its times count from here
+    Instant heard{};                           // of this job, in any message
     std::vector<SiteName> known_at{};          // other sites that have something of it, as the index has it
     bool operator==(const Dealings&) const = default;
   };

@@ -156,7 +156,7 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
   auto& delegated = std::get<Delegated>(job->record.state);
   if (from != self_) {  // of an own run this site knows more than it tells itself
     job->dealings.edit().progress = message;
-    job->dealings.edit().heard = now.instant;
+    job->dealings.edit().progress_at = job->dealings.edit().heard = now.instant;
   }
   const bool alive = message.phase >= RunPhase::running;
   const bool first = alive && !delegated.started;

@@ -63,7 +63,7 @@ void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
   const auto& progress = **job.dealings->progress;
   view.reason = reason_for(progress.phase, progress.batch_reason);
   view.where = progress.where;
-  view.age = now.instant - job.dealings->heard;
+  view.age = now.instant - job.dealings->progress_at;
   view.queue = reason_of(progress.queue);
   if (progress.expected_start > view.age && progress.expected_start < forever / 2)
     view.expected_start = {now.wall.unix_ms + (progress.expected_start - view.age) / std::chrono::milliseconds(1)};
@@ -72,7 +72,7 @@ void fill_from_progress(Now now, const Origin::Job& job, JobView& view) {
   if (progress.notice_left > Duration{0})
     view.reason = {ReasonCode::leaves_after_notice,
                    {{"left_s", std::max(Duration{0}, progress.notice_left - view.age)}}};
-  const auto since = progress.since + (now.instant - job.dealings->heard);
+  const auto since = progress.since + view.age;
   view.started = {now.wall.unix_ms - std::chrono::duration_cast<std::chrono::milliseconds>(since).count()};
 }
 
