@@ -27,7 +27,8 @@ bool is_of_this_user(int connection, std::uint16_t local_port) {
   sockaddr_in peer{};
   socklen_t size = sizeof peer;
   if (::getpeername(connection, reinterpret_cast<sockaddr*>(&peer), &size) != 0) return false;
-  return std::ranges::any_of(tcp_sockets(false), [&](const TcpSocket& each) {
+  const Fd own_process(::open("/proc/self", O_PATH | O_CLOEXEC));
+  return std::ranges::any_of(tcp_sockets(own_process, false), [&](const TcpSocket& each) {
     const bool is_peer =
         each.local.is(peer.sin_addr.s_addr, ntohs(peer.sin_port)) && each.remote.is(htonl(INADDR_LOOPBACK), local_port);
     return is_peer && (each.user == 0 ? each.inode != 0 || ::geteuid() == 0

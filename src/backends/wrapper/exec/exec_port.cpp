@@ -28,19 +28,27 @@ bool is_process_of_job(pid_t pid, pid_t wrapper, const char* slurm_job) {
                    (slurm_job != nullptr && std::to_string(slurm_job_of(pid, *above)) == slurm_job));
 }
 
-std::set<std::uint64_t> sockets_of_job(const RunSpec& spec, pid_t wrapper) {
+// Those of `wanted` that processes of the job have. Most often its leader has them all.
+std::set<std::uint64_t> sockets_of_job(const RunSpec& spec, pid_t wrapper, pid_t leader,
+                                       const std::set<std::uint64_t>& wanted) {
   constexpr std::string_view mark = "socket:[";
-  std::set<std::uint64_t> inodes;
-  for_each_entry("/proc", [&](const auto& process) {
-    const auto pid = static_cast<pid_t>(std::strtol(process.filename().c_str(), nullptr, 10));
-    if (!is_process_of_job(pid, wrapper, spec.pulse_us > 0 ? std::getenv("SLURM_JOB_ID") : nullptr)) return;
+  std::set<std::uint64_t> found;
+  const auto look_at = [&](const std::filesystem::path& process) {
     for_each_entry(process / "fd", [&](const auto& descriptor) {
       std::error_code gone;
-      const std::string name = std::filesystem::read_symlink(descriptor, gone);
-      if (name.starts_with(mark)) inodes.insert(std::strtoull(&name[mark.size()], nullptr, 10));
+      const std::string name = found == wanted ? "" : std::filesystem::read_symlink(descriptor, gone);
+      const auto inode = name.starts_with(mark) ? std::strtoull(&name[mark.size()], nullptr, 10) : 0;
+      if (wanted.contains(inode)) found.insert(inode);
     });
+  };
+  look_at("/proc/" + std::to_string(leader));
+  if (found == wanted) return found;
+  for_each_entry("/proc", [&](const auto& process) {
+    const auto pid = static_cast<pid_t>(std::strtol(process.filename().c_str(), nullptr, 10));
+    const char* slurm_job = spec.pulse_us > 0 ? std::getenv("SLURM_JOB_ID") : nullptr;
+    if (found != wanted && is_process_of_job(pid, wrapper, slurm_job)) look_at(process);
   });
-  return inodes;
+  return found;
 }
 
 // Linux takes the wildcard address for the loopback.
@@ -85,19 +93,27 @@ void remove_named_ports(const RunSpec& spec) {
   }
 }
 
-JobPort::JobPort(const RunSpec& spec, pid_t wrapper, std::string port)
+JobPort::JobPort(const RunSpec& spec, pid_t wrapper, pid_t leader, std::string port)
     : port_(std::move(port)), has_own_network_(spec.isolation.network != GuestNetwork::host) {
   const auto names = streams::port_names_in(spec.launch.ports.value_or(""));
   const bool is_named = std::find(names.begin(), names.end(), port_) != names.end();
   if (is_named) socket_ = spec.variable(streams::variable_of_port(port_) + "_SOCKET");
   number_ = std::strtoul((is_named ? spec.variable(streams::variable_of_port(port_)) : port_).c_str(), nullptr, 10);
-  if (number_ != 0 && !has_own_network_) own_sockets_ = sockets_of_job(spec, wrapper);
+  if (number_ == 0 || has_own_network_) return;
+  std::set<std::uint64_t> inodes;
+  for (const auto& each : listeners()) inodes.insert(each.inode);
+  own_sockets_ = sockets_of_job(spec, wrapper, leader, inodes);
+}
+
+std::vector<TcpSocket> JobPort::listeners() const {
+  auto sockets = tcp_sockets(own_process_, true);
+  std::erase_if(sockets, [this](const TcpSocket& each) { return each.local.port != number_; });
+  return sockets;
 }
 
 std::optional<TcpSocket> JobPort::own_listener() const {
   std::optional<TcpSocket> found;
-  for (const auto& each : tcp_sockets(true)) {
-    if (each.local.port != number_) continue;
+  for (const auto& each : listeners()) {
     if (!has_own_network_ && !own_sockets_.contains(each.inode)) return std::nullopt;
     if (!found) found = each;
   }
@@ -113,8 +129,8 @@ Fd JobPort::connect() const {
   if (!connection.valid() && listener->local.is_v6 && listener->local.address == TcpSocket::End{}.address)
     connection = connect_tcp(address_of_listener({.port = listener->local.port}), 20);  // the loopback lacks IPv6
   if (has_own_network_) return connection;
-  for (const auto& each : tcp_sockets(true)) {
-    if (each.local.port == number_ && !own_sockets_.contains(each.inode)) return {};
+  for (const auto& each : listeners()) {
+    if (!own_sockets_.contains(each.inode)) return {};
   }
   return connection;
 }

@@ -20,17 +20,19 @@ void remove_named_ports(const RunSpec& spec);
 class JobPort {
  public:
   // With the wrapper's rights, before enter_job().
-  JobPort(const RunSpec& spec, pid_t wrapper, std::string port);
+  JobPort(const RunSpec& spec, pid_t wrapper, pid_t leader, std::string port);
 
   // Inside the job. Returns only when the user is gone.
   void serve(ExecStream& stream, bool only_looks) const;
 
  private:
+  std::vector<TcpSocket> listeners() const;
   std::optional<TcpSocket> own_listener() const;
   Fd connect() const;
 
   const std::string port_;
   const bool has_own_network_;
+  const Fd own_process_{::open("/proc/self", O_PATH | O_CLOEXEC)};  // the job's /proc does not show this process
   std::string socket_;
   unsigned long number_ = 0;
   std::set<std::uint64_t> own_sockets_;

@@ -20,7 +20,7 @@ namespace {
 pid_t fork_for_exec(int connection) {
   const pid_t child = ::fork();
   if (child != 0) return child;
-  ::prctl(PR_SET_NAME, "hansa-exec");
+  ::prctl(PR_SET_NAME, exec_process_name);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   for (const int stream : {0, 1, 2}) ::dup2(connection, stream);
   ::closefrom(3);
@@ -35,20 +35,31 @@ pid_t fork_for_exec(int connection) {
   ::_exit(WIFEXITED(how) ? WEXITSTATUS(how) : 0);
 }
 
+[[noreturn]] void serve_port(ExecStream& stream, const JobPort& port, bool only_looks) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of user has cleared it
+  port.serve(stream, only_looks);
+  ::_exit(0);
+}
+
 // Only a new process enters a PID namespace, so the job sees none that still has the wrapper's rights.
 [[noreturn]] void become_exec(const RunSpec& spec, pid_t wrapper, pid_t leader) {
   ExecStream stream(0);
   const auto request = stream.read_request();
   if (!request) stream.fail(ReasonCode::stream_malformed);
-  const JobPort port(spec, wrapper, request->port);
+  if (!request->port.empty()) {
+    const JobPort port(spec, wrapper, leader, request->port);
+    if (const char* step = enter_job(spec, leader, EntryFor::port)) stream.fail_at(step);
+    serve_port(stream, port, request->only_looks);
+  }
   auto variables = variables_of_job(spec, leader);
-  if (const char* step = enter_job(spec, leader, request->for_sshd)) stream.fail_at(step);
+  if (const char* step = enter_job(spec, leader, request->for_sshd ? EntryFor::sshd : EntryFor::command))
+    stream.fail_at(step);
   const pid_t exec = ::fork();
   if (exec < 0) stream.fail_at("fork");
-  if (exec == 0 && request->port.empty()) stream.begin_or_resume(*request, spec.tmp_folder);
-  if (exec == 0)
-    request->port.empty() ? serve_command(stream, *request, std::move(variables))
-                          : port.serve(stream, request->only_looks);
+  if (exec == 0) {
+    stream.begin_or_resume(*request, spec.tmp_folder);
+    serve_command(stream, *request, std::move(variables));
+  }
   await_children();
 }
 
@@ -113,7 +124,7 @@ void ExecServer::job_ended() {
 }
 
 int ExecServer::listener() {
-  constexpr std::size_t execs_max = 256;
+  constexpr std::size_t execs_max = 8'192;  // above all that a daemon lets in (stream_shares.hpp)
   std::erase_if(children_, [this](pid_t child) { return reap(child); });
   return children_.size() < execs_max ? listener_.get() : -1;
 }

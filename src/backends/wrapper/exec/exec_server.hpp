@@ -13,6 +13,7 @@
 namespace hansa {
 
 inline constexpr const char* exec_file = "door";  // the wrappers of running jobs from release 0.4.0 use this name
+inline constexpr const char* exec_process_name = "hansa-exec";
 
 class ExecServer {
  public:

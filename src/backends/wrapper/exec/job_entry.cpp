@@ -161,22 +161,25 @@ std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader) {
   return variables;
 }
 
-const char* enter_job(const RunSpec& spec, pid_t leader, bool for_sshd) {
+const char* enter_job(const RunSpec& spec, pid_t leader, EntryFor purpose) {
+  const bool runs_command = purpose != EntryFor::port;
   // When memory runs out, the kernel would kill the largest process, which is the job's work.
-  write_all(Fd(::open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)).get(), "1000");
+  if (runs_command) write_all(Fd(::open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)).get(), "1000");
   LeaderPlace place;
   if (!place.find(spec, leader)) return "/proc";
-  if (!take_share_of_job(spec)) return "cgroup";
+  if (runs_command && !take_share_of_job(spec)) return "cgroup";
   if (!place.join_all_but_users()) return "setns";
   if (spec.switch_user && !become_user_of_job(spec)) return "setuid";
   if (::geteuid() == 0 && !spec.stays_root) return errno = EPERM, "setuid";
   if (!place.join_users()) return "setns";
   const bool gains_no_rights = spec.isolation.gains_no_rights || place.has_other_users();
   if (gains_no_rights && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return "prctl";
-  if (for_sshd && !suits_sshd(spec, place.has_other_users()) && !pretend_account(spec, place.own_process()))
+  if (purpose == EntryFor::sshd && !suits_sshd(spec, place.has_other_users()) &&
+      !pretend_account(spec, place.own_process()))
     return "/etc/passwd";
   if (spec.isolation.own_sockets && !forbid_foreign_sockets()) return "landlock";
   if (!drop_capabilities(spec) || ::prctl(PR_SET_DUMPABLE, 0) != 0) return "capset";
+  if (!runs_command) return nullptr;
   if (!filter_calls(spec.isolation.call_filter)) return "seccomp";
   ::umask(spec.launch.umask.value_or(022));
   enter_start_folder(spec);

@@ -10,6 +10,7 @@
 
 #include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/accelerators/use_file.hpp"
+#include "src/backends/wrapper/exec/exec_server.hpp"
 #include "src/backends/wrapper/use/use_recorder.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/machine_name.hpp"
@@ -94,6 +95,13 @@ class Sampler {
     return pids;
   }
 
+  // There is one for each connection to a server, and they share nearly all their memory.
+  static bool is_exec(pid_t pid) {
+    std::string name;
+    std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
+    return name == exec_process_name;
+  }
+
   // A process's time includes that of the children that it has reaped. The wrapper reaps the orphans.
   void sample() {
     const auto now_us = boottime_us();
@@ -102,7 +110,7 @@ class Sampler {
     for (const auto pid : processes()) {
       std::int64_t size = 0, resident = 0;
       std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> size >> resident;
-      pages += resident;
+      if (!is_exec(pid)) pages += resident;
       ticks += process_facts(pid).value_or(ProcessFacts{}).cpu_ticks;
     }
     const auto used_us =
