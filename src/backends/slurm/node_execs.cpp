@@ -75,11 +75,18 @@ NodeExecs::~NodeExecs() {
 
 std::shared_ptr<NodeExecs::Port> NodeExecs::port_of(const std::string& run) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(ports_, [](const auto& each) { return each.second.expired(); });
   carried_.remove_if([](const auto& each) { return each.first.expired(); });
-  auto port = ports_[run].lock();
-  if (!port) ports_[run] = port = std::make_shared<Port>();
+  auto& port = ports_[run];
+  if (!port) port = std::make_shared<Port>();
+  port->last_asked = std::chrono::steady_clock::now();
   return port;
+}
+
+void NodeExecs::close_idle_ports(std::chrono::seconds idle) {
+  const std::lock_guard lock(mutex_);
+  const auto since = std::chrono::steady_clock::now() - idle;
+  std::erase_if(ports_,
+                [&](const auto& each) { return each.second.use_count() == 1 && each.second->last_asked <= since; });
 }
 
 Fd NodeExecs::listen() const {
@@ -113,6 +120,10 @@ Result<int> NodeExecs::open(int control_folder, const std::function<void()>& wak
   if (auto waiting = accept_wrapper(port->listener, spec->secret, port->listener.valid() ? 100 : 0))
     return carry(std::move(*waiting), port);
   if (!port->listener.valid()) port->listener = listen();
+  if (!port->listener.valid()) {
+    close_idle_ports({});  // the operator's range may be narrow
+    port->listener = listen();
+  }
   if (!port->listener.valid()) return node_not_entered("slurm.reach_address");
   FieldText call;
   call.add("call", random_name());

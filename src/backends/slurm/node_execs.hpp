@@ -1,7 +1,8 @@
 // NodeExecs: connections from the wrappers on Slurm's nodes, one for each stream
 // (src/backends/wrapper/exec/exec_server.hpp).
 //
-// As for srun, the node dials. A run has a port here only while it has streams, and proves itself by its secret.
+// As for srun, the node dials. A run has a port here only while it has streams and for a short time after, and proves
+// itself by its secret. Meanwhile its wrapper keeps a connection waiting, so a service's requests cost Slurm no signal.
 // Any thread. Each stream has two threads of its own, as those of pods have.
 #pragma once
 
@@ -30,11 +31,14 @@ class NodeExecs {
 
   // Blocks until the wrapper has dialled. `wake` makes it look into its control folder.
   Result<int> open(int control_folder, const std::function<void()>& wake);
+  // Those without a stream that were not asked for within that time. A wrapper's connection waits for 20 s.
+  void close_idle_ports(std::chrono::seconds idle = std::chrono::seconds(20));
 
  private:
   struct Port {
     std::timed_mutex turn;
     Fd listener;
+    std::chrono::steady_clock::time_point last_asked;
   };
   struct Carried {
     Fd socket;
@@ -48,7 +52,7 @@ class NodeExecs {
 
   const ReachAddress address_;
   std::mutex mutex_;  // what follows
-  std::map<std::string, std::weak_ptr<Port>> ports_;
+  std::map<std::string, std::shared_ptr<Port>> ports_;
   std::list<std::pair<std::weak_ptr<Carried>, std::jthread>> carried_;
 };
 

@@ -59,6 +59,7 @@ void SlurmSupervisor::poll() {
   const auto pause = slurm::pause_between_readings(own_, state_.nodes.size() + state_.jobs.size(), wanted);
   ++round_.open;
   ask_about_idle_accounts();
+  execs_.close_idle_ports();
   !cluster_read_at_ || now() >= *cluster_read_at_ + pause ? read_cluster() : ask_own_jobs();
   if (--round_.open > 0) return;
   if (has_news || !round_.trouble.empty()) return polled();
