@@ -73,6 +73,14 @@ std::vector<Setting> limit_settings() {
                       "How much one user may hold of the event streams, and of the memory for uploads and downloads, "
                       "that the other users leave free."},
                      HANSA_AT(limits.user_share_percent), 25, 100),
+      number_setting({"limits", "port_connections_max",
+                      "The most connections to ports of jobs, such as requests to services. Those of this site's users "
+                      "and those to runs here are counted apart. One organisation gets at most half."},
+                     HANSA_AT(limits.port_connections_max), 16, 65'536),
+      number_setting({"limits", "port_connections_per_job_max",
+                      "The most connections to the ports of one job. Each takes two processes at its host. Shells are "
+                      "not counted."},
+                     HANSA_AT(limits.port_connections_per_job_max), 1, 4'096),
       number_setting({"limits", "queue_length_max",
                       "The most unfinished jobs submitted here. Each takes about 1 KB of memory. The site refuses "
                       "submissions beyond this."},

@@ -123,6 +123,8 @@ struct LimitsConfig {
   std::uint64_t array_tasks_max = 100'000;
   std::uint64_t request_memory_bytes = 32ull << 20;
   std::uint32_t user_share_percent = 50;
+  std::uint64_t port_connections_max = 2'048;
+  std::uint64_t port_connections_per_job_max = 512;
   std::uint64_t queue_length_max = 1'000'000;
   std::uint64_t disk_free_bytes_min = 1ull << 30;
   std::uint32_t run_files_free_percent = 10;

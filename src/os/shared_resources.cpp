@@ -60,8 +60,9 @@ constexpr SharedResourceRow table[] = {
     {file_reads, {"reads of files of runs", {.total = 4, .per_party = 2, .percent = 50}}},
     {step_requests, {"questions about steps", {.total = 8, .per_party = 4, .percent = 50}}},
     {job_calls, {"calls of jobs to their origins", for_each_site(1'024, 50)}},
+    // Shells and commands. The operator sets the limits of connections to ports (stream_shares.hpp).
     {streams, {"streams", {.total = 1'024, .per_person = 128, .percent = 50}}},
-    {stream_openings, {"opening of streams", long_work(32, 4), 256}},
+    {stream_openings, {"opening of streams", long_work(32, 4), 4'096}},
 };
 
 static_assert(std::ranges::all_of(table,

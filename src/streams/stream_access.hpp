@@ -3,6 +3,8 @@
 // Any thread; no call blocks. A stream is a non-blocking Unix socket, and closing that ends the stream.
 #pragma once
 
+#include <atomic>
+#include <memory>
 #include <string>
 
 #include "hansa/types/api.hpp"
@@ -10,6 +12,13 @@
 #include "src/os/fd.hpp"
 
 namespace hansa {
+
+// A connection to a job's port. Its socket carries plain bytes.
+struct PortStream {
+  Fd socket;
+  // When the socket ends, this tells whether the job closed the connection. Otherwise the stream broke on its way.
+  std::shared_ptr<const std::atomic<bool>> was_closed_by_job;
+};
 
 class StreamAccess {
  public:
@@ -19,8 +28,9 @@ class StreamAccess {
   virtual Status may_open(const Caller& caller, const JobName& job) const = 0;
   // The socket carries frames (frames/frames.hpp), from `open` to `exit` or `failed`.
   virtual Result<Fd> open(const Caller& caller, const JobName& job) = 0;
-  // The socket carries the plain bytes of a port, by number or name. The answer comes from any thread.
-  virtual void connect(const Caller& caller, const JobName& job, const std::string& port, AnswerTo<Fd> answer) = 0;
+  // To a port, by number or name. The answer comes from any thread.
+  virtual void connect(const Caller& caller, const JobName& job, const std::string& port,
+                       AnswerTo<PortStream> answer) = 0;
 };
 
 }  // namespace hansa

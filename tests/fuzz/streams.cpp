@@ -43,7 +43,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   fuzz::promise(failure_in(text).text.find('\33') == std::string::npos, "a failure has no escapes");
   WillingHost world;
   StreamTable table({"here"}, world, 0);
-  table.open({{"there"}, {}, "ana"}, Fd(), {}, "web");
+  table.connect({{"there"}, {}, "ana"}, Fd(), "web", std::make_shared<std::atomic<bool>>(), {});
   while (const auto message = take_frame(text)) {
     table.on_message({"there"}, message->payload);
     table.tick();

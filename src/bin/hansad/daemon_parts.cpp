@@ -277,7 +277,8 @@ Status Daemon::Parts::open_transport() {
                            .other_lanes = inbox,
                            .controller = ControllerClient(addresses),
                            .policy = [this] { return policy.policy(); },
-                           .audit = [this](AuditNote note) { audit->note(std::move(note)); }});
+                           .audit = [this](AuditNote note) { audit->note(std::move(note)); },
+                           .limits = {config.limits.port_connections_max, config.limits.port_connections_per_job_max}});
   auto started = ZmqTransport::start(std::move(options), *job_streams);
   if (!started) return started.error();
   transport = std::move(*started);
@@ -413,6 +414,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.images = image_fetcher.get();
   options.platform.machines = open_machines();
   if (auto opened = open_platform(options); !opened) return opened;
+  if (auto opened = open_services(options.platform); !opened) return opened;
   if (auto opened = open_sealed_changes(stored, options); !opened) return opened;
   auto started = Gateway::listen(std::move(options), *api);
   if (!started) return started.error();

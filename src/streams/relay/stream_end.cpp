@@ -12,9 +12,9 @@ static std::size_t size_of_whole_frames(std::string_view bytes) {
   return bytes.size() - rest.size();
 }
 
-void StreamEnd::attach(Fd socket, bool is_plain) {
+void StreamEnd::attach(Fd socket, EndMark mark) {
   socket_ = std::move(socket);
-  is_plain_ = is_plain;
+  plain_end_ = std::move(mark);
 }
 
 std::string StreamEnd::read() {
@@ -22,9 +22,9 @@ std::string StreamEnd::read() {
   const auto count = ::recv(socket(), piece, sizeof piece, MSG_DONTWAIT);
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return {};
   is_read_out_ = count <= 0;
-  if (is_read_out_) return is_plain_ ? frame_of(FrameKind::end) : "";
+  if (is_read_out_) return plain_end_ ? frame_of(FrameKind::end) : "";
   const std::string_view bytes(piece, static_cast<std::size_t>(count));
-  if (is_plain_) return frame_of(FrameKind::data, bytes);
+  if (plain_end_) return frame_of(FrameKind::data, bytes);
   const auto whole = size_of_whole_frames(incomplete_.append(bytes));
   auto frames = std::exchange(incomplete_, incomplete_.substr(whole));
   frames.resize(whole);
@@ -52,8 +52,8 @@ bool StreamEnd::receive(std::uint64_t offset, std::string_view frames) {
 }
 
 void StreamEnd::add(std::string_view frames) {
-  auto& piece = unwritten_.emplace_back(Piece{is_plain_ ? "" : std::string(frames), received_});
-  while (const auto frame = is_plain_ ? take_frame(frames) : std::nullopt) {
+  auto& piece = unwritten_.emplace_back(Piece{plain_end_ ? "" : std::string(frames), received_});
+  while (const auto frame = plain_end_ ? take_frame(frames) : std::nullopt) {
     if (frame->kind == FrameKind::data) piece.bytes += frame->payload;
     if (frame->kind == FrameKind::end) piece.shuts_down = true;
   }
@@ -65,7 +65,10 @@ void StreamEnd::write() {
     const auto count = ::send(socket(), piece.bytes.data(), piece.bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (count >= 0 && !piece.bytes.erase(0, static_cast<std::size_t>(count)).empty()) return;
-    if (piece.shuts_down) ::shutdown(socket(), SHUT_WR);
+    if (piece.shuts_down) {
+      *plain_end_ = true;
+      ::shutdown(socket(), SHUT_WR);
+    }
     written_ = piece.offset_after;
   }
 }

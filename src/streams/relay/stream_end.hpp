@@ -5,8 +5,10 @@
 // another stream's key waits no longer than that.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <deque>
+#include <memory>
 
 #include "src/os/fd.hpp"
 #include "src/streams/frames/frames.hpp"
@@ -24,8 +26,11 @@ class StreamEnd {
  public:
   using Time = std::chrono::steady_clock::time_point;
 
-  // What arrives earlier waits. A plain socket carries only the payloads of `data`, and is shut down at `end`.
-  void attach(Fd socket, bool is_plain = false);
+  using EndMark = std::shared_ptr<std::atomic<bool>>;
+
+  // What arrives earlier waits. With `mark` the socket is plain: it carries only the payloads of `data`. At `end` the
+  // mark is set, and then the socket is shut down.
+  void attach(Fd socket, EndMark mark = {});
   int socket() const { return socket_.get(); }
 
   // --- From the socket to the lane
@@ -33,7 +38,7 @@ class StreamEnd {
   // The whole frames that one read completes.
   std::string read();
   // The other side has closed the socket, or sent an oversized frame.
-  bool is_closed() const { return is_read_out_ && !is_plain_; }
+  bool is_closed() const { return is_read_out_ && !plain_end_; }
   std::uint64_t sent() const { return sent_; }
   void count_sent(std::string_view frames) { sent_ += cost_of(frames); }
   // False for more than was sent.
@@ -59,7 +64,7 @@ class StreamEnd {
   };
 
   Fd socket_;
-  bool is_plain_ = false;
+  EndMark plain_end_;  // null unless the socket is plain
 
   std::string incomplete_;
   bool is_read_out_ = false;

@@ -27,8 +27,8 @@ StreamService::StreamService(Parts parts)
                                .make_state =
                                    [this] {
                                      StreamWorld& world = *this;
-                                     return std::make_unique<StreamTable>(parts_.site, world,
-                                                                          Handle{std::random_device{}()} << 31);
+                                     return std::make_unique<StreamTable>(
+                                         parts_.site, world, Handle{std::random_device{}()} << 31, parts_.limits);
                                    },
                                .tick_every = std::chrono::seconds(1)}),
       execs_(parts_.adapters, {.name = "execs", .sharing = rule_of(SharedResource::stream_openings)}),
@@ -65,30 +65,40 @@ Status StreamService::may_open(const Caller& caller, const JobName& job) const {
   return route ? success() : Status(route.error());
 }
 
-void StreamService::connect(const Caller& caller, const JobName& job, const std::string& port, AnswerTo<Fd> answer) {
-  if (const auto begun = begin(caller, job, port, answer); !begun) answer(begun.error());
-}
-
-Result<Fd> StreamService::begin(const Caller& caller, const JobName& job, const std::string& port,
-                                const AnswerTo<Fd>& answer) {
+Result<std::shared_ptr<StreamService::Opening>> StreamService::begin(const Caller& caller, const JobName& job) {
   const auto route = route_for(caller, job);
   if (!route) return route.error();
-  const auto share = of_users_.take(holder_of_user(person_of(caller)));
+  const auto share = openings_.take(holder_of_user(person_of(caller)));
   int ends[2];
   if (!share || ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0)
     return overloaded({ReasonCode::stream_too_many, {{"detail", parts_.site.value}}});
-  const auto near = std::make_shared<Fd>(ends[0]), far = std::make_shared<Fd>(ends[1]);
-  if (!answer) {
-    table_.tell([route, far, share](StreamTable& table) { table.open(*route, std::move(*far), share); });
-    return std::move(*near);
-  }
+  return std::make_shared<Opening>(Opening{*route, share, Fd(ends[0]), Fd(ends[1])});
+}
+
+Result<Fd> StreamService::open(const Caller& caller, const JobName& job) {
+  const auto begun = begin(caller, job);
+  if (!begun) return begun.error();
+  auto near = std::move((*begun)->near);
+  table_.tell([opening = *begun](StreamTable& table) {
+    table.open(opening->route, std::move(opening->far), std::move(opening->share));
+  });
+  return near;
+}
+
+void StreamService::connect(const Caller& caller, const JobName& job, const std::string& port,
+                            AnswerTo<PortStream> answer) {
+  const auto begun = begin(caller, job);
+  if (!begun) return answer(begun.error());
+  const auto mark = std::make_shared<std::atomic<bool>>(false);
   table_.ask<Unit>(
-      patience_with(route->peer, std::chrono::seconds(40)),
-      [route, far, share, port](StreamTable* table, AnswerTo<Unit> reply) {
-        table->open(*route, std::move(*far), share, port, std::move(reply));
+      patience_with((*begun)->route.peer, std::chrono::seconds(40)),
+      [opening = *begun, port, mark](StreamTable* table, AnswerTo<Unit> reply) {
+        opening->share.reset();
+        table->connect(opening->route, std::move(opening->far), port, mark, std::move(reply));
       },
-      [near, answer](const Status& opened) { opened ? answer(std::move(*near)) : answer(opened.error()); });
-  return Fd();
+      [opening = *begun, mark, answer = std::move(answer)](const Status& opened) {
+        opened ? answer(PortStream{std::move(opening->near), mark}) : answer(opened.error());
+      });
 }
 
 // --- For the transport ----------------------------------------------------------------------------------------------

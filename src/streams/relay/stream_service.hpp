@@ -27,6 +27,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
     AskController controller;  // only for the labels of sites
     std::function<std::shared_ptr<const Policy>()> policy;
     std::function<void(AuditNote)> audit;
+    streams::ConnectionLimits limits;
   };
 
   explicit StreamService(Parts parts);
@@ -34,16 +35,21 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   void stop() { watcher_.stop(); }
 
   Status may_open(const Caller& caller, const JobName& job) const override;
-  Result<Fd> open(const Caller& caller, const JobName& job) override { return begin(caller, job, {}, {}); }
-  void connect(const Caller& caller, const JobName& job, const std::string& port, AnswerTo<Fd> answer) override;
+  Result<Fd> open(const Caller& caller, const JobName& job) override;
+  void connect(const Caller& caller, const JobName& job, const std::string& port, AnswerTo<PortStream> answer) override;
 
   void on_frame(const SiteName& from, Lane lane, std::string_view frame) override;
   void on_link(const SiteName& peer, Lane lane, bool up) override;
 
  private:
   Result<streams::StreamRoute> route_for(const Caller& caller, const JobName& job) const;
-  // With `answer`, the socket goes there.
-  Result<Fd> begin(const Caller& caller, const JobName& job, const std::string& port, const AnswerTo<Fd>& answer);
+  // What a new stream begins with. The caller gets `near`, and the table `far`.
+  struct Opening {
+    streams::StreamRoute route;
+    Share share;
+    Fd near, far;
+  };
+  Result<std::shared_ptr<Opening>> begin(const Caller& caller, const JobName& job);
   void tell_ready();
 
   bool send(const SiteName& to, std::string message) override;
@@ -57,7 +63,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   const Parts parts_;
   Adapter<streams::StreamTable> table_;
   Adapter<> execs_;
-  Shares of_users_{rule_of(SharedResource::streams).limits};
+  Shares openings_{shared_by_users(std::max<std::uint64_t>(parts_.limits.of_site, 1'024))};
   Shares unread_{shared_by_users(512u << 20)};  // bytes in the actor's mailbox, by peer
   const Fd sockets_;                            // an epoll: an actor can't wait for descriptors
   EventLoop watcher_;

@@ -9,9 +9,9 @@
 #include "hansa/audit.hpp"
 #include "hansa/types/ids.hpp"
 #include "src/os/adapter.hpp"
-#include "src/os/shared_resources.hpp"
 #include "src/streams/relay/lane_message.hpp"
 #include "src/streams/relay/stream_end.hpp"
+#include "src/streams/relay/stream_shares.hpp"
 
 namespace hansa::streams {
 
@@ -48,12 +48,15 @@ class StreamTable final : public AdapterState {
   using Handle = StreamWorld::Handle;
 
   // Handles count up from `first`, which must be far from those of earlier tables.
-  StreamTable(SiteName self, StreamWorld& world, Handle first)
-      : self_(std::move(self)), world_(world), next_handle_(first) {}
+  StreamTable(SiteName self, StreamWorld& world, Handle first, const ConnectionLimits& limits = {})
+      : self_(std::move(self)), world_(world), next_handle_(first), of_users_(limits), of_guests_(limits) {}
   ~StreamTable() override;
 
-  // As origin. With a `port` the socket is plain, and `on_opened` is called once.
-  void open(StreamRoute route, Fd socket, Share share, const std::string& port = {}, AnswerTo<Unit> on_opened = {});
+  // As origin. `share` is kept until the socket's first frame says which kind of stream it is.
+  void open(StreamRoute route, Fd socket, Share share);
+  // As origin, with a plain socket. `on_opened` is called once.
+  void connect(StreamRoute route, Fd socket, const std::string& port, StreamEnd::EndMark mark,
+               AnswerTo<Unit> on_opened);
 
   void on_message(const SiteName& from, std::string_view bytes);
   void on_lane(const SiteName& peer, bool up);
@@ -94,6 +97,7 @@ class StreamTable final : public AdapterState {
   bool is_reading(const Stream& stream) const;
 
   // stream_table_origin.cpp
+  Stream& add(StreamRoute route);
   void take_request(Stream& stream, std::string frames);
   void ask_host(Stream& stream);
 
@@ -107,7 +111,8 @@ class StreamTable final : public AdapterState {
   std::map<std::pair<SiteName, std::uint64_t>, Handle> hosted_;
   std::set<SiteName> wanted_lately_;
   unsigned ticks_ = 0;
-  Shares of_guests_{rule_of(SharedResource::streams).limits};
+  StreamShares of_users_;
+  StreamShares of_guests_;
 };
 
 }  // namespace hansa::streams

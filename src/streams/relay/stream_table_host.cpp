@@ -15,7 +15,8 @@ void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
   auto objection = run && request ? world_.objection_to(route) : ReasonCode::stream_malformed;
   // Made-up runs and names would fill the audit log.
   if (request && run && objection != ReasonCode::stream_job_not_running) stream.purpose = request->purpose();
-  const auto share = of_guests_.take(holder_of_user(route.user).at(origin));
+  const auto share =
+      of_guests_.take(holder_of_user(route.user).at(origin), route.run, request && !request->port.empty());
   if (objection == ReasonCode::none && !share) objection = ReasonCode::stream_too_many;
   if (objection == ReasonCode::none) {
     stream.share = share;

@@ -4,15 +4,24 @@
 
 namespace hansa::streams {
 
-void StreamTable::open(StreamRoute route, Fd socket, Share share, const std::string& port, AnswerTo<Unit> on_opened) {
+StreamTable::Stream& StreamTable::add(StreamRoute route) {
   const auto handle = next_handle_++;
-  auto& stream = streams_[handle] = {.handle = handle,
-                                     .number = handle,
-                                     .route = std::move(route),
-                                     .share = std::move(share),
-                                     .on_opened = std::move(on_opened)};
-  stream.end.attach(std::move(socket), !port.empty());
-  if (!port.empty()) take_request(stream, frame_of(FrameKind::open, StreamRequest{.port = port}.to_text()));
+  return streams_[handle] = {.handle = handle, .number = handle, .route = std::move(route)};
+}
+
+void StreamTable::open(StreamRoute route, Fd socket, Share share) {
+  auto& stream = add(std::move(route));
+  stream.share = std::move(share);
+  stream.end.attach(std::move(socket));
+  settle(stream);
+}
+
+void StreamTable::connect(StreamRoute route, Fd socket, const std::string& port, StreamEnd::EndMark mark,
+                          AnswerTo<Unit> on_opened) {
+  auto& stream = add(std::move(route));
+  stream.on_opened = std::move(on_opened);
+  stream.end.attach(std::move(socket), std::move(mark));
+  take_request(stream, frame_of(FrameKind::open, StreamRequest{.port = port}.to_text()));
   settle(stream);
 }
 
@@ -22,6 +31,8 @@ void StreamTable::take_request(Stream& stream, std::string frames) {
   const auto request = first.kind == FrameKind::open ? StreamRequest::from_text(first.payload) : std::nullopt;
   if (!request) return fail(stream, failure_text(ReasonCode::stream_malformed));
   stream.purpose = request->purpose();
+  stream.share = of_users_.take(holder_of_user(stream.route.user), stream.route.run, !request->port.empty());
+  if (!stream.share) return fail(stream, failure_text(ReasonCode::stream_too_many, self_.value));
   stream.first_frames = std::move(frames);
   stream.phase = Phase::awaits_lane;
   ask_host(stream);

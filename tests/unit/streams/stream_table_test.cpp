@@ -49,7 +49,8 @@ struct PlayedSite final : StreamWorld {
   std::vector<Handle> execs;
   bool job_runs = true;
   ReasonId objection = ReasonCode::none;
-  StreamTable table{name, *this, 1};
+  static constexpr ConnectionLimits limits{.of_job = 200};
+  StreamTable table{name, *this, 1, limits};
 };
 
 struct Streams : testing::Test {
@@ -64,10 +65,10 @@ struct Streams : testing::Test {
   void pass_seconds(int count) {
     for (; count > 0; --count, carry()) origin.table.tick(), host.table.tick();
   }
-  Fd asked(const char* user = "ana") {
+  Fd asked(const char* user = "ana", const StreamRequest& request = {}) {
     auto [near, far] = joined_sockets();
     origin.table.open({host.name, {.job = {.number = 1}, .epoch = Epoch{1}}, user}, std::move(far), {});
-    write_all(near.get(), frame_of(FrameKind::open));
+    write_all(near.get(), frame_of(FrameKind::open, request.port.empty() ? "" : request.to_text()));
     carry();
     return std::move(near);
   }
@@ -163,8 +164,16 @@ TEST_F(Streams, ASilentHostIsGivenUp) {
 TEST_F(Streams, AGreedyGuestLeavesRoomForAnother) {
   std::vector<Fd> held(rule_of(SharedResource::streams).limits.per_person);
   for (auto& each : held) each = asked();
-  EXPECT_EQ(waiting_in(held.back()), failed(ReasonCode::stream_too_many, "away"));
+  EXPECT_EQ(waiting_in(held.back()), failed(ReasonCode::stream_too_many, "home"));
   EXPECT_EQ(waiting_in(asked("bo")), "");
+  EXPECT_EQ(host.execs.size(), held.size() + 1);
+}
+
+TEST_F(Streams, AJobWhoseConnectionsAreAllTakenStillGivesAShell) {
+  std::vector<Fd> held(PlayedSite::limits.of_job + 1);
+  for (auto& each : held) each = asked("ana", {.port = "api"});
+  EXPECT_EQ(waiting_in(held.back()), failed(ReasonCode::stream_too_many, "home"));
+  EXPECT_EQ(waiting_in(asked()), "");
   EXPECT_EQ(host.execs.size(), held.size() + 1);
 }
 
