@@ -408,6 +408,7 @@ class Origin {
   bool can_run_in_folder(const JobRequest& request) const;
   void end_folder_pauses(Now now);
   void check_folder(const Job& job, Effects& out) const;
+  Status update_service(Now now, const JobId& id, const JobChange& change, Effects& out);
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);
   void release_one(Now now, Job& job, Effects& out);
@@ -417,7 +418,9 @@ class Origin {
   void count_in_window(const Job& task);
   std::size_t tasks_to_split(const JobRecord& array);
   void split_arrays(Now now, Effects& out);
+  bool may_split(const Job& array) const;
   void split(Now now, const JobId& array, Effects& out);
+  void split_off(Now now, Job& array, std::size_t count, const Shared<JobRequest>& request, Effects& out);
   void save_split(Now now, Job& array, Effects& out);
   Job* take_from_array(Now now, const JobId& task, Effects& out);
   std::set<JobId> arrays_;  // with tasks not yet split off

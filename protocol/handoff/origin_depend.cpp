@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "hansa/types/missing_results.hpp"
+#include "hansa/types/service.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/handoff/origin.hpp"
 
@@ -313,20 +314,28 @@ void Origin::split_arrays(Now now, Effects& out) {
   for (const auto& array : arrays) split(now, array, out);
 }
 
+bool Origin::may_split(const Job& array) const {
+  const auto& record = array.record;
+  if (record.array->empty() || record.held || is_withheld(record.id) || begins_.contains(record.id)) return false;
+  return dependency_state(array) == DependencyState::met;
+}
+
 void Origin::split(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
-  if (!job || job->record.array->empty() || job->record.held || is_withheld(id) || begins_.contains(id)) return;
-  if (dependency_state(*job) != DependencyState::met) return;
-  auto& spec = job->record.array.edit();
-  const auto count = tasks_to_split(job->record);
-  if (count == 0) return;
+  if (job == nullptr || is_of_service(*job->record.request) || !may_split(*job)) return;
+  if (const auto count = tasks_to_split(job->record); count > 0) split_off(now, *job, count, job->record.request, out);
+}
+
+void Origin::split_off(Now now, Job& array, std::size_t count, const Shared<JobRequest>& request, Effects& out) {
+  const auto id = array.record.id;
+  auto& spec = array.record.array.edit();
   for (std::size_t i = 0; i < count; ++i) {
     const JobId task_id{.store = id.store, .number = id.number, .task = spec.tasks[i]};
     auto& task = jobs_[task_id];
     task.record = {.id = task_id,
-                   .accepts_results = job->record.accepts_results,
-                   .submitted = job->record.submitted,
-                   .request = job->record.request};
+                   .accepts_results = array.record.accepts_results,
+                   .submitted = array.record.submitted,
+                   .request = request};
     task.since = now.instant;
     save(task, out);
     index_namesake(task);
@@ -339,11 +348,15 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
   }
   array_active_[id] += count;
   spec.tasks.erase(spec.tasks.begin(), spec.tasks.begin() + static_cast<std::ptrdiff_t>(count));
-  save_split(now, *job, out);
+  save_split(now, array, out);
 }
 
-// Some of its tasks have become jobs of their own; with the last one the array itself ends.
+// Some of its tasks have become jobs of their own. With the last one the array itself ends, unless it is a service.
 void Origin::save_split(Now now, Job& array, Effects& out) {
+  if (const auto& id = array.record.id; is_of_service(*array.record.request)) {
+    auto& waiting = array.record.array.edit().tasks;
+    waiting = {std::max(tasks_of(id).back() + 1, waiting.empty() ? 0 : waiting.front())};
+  }
   if (array.record.array->empty()) {
     array.record.state =
         Ended{.host = {}, .outcome = Outcome{.state = FinalState::completed, .reason = ReasonCode::tasks_split}};

@@ -2,6 +2,7 @@
 // and jobs at a restored host.
 #include <algorithm>
 
+#include "hansa/types/service.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -96,7 +97,9 @@ Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
   auto* array = find_own(array_id);
   if (!array || task.task == JobId::no_task) return nullptr;
   const auto& waiting = array->record.array->tasks;
-  if (std::find(waiting.begin(), waiting.end(), task.task) == waiting.end()) return nullptr;
+  // A service may have started any number of replicas since the backup.
+  const bool is_of_live_service = is_of_service(*array->record.request) && !waiting.empty();
+  if (!is_of_live_service && std::find(waiting.begin(), waiting.end(), task.task) == waiting.end()) return nullptr;
   auto& job = jobs_[task];
   job.record = {.id = task,
                 .submitted = array->record.submitted,

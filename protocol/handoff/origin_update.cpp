@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "hansa/types/service.hpp"
 #include "messages/jobs.hpp"
+#include "messages/services.hpp"
 
 namespace hansa {
 
@@ -26,6 +28,7 @@ JobRequest changed(JobRequest request, const JobChange& change) {
 
 // A host has its own copy of the request, and an award is repeated as it was sent.
 Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects& out) {
+  if (change.replicas || change.new_replica_avoids) return update_service(now, id, change, out);
   const Error not_held = refusal({ReasonCode::job_not_held, {{"job", format_job(self_, id)}}});
   std::vector<JobId> ids{id};
   if (id.task == JobId::no_task) {
@@ -42,6 +45,22 @@ Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects
   }
   for (const auto& each : ids) update_one(now, *find_own(each), change, out);
   return ids.empty() ? Status(not_held) : success();
+}
+
+Status Origin::update_service(Now now, const JobId& id, const JobChange& change, Effects& out) {
+  auto& array = *find_own(id);
+  auto request = array.record.request;
+  if (!is_of_service(*request) || array.record.array->empty() || !std::holds_alternative<Pending>(array.record.state))
+    return not_found({ReasonCode::service_not_found, {{"service", request->home->options->service}}});
+  if (change.replicas) {
+    array.record.array.edit().parallel_max = *change.replicas;
+    save(array, out);
+  }
+  if (change.new_replica_avoids && may_split(array)) {
+    for (const auto& site : *change.new_replica_avoids) request.edit().wishes.excluded.push_back(site);
+    split_off(now, array, 1, request, out);
+  }
+  return success();
 }
 
 void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out) {

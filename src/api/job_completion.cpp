@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "hansa/types/service.hpp"
 #include "hansa/types/utf8.hpp"
 
 namespace hansa::gateway {
@@ -71,6 +72,7 @@ void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std
 void complete_job(JobForm& form, std::int32_t array_step) {
   add_array_variables(form.array, array_step, form.payload.environment);
   form.request.requeue |= form.request.reclaimable.wished;
+  if (is_of_service(form.request)) form.request.requeue = false;  // a replica has a successor instead
   complete_home(form);
 }
 

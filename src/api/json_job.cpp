@@ -18,6 +18,7 @@
 #include "src/api/json_manifest.hpp"
 #include "src/api/json_mounts.hpp"
 #include "src/api/json_script.hpp"
+#include "src/api/json_service.hpp"
 #include "src/api/json_variants.hpp"
 #include "src/api/json_volume.hpp"
 #include "src/api/json_wishes.hpp"
@@ -34,6 +35,7 @@ struct Draft {
   std::int32_t array_step = 1;
   bool cancels_at_deadline = false;
   std::string array_text{};
+  bool is_service = false;
 };
 
 Complaint read_memory(const json& value, std::uint64_t& mib) {
@@ -351,6 +353,7 @@ const FormField<Draft> job_fields[] = {
     {"dependencies", read_dependencies},
     {"begin_after_s", [](const json& v, Draft& d) { return read_seconds(v, d.form.request.begin_after); }},
     {"array", read_array},
+    {"service", [](const json&, Draft& d) { return d.is_service = true, Complaint(); }},  // it needs all other fields
     {"as_guest", [](const json& v, Draft& d) { return read_flag(v, d.form.as_guest); }},
     {"held", [](const json& v, Draft& d) { return read_flag(v, d.form.held); }},
     {"idempotency_key",
@@ -417,6 +420,7 @@ Result<JobForm> read_job(const json& value, const JobFormContext& context) {
   draft.form.names_time_limit = names_time_limit(value);
   if (complaint.empty() && draft.cancels_at_deadline)
     complaint = cancel_at_deadline(draft.form.request, draft.form.names_time_limit);
+  if (complaint.empty() && draft.is_service) complaint = make_service(value, draft.form);
   if (!complaint.empty()) return wrong_body(std::move(complaint));
   if (!draft.form.request.checkpoint.empty()) draft.form.payload.changes_only = false;  // it is a later run's input
   complete_job(draft.form, draft.array_step);

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/service.hpp"
 #include "hansa/types/sessions/dev_machine.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/api/job_remarks.hpp"
@@ -47,6 +48,7 @@ Json request_json(const JobRequest& request) {
     if (is_workspace_copy(volume)) out["workspace_copy"] = workspace_name_of(volume);
     if (!is_mount_volume(volume) && !is_home_volume(volume)) out["volumes"].push_back(volume_json(volume));
   }
+  if (is_of_service(request)) out["service"] = request.home->options->service;
   if (is_of_dev_machine(request)) out["dev_machine"] = true;
   if (!request.home->mounts.empty()) out["mounts"] = mounts_json(request);
   return out;

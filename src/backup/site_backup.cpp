@@ -45,6 +45,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"sign_outs", config.state + "/sign_outs", true},
+          {"service_keys", config.state + "/service_keys", true},
           {"revocations", config.state + "/revocations", true},
           {"oidc.secret", config.platform.oidc.client_secret_file, true},
           {"oidc-device.secret", config.platform.oidc.device_client_secret_file, true},

@@ -35,7 +35,7 @@ hansa_library(hansa_client LIGHT
     verbs/check_pools.cpp check/pool_check.cpp check/probe_files.cpp check/probe_run.cpp check/remedies.cpp
     jobs/job_use.cpp dispatch.cpp
     submit/evidence.cpp submit/mount_groups.cpp submit/survey_evidence.cpp submit/written_passwords.cpp
-    submit/workspace_copy.cpp verbs/machine.cpp
+    submit/workspace_copy.cpp verbs/machine.cpp verbs/services.cpp
     watch/new_evidence.cpp watch/run_findings.cpp watch/strace_log.cpp watch/system_files.cpp watch/watched_run.cpp
   LINKS hansa_client_http
   PRIVATE_LINKS hansa_accelerators hansa_stream_frames hansa_api_json hansa_bundle hansa_images hansa_step_log hansa_toml)

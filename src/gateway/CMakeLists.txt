@@ -23,7 +23,8 @@ hansa_library(hansa_gateway
     files/routes_download.cpp files/upload_parts.cpp http/connections.cpp http/reading_budget.cpp http/visitor_address.cpp
     routing/route_runner.cpp files/routes_volumes.cpp files/routes_uploads.cpp jobs/routes_templates.cpp
     files/routes_images.cpp files/routes_workspaces.cpp files/routes_dataset_files.cpp files/routes_result_datasets.cpp
-    apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp
+    apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp apps/body_end.cpp apps/proxy_session.cpp
+    serving/routes_services.cpp serving/service_name.cpp serving/service_session.cpp
     jobs/routes_machines.cpp jobs/workspace_copies.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares

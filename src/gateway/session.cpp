@@ -12,12 +12,14 @@
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "messages/streams.hpp"
+#include "src/gateway/access/service_access.hpp"
 #include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/http/visitor_address.hpp"
 #include "src/gateway/jobs/stream_socket.hpp"
 #include "src/gateway/routing/rights.hpp"
+#include "src/gateway/serving/service_session.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -71,7 +73,7 @@ class HttpSession final : public Session {
   std::optional<HttpResponse> check_person_again();
   std::string address_of_visitor() const;
   void choose_route();
-  void pass_to_app();
+  void pass_to(std::shared_ptr<Session> (*make_next)(GatewayServer&, AppConnection));
   std::optional<HttpResponse> take_shares(std::size_t body_bytes);
   bool reserve_for(const HttpResponse& response);
   void continue_then_read_body();
@@ -193,7 +195,9 @@ void HttpSession::on_header(error_code error) {
     return refuse(
         problem(400, "usage", {ReasonCode::host_header_needed, {{"count", header.count(http::field::host)}}}));
   }
-  if (!server_.apps().label_in(header_value(http::field::host)).empty()) return pass_to_app();
+  if (!server_.apps().label_in(header_value(http::field::host)).empty()) return pass_to(make_app_session);
+  if (view(header.target()).starts_with(service_paths) && server_.options().platform.services != nullptr)
+    return pass_to(make_service_session);
   if (!parse_target(view(header.target()), request_)) {
     return refuse(problem(400, "usage", ReasonCode::address_malformed));
   }
@@ -201,14 +205,13 @@ void HttpSession::on_header(error_code error) {
   choose_route();
 }
 
-void HttpSession::pass_to_app() {
+void HttpSession::pass_to(std::shared_ptr<Session> (*make_next)(GatewayServer&, AppConnection)) {
   const auto& header = parser_->get();
   AppRequest request{request_.method, std::string(view(header.target())), header.version() < 11};
   for (const auto& field : header) request.fields.emplace_back(view(field.name_string()), view(field.value()));
   std::string received(static_cast<const char*>(buffer_.data().data()), buffer_.size());
   phase_ = Phase::closed;
-  server_.replace(id_,
-                  make_app_session(server_, {id_, std::move(socket_), slot_, std::move(request), std::move(received)}));
+  server_.replace(id_, make_next(server_, {id_, std::move(socket_), slot_, std::move(request), std::move(received)}));
 }
 
 std::string HttpSession::authorization_in_websocket() const {

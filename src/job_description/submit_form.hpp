@@ -117,6 +117,9 @@ struct SubmitForm {
   std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
   std::string workspace;
   std::string workspace_copy;
+  std::string service;
+  std::optional<std::uint32_t> replicas;
+  std::string health_path;
 
   std::string array;
   std::vector<DependencyWord> dependencies;

@@ -156,6 +156,9 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   for (const auto& [name, folder] : form.output_datasets)
     json["output_datasets"].push_back({{"name", name}, {"folder", folder}});
   if (!form.dependencies.empty()) json["dependencies"] = dependencies_json(form);
+  if (!form.service.empty()) json["service"]["name"] = form.service;
+  if (form.replicas) json["service"]["replicas"] = *form.replicas;
+  if (!form.health_path.empty()) json["service"]["health_path"] = form.health_path;
   if (!form.array.empty()) json["array"] = form.array;
   if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
   if (form.as_guest) json["as_guest"] = true;

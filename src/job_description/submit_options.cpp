@@ -6,6 +6,7 @@
 #include "hansa/types/dataset_choice.hpp"
 #include "hansa/types/translation.hpp"
 #include "messages/options.hpp"
+#include "messages/services.hpp"
 #include "messages/sessions.hpp"
 #include "messages/streams.hpp"
 #include "src/job_description/form_fields.hpp"
@@ -113,6 +114,12 @@ Status add_port(const std::string& value, SubmitForm& form) {
   if (streams::port_names_in(all).empty()) return usage_error({ReasonCode::port_names_invalid, {{"detail", all}}});
   ports = all;
   return success();
+}
+
+// An empty name, as of a variable that is not set, must not start a plain job.
+Status set_service(const std::string& value, SubmitForm& form) {
+  form.service = value;
+  return is_dataset_name(value) ? success() : usage_error({ReasonCode::service_name_invalid, {{"text", value}}});
 }
 
 // Without --requeue there is no next run to bring it to.
@@ -287,6 +294,13 @@ const SubmitOption settings[] = {
       N_("run in a copy of this workspace; the files that the job changes are its results")},
      set_workspace<&SubmitForm::workspace_copy>,
      repeat_workspace_copy},
+    {{"serve", 0, "NAME",
+      N_("keep the job running as a service with a lasting address; its server listens on $HANSA_PORT_API")},
+     set_service},
+    {{"replicas", 0, "N", N_("with --serve: how many copies of the server run (default 1, or as before in an update)")},
+     set_field<&SubmitForm::replicas>},
+    {{"health", 0, "PATH", N_("with --serve: a replica gets requests while this path answers with success: /health")},
+     set_field<&SubmitForm::health_path>},
     {{"idle", 0, "TIME",
       N_("stop the job after this time without input or work, or never (default: 30m for notebooks, else never)")},
      set_idle,

@@ -1,6 +1,7 @@
 #include "src/service/run_index.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/service.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 #include "protocol/copies/custodian.hpp"
 #include "src/service/uploaders.hpp"
@@ -25,6 +26,8 @@ void RunIndex::note(const std::vector<StoreRecord>& records) {
     if (const auto* gone = std::get_if<DropJob>(&record)) {
       jobs_.erase(known(gone->job));
       former_.erase(gone->job);
+      service_arrays_.erase(gone->job);
+      replicas_.erase(gone->job);
     }
     if (const auto* gone = std::get_if<DropRun>(&record)) {
       const ShortRun run{known(gone->run.job), gone->run.epoch.value};
@@ -111,6 +114,36 @@ void RunIndex::drop_copy(const JobId& job) {
 void RunIndex::put(const JobRecord& record) {
   jobs_[known(record.id)] = entry_for(record);
   if (record.former->epoch.value > 0) former_[record.id] = *record.former;
+  if (is_of_service(*record.request)) put_of_service(record);
+}
+
+// An array that is newer than a restored backup has no script. Another site may also have made it up.
+void RunIndex::put_of_service(const JobRecord& record) {
+  service_arrays_.erase(record.id);
+  replicas_.erase(record.id);
+  if (record.id.task != JobId::no_task) {
+    if (!std::holds_alternative<Ended>(record.state)) replicas_[record.id] = record.request;
+  } else if (!record.array->empty() && std::holds_alternative<Pending>(record.state) && !record.former->is_lost) {
+    service_arrays_[record.id] = {record.id, record.request, record.array->parallel_max};
+  }
+  service_changed_();
+}
+
+std::map<JobId, Shared<JobRequest>> RunIndex::stray_replicas() const {
+  const std::lock_guard lock(mutex_);
+  auto stray = replicas_;
+  std::erase_if(stray, [this](const auto& each) {
+    return service_arrays_.contains({.store = each.first.store, .number = each.first.number});
+  });
+  return stray;
+}
+
+std::vector<RunIndex::ServiceArray> RunIndex::service_arrays() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<ServiceArray> arrays;
+  arrays.reserve(service_arrays_.size());
+  for (const auto& [id, array] : service_arrays_) arrays.push_back(array);
+  return arrays;
 }
 
 RunIndex::Entry RunIndex::entry_for(const JobRecord& record) {

@@ -51,6 +51,18 @@ class RunIndex final : public staging::StagingDirectory {
   // Of this origin's jobs that have not ended.
   std::vector<Shared<JobRequest>> requests_with_volumes() const;
 
+  struct ServiceArray {
+    JobId id;
+    Shared<JobRequest> request;
+    std::uint32_t replicas = 0;
+  };
+  // Those that have not ended, the oldest first.
+  std::vector<ServiceArray> service_arrays() const;
+  // The replicas that have not ended, and whose array is not among those.
+  std::map<JobId, Shared<JobRequest>> stray_replicas() const;
+  // `changed` is called at each new record of a service's array or replica. Set it before the first note().
+  void watch_services(std::function<void()> changed) { service_changed_ = std::move(changed); }
+
   std::optional<EncodedPayload> payload_of(const JobId& job) override;
   bool is_host(const SiteName& site, const RunKey& run) override;
   bool is_origin(const SiteName& site, const RunKey& run) override;
@@ -103,6 +115,9 @@ class RunIndex final : public staging::StagingDirectory {
   absl::btree_map<ShortJob, Entry> jobs_;
   absl::btree_map<ShortRun, RunHere> runs_;
   absl::btree_set<ShortRun> waiting_runs_;
+  std::map<JobId, ServiceArray> service_arrays_;
+  std::map<JobId, Shared<JobRequest>> replicas_;
+  std::function<void()> service_changed_ = [] {};
   std::map<JobId, FormerRun> former_;  // by the present id
   // Of lost origins: those adopted here, whose results are brought here, and to whom what is here is entrusted.
   struct Adopted {
@@ -122,6 +137,7 @@ class RunIndex final : public staging::StagingDirectory {
   JobId in_own_store(const JobId& job) const { return {own_store_, job.number, job.task}; }
   const RunHere* run_of(const RunKey& run) const;
   void put(const JobRecord& record);
+  void put_of_service(const JobRecord& record);
   void put(const RunRecord& record);
   void put(const JobCopy& copy);
   void drop_copy(const JobId& job);

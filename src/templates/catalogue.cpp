@@ -35,12 +35,15 @@ ordered_json template_json(const Template& each) {
   const auto image = images::parse_reference(each.form.image);
   auto fields = ordered_json::array();
   for (const auto& field : each.fields) fields.push_back(field_json(field));
-  return {{"name", each.name},
-          {"title", translated_json(each.title)},
-          {"description", translated_json(each.description)},
-          {"image", image ? image->name() : ""},
-          {"resources", client::resources_json(each.form, *client::shape_of(each.form))},
-          {"fields", std::move(fields)}};
+  ordered_json shown{{"name", each.name},
+                     {"title", translated_json(each.title)},
+                     {"description", translated_json(each.description)},
+                     {"image", image ? image->name() : ""},
+                     {"resources", client::resources_json(each.form, *client::shape_of(each.form))},
+                     {"fields", std::move(fields)}};
+  if (!each.form.service.empty())
+    shown["service"] = {{"name", each.form.service}, {"replicas", each.form.replicas.value_or(1)}};
+  return shown;
 }
 
 }  // namespace

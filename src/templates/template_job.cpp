@@ -16,8 +16,9 @@ namespace {
 using nlohmann::json;
 
 // Of hansa submit: where, when and from which budget, but not what runs.
-constexpr std::string_view users_options[] = {"name",   "account", "time", "prefer", "deadline",  "max-cost",
-                                              "region", "sites",   "pool", "gpu",    "workspace", "idle"};
+constexpr std::string_view users_options[] = {"name",      "account", "time",  "prefer",  "deadline",
+                                              "max-cost",  "region",  "sites", "pool",    "gpu",
+                                              "workspace", "idle",    "serve", "replicas"};
 
 struct Typed {
   Values values;

@@ -1,5 +1,6 @@
 #include "hansa/types/job_rights.hpp"
 
+#include "hansa/types/service.hpp"
 #include "messages/access.hpp"
 
 namespace hansa {
@@ -25,6 +26,7 @@ bool is_user_of(const Caller& caller, const std::string& user, const JobHome& ho
 }
 
 bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request) {
+  if (caller.job.number != 0 && is_of_service(request)) return id == caller.job;  // its host can use a job's socket
   if (caller.is_operator || administers(caller, request.user)) return true;
   if (!is_user_of(caller, request.user, *request.home)) return false;
   return !caller.family_only || id.number == caller.job.number || request.home->parent == caller.job.number;

@@ -90,6 +90,8 @@ static std::string usual_option_lines(const HomeOptions& options) {
   };
   for (const auto& [name, value] : options.repeated) lines.append(name).append("=").append(value).append("\n");
   add("array", options.array);
+  add("service", options.service);
+  add("health", options.health_path);
   add("remark-secrets-sent", options.secrets_sent);
   add("remark-secret-named", options.secret_named);
   for (const auto& remark : options.remarks) add("remark", remark);
@@ -104,13 +106,15 @@ static void read_option_line(std::string_view line, HomeOptions& options) {
   if (equals == line.npos) return;
   const auto name = line.substr(0, equals), value = line.substr(equals + 1);
   if (name == "array") options.array = value;
+  if (name == "service") options.service = value;
+  if (name == "health") options.health_path = value;
   if (name == "remark-secrets-sent") options.secrets_sent = value;
   if (name == "remark-secret-named") options.secret_named = value;
   if (name == "remark") options.remarks.emplace_back(value);
   if (name == "remark-need") options.need = value;
   if (name == "remark-obstacle") options.obstacle = value;
   if (name == "remark-needs-met") options.needs_met = value == "1";
-  if (name != "array" && !name.starts_with("remark"))
+  if (name != "array" && name != "service" && name != "health" && !name.starts_with("remark"))
     options.repeated.push_back({std::string(name), std::string(value)});
 }
 

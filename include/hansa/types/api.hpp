@@ -153,6 +153,9 @@ struct JobChange {
   std::optional<std::vector<Dependency>> dependencies;
   std::optional<Duration> begin_in;  // from now
   std::optional<Amount> run_cost_max;
+  // These two change only a service (service.hpp), and nothing else changes with them.
+  std::optional<std::uint32_t> replicas;
+  std::optional<std::vector<SiteName>> new_replica_avoids;  // one more replica starts, at none of these sites
 
   bool needs_hold() const { return time_limit || pools || dependencies || begin_in || run_cost_max; }
 };

@@ -31,8 +31,11 @@ struct HomeOptions {
   std::string need, obstacle;  // as in HomeTies
   bool needs_met = false;      // every site where the job may run has what it needs
   std::string as_read;         // for the codec: a text of another release that these fields would not give back
+  std::string service;         // the name under which its tasks serve (service.hpp); empty: none
+  std::string health_path;     // of a service; empty: any answer shows that a replica is ready
 
-  HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read)
+  HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read, service,
+               health_path)
   bool operator==(const HomeOptions&) const = default;
 };
 

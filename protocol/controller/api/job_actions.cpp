@@ -1,8 +1,10 @@
 #include "protocol/controller/api/job_actions.hpp"
 
 #include "hansa/types/job_rights.hpp"
+#include "hansa/types/service.hpp"
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
+#include "messages/services.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 
@@ -79,6 +81,7 @@ Status JobActions::update(Now now, const Caller& caller, const JobId& id, JobCha
 
 ApiReply JobActions::run_again(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out) {
   const auto name = format_job(self_, id);
+  if (is_of_service(*origin_.find(id)->record.request)) return refusal(ReasonCode::service_not_rerun);
   if (call.payload->empty()) {
     return refusal({ReasonCode::script_gone, {{"job", name}}});
   }

@@ -5,6 +5,7 @@
 #include "messages/health.hpp"
 #include "messages/links.hpp"
 #include "messages/outlook.hpp"
+#include "messages/services.hpp"
 #include "protocol/market/admission.hpp"
 
 namespace hansa {
@@ -142,6 +143,8 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
   if (reason == ReasonCode::begin_time) return ReasonCode::next_begin;
   if (const auto& waits = *job.record.reason.coded; waits.code == ReasonCode::better_hour)
     return {ReasonCode::next_better_hour, waits.values};
+  if (const auto& service = job.record.request->home->options->service; !service.empty() && !job.record.array->empty())
+    return {ReasonCode::next_replicas, {{"service", service}}};
   Reason next = job.record.array->empty() ? ReasonCode::next_soonest : ReasonCode::next_tasks;
   if (const auto& array = *job.record.array; !array.empty()) {
     next.add({ReasonCode::next_tasks_window, {{"most", origin_.array_window()}}});

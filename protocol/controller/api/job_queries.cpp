@@ -14,8 +14,11 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
   JobSelection selection(call);
   const auto is_listed = [&](bool final) { return call.live_and_ended || final == call.history; };
   const auto view_of = [&](const Origin::Job& job) { return views_.view(now, job); };
-  for (const auto& [id, job] : origin_.jobs()) {
-    if (call.only_guests) break;
+  const auto& jobs = origin_.jobs();
+  const auto named = call.number != 0 ? origin_.resolve(call.number, JobId::no_task) : std::nullopt;
+  for (auto next = named ? jobs.lower_bound(*named) : jobs.begin(); next != jobs.end(); ++next) {
+    const auto& [id, job] = *next;
+    if (call.only_guests || (named && id.number != call.number)) break;
     if (!call.reaches(id) || !sees_job(caller, id, *job.record.request)) continue;
     const bool is_task = id.task != JobId::no_task;
     if (call.folds_arrays && is_task && origin_.find({.store = id.store, .number = id.number})) continue;

@@ -18,6 +18,7 @@ JobRequest without_rights(const JobRequest& told) {
   request.user = told.user;
   request.resources = told.resources;
   request.home.edit().budget = told.home->budget;
+  request.home.edit().options.edit().service = told.home->options->service;  // so that its replicas are ended
   return request;
 }
 

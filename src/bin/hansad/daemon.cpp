@@ -214,6 +214,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   sealed_changes->fetch();
   if (platform_mail) platform_mail->watch_jobs();
   machines->begin_watching();
+  services->look();
   sealed_changes->wait_briefly();
   gateway->serve();  // who asked earlier is answered now, by a site that knows its peers
 }

@@ -38,6 +38,7 @@
 #include "src/service/load_history.hpp"
 #include "src/service/run_index.hpp"
 #include "src/service/volume_service.hpp"
+#include "src/serving/services.hpp"
 #include "src/store/sqlite_store.hpp"
 #include "src/streams/relay/stream_service.hpp"
 #include "src/telemetry/counted_store.hpp"
@@ -118,6 +119,8 @@ struct Daemon::Parts {
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<PlatformMail> platform_mail;    // null: no platform, or no mailer
   std::unique_ptr<dev_machines::DevMachines> machines;
+  std::unique_ptr<TokenBook> service_keys;
+  std::unique_ptr<serving::Services> services;
   std::unique_ptr<sealed::Revocations> revocations;
   std::unique_ptr<sealed::SealedChanges> sealed_changes;
   std::unique_ptr<StorageMeter> storage_meter;  // null: this site is no platform
@@ -148,6 +151,9 @@ struct Daemon::Parts {
   Status open_platform_mail(PlatformAccess& access);
   platform::ChangeLog* watch_platform_changes();
   bool is_suspended(const std::string& user) const;
+  // daemon_services.cpp
+  Status open_services(PlatformAccess& access);
+  void mail_about_service(const serving::Mail& letter) const;
   // daemon_sealed.cpp
   Status open_sealed_changes(const StoredState& stored, GatewayOptions& options);
   void note_revocation(const sealed::Change& change);

@@ -29,7 +29,8 @@ Status Daemon::Parts::open_sealed_changes(const StoredState& stored, GatewayOpti
   if (log != nullptr) parts.add_organisations = std::bind_front(&platform::ChangeLog::add_unknown, log);
   sealed_changes = std::make_unique<sealed::SealedChanges>(std::move(parts), *runtime);
   if (billing::may_await_changes(stored.documents, stored.store)) sealed_changes->doubt_before(clock.now().wall);
-  tokens->on_revoke([this](const std::string& id) { note_revocation({sealed::Kind::token, id}); });
+  for (auto* book : {tokens.get(), service_keys.get()})
+    book->on_revoke([this](const std::string& id) { note_revocation({sealed::Kind::token, id}); });
   options.page.on_sign_out = [this](const SignOut& it) {
     note_revocation({sealed::Kind::session, it.session_hash, 0, sealed::SignOut{it.user_hash, it.until.unix_ms}});
   };
@@ -56,7 +57,8 @@ AskController Daemon::Parts::controller_noting_revocations() {
 }
 
 Status Daemon::Parts::enforce(const sealed::Change& change) {
-  if (change.kind == sealed::Kind::token) return tokens->revoke(change.id);
+  if (change.kind == sealed::Kind::token)
+    return (service_keys->is_valid(change.id) ? service_keys : tokens)->revoke(change.id);
   if (change.kind == sealed::Kind::dataset_sites) {
     const auto restriction = sealed::restriction_in(change);
     return restriction ? volume_service->set_sites(*restriction) : success();

@@ -245,6 +245,16 @@ void PlatformMail::machine_ending(const JobView& job) const {
       [this, job](Expiry&) { tell_of_session(job, ReasonCode::mail_ending_subject, ReasonCode::mail_ending); });
 }
 
+// Administrators top the balance up, so they too are told of money.
+void PlatformMail::about_service(const serving::Mail& letter) const {
+  adapter_.tell([this, letter](Expiry&) {
+    const auto organisation = organisation_id_of(letter.user);
+    auto addresses = platform::addresses_of(store_, organisation, person_id_of(letter.user));
+    if (letter.is_about_money || addresses.empty()) addresses.merge(platform::addresses_of(store_, organisation));
+    send_to(addresses, organisation, letter.subject, letter.text, options_.url + "/#/services\n\n" + letter.quoted);
+  });
+}
+
 void PlatformMail::approved(const std::string& organisation) const {
   adapter_.tell([this, organisation](Expiry&) {
     send(organisation, "", ReasonCode::mail_approved_subject, ReasonCode::mail_approved, options_.url + "/#/balance\n");

@@ -6,6 +6,7 @@
 
 #include "src/gateway/access/platform_access.hpp"
 #include "src/home/job_mail.hpp"
+#include "src/serving/surroundings.hpp"
 
 namespace hansa {
 
@@ -33,6 +34,7 @@ class PlatformMail {
   void balance_low(const std::string& budget, const std::string& balance) const;
   void account_changed(const AccountChange& change) const;
   void machine_ending(const JobView& job) const;
+  void about_service(const serving::Mail& letter) const;
   // Once the controller runs.
   void watch_jobs() const;
 

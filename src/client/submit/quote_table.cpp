@@ -6,6 +6,7 @@
 
 #include "hansa/types/money.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/client/submit/service_text.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/offer_text.hpp"
@@ -132,6 +133,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
   add_figures(table, *answer, false);
   print(table.text(coloured));
   print_usual_memory(*answer);
+  if (const auto day = day_cost_text(*answer); !day.empty()) print("\n" + day + "\n");
   if (hides_prices(*answer)) remark(why_prices_are_hidden());
   if (any) return 0;
   return refusal(tr("no site offers to run this job now; the last column gives the reasons"));
@@ -151,6 +153,7 @@ Result<int> print_costs(const std::string& body, std::size_t tasks, bool coloure
   add_figures(table, *answer, true);
   print(table.text(coloured));
   print_usual_memory(*answer);
+  if (const auto day = day_cost_text(*answer); !day.empty()) print("\n" + day + "\n");
   if (hides_prices(*answer)) remark(why_prices_are_hidden());
   for (const auto& line : list_of(*answer, "quotes")) {
     if (line.contains("voucher_part") && flag_of(line, "chosen"))

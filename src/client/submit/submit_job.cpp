@@ -17,6 +17,7 @@
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/consent_check.hpp"
 #include "src/client/submit/quote_table.hpp"
+#include "src/client/submit/service_text.hpp"
 #include "src/client/submit/submit_folder.hpp"
 #include "src/client/submit/submit_mounts.hpp"
 #include "src/client/submit/submit_needs.hpp"
@@ -168,6 +169,14 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
   return dropped > 0 ? daemon.ask(ask) : reply;
 }
 
+// The submission itself reports what is wrong with the job.
+void tell_day_cost(Daemon& daemon, const Json& job, const SubmitForm& form) {
+  if (form.service.empty() || form.manner.test_only || form.manner.quiet) return;
+  const auto quote = post_job(daemon, job, {.test_only = true});
+  const auto day = quote ? day_cost_text(nlohmann::json::parse(quote->body, nullptr, false)) : "";
+  if (!day.empty()) remark(day);
+}
+
 bool names_rental(Daemon& daemon, const SubmitForm& form) {
   const auto name = form.as_typed.find("reservation");
   if (name == form.as_typed.end() || name->second.find("-r") == std::string::npos) return false;
@@ -190,7 +199,8 @@ void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& 
   if (!kept)
     return remark(tr("the results can be fetched, but not merged: {}", to_local_text(reason_of(kept.error()))));
   const auto& manner = form.manner;
-  if (home.merges_results() && !manner.wait && !manner.quiet && !manner.parsable && !manner.json)
+  if (home.merges_results() && form.service.empty() && !manner.wait && !manner.quiet && !manner.parsable &&
+      !manner.json)
     remark(tr("when the job has ended, hansa fetch --merge {} brings its results here", id));
 }
 
@@ -218,6 +228,14 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   }
   tell_time_limit(form, answer);
   tell_budget(form, answer);
+  if (const auto address = text_of(answer, "address"); !address.empty() && !manner.quiet && !manner.json) {
+    const auto name = address.substr(address.rfind('/') + 1);
+    remark(flag_of(answer, "is_update")
+               ? tr("this updates the service {}. To keep its old version, run hansa cancel {}", name,
+                    text_of(answer, "id"))
+               : tr("the service has the address {}. Make a key for it with hansa token create --service {}", address,
+                    name));
+  }
   auto ended = manner.wait ? wait_for(context.daemon, {id}) : 0;
   if (!ended || !manner.wait || !flag_of(answer, "remote")) return ended;
   auto merged = merge_results(context.daemon, id);
@@ -249,7 +267,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (auto agreed = project->enforce_consent(context.daemon, work, form); !agreed) return agreed.error();
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
-  tell_if_no_result_is_named(form);
+  if (form.service.empty()) tell_if_no_result_is_named(form);
   SubmitMounts mounts(context.daemon, form);
   if (auto asked = mounts.ask_site(); !asked) return asked.error();
   tell_if_site_hands_nothing_on(context.daemon, form);
@@ -281,6 +299,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
     if (auto sent = upload(context.daemon, *bundle); !sent) return sent.error();
   }
   if (auto sent = send_images(context.daemon, job, form.manner.test_only); !sent) return sent.error();
+  tell_day_cost(context.daemon, job, form);
   auto reply = post_job(context.daemon, std::move(job), form.manner);
   if (reply && mounts.home().is_remote && !form.manner.test_only) remember_for_merge(*reply, work, form, mounts.home());
   if (reply) folder.tell(nlohmann::json::parse(reply->body, nullptr, false), form, ties->need);

@@ -177,6 +177,7 @@ const Option login_options[] = {
 const Option token_options[] = {
     {"user", 'u', "NAME", N_("create: the user of the token")},
     {"name", 0, "TEXT", N_("create: what your own token at a platform is for")},
+    {"service", 0, "NAME", N_("create or list keys that open this service, and nothing else")},
     {"account", 0, "NAME", N_("create: the local account under which its jobs run at this site (only root)")},
     {"role", 0, "ROLE", N_("create: reader, user (default) or operator")},
     {"expires", 0, "TIME", N_("create: how long the token is valid: 12h, 30d (default), at most 366d")},
@@ -190,6 +191,8 @@ const Option template_options[] = {
     {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
     {"time", 't', "TIME", N_("time limit (default: that of the template)")},
     {"sites", 0, "SITE[,SITE…]", N_("only these sites")},
+    {"serve", 0, "NAME", N_("the name of the service, for a template that makes one")},
+    {"replicas", 0, "N", N_("how many copies of its server run, for a template that makes a service")},
     {"prefer", 0, "WISH", N_("fastest, cheapest, greenest or local; the default weighs time against cost")},
     {"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
     {"parsable", 0, "", N_("print only the job's id")},
@@ -219,6 +222,8 @@ const Option workspace_options[] = {
     noheader_option,
     help_option,
 };
+
+const Option service_options[] = {json_option, noheader_option, help_option};
 
 const Option machine_options[] = {
     {"gpu", 0, "MODEL", N_("the model of its card, or none")},
@@ -373,6 +378,11 @@ const Verb job_verbs[] = {
      "  hansa machine start lab --gpu none\n",
      machine_options, run_machine, Words::anywhere,
      N_("A machine remembers its options for the next start. remove deletes its files too.\n"), "list images"},
+    {"services", N_("list, resize or stop your services"), "[list] | show NAME | resize NAME REPLICAS | stop NAME",
+     "  hansa services\n  hansa services show chat\n  hansa services resize chat 4\n  hansa services stop chat\n",
+     service_options, run_services, Words::anywhere,
+     N_("hansa submit --serve NAME starts or updates a service, and hansa token create --service NAME makes a key.\n"),
+     "list"},
 };
 
 const Verb money_verbs[] = {
@@ -448,7 +458,8 @@ const Verb platform_verbs[] = {
     {"token", N_("create, list or revoke tokens for the API over TCP"),
      "create [--user NAME] [options] | list | revoke ID",
      "  hansa token create --user ana --expires 30d\n  hansa token create --user screen --role reader\n"
-     "  hansa token create --name nightly\n  hansa token revoke 3f2a90b1\n",
+     "  hansa token create --name nightly\n  hansa token create --service chat --name shop\n"
+     "  hansa token revoke 3f2a90b1\n",
      token_options, run_token, Words::anywhere,
      N_("A token is printed only once; the site stores its hash. Readers can change nothing. Users can submit\n"
         "jobs and act on their own jobs.\n"),

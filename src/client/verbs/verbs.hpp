@@ -19,6 +19,7 @@ Outcome run_job(Context&, const Args&);
 Outcome run_dataset(Context&, const Args&);
 Outcome run_workspace(Context&, const Args&);
 Outcome run_machine(Context& context, const Args& args);
+Outcome run_services(Context& context, const Args& args);
 Outcome run_template(Context&, const Args&);
 Outcome run_why(Context&, const Args&);
 Outcome run_wait(Context&, const Args&);

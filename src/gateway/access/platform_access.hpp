@@ -12,6 +12,7 @@
 namespace hansa {
 
 class MachineAccess;
+class ServiceAccess;
 class TemplateAccess;
 
 namespace platform {
@@ -47,6 +48,7 @@ struct PlatformAccess {
 
   TemplateAccess* templates = nullptr;  // also without platform.enabled
   MachineAccess* machines = nullptr;    // likewise
+  ServiceAccess* services = nullptr;    // likewise
   // Likewise. Known while a restored site has not learnt what was revoked since its backup. Newer tokens are sound.
   std::function<WallTime()> in_doubt_before = [] { return WallTime{}; };
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <charconv>
+#include <functional>
 
 #include "hansa/types/letter_case.hpp"
 #include "src/gateway/apps/app_origins.hpp"
@@ -55,6 +57,71 @@ bool reaches_beyond_origin(std::string_view name, std::string_view value) {
          name.starts_with("access-control-") || name.starts_with("x-accel-");
 }
 
+// A browser keeps these for the whole origin, or sends a request because of them.
+bool acts_on_origin(std::string_view name) {
+  constexpr std::string_view names[] = {"set-cookie", "set-cookie2",         "service-worker-allowed",
+                                        "refresh",    "www-authenticate",    "strict-transport-security",
+                                        "nel",        "reporting-endpoints", "report-to",
+                                        "link",       "accept-ch",           "x-content-type-options"};
+  return std::ranges::count(names, name) > 0 || name.starts_with("content-security-policy");
+}
+
+bool may_hold_credentials(std::string_view name) {
+  return name == "cookie" || name == "authorization" || name == "x-api-key" || name == "api-key" ||
+         name == "sec-websocket-protocol";
+}
+
+// Servers such as FastAPI put the request's Host into their redirects.
+std::string without_host(const std::string& location, std::string_view host) {
+  for (const std::string scheme : {"http://", "https://"}) {
+    const auto origin = scheme + std::string(host);
+    if (location == origin) return "/";
+    if (location.starts_with(origin + "/")) return location.substr(origin.size());
+  }
+  return location;
+}
+
+// Gets a header's name in lower case, and its value. Returns the value to pass on, or nothing to drop the header.
+using HeaderFilter = std::function<std::optional<std::string>(const std::string& name, const std::string& value)>;
+
+std::string filtered_head(const AppRequest& request, std::string_view target, const HeaderFilter& filter,
+                          std::string_view added) {
+  auto head = request.method + " " + std::string(target) + (request.is_old ? " HTTP/1.0\r\n" : " HTTP/1.1\r\n");
+  for (const auto& [name, value] : request.fields) {
+    const auto small = in_small_letters(name);
+    const auto kept = is_of_connection(small) ? "" : filter(small, value).value_or("");
+    if (!kept.empty()) head.append(name).append(": ").append(kept).append("\r\n");
+  }
+  return head.append(added).append(end_of_head(request.wants_websocket()));
+}
+
+// nginx holds a response back until its buffer is full, unless X-Accel-Buffering says otherwise.
+std::optional<AppResponse> filtered_response(std::string_view head, const HeaderFilter& filter,
+                                             std::string_view added) {
+  boost::beast::http::response_parser<boost::beast::http::string_body> parser;
+  parser.header_limit(UINT16_MAX);
+  parser.body_limit(UINT64_MAX);
+  parser.skip(true);
+  boost::system::error_code error;
+  if (head.size() <= app_head_bytes_max) parser.put(boost::asio::buffer(head.data(), head.size()), error);
+  if (error || !parser.is_header_done()) return std::nullopt;
+  const auto status = parser.get().result_int();
+  auto text = "HTTP/1.1 " + std::to_string(status) + " " + std::string(reason_phrase(status)) + "\r\n";
+  for (const auto& each : parser.get()) {
+    const std::string name(each.name_string()), value(each.value());
+    const auto small = in_small_letters(name);
+    if (is_of_connection(small) || reaches_beyond_origin(small, in_small_letters(value))) continue;
+    if (const auto kept = filter(small, value)) text.append(name).append(": ").append(*kept).append("\r\n");
+  }
+  text.append(added).append("X-Accel-Buffering: no\r\n").append(end_of_head(status == 101));
+  const auto length = status == 204 || status == 304 ? std::uint64_t{0} : parser.content_length();
+  if (status == 101) return AppResponse{status, text, {}};
+  return AppResponse{status, text,
+                     length             ? BodyEnd::after(*length)
+                     : parser.chunked() ? BodyEnd::after_chunks()
+                                        : BodyEnd()};
+}
+
 }  // namespace
 
 std::string_view AppRequest::field(std::string_view name) const {
@@ -87,35 +154,48 @@ bool AppRequest::is_foreign() const {
 }
 
 std::string AppRequest::head_for_job() const {
-  auto head = method + " " + target + (is_old ? " HTTP/1.0\r\n" : " HTTP/1.1\r\n");
-  for (const auto& [name, value] : fields) {
-    const auto small = in_small_letters(name);
-    const auto kept = small == "cookie" ? cookies_for_job(value) : value;
-    if (!kept.empty() && !is_of_connection(small)) head.append(name).append(": ").append(kept).append("\r\n");
-  }
-  return head + end_of_head(wants_websocket());
+  const auto filter = [](const std::string& name, const std::string& value) {
+    return name == "cookie" ? cookies_for_job(value) : value;
+  };
+  return filtered_head(*this, target, filter, "");
+}
+
+std::string AppRequest::head_for_service(std::string_view prefix) const {
+  const auto filter = [](const std::string& name, const std::string& value) {
+    return may_hold_credentials(name) || name == "x-forwarded-prefix" ? "" : value;
+  };
+  const auto rest = target.substr(prefix.size());
+  return filtered_head(*this, rest.starts_with('/') ? rest : "/" + rest, filter,
+                       "X-Forwarded-Prefix: " + std::string(prefix) + "\r\n");
+}
+
+BodyEnd AppRequest::body() const {
+  if (!field("transfer-encoding").empty()) return BodyEnd::after_chunks();
+  const auto length = field("content-length");
+  std::uint64_t bytes = 0;
+  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  return BodyEnd::after(bytes);
 }
 
 std::optional<AppResponse> response_for_browser(std::string_view head) {
-  boost::beast::http::response_parser<boost::beast::http::string_body> parser;
-  parser.header_limit(UINT16_MAX);
-  parser.body_limit(UINT64_MAX);
-  parser.skip(true);
-  boost::system::error_code error;
-  if (head.size() <= app_head_bytes_max) parser.put(boost::asio::buffer(head.data(), head.size()), error);
-  if (error || !parser.is_header_done()) return std::nullopt;
-  const auto status = parser.get().result_int();
-  auto text = "HTTP/1.1 " + std::to_string(status) + " " + std::string(reason_phrase(status)) + "\r\n";
-  for (const auto& each : parser.get()) {
-    const std::string name(each.name_string()), value(each.value());
-    const auto small = in_small_letters(name);
-    if (!is_of_connection(small) && !reaches_beyond_origin(small, in_small_letters(value)))
-      text.append(name).append(": ").append(value).append("\r\n");
-  }
-  text +=
+  return filtered_response(
+      head, [](const std::string&, const std::string& value) { return value; },
       "Content-Security-Policy: frame-ancestors 'self'\r\nCross-Origin-Opener-Policy: same-origin\r\n"
-      "Cross-Origin-Resource-Policy: same-origin\r\nOrigin-Agent-Cluster: ?1\r\nCache-Control: private\r\n";
-  return AppResponse{status, text + end_of_head(status == 101)};
+      "Cross-Origin-Resource-Policy: same-origin\r\nOrigin-Agent-Cluster: ?1\r\nCache-Control: private\r\n");
+}
+
+// A client repeats its key when it follows a redirect within the origin, so a path stays below the service's address.
+std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix) {
+  const auto filter = [&](const std::string& name, const std::string& value) -> std::optional<std::string> {
+    if (acts_on_origin(name)) return std::nullopt;
+    if (name != "location") return value;
+    const auto target = without_host(value, host);
+    return target.starts_with('/') && !target.starts_with(prefix) ? std::string(prefix) + target : target;
+  };
+  return filtered_response(head, filter,
+                           "Content-Security-Policy: sandbox; default-src 'none'; frame-ancestors 'none'\r\n"
+                           "X-Content-Type-Options: nosniff\r\nCross-Origin-Resource-Policy: same-origin\r\n"
+                           "Cache-Control: no-store\r\n");
 }
 
 }  // namespace hansa::gateway

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "src/gateway/apps/body_end.hpp"
+
 namespace hansa::gateway {
 
 inline constexpr std::size_t app_head_bytes_max = 32u << 10;
@@ -26,14 +28,20 @@ struct AppRequest {
   bool is_foreign() const;
   // Without the gateway's cookie.
   std::string head_for_job() const;
+  // Without any key, token or cookie, and without `prefix`, with which the target begins.
+  std::string head_for_service(std::string_view prefix) const;
+  BodyEnd body() const;
 };
 
 struct AppResponse {
   unsigned status = 0;
   std::string head;
+  BodyEnd body;  // unless the request's method is HEAD
 };
 
 // Of a head up to its empty line. Nothing if that is not HTTP.
 std::optional<AppResponse> response_for_browser(std::string_view head);
+// Likewise. A service shares the origin of the site's page, so its response may not act there.
+std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix);
 
 }  // namespace hansa::gateway

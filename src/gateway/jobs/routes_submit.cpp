@@ -3,11 +3,13 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
+#include "hansa/types/service.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/volume_handler.hpp"
 #include "messages/jobs.hpp"
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
+#include "messages/services.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_cost.hpp"
@@ -20,6 +22,7 @@
 #include "src/bundle/glob.hpp"
 #include "src/bundle/stream_path.hpp"
 #include "src/gateway/access/image_access.hpp"
+#include "src/gateway/access/service_access.hpp"
 #include "src/gateway/http/reading_budget.hpp"
 #include "src/gateway/jobs/mount_rules.hpp"
 #include "src/gateway/jobs/submission_size.hpp"
@@ -36,6 +39,7 @@ using nlohmann::json;
 struct Parsed {
   std::vector<Submission> jobs;
   bool many = false;
+  bool updates_service = false;                       // of the last job
   std::vector<std::string> notes;                     // of the last job
   std::map<std::string, std::vector<Volume>> images;  // a tag means the same for all jobs
 };
@@ -135,10 +139,23 @@ void limit_organisation_job(const PlatformAccess& access, JobForm& form, std::ve
   notes.push_back(to_text(Reason(ReasonCode::not_for_organisations, {{"what", "--mail-type"}})));
 }
 
+// An update that names no number of replicas keeps the service's.
+Status settle_service(const PlatformAccess& access, const Caller& caller, JobForm& form, Parsed& parsed) {
+  if (!is_of_service(form.request)) return success();
+  if (access.services == nullptr || access.url.empty()) return refusal(ReasonCode::services_unavailable);
+  const auto running = access.services->may_submit(caller, form.request);
+  if (!running) return running.error();
+  parsed.updates_service = *running > 0;
+  if (form.array.parallel_max == 0) form.array.parallel_max = std::max(*running, 1U);
+  return success();
+}
+
 Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
   auto form = read_job(value, reading.context);
   if (!form) return form.error();
+  if (auto settled = settle_service(reading.limits.platform, reading.request.caller, *form, parsed); !settled)
+    return settled;
   require_able_hosts(form->request, form->payload.passed_through);
   form->idempotency_key = key_of(form->idempotency_key, reading.request, parsed.many, parsed.jobs.size());
   if (auto inherited = inherit_mounts(reading.request.caller, *form); !inherited) return inherited;
@@ -259,10 +276,21 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
   return to_text(answer);
 }
 
+std::string with_address(const std::string& text, const std::string& url, const JobRequest& request, bool is_update) {
+  if (!is_of_service(request)) return text;
+  auto answer = nlohmann::ordered_json::parse(text);
+  answer["address"] = url + service_of(request).path();
+  answer["is_update"] = is_update;
+  return to_text(answer);
+}
+
 void quote(const RouteContext& context, const Caller& caller, Parsed parsed, Respond respond) {
   if (parsed.jobs.size() != 1) return respond(bad_parameter("test_only", ReasonCode::one_quote_at_once));
-  const auto render = [caller](const Quote& answer) {
+  const auto replicas = is_of_service(*parsed.jobs.front().request) ? parsed.jobs.front().array.parallel_max : 0;
+  const auto render = [caller, replicas, services = context.platform.services](const Quote& answer) {
     auto shown = quote_json(answer);
+    if (const auto day = replicas > 0 ? services->cost_of_day(answer, replicas) : std::nullopt)
+      shown["day_cost"] = {{"amount", format_amount(day->amount)}, {"currency", day->currency}};
     note_hidden_prices(caller, "quotes", "price_per_hour", shown);
     return HttpResponse{.body = to_text(shown)};
   };
@@ -286,10 +314,13 @@ void submit_jobs(const RouteContext& context, HttpRequest request, const PathArg
   auto parsed = parse_submissions(context, request);
   if (!parsed) return respond(problem(parsed.error()));
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
-  const auto render = [site = context.site, many = parsed->many, notes = parsed->notes](const Submitted& answer) {
-    const auto text = submitted_text(site, answer, many);
-    return HttpResponse{.status = 201,
-                        .body = many ? text : with_home(with_budget(text, answer), site, *answer.request, notes)};
+  const auto render = [site = context.site, url = context.platform.url, many = parsed->many, notes = parsed->notes,
+                       is_update = parsed->updates_service](const Submitted& answer) {
+    auto text = submitted_text(site, answer, many);
+    if (!many)
+      text = with_address(with_home(with_budget(text, answer), site, *answer.request, notes), url, *answer.request,
+                          is_update);
+    return HttpResponse{.status = 201, .body = std::move(text)};
   };
   context.handler.call(request.caller, SubmitJobs{std::move(parsed->jobs)},
                        answering<Submitted>(std::move(respond), render));

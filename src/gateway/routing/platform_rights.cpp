@@ -31,7 +31,8 @@ std::optional<HttpResponse> check_organisation(const PlatformAccess& access, con
 bool is_open_while_suspended(const Route& route) {
   return (route.method == "GET" && route.run != open_stream) || route.path == "/v1/tokens/{}" ||
          route.path == "/v1/me/password" || route.run == cancel_job || route.run == hold_job ||
-         route.run == act_on_jobs || route.path == "/v1/machines/{}/stop";
+         route.run == act_on_jobs || route.path == "/v1/machines/{}/stop" || route.path == "/v1/services/{}/stop" ||
+         route.path == "/v1/service-keys/{}";
 }
 
 }  // namespace hansa::gateway
