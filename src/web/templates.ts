@@ -22,9 +22,9 @@ export function translated(text: Translated): string {
   return language === "zh" ? text.zh : text.en;
 }
 
-export function sizeOf({ resources }: Template): string {
+export function sizeOf({ resources, service }: Template): string {
   const { nodes, cores_per_node: cores, accelerators_per_node: gpus, time_limit_s } = resources;
-  return t(gpus ? "gpusFor" : "coresFor", nodes * (gpus ?? cores), span(time_limit_s ?? 3600));
+  return t(gpus ? "gpusFor" : "coresFor", nodes * (gpus ?? cores), span(time_limit_s ?? (service ? 86_400 : 3600)));
 }
 
 // Asked for the cheapest, each site offers each of its pools.

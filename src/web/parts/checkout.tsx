@@ -16,7 +16,7 @@ export async function submitJob(path: string, body: unknown, key: string, origin
   const warnings = reasons.map(({ code, values }) => sentence(code, values));
   const remarks = [...warnings, await original.settle()].filter(Boolean);
   if (remarks.length > 0) tell(remarks.join(t("clauseMark")));
-  location.hash = `#/jobs/${id}`;
+  location.hash = answer.address ? "#/services" : `#/jobs/${id}`;
 }
 
 export function newKey(): string {
@@ -28,19 +28,21 @@ interface Props {
   limit?: string; // of one run
   budget?: Quote["budget"];
   tasks?: number;
+  day?: Quote["day_cost"]; // of a service
 }
 
 // A voucher's cap may end within an array, so only a single job shows what is left to pay.
-export function Checkout({ bid, limit, budget, tasks = 1 }: Props) {
-  if (!limit && !budget) return null;
+export function Checkout({ bid, limit, budget, tasks = 1, day }: Props) {
+  if (!limit && !budget && !day) return null;
   const total = (each: string) => cost(roundedUp(Number(each) * tasks), bid?.currency);
   const own = bid ? Number(bid.own_part ?? mostOf(bid)) * tasks : 0;
-  const voucher = bid?.voucher_part;
+  const voucher = limit && bid?.voucher_part;
   const parts = voucher && tasks === 1 && payersParts(voucher, exact(Number(limit) - Number(voucher)), bid.currency);
   return (
     <div class="checkout">
       <dl>
         {limit && <Figure label="checkoutMost">{total(limit)}</Figure>}
+        {day && <Figure label="serviceDayCost">{cost(day.amount, day.currency)}</Figure>}
         {bid?.reclaimable && <Figure label="reclaimable">{loanText(bid.reclaimable)}</Figure>}
         {voucher && <Figure label="checkoutVoucher">{parts ? parts[0] : total(voucher)}</Figure>}
         {parts && <Figure label="checkoutOwn">{parts[1]}</Figure>}

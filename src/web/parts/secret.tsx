@@ -1,9 +1,14 @@
-// A link or token that is shown once, to be copied.
+// A text to be copied, and a link or token that is shown only once.
 import { useRef } from "preact/hooks";
 import { tell } from "../state";
 import { t, type Text } from "../text";
 
-export function Secret({ label, value }: { label: Text; value: string }) {
+interface Props {
+  label: Text;
+  value: string;
+}
+
+export function Copyable({ label, value }: Props) {
   const field = useRef<HTMLInputElement>(null);
   // A page without TLS has no navigator.clipboard.
   const copy = () => {
@@ -11,16 +16,22 @@ export function Secret({ label, value }: { label: Text; value: string }) {
     if (document.execCommand("copy")) tell(t("copied"));
   };
   return (
+    <div class="row filters">
+      <label>
+        {t(label)}
+        <input ref={field} readOnly value={value} />
+      </label>
+      <button type="button" onClick={copy}>
+        {t("copy")}
+      </button>
+    </div>
+  );
+}
+
+export function Secret(props: Props) {
+  return (
     <div class="secret">
-      <div class="row filters">
-        <label>
-          {t(label)}
-          <input ref={field} readOnly value={value} />
-        </label>
-        <button type="button" onClick={copy}>
-          {t("copy")}
-        </button>
-      </div>
+      <Copyable {...props} />
       <small>{t("shownOnce")}</small>
     </div>
   );

@@ -16,6 +16,7 @@ import { Jobs, MyJobs } from "./jobs";
 import { Lending } from "./lending";
 import { MachineForm } from "./machine_form";
 import { Machines } from "./machines";
+import { Services } from "./services";
 import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
@@ -85,6 +86,7 @@ const work: Screen[] = [
   { path: "new", title: "newJob", icon: "plus", roles: submitters, View: NewJob },
   { path: "machines", title: "machines", icon: "screen", roles: submitters, View: Machines, Detail: MachineFiles, nameOf: String },
   { path: "machine", title: "machineNew", roles: submitters, View: MachineForm },
+  { path: "services", title: "services", icon: "network", roles: submitters, View: Services },
   { path: "datasets", title: "datasets", icon: "folder", roles: submitters, View: Datasets, Detail: DatasetFiles, nameOf: String },
   { path: "images", title: "images", icon: "box", roles: submitters, View: Images },
   {

@@ -19,6 +19,11 @@ import { DownloadAll, KeptUntil, Losses, type Outputs, Results } from "./results
 import { Steps } from "./steps";
 import { ChangeTimeLimit } from "./time_limit";
 
+// The jobs of machines and of services are not submitted again one by one.
+function ownScreenOf({ request }: Job): "machines" | "services" | undefined {
+  return request.dev_machine ? "machines" : request.service ? "services" : undefined;
+}
+
 function Facts({ job }: { job: Job }) {
   const { request, outcome, cost: money } = job;
   const gpus = request.nodes * request.accelerators_per_node;
@@ -81,8 +86,8 @@ function Summary({ job, queue_code, queue_values }: Why) {
               </a>
             )}
             {job.state === "PENDING" && <ChangeTimeLimit job={job} />}
-            <a class="button" href={job.request.dev_machine ? "#/machines" : `#/new?again=${job.id}`}>
-              {t(job.request.dev_machine ? "machines" : "again")}
+            <a class="button" href={ownScreenOf(job) ? `#/${ownScreenOf(job)}` : `#/new?again=${job.id}`}>
+              {t(ownScreenOf(job) ?? "again")}
             </a>
             {!job.outcome && <Notify />}
           </div>

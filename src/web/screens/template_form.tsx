@@ -13,7 +13,7 @@ import { addressOf, best, byRank, offersOf, readTemplates, sizeOf, summary, tran
 import type { Filled, Measure, Template, TemplateField } from "../templates";
 import { budgetName, estimate, siteName, span, t } from "../text";
 import { asTime } from "../typed";
-import type { Budget, Quote } from "../types";
+import type { Budget, Quote, Reply } from "../types";
 
 const measures = {
   cheapest: byRank,
@@ -93,18 +93,20 @@ interface Choices {
 function filledIn({ template, datasets }: Choices): Filled {
   const { query } = place();
   const names = datasetChoices(datasets, "").filter(([value]) => !value.includes("@"));
+  const options = ["name", "time", "account", ...(template.service ? ["serve", "replicas"] : [])];
   const usual = (field: TemplateField) =>
     field.default ?? (field.type === "dataset" && names.length === 1 ? names[0][0] : "");
   return {
     values: Object.fromEntries(
       template.fields.map((each) => [each.name, query.get(`values.${each.name}`) ?? usual(each)]),
     ),
-    options: Object.fromEntries(["name", "time", "account"].map((each) => [each, query.get(`options.${each}`) ?? ""])),
+    options: Object.fromEntries(options.map((each) => [each, query.get(`options.${each}`) ?? ""])),
   };
 }
 
 function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
   const { template, datasets, budgets } = choices;
+  const { service } = template;
   const bound = (part: keyof Filled, name: string) => ({
     value: filled[part][name],
     set(value: string) {
@@ -126,24 +128,29 @@ function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
         {template.fields.map((field) => (
           <Input field={field} datasets={datasets} {...bound("values", field.name)} />
         ))}
-        <Field label="name" placeholder={translated(template.title)} {...bound("options", "name")} />
-        <TimeField
-          label="limit"
-          placeholder={span(template.resources.time_limit_s ?? 3600)}
-          {...bound("options", "time")}
-        />
+        {service ? (
+          <>
+            <Field label="serviceName" placeholder={service.name} {...bound("options", "serve")} />
+            <Field label="serviceReplicas" type="number" min={1} placeholder={String(service.replicas)} {...bound("options", "replicas")} />
+          </>
+        ) : (
+          <>
+            <Field label="name" placeholder={translated(template.title)} {...bound("options", "name")} />
+            <TimeField label="limit" placeholder={span(template.resources.time_limit_s ?? 3600)} {...bound("options", "time")} />
+          </>
+        )}
         {budgets.length > 1 && <Choice label="budget" options={accounts} {...bound("options", "account")} />}
       </div>
     </section>
   );
 }
 
-// Only data sets, the time limit and the budget bear on the offers.
+// Only data sets, the time limit, the budget and a service's name and size bear on the offers.
 function questionOf({ fields }: Template, { values, options }: Filled): string {
   const datasets = fields.filter((field) => field.type === "dataset").map(({ name }) => [name, values[name]]);
   return JSON.stringify({
     values: Object.fromEntries(datasets),
-    options: { time: asTime(options.time), account: options.account },
+    options: { time: asTime(options.time), account: options.account, serve: options.serve, replicas: options.replicas },
   });
 }
 
@@ -151,6 +158,12 @@ function questionOf({ fields }: Template, { values, options }: Filled): string {
 function withTitle({ fields }: Template, message: string): string {
   const field = fields.find(({ name }) => message.startsWith(t("labelled", name, "")));
   return field ? translated(field.title) + message.slice(field.name.length) : message;
+}
+
+function ReplacedService({ name }: { name: string }) {
+  const services = useAnswer<Reply<"list_services">>("services").value?.services ?? [];
+  if (!services.some((each) => each.is_own && each.name === name)) return null;
+  return <p class="band warning">{t("serviceReplaced", name)}</p>;
 }
 
 // The job carries the user's preference and the shown price. It names no site or model, so it can take another offer.
@@ -169,10 +182,11 @@ function Form(choices: Choices) {
   const askAgain = async () => (await offersOf(template.name, JSON.parse(question))).quotes;
   const send = (event: Event) => {
     event.preventDefault();
-    const { name, time, account } = filled.options;
+    const { name, time, ...others } = filled.options;
     const prefer = wish === "nearest" ? "local" : wish;
-    const options = { prefer, account, name: name || translated(template.title), time: asTime(time) };
-    const body = { values: filled.values, options, max_run_cost: price.limit };
+    const options = { ...others, prefer, name: name || translated(template.title), time: asTime(time) };
+    // A service's replicas go to several owners, and the price of one would keep them from the others.
+    const body = { values: filled.values, options, max_run_cost: template.service ? undefined : price.limit };
     setSending(true);
     price
       .confirm(askAgain)
@@ -185,9 +199,10 @@ function Form(choices: Choices) {
       <Fields {...choices} filled={filled} />
       <Panel title="offers" class={offers.key === question ? "" : "stale"}>
         {offers.value ? <Offers quote={offers.value} wish={wish} choose={choose} /> : <Pending answer={offers} />}
-        <Checkout bid={bid} limit={price.limit} budget={offers.value?.budget} />
+        <Checkout bid={bid} limit={template.service ? undefined : price.limit} budget={offers.value?.budget} day={offers.value?.day_cost} />
       </Panel>
       {original.notice}
+      {template.service && <ReplacedService name={filled.options.serve || template.service.name} />}
       {problem && <Pending answer={{ error: problem }} />}
       <div class="row">
         <button class="primary large" disabled={isSending || !bid || offers.key !== question || !original.isKnown}>

@@ -8,6 +8,7 @@ import organisations from "./organisations";
 import rentals from "./rentals";
 import shop from "./shop";
 import selling from "./selling";
+import services from "./services";
 import signIn from "./sign_in";
 import tasks from "./tasks";
 
@@ -19,6 +20,7 @@ export const areaTexts = {
   ...money,
   ...organisations,
   ...rentals, ...selling,
+  ...services,
   ...shop,
   ...signIn,
   ...tasks,
