@@ -142,6 +142,7 @@ def instructions(platform: Platform, programs: Path) -> str:
   {platform.operator_token}
 
 3. As the company, upload this folder under "Data sets". Then choose the task "Train a classifier".
+   Keep its results as a data set, and choose "Serve a classifier".
   {platform.sample}
 
 4. Press "Start a development machine", "Start" and "Open". Its next start has your files and packages, at any site.

@@ -6,11 +6,12 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from urllib.parse import urlsplit
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "federation"))
 
-from companies import Member  # noqa: E402
-from sites import PROGRAMS  # noqa: E402
+from companies import Member, until_stored  # noqa: E402
+from sites import PROGRAMS, wait_until  # noqa: E402
 from web_site import Client  # noqa: E402
 
 DEMO = Path(__file__).resolve().parents[3] / "deploy/demo"
@@ -40,11 +41,21 @@ class Platform(unittest.TestCase):
         self.assertFalse(sample.parent.exists())
         self.assertRaises(ConnectionRefusedError, Client(port).ask, "/")
 
+    def serve_results(self, company, training):
+        self.assertEqual(until_stored(company, f"/v1/datasets/grades/results?job={training}", {}).status, 200)
+        company.hansa("template", "submit", "serve", "model=grades", check=True)
+        wait_until(lambda: company.json("/v1/services")["services"][0]["replicas_ready"] == 2, "both replicas are ready")
+        key = company.json("/v1/service-keys", {"service": "classifier"})
+        chances = Client(company.port, key["key"]).json(urlsplit(key["address"]).path + "/?diameter_mm=25&roughness_um=0.8&hardness_hrc=58")
+        self.assertEqual(max(chances, key=chances.get), "good")
+        company.hansa("services", "stop", "classifier", check=True)
+
     def use_templates(self, company, sample):
         company.hansa("dataset", "add", "parts", sample, check=True)
         job, result = self.run_template(company, "train", "data=parts", "epochs=3")
         self.assertIn(job["host"], ("huqiu", "sjtu"))
         self.assertGreater(json.loads(result("model.json"))["accuracy"], 0.9)
+        self.serve_results(company, job["id"])
         _, result = self.run_template(company, "render")
         self.assertEqual(result("picture.png")[1:4], b"PNG")
         if subprocess.run(["bwrap", "--bind", "/", "/", "true"], capture_output=True, check=False).returncode != 0:

@@ -7,7 +7,7 @@ import unittest
 
 from paying_sites import ME, answer, charge_of, must, set_policy
 from person import Person
-from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, wait_until
+from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, free_port_pair, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8,price=3600"
 RELEASE = subprocess.check_output([f"{RELEASED_PROGRAMS}/hansad", "--version"], text=True).split()[1]
@@ -100,6 +100,20 @@ class Versions(unittest.TestCase):
         self.assertIn("inside" if knows_streams else "older release", done.stdout + done.stderr)
         self.federation.release("entered")
         self.new.wait_for(job, "COMPLETED")
+
+    @unittest.skipIf(RELEASE < "0.4", "it knows no streams")
+    def test_a_replica_of_a_service_runs_at_an_older_host(self):
+        self.new.stop()
+        self.new.set("", f'http = "127.0.0.1:{free_port_pair()}"')
+        self.new.start()
+        self.old.write_policy('[reach]\nusers = ["*"]\n')
+        self.upgrade(3, RELEASED_PROGRAMS)
+        must(self.new, "submit", "--serve", "chat", "--sites", "old", "--wrap", "exec python3 -m http.server $HANSA_PORT_API")
+        wait_until(lambda: answer(self.new, "services")["services"][0]["replicas_ready"], "the replica is ready")
+        key = answer(self.new, "token", "create", "--service", "chat")
+        listing = subprocess.check_output(["curl", "-fs", "--noproxy", "*", "-H", f"X-Api-Key: {key['key']}", key["address"]], text=True)
+        self.assertIn("Directory listing", listing)
+        must(self.new, "services", "stop", "chat")
 
     def test_a_folder_goes_to_a_release_before_0_3_only_by_name_and_with_a_warning(self):
         person = Person(self.new)

@@ -7,7 +7,7 @@ from decimal import Decimal
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes")]
+sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes", "services")]
 sys.path.append(str(HERE.parents[2] / "src/python"))
 import hansa  # noqa: E402
 from companies import PlatformSite, until_stored, upload_image  # noqa: E402
@@ -15,11 +15,17 @@ from entering import Entering, image_with_openssh  # noqa: E402
 from images import Image, closed_folder, squash, with_c_library  # noqa: E402
 from paying_sites import charge_of, charges, must, set_policy  # noqa: E402
 from person import Person  # noqa: E402
+from service_sites import Customer  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, wait_until  # noqa: E402
 
 MANUAL = HERE.parents[2] / "docs/users/backends.md"
 IMAGE = Image({"root/miniconda3/bin/python": "#!/bin/sh\necho trained"}, env={"PATH": "/root/miniconda3/bin:/bin"},
               layers=[[closed_folder("root")]])
+ECHO_SERVER = r"""#!/bin/sh
+mkdir $TMPDIR/cgi-bin; cd $TMPDIR/cgi-bin; touch asked
+printf '%s\n' '#!/bin/sh' 'echo >>asked; read line; printf "Content-Type: text/plain\r\n\r\n$line"' >echo; chmod +x echo
+exec busybox httpd -f -p 127.0.0.1:$HANSA_PORT_API -h $TMPDIR
+"""
 TWO_NODES = "--nodes 2 --ntasks 2"
 # For each row of the manual's table: the options of a job, and a script that succeeds where the backend can do it.
 ABILITIES = {
@@ -101,6 +107,14 @@ class HostedCompany(PlatformSite):
         self.assertEqual(self.end_of(job), state, self.told(job))
         return self.log(job)
 
+    def serve(self, name):
+        """A customer of a ready service. Its /cgi-bin/echo answers with the request's first line."""
+        self.me.shell(f"hansa submit --serve {name} --sites taihu --image {self.image} --pool cpu --mem 2G --time 1h", input=ECHO_SERVER)
+        self.addCleanup(self.firm.hansa, "services", "stop", name)
+        service = wait_until(lambda: [each for each in self.firm.json("/v1/services")["services"] if each["replicas_ready"]],
+                             f"{name} is ready")[0]
+        return Customer(service["address"], self.me.shell(f"hansa token create --service {name}"))
+
     def balance(self):
         return Decimal(json.loads(self.me.shell("hansa org balance --json"))["balance"])
 
@@ -148,6 +162,17 @@ class Stories(Entering, HostedCompany):
         waiting = self.waiting_in(job)
         self.firm.ask(f"/v1/organisations/{self.firm.org}/members/{member.me['person']['id']}", method="DELETE")
         self.assertNotEqual(waiting.wait(DEADLINE_S), 0)
+
+    def test_a_service_takes_256_requests_at_once_while_its_owner_opens_a_shell(self):
+        shop = self.serve("wide")
+        replica, = self.firm.json("/v1/services")["services"][0]["replicas"]
+        held = [shop.begin("/cgi-bin/echo", b'"', **{"Content-Length": "6"}) for _ in range(256)]
+        for each in held:
+            self.addCleanup(each.close)
+        self.wait(replica["job"], lambda: self.inside(replica["job"], "cat $TMPDIR/cgi-bin/asked | wc -l") == "256")
+        for each in held:
+            each.send(b'yes"\n')
+        self.assertEqual([json.load(each.getresponse()) for each in held], ["yes"] * 256)
 
     def test_a_job_reads_a_data_set_in_its_image_and_the_company_gets_the_results_and_pays(self):
         self.me.shell("mkdir ~/scans; echo scan >~/scans/a; hansa dataset add scans ~/scans; echo input >in")

@@ -1,4 +1,5 @@
 """The stories at a real Slurm."""
+import os
 import re
 import subprocess
 import unittest
@@ -24,13 +25,22 @@ class SlurmHost:
         cls.addClassCleanup(subprocess.run, [TESTBED / "down", slurm], check=False)
         subprocess.run([*at_site(cls.sites.folder, "taihu"), TESTBED / "up", slurm, "alpha"], check=True, stdout=subprocess.DEVNULL)
         host = Site(cls.sites.folder, "taihu", [], ["--backend", "slurm"])
-        host.set("slurm", f'conf = "{slurm}/alpha/slurm.conf"\npoll_max_ms = 500')
+        cls.conf = f"{slurm}/alpha/slurm.conf"
+        host.set("slurm", f'conf = "{cls.conf}"\npoll_max_ms = 500')
         host.set("slurm", 'organisation_accounts = ["games", "man"]')
         return host
 
 
 class AtSlurm(SlurmHost, stories.Stories):
-    pass
+    def signals_sent(self):
+        counts = subprocess.check_output(["sdiag"], text=True, env=dict(os.environ, SLURM_CONF=self.conf))
+        return int(re.search(r"REQUEST_KILL_JOB .*count:(\d+)", counts)[1])
+
+    def test_the_requests_of_a_service_cost_slurms_controller_nothing(self):
+        shop = self.serve("quiet")
+        before = self.signals_sent()
+        self.assertEqual({shop.ask("/cgi-bin/echo", b"1\n").value for _ in range(30)}, {1})
+        self.assertLess(self.signals_sent() - before, 3)
 
 
 class CompaniesAtSlurm(SlurmHost, stories.HostedCompany):

@@ -1,0 +1,114 @@
+"""A service stays up through renewals, updates, reclaims, lost hosts and restarts."""
+import http.client
+import unittest
+
+from service_sites import Load, ServiceSites, wait_until
+
+
+class Lasting(ServiceSites):
+    @classmethod
+    def configure(cls):
+        super().configure()
+        cls.lend(cls.sites.taihu)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.ana = cls.paying("Silk")
+
+    def jobs(self, name, state="ready"):
+        return {each["job"] for each in self.service(self.ana, name)["replicas"] if each["state"] == state}
+
+    def test_a_renewal_loses_no_request(self):
+        shop = self.serving(self.ana, "renewed", "--replicas", "2", "--time", "90s", "--lease", "40s")  # which is renewed every 5 s
+        first = self.jobs("renewed")
+        with Load(shop.ask_slowly) as load:
+            wait_until(lambda: not first & self.jobs("renewed"), "both have successors")
+        self.assertEqual(load.failures, [])
+        self.assertEqual({each["site"] for each in self.settled(self.ana, "renewed")["replicas"]}, {"taihu", "kunshan"})
+
+    def test_a_broken_update_leaves_the_old_version_and_a_good_one_loses_no_request(self):
+        shop = self.serving(self.ana, "updated", "--replicas", "2")
+        first = self.jobs("updated")
+        with Load(shop.ask_slowly) as load:
+            self.ana.hansa("submit", "--serve", "updated", "--wrap", "echo '~no such model'; exit 3", check=True)
+            wait_until(lambda: "> ~no such model" in self.mails.read_text(encoding="utf-8"), "the log is mailed")
+            self.assertIn("replicas in a row failed", self.ana.hansa("services").stderr)
+            self.assertEqual(self.jobs("updated"), first)
+            self.assertIn("this updates the service", self.submit(self.ana, "updated", arguments=("2",)).stderr)
+            service = self.settled(self.ana, "updated")
+        self.assertEqual((service["problems"], service["replicas_wanted"]), ([], 2))
+        self.assertEqual((load.failures, shop.ask().value["version"]), ([], "2"))
+
+    def test_replicas_leave_a_site_at_which_they_fail(self):
+        self.ana.hansa("submit", "--serve", "picky", "--replicas", "2", "--sites", "taihu,kunshan", "--wrap",
+                       '[ $HANSA_SITE = kunshan ] && exec python3 -m http.server $HANSA_PORT_API', check=True)
+        self.addCleanup(self.ana.hansa, "services", "stop", "picky")
+        replicas = self.settled(self.ana, "picky")["replicas"]
+        self.assertEqual({each["site"] for each in replicas}, {"kunshan"})
+        self.assertLessEqual(int(replicas[-1]["job"].split("_")[1]), 4)
+
+    def test_a_reclaim_loses_no_request(self):
+        shop = self.serving(self.ana, "lent", "--reclaimable", "--prefer", "cheapest")
+        self.assertEqual(shop.ask().value["site"], "taihu")
+        first = self.jobs("lent")
+        with Load(shop.ask_slowly) as load:
+            self.sites.taihu.hansa("reclaim", "cpu", check=True)
+            self.addCleanup(self.sites.taihu.hansa, "reclaim", "--end", "cpu")
+            wait_until(lambda: self.jobs("lent", "ending") == first, "its successor is ready")
+        self.assertEqual((load.failures, shop.ask().value["site"]), ([], "kunshan"))
+
+    def test_a_killed_host_fails_only_the_requests_that_it_had(self):
+        shop = self.serving(self.ana, "killed", "--replicas", "2")
+        streams = [shop.begin("/events").getresponse() for _ in range(2)]
+        by_site = {each.readline().decode().split()[1]: each for each in streams}
+        self.sites.taihu.kill()
+        self.addCleanup(self.home.sees, self.sites.taihu)
+        self.addCleanup(self.sites.taihu.start)
+        self.assertRaises(http.client.IncompleteRead, by_site["taihu"].read)
+        self.assertEqual({shop.ask().value["site"] for _ in range(4)}, {"kunshan"})
+        shop.ask("/release")
+        self.assertEqual(by_site["kunshan"].read(), b"\n")
+
+    def test_address_keys_and_replicas_outlast_the_daemon_and_a_resize(self):
+        shop = self.serving(self.ana, "kept")
+        first = self.jobs("kept")
+        self.ana.hansa("services", "resize", "kept", "2", check=True)
+        self.settled(self.ana, "kept")
+        both = self.jobs("kept")
+        self.home.kill()
+        self.home.start()
+        self.settled(self.ana, "kept")
+        self.assertEqual((self.jobs("kept"), shop.ask().status), (both, 200))
+        self.ana.hansa("services", "resize", "kept", "1", check=True)
+        self.settled(self.ana, "kept")
+        self.assertEqual(self.jobs("kept"), first)
+        self.ana.hansa("services", "stop", "kept", check=True)
+        self.assertEqual(self.ana.json(f"/v1/jobs/{first.pop()}?wait=60")["state"], "CANCELLED")
+        wait_until(lambda: shop.ask().value["error"]["code"] == "service_closed", "the address is closed")
+
+    def test_a_company_sees_the_cost_of_a_day_and_is_warned_before_its_money_ends(self):
+        bo = self.paying("Poor", 30)
+        self.assertIn("a day of all replicas costs about 12.00 CNY", self.submit(bo, "dear", "--prefer", "cheapest").stderr)
+        wait_until(lambda: "The budget of the service dear" in self.mails.read_text(encoding="utf-8"), "the company is warned")
+        self.assertIn("less than three days", bo.hansa("services").stderr)
+
+    def test_a_service_without_money_says_so_and_returns_after_a_top_up(self):
+        cho = self.paying("Broke", "0.0015")
+        self.submit(cho, "unpaid", "--sites", "taihu", "--time", "10s", "--max-cost", "0.0015")
+        wait_until(lambda: "The service unpaid has stopped" in self.mails.read_text(encoding="utf-8"), "the company is told")
+        self.assertIn("can't pay for the term", cho.hansa("services").stderr)
+        self.operator.json(f"/v1/organisations/{cho.org}/top-ups", {"amount": "10", "reference": "again"})
+        wait_until(lambda: self.service(cho, "unpaid")["replicas_ready"], "it is back, since --max-cost limits each term")
+
+    def test_a_replica_that_no_site_takes_points_to_the_reason(self):
+        self.submit(self.ana, "apart", "--sites", "kunshan")
+        job = self.settled(self.ana, "apart")["replicas"][0]["job"]
+        self.sites.kunshan.hansa("drain", check=True)
+        self.addCleanup(self.sites.kunshan.hansa, "resume")
+        self.ana.hansa("cancel", job, check=True)
+        wait_until(lambda: "hansa why" in self.ana.hansa("services").stderr, "its user is told")
+
+
+if __name__ == "__main__":
+    unittest.main()
