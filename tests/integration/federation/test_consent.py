@@ -91,6 +91,8 @@ class EveryOption(OnALaptop):
                 self.assertIn(done.returncode, (0, 1), f"{option}={value}: {done.stderr}")
                 jobs += done.stdout.split()
         self.assertGreater(len(jobs), 50, "most options accept one of the values")
+        self.ana.log_of(self.ana.json("/v1/services")["services"][0]["job"] + "_1")
+        self.ana.hansa("services", "stop", "link", check=True)  # a service has no end of its own
         for job in jobs:
             self.run_line(f"hansa wait {job}; hansa fetch --merge {job}")
         self.assertTrue(self.sites_hold("MARK-code"), "the search finds what has left")

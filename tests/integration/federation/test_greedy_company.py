@@ -106,6 +106,10 @@ class OnAThinLink(TwoCompanies):
 
 
 class OnAFastLink(TwoCompanies):
+    @classmethod
+    def configure(cls):
+        cls.home.set("limits", "port_connections_max = 1024")  # also of streams that have not said what they are for
+
     def test_sparse_files_are_saved_or_refused_without_being_read(self):
         lines = ["truncate -s 200G ~/a"] * 3 + ["for i in 1 2 3 4 5 6; do truncate -s 200G ~/$i; done"]
         jobs = [self.start(self.greedy, line, "--workspace", f"w{i}") for i, line in enumerate(lines)]
