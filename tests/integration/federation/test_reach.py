@@ -205,6 +205,8 @@ class AsInitMakesThem(TwoSites, unittest.TestCase):
             held = self.enterContext(socket.create_connection(("127.0.0.1", self.port)))
             held.sendall(request.encode())
             read_until(held, "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")  # the example of RFC 6455
+            held.sendall(b"\x82\x8e\0\0\0\0\x01argument=cat\0")  # the frame `open`, with a mask of zeros
+            read_until(held, "\x01\x02")  # `opened`
         self.assertEqual(self.me.run(f"hansa shell {job} true").returncode, 75)
         self.me = other
         self.assertEqual(self.inside(self.running(), "echo in"), "in")

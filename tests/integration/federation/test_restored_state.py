@@ -31,6 +31,8 @@ LEFT_OUT = {
     "forget_site": "the story calls it after the restore", "adopt_site": "no peer is lost", "entrust_site": "no peer is lost",
     "write_off": "no run is given up", "import_bill": "no peer has left",
     "stop_machine": "it is cancel_job by another name",
+    **dict.fromkeys(("resize_service", "stop_service", "create_service_key", "revoke_service_key"),
+                    "services/test_own_users.py restores a site with services"),
     "finish_code_flow": "no provider", "finish_device_flow": "no provider",
     "put_chunk": "the command sends it", "put_volume_chunk": "the command sends it", "put_volume": "the command sends it",
 }
