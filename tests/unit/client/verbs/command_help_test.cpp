@@ -45,7 +45,7 @@ TEST_F(CommandHelp, ShortHelpWorksForEveryVerbAndActionExceptTheListings) {
                             "queue,history,sites,capacity,charges,usage,dataset list,workspace list,token list,bill "
                             "list,bill show,budget,budget list,budget show,voucher,voucher list,rental,rental "
                             "list,org,org list,org members,org invitations,org sign-ins,org balance,org "
-                            "requests,machine,machine images,machine list,services,services list,services show",
+                            "requests,machine,machine images,machine list,services,services list",
                             ',')));
 }
 
