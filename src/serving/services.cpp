@@ -75,7 +75,7 @@ std::vector<RunIndex::ServiceArray> Services::arrays_of(const ServiceName& servi
   return arrays;
 }
 
-// Whoever takes the name of a stopped service gets the requests of its keys.
+// A stopped service's keys open the next service of that name, so a colleague's keys reserve the name.
 Result<std::uint32_t> Services::may_submit(const Caller& caller, const JobRequest& request) const {
   if (caller.job.number != 0) return refusal(ReasonCode::service_not_from_job);
   const auto& name = request.home->options->service;

@@ -25,7 +25,7 @@ struct Surroundings {
   ApiHandler& api;
   const RunIndex& jobs;
   StreamAccess& streams;
-  TokenBook& keys;  // not the book of the API's tokens
+  TokenBook& keys;  // kept apart from the API's tokens
   AdapterHost& adapters;
   std::function<Now()> clock;
   std::function<bool(const std::string& user)> is_suspended;
@@ -40,12 +40,12 @@ inline Caller submitter_of(const JobRequest& request) {
   return {.user = request.user, .account = home.account, .kind = kind};
 }
 
-// An answer that an actor looks for at its next ticks. Whoever asked may be gone when it comes.
+// An answer that an actor looks for at its next ticks. This object may be destroyed before the answer comes.
 template <class T>
 class Awaited {
  public:
   bool is_open() const { return answer_.valid(); }
-  // Give the result to whoever answers.
+  // Returns the callback that delivers the answer.
   AnswerTo<T> ask() {
     told_ = std::make_shared<std::promise<Result<T>>>();
     answer_ = told_->get_future();

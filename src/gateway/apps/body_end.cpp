@@ -21,7 +21,7 @@ std::size_t BodyEnd::take(std::string_view bytes) {
   return taken;
 }
 
-// Whoever reads the body finds malformed framing. Here it only makes the body end early or late.
+// Malformed chunks are not refused here: the body then ends early or late, and its receiver reports the error.
 void BodyEnd::take_framing(char byte) {
   if (part_ == Part::size) {
     unsigned digit = 0;
