@@ -1,10 +1,16 @@
 // Sums over sites and their pools.
 import { state } from "./state";
 import { amount, t } from "./text";
-import type { Pool, Site } from "./types";
+import type { Job, Pool, Site } from "./types";
 
 export function sum<T>(items: T[], of: (item: T) => number): number {
   return items.reduce((all, item) => all + of(item), 0);
+}
+
+export function grouped<T>(items: T[], keyOf: (item: T) => string): [string, T[]][] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) (groups.get(keyOf(item)) ?? groups.set(keyOf(item), []).get(keyOf(item))!).push(item);
+  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 export function takesJobs(site: Site): boolean {
@@ -19,18 +25,38 @@ export function openPools(sites = [...state.sites.values()]): Pool[] {
   return sites.filter(takesJobs).flatMap((site) => site.pools);
 }
 
+export function reportedPools(sites?: Site[]): Pool[] {
+  return openPools(sites).filter((pool) => pool.units_free !== null);
+}
+
 export function pflops(pools: Pool[]): string {
   return (["units_free", "units"] as const)
     .map((units) => amount(sum(pools, (pool) => (pool[units] ?? 0) * pool.tflops_per_unit) / 1000, 1))
     .join(" / ");
 }
 
-// Of their accelerators, or of their cores if they have none. Nothing is free at a site that takes no jobs.
-export function freeOf(sites: Site[]): { share: number; text: string } {
-  const all = sites.flatMap((site) => site.pools);
-  const accelerated = all.some((pool) => pool.accelerators_per_node > 0);
-  const counts = (pool: Pool) => pool.accelerators_per_node > 0 === accelerated;
-  const free = sum(openPools(sites).filter(counts), (pool) => pool.units_free ?? 0);
-  const units = sum(all.filter(counts), (pool) => pool.units);
-  return { share: free / (units || 1), text: t(accelerated ? "freeGpus" : "freeCores", amount(free), amount(units)) };
+// Counts the sites' accelerators, or their cores if they have none. A unit is busy if a new job can't have it now.
+// Sites that take no jobs, and pools that have not reported yet, are neither busy nor free, and are left out.
+export function loadOf(sites: Site[]): { busy: number; units: number; text: (part: number) => string } {
+  const known = reportedPools(sites);
+  const accelerated = known.some((pool) => pool.accelerators_per_node > 0);
+  const pools = known.filter((pool) => pool.accelerators_per_node > 0 === accelerated);
+  const units = sum(pools, (pool) => pool.units);
+  return {
+    busy: units - sum(pools, (pool) => pool.units_free!),
+    units,
+    text: (part) => t(accelerated ? "gpusOfAll" : "coresOfAll", amount(part), amount(units)),
+  };
+}
+
+export function regionSum(sites: Site[]): string {
+  const { busy, units, text } = loadOf(sites);
+  return t("regionSum", amount(sites.length), units > 0 ? text(busy) : "–");
+}
+
+// How many of these jobs this site has sent to `others`, and taken from them.
+export function jobsBetween(others: Site[], jobs: Job[]): { sent: number; taken: number } {
+  const names = new Set(others.map((site) => site.site));
+  const count = (side: "host" | "origin") => jobs.filter((job) => names.has(job[side] ?? "")).length;
+  return { sent: count("host"), taken: count("origin") };
 }

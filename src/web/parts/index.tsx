@@ -63,6 +63,16 @@ export function Meter({ value, max }: { value: number; max: number }) {
   );
 }
 
+// For readers who look for free units. The bar shows the busy ones, as every bar does.
+export function Occupancy({ free, units }: { free: number; units: number }) {
+  return (
+    <span>
+      <Meter value={units - free} max={units} />
+      <small>{t("unitsFree", amount(free))}</small>
+    </span>
+  );
+}
+
 export function Pages(props: { total: number; offset: number; go: (offset: number) => void; size?: number }) {
   const { total, offset, go, size = pageSize } = props;
   if (total <= size && offset === 0) return null;

@@ -1,12 +1,14 @@
 // The federation as a schematic: this site in the middle, the others around it by region, and the jobs between them.
 // A site knows only of the jobs that it sent or took, so every arrow begins or ends in the middle.
 import { useAnswer } from "../api";
-import { freeOf, stateOf, takesJobs } from "../capacity";
+import { grouped, jobsBetween, regionSum } from "../capacity";
 import { Panel } from "../parts";
+import { Ring, ringCaption, ringRadius as radius } from "../parts/ring";
 import { useWidth } from "../parts/width";
 import { state } from "../state";
-import { amount, listed, siteName, t, word } from "../text";
+import { amount, listed, siteName, t } from "../text";
 import type { Job, JobList, Site } from "../types";
+import { SiteTiles } from "./site_tiles";
 
 interface Node {
   name: string;
@@ -15,14 +17,9 @@ interface Node {
 }
 type Place = [x: number, y: number];
 
-const radius = 22;
+const ringsMax = 12;
+const tilesMax = 100;
 const jobsMax = 500;
-
-function grouped<T>(items: T[], keyOf: (item: T) => string): [string, T[]][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) (groups.get(keyOf(item)) ?? groups.set(keyOf(item), []).get(keyOf(item))!).push(item);
-  return [...groups].sort(([a], [b]) => (a < b ? -1 : 1));
-}
 
 function nodeOf(region: string, sites: Site[]): Node {
   return { name: sites.length === 1 ? siteName(sites[0].site) : t("siteCount", amount(sites.length)), region, sites };
@@ -42,18 +39,12 @@ function shortened(text: string, most: number): string {
   return signs.length > room ? `${signs.slice(0, room - 1).join("")}…` : text;
 }
 
-function Ring({ node, at: [x, y], above, signs }: { node: Node; at: Place; above: boolean; signs: number }) {
-  const { share, text } = freeOf(node.sites);
-  const isOpen = node.sites.some(takesJobs);
-  const figure = isOpen ? text : word(stateOf(node.sites[0]));
+function NamedRing({ node, at: [x, y], above, signs }: { node: Node; at: Place; above: boolean; signs: number }) {
+  const figure = ringCaption(node.sites);
   return (
-    <g class={isOpen ? "node" : "node closed"} transform={`translate(${x} ${y})`}>
+    <g class="node" transform={`translate(${x} ${y})`}>
       <title>{t("labelled", node.name, figure)}</title>
-      <circle class="all" r={radius} />
-      <circle class="free" r={radius} pathLength={1} stroke-dasharray={`${share} 1`} transform="rotate(-90)" />
-      <text class="share" y={4}>
-        {isOpen ? `${Math.round(share * 100)}%` : "–"}
-      </text>
+      <Ring sites={node.sites} />
       <text class="name" y={above ? -radius - 25 : radius + 19}>
         {shortened(node.name, signs)}
       </text>
@@ -87,7 +78,7 @@ function Arrow({ from, to, count, kind }: { from: Place; to: Place; count: numbe
 function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job[] }) {
   const { box, width } = useWidth();
   const isNarrow = width < 520;
-  const nodes = nodesOf(others, isNarrow ? 8 : 12);
+  const nodes = nodesOf(others, isNarrow ? 8 : ringsMax);
   const own = nodeOf(self.region, [self]);
   const regions = grouped([own, ...nodes], (node) => node.region);
   const tint = (region: string) => `tint${regions.findIndex(([name]) => name === region) % 6}`;
@@ -110,11 +101,7 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
     if (nodes.length <= 2) return [first, ...rest].map((i) => `M${placeOf(i)}h0`).join("");
     return `M${placeOf(first)}h0${rest.map((i) => `A${across} ${up} 0 0 1 ${placeOf(i)}`).join("")}`;
   };
-  const flows = nodes.map((node) => {
-    const names = new Set(node.sites.map((site) => site.site));
-    const count = (side: "host" | "origin") => jobs.filter((job) => names.has(job[side] ?? "")).length;
-    return { sent: count("host"), taken: count("origin") };
-  });
+  const flows = nodes.map((node) => jobsBetween(node.sites, jobs));
   const spoken = nodes.flatMap((node, i) => [
     ...(flows[i].sent > 0 ? [t("jobsTo", flows[i].sent, node.name)] : []),
     ...(flows[i].taken > 0 ? [t("jobsFrom", flows[i].taken, node.name)] : []),
@@ -136,24 +123,21 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
             </g>
           ))}
           {nodes.map((node, i) => (
-            <Ring node={node} at={placeOf(i)} above={placeOf(i)[1] < centre[1] - 1} signs={signs} />
+            <NamedRing node={node} at={placeOf(i)} above={placeOf(i)[1] < centre[1] - 1} signs={signs} />
           ))}
-          <Ring node={own} at={centre} above={false} signs={signs} />
+          <NamedRing node={own} at={centre} above={false} signs={signs} />
         </svg>
       </div>
       <ul class="legend">
-        {regions.map(([region, all]) => {
-          const sites = all.flatMap((node) => node.sites);
-          return (
-            <li class={tint(region)}>
-              {region || t("anyRegion")}
-              <small>{t("regionSum", amount(sites.length), freeOf(sites).text)}</small>
-            </li>
-          );
-        })}
+        {regions.map(([region, all]) => (
+          <li class={tint(region)}>
+            {region || t("anyRegion")}
+            <small>{regionSum(all.flatMap((node) => node.sites))}</small>
+          </li>
+        ))}
         <li class="key sent">{t("jobsSent")}</li>
         <li class="key taken">{t("jobsTaken")}</li>
-        <li class="key free">{t("ringHelp")}</li>
+        <li class="key busy">{t("ringHelp")}</li>
       </ul>
     </div>
   );
@@ -171,7 +155,11 @@ export function Federation() {
   const moved = live?.jobs.filter((job) => job.host && job.host !== job.origin) ?? [];
   return (
     <Panel title="federation">
-      <Picture self={self} others={others} jobs={moved} />
+      {others.length > ringsMax && others.length < tilesMax ? (
+        <SiteTiles sites={[self, ...others]} jobs={moved} />
+      ) : (
+        <Picture self={self} others={others} jobs={moved} />
+      )}
       {live && live.total > jobsMax && <small>{t("someJobs", amount(jobsMax), amount(live.total))}</small>}
     </Panel>
   );

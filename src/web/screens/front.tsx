@@ -2,7 +2,7 @@
 import { useAnswer } from "../api";
 import { sum } from "../capacity";
 import { modelName } from "../cards";
-import { Figure, Meter, Panel, Table } from "../parts";
+import { Figure, Occupancy, Panel, Table } from "../parts";
 import { shopPrice } from "../price";
 import { amount, t, titled } from "../text";
 import type { Front } from "../types";
@@ -40,7 +40,7 @@ function Model({ total, front }: { total: Units; front: Front }) {
       <h3>{nameOf(total)}</h3>
       {lowest ? <p class="price">{t("priceAtLeast", priceOf(lowest))}</p> : <p class="faint">{t("priceByOffer")}</p>}
       <small>{t("units")}</small>
-      <Meter value={total.units_free} max={total.units} />
+      <Occupancy free={total.units_free} units={total.units} />
     </div>
   );
 }
@@ -97,7 +97,7 @@ export function FrontPage({ first }: { first: Front }) {
           cells={(row) => [
             nameOf(row),
             titled(row.site, row.title),
-            <Meter value={row.units_free} max={row.units} />,
+            <Occupancy free={row.units_free} units={row.units} />,
             priceOf(row),
           ]}
         />

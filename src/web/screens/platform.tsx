@@ -1,7 +1,7 @@
 // A city's public platform: the operator's templates with their price and wait, and what one has spent.
 import { useEffect, useState } from "preact/hooks";
 import { get, useAnswer } from "../api";
-import { freeOf, openPools, pflops, sum, takesJobs } from "../capacity";
+import { loadOf, openPools, pflops, sum } from "../capacity";
 import type { Balance } from "../money";
 import { Figure, Panel, Pending } from "../parts";
 import { place, state } from "../state";
@@ -60,7 +60,8 @@ function readPlatform() {
 function freeInFederation(): string {
   const pools = openPools();
   const hasPflops = sum(pools, (pool) => pool.units * pool.tflops_per_unit) >= 100;
-  return hasPflops ? `${pflops(pools)} PFLOPS` : freeOf([...state.sites.values()].filter(takesJobs)).text;
+  const { busy, units, text } = loadOf([...state.sites.values()]);
+  return hasPflops ? `${pflops(pools)} PFLOPS` : text(units - busy);
 }
 
 function Catalogue() {

@@ -1,7 +1,7 @@
 // One site: its state, pools and jobs, and what an operator can do about it.
 import { useAnswer } from "../api";
 import { stateOf, takesJobs } from "../capacity";
-import { Figure, Meter, Panel, State, Table } from "../parts";
+import { Figure, Occupancy, Panel, State, Table } from "../parts";
 import { Reclaim } from "../parts/lending";
 import { state } from "../state";
 import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
@@ -59,7 +59,7 @@ function Pools({ site }: { site: Site }) {
     pool.pool,
     pool.accelerator_gb ? t("withRemark", pool.model, t("cardMemory", pool.accelerator_gb)) : pool.model || t("cores"),
     t("nodesOfPool", amount(pool.nodes), pool.cores_per_node, bytes(pool.memory_bytes_per_node)),
-    <Meter value={isOpen ? (pool.units_free ?? 0) : 0} max={pool.units} />,
+    isOpen && pool.units_free !== null ? <Occupancy free={pool.units_free} units={pool.units} /> : `– / ${amount(pool.units)}`,
     isOpen && (pool.wait_small_s ?? Infinity) < 1e8 && wait(pool.wait_small_s!),
     unitPrice(pool.price_per_unit_hour, site.currency),
   ];

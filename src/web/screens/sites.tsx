@@ -1,7 +1,7 @@
 // What is free, by model and by site.
 import { useState } from "preact/hooks";
-import { openPools, pflops, stateOf, sum, takesJobs } from "../capacity";
-import { Field, Meter, Panel, State, Table } from "../parts";
+import { openPools, pflops, reportedPools, stateOf, sum, takesJobs } from "../capacity";
+import { Field, Occupancy, Panel, State, Table } from "../parts";
 import { state } from "../state";
 import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
 import type { Site } from "../types";
@@ -19,7 +19,7 @@ function lowestPrices(model: string): string {
 }
 
 export function Capacity() {
-  const all = openPools();
+  const all = reportedPools();
   const cells = (model: string) => {
     const pools = all.filter((pool) => pool.model === model);
     const free = sum(pools, (pool) => pool.units_free ?? 0);
@@ -27,7 +27,7 @@ export function Capacity() {
     const soonest = Math.min(...pools.map((pool) => pool.wait_small_s ?? Infinity));
     return [
       model || t("cores"),
-      <Meter value={free} max={units} />,
+      <Occupancy free={free} units={units} />,
       model && pflops(pools),
       soonest < 1e8 ? wait(soonest) : "",
       lowestPrices(model),

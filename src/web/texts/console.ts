@@ -4,6 +4,11 @@ import type { Texts } from "./area";
 export default {
   manual: ["Manual", "使用手册"],
   getClients: ["Command and Python client", "命令行工具与 Python 客户端"],
+  loadUnknown: ["Load unknown", "负载未知"],
+  noMachines: ["No machines", "无计算节点"],
+  unitsFree: ["{0} free", "空闲 {0}"],
+  tileSent: ["Jobs sent: {0}", "发往该站：{0}"],
+  tileTaken: ["Jobs taken: {0}", "来自该站：{0}"],
   groupWork: ["Compute", "计算"],
   groupSite: ["Site", "站点管理"],
   groupBusiness: ["Business", "运营"],

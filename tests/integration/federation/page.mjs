@@ -54,10 +54,11 @@ await run({
     assert.deepEqual(panels.slice(0, 2), ["Log", "Results"]);
     assert.equal(panels.at(-1), "How its site was chosen");
   },
-  async "the picture of the federation shows what is free, and the job that moved"() {
+  async "the picture of the federation shows a busy site as a full ring, and the job that moved"() {
     await follow("Sites");
     await page.getByRole("img", { name: "jobs sent to taihu: 1" }).waitFor();
-    await sees("0/8 GPUs", ".node");
+    await sees(/100%taihu8\/8 GPUs/, ".node");
+    assert.equal(await page.locator("tr", { hasText: "nvidia-a100" }).locator("progress").evaluate((bar) => bar.position), 1);
     await sees("cn/east/test", ".legend");
     await page.goBack();
   },
@@ -333,8 +334,26 @@ await run({
     });
     await follow("Sites");
     await page.reload();
-    await sees(/suzhouSites: 3 · free: 24\/24 GPUs/, ".legend li");
+    await sees(/suzhouSites: 3 · busy: 0\/24 GPUs/, ".legend li");
     await inspect("regions");
+    await page.unrouteAll({ behavior: "wait" });
+  },
+  async "each of a city's 35 sites has a ring, and a site without figures looks neither idle nor busy"() {
+    await page.route("**/v1/sites", async (route) => {
+      const { sites } = await (await route.fetch()).json();
+      const away = sites.find((site) => !site.self);
+      const gpus = away.pools.find((pool) => pool.accelerators_per_node > 0);
+      const made = (site, units_free, state = "alive") => ({ ...away, site, state, region: "cn/east/suzhou", pools: [{ ...gpus, units_free }] });
+      const more = Array.from({ length: 31 }, (_, n) => made(`made-up-${n}`, n % 9));
+      await route.fulfill({ json: { sites: [...sites, ...more, made("new", null), made("silent", 0, "failed")] } });
+    });
+    await page.reload();
+    await sees("100%made-up-08/8 GPUs", ".site-tiles a");
+    await sees("–newLoad unknown", ".site-tiles a");
+    await sees("–silent", ".site-tiles h3 + a");
+    await sees("Sites: 33 · busy: 134/248 GPUs", ".site-tiles h3");
+    assert.equal(await page.locator(".site-tiles .ring").count(), 35);
+    await inspect("city");
     await page.unrouteAll({ behavior: "wait" });
   },
   async "a thousand sites are shown page by page, and found by name"() {
