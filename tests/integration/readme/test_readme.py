@@ -75,6 +75,36 @@ class Chinese(English):
     README, DOCS, ON_THE_BILL = "README.zh.md", "docs/zh", 'lang="zh'
 
 
+class SlurmUser(Reader):
+    def follow_on_two_sites(self, *steps):
+        return self.follow(blocks("README.md", "")[-1], *steps)
+
+    def expect_the_output_shown_on(self, page):
+        commands, outputs = blocks(page), blocks(page, "text")
+        self.assertEqual(len(commands), len(outputs), "each block of commands is followed by its output")
+        # A host may add notes to a log, for example that it can't give the job a network.
+        printed = re.sub(r"(?m)^hansa: .*\n", "", self.follow_on_two_sites(*commands))
+        for output in outputs:
+            self.assertIn(output, printed)
+
+    def test_each_task_of_an_array_brings_its_own_result_home(self):
+        self.expect_the_output_shown_on("docs/users/arrays.md")
+        self.assertEqual((self.folder / "chapters/results/3/count-3.txt").read_text(), "3 chapter-3.txt\n")
+
+    def test_a_pipeline_passes_files_between_sites_and_goes_on_after_a_repair(self):
+        self.expect_the_output_shown_on("docs/users/dependencies.md")
+        self.assertEqual((self.folder / "pipeline/product-3.txt").read_text(), "21 from huqiu\n")
+
+    def test_the_manual_names_every_hansa_variable_of_an_array_task_with_a_gpu(self):
+        # --export=NONE keeps the variables of the test's own environment out.
+        self.follow_on_two_sites("mkdir task && cd task\n",
+                                 "hansa-sbatch --wait --export=NONE --array=7 --gpus=1 -o seen --wrap env\n")
+        seen = dict(re.findall(r"(?m)^(HANSA_\w+)=(.*)", (self.folder / "task/seen").read_text()))
+        self.assertEqual((seen["HANSA_ARRAY_TASK_ID"], seen["HANSA_GPUS"]), ("7", "1"))
+        named = re.findall(r"`(HANSA_\w+)`", (ROOT / "docs/users/variables.md").read_text(encoding="utf-8"))
+        self.assertEqual(set(seen) - set(named), set(), "add these to docs/users/variables.md")
+
+
 class EnglishCompany(PlatformSite, Reader):
     DOCS = "docs"
     pools = {"wujiang": "name=cpu,nodes=1,cpus=4,memory_gb=8,price=6"}
