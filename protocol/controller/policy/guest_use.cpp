@@ -5,7 +5,8 @@ namespace hansa {
 template <class Key>
 void GuestUse::put(std::map<Key, Part>& parts, const Key& key, Part part) {
   erase(parts, key);
-  sums_[part.pool][part.origin] += part.units;
+  // A job that takes only cores in a pool with accelerators has no units. `sums_` holds no zero.
+  if (part.units > 0) sums_[part.pool][part.origin] += part.units;
   lent_[part.pool] += part.is_lent ? part.units : 0;
   parts.emplace(key, std::move(part));
 }
@@ -13,7 +14,7 @@ void GuestUse::put(std::map<Key, Part>& parts, const Key& key, Part part) {
 template <class Key>
 void GuestUse::erase(std::map<Key, Part>& parts, const Key& key) {
   const auto gone = parts.extract(key);
-  if (!gone) return;
+  if (!gone || gone.mapped().units == 0) return;
   if (gone.mapped().is_lent) lent_[gone.mapped().pool] -= gone.mapped().units;
   const auto pool = sums_.find(gone.mapped().pool);
   const auto origin = pool->second.find(gone.mapped().origin);

@@ -55,6 +55,20 @@ TEST(GuestUse, ARunThatIsPutTwiceIsCountedOnce) {
   EXPECT_EQ(use.of_pool("a100"), 4u);
 }
 
+TEST(GuestUse, GuestsWithoutUnitsMayOutlastAllOthers) {
+  GuestUse use;
+  use.put(run(1), {wujiang, "a100", 1});
+  use.put(run(2), {wujiang, "a100", 0});
+  use.offer(bid(1), {wujiang, "a100", 0});
+  use.erase(run(1));
+  EXPECT_EQ(use.find(run(2))->pool, "a100");
+  use.erase(run(2));
+  use.put(run(3), {taihu, "a100", 4});
+  use.withdraw(bid(1));
+  EXPECT_EQ(use.of_pool("a100"), 4u);
+  EXPECT_EQ(use.of_origin("a100", wujiang), 0u);
+}
+
 std::string refused(UserUse& use, Instant now, std::uint64_t jobs, std::uint64_t accelerators,
                     const UserLimits& limits) {
   const auto error = use.refuse(now, "ana", {.jobs = jobs, .accelerators = accelerators}, limits);
