@@ -57,8 +57,8 @@ def parse(help_text: str) -> Page:
         if line.startswith("usage: "):
             part = "usage"
             page.usage.append(line.removeprefix("usage: "))
-        elif line in ("options:", "examples:"):
-            part = line.removesuffix(":")
+        elif heading := re.fullmatch(r"(?:[a-z]+ )*(options|examples):", line):
+            part = heading[1]
         elif not line:
             part = "text"
             page.text.append("")

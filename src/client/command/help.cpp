@@ -15,6 +15,32 @@ namespace {
 constexpr std::size_t help_column = 30;
 constexpr std::size_t help_width = 100;
 
+struct OptionGroup {
+  std::string_view heading;  // ends with "options:", by which deploy/packages/manual.py finds it
+  std::string_view names;
+};
+
+// A test fails for an option of submit that no group names.
+constexpr OptionGroup job_option_groups[] = {
+    {N_("common options:"), "name gpus gpu cpus mem time image input output wrap wait test-only help"},
+    {N_("hardware options:"), "nodes ntasks exclusive pool gpu-memory pflops arch variant"},
+    {N_("file and data options:"),
+     "workdir in-place stdout stderr dataset output-dataset mount workspace workspace-copy links strict"},
+    {N_("software and container options:"),
+     "setup export propagate container-image container-workdir container-writable container-readonly "
+     "container-remap-root container-entrypoint"},
+    {N_("placement and cost options:"),
+     "sites exclude region within label travel as-guest prefer deadline speed max-cost account"},
+    {N_("array and dependency options:"), "array dependency hold"},
+    {N_("spot and restart options:"), "reclaimable checkpoint requeue on-partition lease"},
+    {N_("session and service options:"), "reach port idle serve replicas health"},
+    {N_("scripting options:"), "parsable json idempotency-key"},
+};
+
+bool takes_job_options(const Verb& verb) {
+  return verb.name == "submit" || verb.name == "quote";
+}
+
 // What is said of an option, in lines that end before the screen does. Chinese may break anywhere.
 std::string wrapped(std::string_view help) {
   auto line = cut_to_width(help, help_width - help_column);
@@ -57,6 +83,28 @@ bool is_option_of_action(const Option& option, const Verb& verb, std::string_vie
   return usage.find("[options]") != std::string::npos;
 }
 
+std::string help_of_job_options() {
+  const auto options = submit_options();
+  std::string text;
+  for (const auto& [heading, names] : job_option_groups) {
+    text += "\n" + tr(heading) + "\n";
+    for (const auto& name : split(names, ' ')) {
+      const auto option = std::ranges::find(options, std::string_view(name), &Option::name);
+      if (option != options.end()) text += help_of_option(*option);
+    }
+  }
+  return text;
+}
+
+std::string help_of_options(const Verb& verb, std::string_view action) {
+  if (takes_job_options(verb)) return help_of_job_options();
+  std::string text = verb.options.empty() ? "" : tr("\noptions:\n");
+  for (const auto& option : verb.options) {
+    if (action.empty() || is_option_of_action(option, verb, action)) text += help_of_option(option);
+  }
+  return text;
+}
+
 std::string examples_of_command(const Verb& verb, const std::string& command) {
   std::istringstream lines{std::string(verb.examples)};
   std::string examples;
@@ -85,7 +133,7 @@ std::size_t typing_mistakes(std::string_view typed, std::string_view meant) {
 }  // namespace
 
 std::span<const Option> options_of(const Verb& verb) {
-  return verb.name == "submit" || verb.name == "quote" ? submit_options() : verb.options;
+  return takes_job_options(verb) ? submit_options() : verb.options;
 }
 
 std::string command_of(const Verb& verb) {
@@ -96,10 +144,7 @@ std::string help_of(const Verb& verb, std::string_view action) {
   const auto command = command_of(verb);
   const auto usage = action.empty() ? std::string(verb.usage) : usage_of_action(verb, action);
   std::string text = command + ": " + tr(verb.summary) + "\n\n" + tr("usage: ") + command + (usage.empty() ? "" : " ") +
-                     usage + "\n" + (options_of(verb).empty() ? "" : tr("\noptions:\n"));
-  for (const auto& option : options_of(verb)) {
-    if (action.empty() || is_option_of_action(option, verb, action)) text += help_of_option(option);
-  }
+                     usage + "\n" + help_of_options(verb, action);
   if (!verb.further.empty()) text += "\n" + tr(verb.further);
   const auto examples =
       action.empty() ? std::string(verb.examples) : examples_of_command(verb, command + " " + std::string(action));

@@ -145,27 +145,33 @@ Outcome plan_drain(Context& context, const Args& args) {
   if (*until > 0) when["until_ms"] = *until;
   const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/site/drain", .json = &when});
   if (!reply) return reply.error();
+  if (args.has("json")) return 0;
   const auto text_of_ms = [](std::int64_t ms) { return show_moment(static_cast<double>(ms) / 1000); };
   print((*at > 0 ? tr("the site is drained from {}", text_of_ms(*at)) : tr("the site is drained now")) +
         (*until > 0 ? tr(" until {}", text_of_ms(*until)) : tr(" until hansa resume")) + "\n");
   return 0;
 }
 
-Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellation& how) {
+Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellation& how,
+                               std::vector<std::string>& cancelled) {
   const auto filters = filters_of(args);
   if (!filters) return filters.error();
   const auto guests = list_guests(daemon, "", *filters);
   if (!guests) return guests.error();
   if (guests->empty()) return refusal(tr("no pending or running job matches"));
   const auto done = cancel_guests(daemon, *guests, how);
-  if (done) warn_of_absent(daemon, origins_of(*guests));
-  return done ? Outcome(0) : Outcome(done.error());
+  if (!done) return done.error();
+  for (const auto& guest : *guests) cancelled.push_back(text_of(guest, "id"));
+  warn_of_absent(daemon, origins_of(*guests));
+  return 0;
 }
 
-Outcome cancel_named(Context& context, const std::vector<std::string>& jobs, const std::string& reason) {
+Outcome cancel_named(Context& context, const std::vector<std::string>& jobs, const std::string& reason,
+                     std::vector<std::string>& cancelled) {
   std::set<std::string> origins;
   auto outcome = on_all(context, jobs, "cancel", [&](Daemon& daemon, const std::string& job) {
     auto done = cancel(daemon, {job, "", reason});
+    if (done) cancelled.push_back(job);
     if (const auto dash = job.rfind('-'); done && dash != std::string::npos) origins.insert(job.substr(0, dash));
     return done;
   });
@@ -181,6 +187,23 @@ Error nothing_matches(Daemon& daemon, const Args& args) {
   return refusal(tr("no pending or running job matches, except guests: an operator cancels those with --guests"));
 }
 
+Outcome cancel_matching(Context& context, const Args& args, const std::string& reason,
+                        std::vector<std::string>& cancelled) {
+  if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
+  const auto filter = job_filter(args);
+  if (!filter) return filter.error();
+  if (args.has("guests"))
+    return cancel_matching_guests(context.daemon, args, {.states = filter->states, .reason = reason}, cancelled);
+  const auto found = matching(context.daemon, "", *filter);
+  if (!found) return found.error();
+  if (found->empty()) return nothing_matches(context.daemon, args);
+  return on_each(context, *found, [&](Daemon& daemon, const Cancellation& each) {
+    auto done = cancel(daemon, {each.job, each.states, reason});
+    if (done) cancelled.push_back(each.job);
+    return done;
+  });
+}
+
 void tell_own_runs(Daemon& daemon) {
   const auto jobs = list_jobs(daemon, {.filters = "&state=RUNNING", .guests = false});
   const auto is_here = [](const nlohmann::json& job) { return text_of(job, "host") == text_of(job, "origin"); };
@@ -191,20 +214,13 @@ void tell_own_runs(Daemon& daemon) {
 }  // namespace
 
 Outcome run_cancel(Context& context, const Args& args) {
+  const auto is_filter = [](const auto& option) { return option.first != "reason" && option.first != "json"; };
   const auto reason = args.last("reason").value_or("");
-  if (std::all_of(args.given.begin(), args.given.end(), [](const auto& option) { return option.first == "reason"; })) {
-    return cancel_named(context, args.words, reason);
-  }
-  if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
-  const auto filter = job_filter(args);
-  if (!filter) return filter.error();
-  if (args.has("guests"))
-    return cancel_matching_guests(context.daemon, args, {.states = filter->states, .reason = reason});
-  auto found = matching(context.daemon, "", *filter);
-  if (!found) return found.error();
-  if (found->empty()) return nothing_matches(context.daemon, args);
-  for (auto& each : *found) each.reason = reason;
-  return on_each(context, *found, cancel);
+  std::vector<std::string> cancelled;
+  auto outcome = std::ranges::any_of(args.given, is_filter) ? cancel_matching(context, args, reason, cancelled)
+                                                            : cancel_named(context, args.words, reason, cancelled);
+  if (args.has("json")) print(nlohmann::json{{"cancelled", cancelled}}.dump() + "\n");
+  return outcome;
 }
 
 Outcome run_hold(Context& context, const Args& args) {
@@ -233,6 +249,7 @@ Outcome run_drain(Context& context, const Args& args) {
   if (auto checked = check_guest_options(args, "at"); !checked) return checked.error();
   const bool is_planned = args.words.empty() && (args.has("at") || args.has("until"));
   auto drained = is_planned ? plan_drain(context, args) : act_on_site(context, args, "drain");
+  if (drained && args.has("json")) return after_drain_as_json(context.daemon, args);
   if (!drained || args.has("at")) return drained;
   tell_own_runs(context.daemon);
   const auto until = args.last("until");

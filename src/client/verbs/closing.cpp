@@ -4,10 +4,13 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/jobs/guests.hpp"
+#include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 
 namespace hansa::client {
 namespace {
+
+constexpr const char* still_here = "&state=PENDING,CONFIGURING,RUNNING,UNKNOWN";
 
 Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& guests) {
   auto done = cancel_guests(daemon, guests, {.reason = args.last("reason").value_or("")});
@@ -45,7 +48,7 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
 }
 
 Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice) {
-  const auto guests = list_guests(daemon, origin, "&state=PENDING,CONFIGURING,RUNNING,UNKNOWN");
+  const auto guests = list_guests(daemon, origin, still_here);
   if (!guests) return guests.error();
   if (guests->empty()) return 0;
   if (args.has("cancel-guests")) {
@@ -54,6 +57,26 @@ Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origi
     return done ? Outcome(0) : Outcome(done.error());
   }
   print(tr("guests still here: {}", std::to_string(guests->size())) + "\n" + guests_text(*guests) + advice + "\n");
+  return 0;
+}
+
+Outcome after_drain_as_json(Daemon& daemon, const Args& args) {
+  const auto guests = list_guests(daemon, "", still_here);
+  if (!guests) return guests.error();
+  const bool cancels = args.has("cancel-guests");
+  if (cancels) {
+    const auto done = cancel_guests(daemon, *guests, {.reason = args.last("reason").value_or("")});
+    if (!done) return done.error();
+    warn_of_absent(daemon, origins_of(*guests));
+  }
+  const auto status = read_json(daemon, "/v1/status");
+  if (!status) return status.error();
+  nlohmann::json answer{{"draining", flag_of(*status, "draining")},
+                        {"maintenance", status->value("maintenance", nlohmann::json())},
+                        {"guests", nlohmann::json::array()},
+                        {"cancelled", nlohmann::json::array()}};
+  for (const auto& guest : *guests) answer[cancels ? "cancelled" : "guests"].push_back(text_of(guest, "id"));
+  print(answer.dump() + "\n");
   return 0;
 }
 

@@ -18,6 +18,9 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
 // Once no new guest can come. Cancels what is here with --cancel-guests, and otherwise names it and gives `advice`.
 Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice);
 
+// The same for drain --json. It prints the site's state, and the ids of the guests that it cancelled or left.
+Outcome after_drain_as_json(Daemon& daemon, const Args& args);
+
 // How to end the guests. `command` is what the operator repeats with the option.
 std::string advice_while_connected(const std::string& command);
 std::string advice_after_ban(const std::string& site);

@@ -155,6 +155,7 @@ Outcome run_federation(Context& context, const Args& args) {
 Outcome run_invite(Context& context, const Args& args) {
   if (const auto gone = args.last("withdraw")) {
     const auto answer = post(context, "/v1/federation/invitations/" + escape(*gone) + "/withdraw", Json::object());
+    if (answer && args.has("json")) print(answer->dump() + "\n");
     return answer ? Outcome(0) : Outcome(answer.error());
   }
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
@@ -170,6 +171,7 @@ Outcome run_invite(Context& context, const Args& args) {
   }
   const auto answer = post(context, "/v1/federation/invitations", body);
   if (!answer) return answer.error();
+  if (args.has("json")) return print(answer->dump() + "\n"), 0;
   print(text_of(*answer, "line") + "\n");
   if (!args.has("quiet")) {
     complain(

@@ -53,6 +53,7 @@ const Option cancel_options[] = {
     {"state", 't', "STATE[,STATE…]", N_("all jobs in these states")},
     guests_option,
     reason_option,
+    {"json", 0, "", N_("print the ids of the cancelled jobs in JSON")},
     help_option,
 };
 const Option site_options[] = {
@@ -79,6 +80,7 @@ const Option drain_options[] = {
     {"until", 0, "TIME", N_("resume the site by itself then")},
     cancel_guests_option,
     reason_option,
+    {"json", 0, "", N_("print the site's state and its guests in JSON")},
     help_option,
 };
 const Option logs_options[] = {
@@ -110,6 +112,7 @@ const Option invite_options[] = {
     {"expires", 0, "TIME", N_("how long the invitation is valid (default: 1 day, at most 366 days)")},
     {"withdraw", 0, "INVITATION", N_("withdraw an invitation; hansa sites --trust lists them")},
     {"quiet", 'q', "", N_("print only the invitation")},
+    json_option,
     help_option,
 };
 const Option leave_options[] = {{"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},

@@ -1,4 +1,5 @@
 """A host's operator sees and ends the jobs of other sites on the host's machines."""
+import json
 import unittest
 from pathlib import Path
 
@@ -53,6 +54,22 @@ class CancelGuests(PayingSites):
         self.assert_cancelled(self.away, job)
         self.home.start()
         self.assert_cancelled(self.home, job)
+
+    def test_cancel_and_drain_tell_a_script_what_they_did(self):
+        named, filtered = (self.home.submit("--hold", "--wrap", "true") for _ in range(2))
+        partly = self.home.hansa("cancel", "--json", named, "home-999")
+        self.assertEqual((partly.returncode, json.loads(partly.stdout)), (1, {"cancelled": [named]}))
+        self.assertEqual(answer(self.home, "cancel", "--state", "PENDING"), {"cancelled": [filtered]})
+        first = self.start_job("a")
+        self.assertEqual(answer(self.away, "cancel", "--guests", *WHY), {"cancelled": [first]})
+        self.assert_cancelled(self.home, first)
+        second = self.start_job("b")
+        planned = answer(self.away, "drain", "--at", "+2h")
+        self.assertEqual((planned["draining"], planned["guests"]), (False, [second]))
+        self.assertRegex(planned["maintenance"]["from"], r"^\d{4}-")
+        drained = answer(self.away, "drain", "--cancel-guests", *WHY)
+        self.assertEqual((drained["draining"], drained["guests"], drained["cancelled"]), (True, [], [second]))
+        self.assert_cancelled(self.home, second)
 
     def test_drain_and_ban_name_what_still_runs_and_end_only_guests(self):
         own = self.away.submit("--sites", "away", "--wrap", self.sites.until_released("a"))

@@ -1,4 +1,5 @@
 """Invitations that are no good, clocks that are wrong, and strangers at the door: one clear sentence, nothing changed."""
+import json
 import os
 import re
 import socket
@@ -66,6 +67,12 @@ class BadInput(unittest.TestCase):
         must(self.wujiang, "invite", "--withdraw", invitation)
         line_of(self.wujiang)
         self.refused(line, "withdrawn")
+
+    def test_a_script_gets_an_invitation_with_the_id_that_withdraws_it(self):
+        made = json.loads(self.wujiang.hansa("invite", "--json").stdout)
+        self.assertIsInstance(json.loads(self.wujiang.hansa("invite", "--json", "--withdraw", made["invitation"]).stdout), dict)
+        line_of(self.wujiang)
+        self.refused(made["line"], "withdrawn")
 
     def test_an_invitation_for_another_name_is_told(self):
         self.refused(line_of(self.wujiang, "--site", "changshu"), "for the site changshu and not for stranger")

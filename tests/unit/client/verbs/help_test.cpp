@@ -13,6 +13,18 @@ std::vector<Verb> verbs_of_all_groups() {
   return all;
 }
 
+TEST(Help, ShowsEachOptionOfSubmitOnceAndTheCommonOnesFirst) {
+  const auto help = help_of(Verb{.name = "submit"});
+  for (const auto& option : options_of(Verb{.name = "submit"})) {
+    const auto start = (option.letter != 0 ? std::string("\n  -") + option.letter + ", --" : "\n      --") +
+                       std::string(option.name) + (option.joins_value() ? "[" : " ");
+    EXPECT_NE(help.find(start), std::string::npos) << option.name << " is in no group of src/client/command/help.cpp";
+    EXPECT_EQ(help.find(start), help.rfind(start)) << option.name;
+  }
+  EXPECT_LT(help.find("\ncommon options:\n"), help.find("--wrap"));
+  EXPECT_LT(help.find("--wrap"), help.find("\nhardware options:\n"));
+}
+
 TEST(Help, GroupsVerbsByWhoNeedsThemInBothLanguages) {
   EXPECT_NE(help_of_all(verb_groups()).find("\n\nFor operators of a site:\n  init "), std::string::npos);
   set_language(Language::zh);
