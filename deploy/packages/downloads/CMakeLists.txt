@@ -3,7 +3,7 @@ set(public ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/public)
 set(top ${CMAKE_SOURCE_DIR})
 
 # Without --strict: a broken link fails the test `docs`, and not the build.
-file(GLOB_RECURSE pages CONFIGURE_DEPENDS ${top}/docs/*.md ${top}/docs/*.png ${top}/docs/*.json ${top}/docs/theme/*
+file(GLOB_RECURSE pages CONFIGURE_DEPENDS ${top}/docs/*.md ${top}/docs/*.png ${top}/docs/*.svg ${top}/docs/*.json ${top}/docs/theme/*
   ${top}/deploy/*.md ${top}/src/*.md ${top}/tests/*.md)
 file(GLOB top_pages CONFIGURE_DEPENDS ${top}/*.md ${top}/*/README.md)
 add_custom_command(OUTPUT ${public}/manual/sections.js

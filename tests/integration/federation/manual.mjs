@@ -41,6 +41,21 @@ await run({
     await follow("English");
     await sees("Hansa manual", "header");
   },
+  "the words that readers search for lead to the page about them": async () => {
+    const pages = {
+      显卡: "zh/companies/gpus",
+      笔记本: "zh/companies/machines",
+      工作区: "zh/users/workspaces",
+      失败: "zh/users/job-failed",
+      credentials: "users/credentials",
+      spot: "users/reclaimable",
+    };
+    for (const [word, name] of Object.entries(pages)) {
+      await page.goto(`${site}/manual/${name.startsWith("zh/") ? "zh/" : ""}`);
+      await find(word);
+      assert.equal((await page.locator(".found a").first().getAttribute("href")).split("#")[0], `${site}/manual/${name}.html`);
+    }
+  },
   "the search also works from a disk": async () => {
     await open(`file://${world.programs}/public/manual/index.html`);
     await find("rclone");

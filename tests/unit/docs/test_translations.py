@@ -6,7 +6,7 @@ from pathlib import Path
 
 from pages import ROOT
 
-TRANSLATED = ("README.md", "docs/companies/*.md", "docs/*/quickstart.md")
+TRANSLATED = ("README.md", "docs/concepts.md", "docs/companies/*.md", "docs/*/quickstart.md")
 WRITTEN_BY_A_MODEL = "本页由语言模型"
 
 

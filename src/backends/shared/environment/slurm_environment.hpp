@@ -1,6 +1,6 @@
 // SLURM_ variables, for scripts that were written for Slurm: the common ones, from what Hansa knows of a run.
 //
-// docs/users/sbatch.md lists them. A run's first task is the script itself, as in a batch step; there is no srun here.
+// docs/users/variables.md lists them. A run's first task is the script itself, as in a batch step, without srun.
 // What the job's user set by these names stays only where nothing is said of it here.
 #pragma once
 
