@@ -1,6 +1,6 @@
 // Requests to the site. Addresses are relative, so that the page works below a path of a proxy.
 import { useEffect, useState } from "preact/hooks";
-import { changes, redraw, refresh, setToken, state, tell } from "./state";
+import { changes, redraw, refresh, setToken, state, tell, tellError } from "./state";
 import { loadSentences, sentence, t } from "./text";
 
 const usualMs = 20_000;
@@ -76,7 +76,7 @@ export async function untilStored(path: string, body = {}): Promise<void> {
 }
 
 export function report(error: Error): void {
-  tell(error.message);
+  tellError(error.message);
 }
 
 export function pause(ms: number): Promise<void> {

@@ -6,8 +6,10 @@ import { followNews } from "./news";
 import { Pending } from "./parts";
 import { HelpLinks } from "./parts/help_links";
 import { Icon } from "./parts/icon";
+import { ManualLink, ScreenManual } from "./parts/manual_link";
 import { type Group, roleOf, type Screen, screensOf } from "./screens";
 import { FrontPage } from "./screens/front";
+import { manualPageOf } from "./screens/manual_pages";
 import { SignIn, SignOut } from "./screens/sign_in";
 import { takeCode } from "./session";
 import { changes, place, redraw, refresh, setSites, state } from "./state";
@@ -44,6 +46,7 @@ function Message() {
       {message && (
         <p class="message row">
           {message.text}
+          {message.isError && <ManualLink />}
           {message.undo && <button onClick={message.undo}>{t("undo")}</button>}
           <button onClick={closeMessage}>{t("close")}</button>
         </p>
@@ -173,22 +176,24 @@ function App() {
   return (
     <div class={me ? "frame" : "frame outside"}>
       <Header groups={groups} current={screen} />
-      <main class={front ? "front" : ""}>
-        {front ? (
-          <FrontPage first={front} />
-        ) : (
-          <>
-            <div class="heading">
-              <h1 tabIndex={-1}>{title}</h1>
-              {me && <Age />}
-            </div>
-            {state.token && !me ? <Pending answer={site} /> : <Content screen={screen} id={id} />}
-            <Contact />
-          </>
-        )}
-        <HelpLinks />
-        <Message />
-      </main>
+      <ScreenManual.Provider value={manualPageOf(me, screen?.path)}>
+        <main class={front ? "front" : ""}>
+          {front ? (
+            <FrontPage first={front} />
+          ) : (
+            <>
+              <div class="heading">
+                <h1 tabIndex={-1}>{title}</h1>
+                {me && <Age />}
+              </div>
+              {state.token && !me ? <Pending answer={site} /> : <Content screen={screen} id={id} />}
+              <Contact />
+            </>
+          )}
+          <HelpLinks />
+          <Message />
+        </main>
+      </ScreenManual.Provider>
     </div>
   );
 }

@@ -1,7 +1,7 @@
 // Beginning and ending the session, which all tabs share.
 import { post, type Problem, report, request } from "./api";
 import { forgetDrafts } from "./draft";
-import { adoptToken, setToken, state, tell, tokenKey } from "./state";
+import { adoptToken, setToken, state, tellError, tokenKey } from "./state";
 import { t } from "./text";
 import type { Reply, Schemas } from "./types";
 
@@ -40,9 +40,9 @@ async function returnFromProvider(answer: URLSearchParams): Promise<void> {
   const flow: (Flow & { back: string }) | null = JSON.parse(sessionStorage.getItem("sign-in") ?? "null");
   sessionStorage.removeItem("sign-in");
   history.replaceState(null, "", pageAddress() + (flow?.back ?? "#/sign-in"));
-  if (flow?.state !== answer.get("state")) return tell(t("foreignSignIn"));
+  if (flow?.state !== answer.get("state")) return tellError(t("foreignSignIn"));
   const error = answer.get("error");
-  if (error) return tell(error === "access_denied" ? t("signInDenied") : t("providerRefuses", error));
+  if (error) return tellError(error === "access_denied" ? t("signInDenied") : t("providerRefuses", error));
   const body = { code: answer.get("code"), verifier: flow.verifier, redirect_uri: pageAddress() };
   await beginSession("sign-in/code/finish", body).catch(report);
 }
@@ -61,7 +61,7 @@ export async function takeCode(): Promise<void> {
 
 export function signOut(): void {
   request("sessions/current", { method: "DELETE", keepalive: true }).catch(
-    (error: Problem) => error.status === 401 || tell(t("signOutUnheard")),
+    (error: Problem) => error.status === 401 || tellError(t("signOutUnheard")),
   );
   localStorage.setItem("signed out", "yes");
   forgetDrafts();

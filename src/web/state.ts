@@ -13,7 +13,7 @@ export const state = {
   events: [] as News[],
   heard: Date.now(), // when the site last answered
   lost: false,
-  message: null as { text: string; undo?: () => void } | null,
+  message: null as { text: string; undo?: () => void; isError?: boolean } | null,
 };
 
 export const changes = new EventTarget();
@@ -29,6 +29,11 @@ export function refresh(): void {
 
 export function tell(text: string, undo?: () => void): void {
   state.message = { text, undo };
+  redraw();
+}
+
+export function tellError(text: string): void {
+  state.message = { text, isError: true };
   redraw();
 }
 

@@ -1,6 +1,7 @@
 // A button that asks first.
 import type { ComponentChildren as Children } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { ErrorText } from ".";
 import { t } from "../text";
 
 interface Question {
@@ -39,9 +40,7 @@ export function Dialog(props: Question & Button & { closed: () => void; children
         <h2 id="question">{props.question}</h2>
         <p class="faint">{props.detail}</p>
         {props.children}
-        <p class="problem" role="alert">
-          {problem}
-        </p>
+        <ErrorText text={problem} />
         <div class="row end">
           <button type="button" onClick={close}>
             {t("back")}

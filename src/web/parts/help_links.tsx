@@ -1,14 +1,13 @@
 // The manual, at its reader's first page, and the downloads.
 import { state } from "../state";
-import { language, t } from "../text";
+import { t } from "../text";
+import { ManualLink } from "./manual_link";
 
 export function HelpLinks() {
   const isCompany = state.me ? state.me.person : state.front;
   return (
     <p class="row help-links">
-      <a href={`manual/${language === "zh" ? "zh/" : ""}${isCompany ? "companies/quickstart.html" : ""}`} target="_blank">
-        {t("manual")}
-      </a>
+      <ManualLink page={isCompany ? "docs/companies/quickstart.md" : "docs/README.md"} label="manual" />
       <a href="downloads/" target="_blank">
         {t("getClients")}
       </a>

@@ -3,6 +3,7 @@ import { type ComponentChildren as Children, type JSX, toChildArray } from "prea
 import { useState } from "preact/hooks";
 import type { Answer } from "../api";
 import { amount, t, type Text, word } from "../text";
+import { ManualLink } from "./manual_link";
 
 export const pageSize = 100;
 
@@ -18,14 +19,27 @@ export function Panel(props: { title: Text; children: Children; class?: string; 
   );
 }
 
-export function Pending({ answer }: { answer: Answer<unknown> }) {
-  return answer.error ? (
+// It may be empty, so that a screen reader announces a text that comes later.
+export function ErrorText({ text }: { text: string }) {
+  return (
     <p class="problem" role="alert">
-      {answer.error}
+      {text}
+      {text && <ManualLink />}
     </p>
-  ) : (
-    <p class="faint">{t("loading")}</p>
   );
+}
+
+export function Empty({ text }: { text: Text }) {
+  return (
+    <p class="empty">
+      {t(text)}
+      {text !== "none" && <ManualLink />}
+    </p>
+  );
+}
+
+export function Pending({ answer }: { answer: Answer<unknown> }) {
+  return answer.error ? <ErrorText text={answer.error} /> : <p class="faint">{t("loading")}</p>;
 }
 
 export function State({ of }: { of: string }) {
@@ -115,7 +129,7 @@ export function Table<T>(props: {
   const [wanted, go] = useState(0);
   const { heads, rows } = props;
   const offset = wanted < rows.length ? wanted : 0;
-  if (rows.length === 0) return <p class="empty">{t(props.empty ?? "none")}</p>;
+  if (rows.length === 0) return <Empty text={props.empty ?? "none"} />;
   const shown = props.whole ? rows : rows.slice(offset, offset + pageSize);
   const cells = shown.map((row) => props.cells(row));
   const classes = heads.map((_, i) => (i > 0 && holdsAmounts(cells.map((row) => row[i])) ? "amount" : undefined));

@@ -1,4 +1,4 @@
-// All screens. To add one: its file, its line here, and its texts in texts/.
+// All screens. To add one: its file, its line here and in manual_pages.ts, and its texts in texts/.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";

@@ -5,6 +5,7 @@ import { Figure, Panel, Pending, State } from "../parts";
 import { UserName } from "../parts/user_name";
 import { Bids } from "../parts/bids";
 import { loanText } from "../parts/lending";
+import { ManualLink } from "../parts/manual_link";
 import { imageOf } from "../script";
 import { state } from "../state";
 import { amount, budgetName, bytes, cost, moment, payersParts, retold, sentence, siteName, span, t, word } from "../text";
@@ -18,6 +19,8 @@ import { Ports } from "./ports";
 import { DownloadAll, KeptUntil, Losses, type Outputs, Results } from "./results";
 import { Steps } from "./steps";
 import { ChangeTimeLimit } from "./time_limit";
+
+const failures = ["FAILED", "TIMEOUT", "OUT_OF_MEMORY", "NODE_FAIL"];
 
 // The jobs of machines and of services are not submitted again one by one.
 function ownScreenOf({ request }: Job): "machines" | "services" | undefined {
@@ -99,6 +102,8 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
         {job.state === "PENDING" && job.submission.remarks?.map((remark) => <p class="faint">{retold(remark)}</p>)}
         {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
+        {job.state === "PENDING" && <ManualLink page="docs/users/job-waits.md" label="whyJobsWait" />}
+        {failures.includes(job.state) && <ManualLink page="docs/users/job-failed.md" label="whyJobsFail" />}
       </div>
       <div class="row">{(isMine(job) || state.me!.role === "operator") && <Steps reason={next} job={job} />}</div>
       {job.array_counts ? <TaskCounts counts={job.array_counts} /> : <Phases job={job} />}

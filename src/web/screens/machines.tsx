@@ -2,7 +2,7 @@
 import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
 import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
-import { Figure, Pending } from "../parts";
+import { Empty, Figure, Pending } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { secondsUntil, SessionWarnings } from "../parts/session_warnings";
 import "../styles/machines.css";
@@ -150,6 +150,7 @@ export function Machines() {
           {t("machineNew")}
         </a>
       </div>
+      {answer.value.length === 0 && <Empty text="machinesNone" />}
       <MachineRows machines={answer.value} />
     </>
   );

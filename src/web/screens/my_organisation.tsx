@@ -2,7 +2,7 @@
 import type { ComponentChildren as Children } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { change } from "../api";
-import { Field, Figure, Panel, State } from "../parts";
+import { ErrorText, Field, Figure, Panel, State } from "../parts";
 import { refresh, state } from "../state";
 import { moment, t } from "../text";
 import type { Organisation } from "../types";
@@ -56,9 +56,7 @@ function RegistrationForm({ earlier }: { earlier?: Organisation | null }) {
         <Field label="orgContact" required {...of("contact")} />
         <Field label="orgNumber" placeholder={t("orgOptional")} {...of("registry_number")} />
         <Field label="orgPurpose" placeholder={t("orgOptional")} maxLength={500} {...of("purpose")} />
-        <p class="problem" role="alert">
-          {problem}
-        </p>
+        <ErrorText text={problem} />
         <button class="primary" disabled={isSent}>
           {t("orgSend")}
         </button>

@@ -1,7 +1,7 @@
 // Setting a password, and applying with one.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
-import { Field, Panel, Pending } from "../parts";
+import { ErrorText, Field, Panel, Pending } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { chosenPassword, NewPassword, useFields } from "../parts/password";
 import { beginSession } from "../session";
@@ -39,9 +39,7 @@ export function Apply() {
         <Field label="orgContact" placeholder={t("orgOptional")} {...of("contact")} />
         <Field label="orgNumber" placeholder={t("orgOptional")} {...of("registry_number")} />
         <Field label="orgPurpose" placeholder={t("orgOptional")} maxLength={500} {...of("purpose")} />
-        <p class="problem" role="alert">
-          {problem}
-        </p>
+        <ErrorText text={problem} />
         <button class="primary" disabled={isBusy}>
           {t("orgSend")}
         </button>

@@ -1,7 +1,7 @@
 // A person's services, each with its address, its figures, its replicas and its keys.
 import { useEffect, useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
-import { Field, Figure, Pending, Table } from "../parts";
+import { Empty, Field, Figure, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { Copyable, Secret } from "../parts/secret";
 import { UserName } from "../parts/user_name";
@@ -164,6 +164,7 @@ export function Services() {
           {t("serviceFromTemplate")}
         </a>
       </div>
+      {services.length === 0 && <Empty text="servicesNone" />}
       {services.map((each) => (
         <Row key={each.address} service={each} keys={keys} />
       ))}

@@ -3,6 +3,7 @@ import { useAnswer } from "../api";
 import { stateOf, takesJobs } from "../capacity";
 import { Figure, Occupancy, Panel, State, Table } from "../parts";
 import { Reclaim } from "../parts/lending";
+import { ManualLink } from "../parts/manual_link";
 import { state } from "../state";
 import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
 import type { Job, Pool, Site, Trust } from "../types";
@@ -27,13 +28,29 @@ function Acts({ id, site, trust }: Known) {
     );
   return (
     <>
-      <Check site={id} />
+      {site?.state === "alive" && <Check site={id} />}
       <a class="button" href={`#/audit?subject=${id}`}>
         {t("audit")}
       </a>
       {trust && <Ban site={id} lift={trust.banned} />}
-      {site?.state !== "alive" && <Forget site={id} />}
     </>
+  );
+}
+
+function WhatToTry({ id }: { id: string }) {
+  return (
+    <Panel title="whatToTry" tools={<ManualLink page="docs/operators/troubleshooting.md#a-site-is-lost" />}>
+      <ol class="stack">
+        <li>
+          {t("lostCheck")} <Check site={id} />
+        </li>
+        <li>{t("lostAsk")}</li>
+        <li>{t("lostWait")}</li>
+        <li>
+          {t("lostForget")} <Forget site={id} />
+        </li>
+      </ol>
+    </Panel>
   );
 }
 
@@ -112,6 +129,7 @@ export function SiteScreen({ id }: { id: string }) {
         {site?.maintenance && <p class="band warning">{t("maintenanceFrom", moment(site.maintenance.from))}</p>}
         <Facts id={id} site={site} trust={trust} />
       </section>
+      {isOperator && !site?.self && site?.state !== "alive" && <WhatToTry id={id} />}
       {site && <Pools site={site} />}
       <Work id={id} />
     </>

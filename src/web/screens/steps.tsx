@@ -24,6 +24,16 @@ const leadsTo = (place: (reason: Reason) => string, ...codes: string[]): Step =>
 });
 const itsBill = ({ values }: Reason) => `bills/${String(values.bill)}`;
 
+// A site that is no longer a member has no page of its own.
+function LostSite({ site }: { site: string }) {
+  if (!state.sites.has(site)) return <Forget site={site} />;
+  return (
+    <a class="button" href={`#/sites/${site}`}>
+      {t("whatToTry")}
+    </a>
+  );
+}
+
 // Releasing and cancelling are among a job's actions.
 const steps: Step[] = [
   leadsTo(itsBill, "bill_overdue", "bill_not_received", "bill_to_sign", "bill_awaits_signature"),
@@ -46,7 +56,7 @@ const steps: Step[] = [
   {
     codes: ["next_if_heard", "next_cancelled_if_heard", "member_failed", "charges_awaited"],
     operatorsOnly: true,
-    view: ({ values }) => <Forget site={String(values.site)} />,
+    view: ({ values }) => <LostSite site={String(values.site)} />,
   },
   { codes: ["next_maintenance", "next_maintenance_open"], operatorsOnly: true, view: () => <Resume /> },
   {

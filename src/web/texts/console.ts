@@ -3,6 +3,23 @@ import type { Texts } from "./area";
 
 export default {
   manual: ["Manual", "使用手册"],
+  seeManual: ["See the manual", "查看手册"],
+  whyJobsWait: ["Why jobs wait", "作业为什么排队"],
+  whyJobsFail: ["How to find the cause", "如何查找失败原因"],
+  whatToTry: ["What to try", "排查步骤"],
+  lostCheck: ["Check the connection, to learn at which step it fails.", "检查连接，确认在哪一步失败。"],
+  lostAsk: [
+    "Ask the site's operator whether its daemon runs, and whether its address or firewall has changed.",
+    "询问该站点的管理员：守护进程是否在运行，地址或防火墙是否有变动。",
+  ],
+  lostWait: [
+    "Wait if the site will come back. Its jobs may still be running, and their results then arrive by themselves.",
+    "如果该站点还会恢复，请等待。那里的作业可能仍在运行，恢复后结果会自动传回。",
+  ],
+  lostForget: [
+    "Give the site up only if it will not come back. Otherwise its jobs may run twice.",
+    "只有确定该站点不再恢复时才放弃它，否则那里的作业可能运行两次。",
+  ],
   getClients: ["Command and Python client", "命令行工具与 Python 客户端"],
   loadUnknown: ["Load unknown", "负载未知"],
   noMachines: ["No machines", "无计算节点"],

@@ -3,6 +3,7 @@ import type { Texts } from "./area";
 
 export default {
   machines: ["Development machines", "开发机"],
+  machinesNone: ["You have no development machine yet.", "您还没有开发机。"],
   machinesHelp: [
     "A machine has a notebook and a terminal, and keeps its files while it is stopped. You pay for the time that it runs.",
     "开发机提供笔记本和终端，停止后文件仍会保留，按运行时长计费。",

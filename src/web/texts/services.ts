@@ -4,6 +4,7 @@ import type { Texts } from "./area";
 export default {
   services: ["Services", "模型服务"],
   service: ["Service", "服务"],
+  servicesNone: ["No service is running.", "当前没有运行中的服务。"],
   servicesHelp: [
     "A service keeps your model's server running at several owners, behind one address. Hosts can read its requests.",
     "服务让您的模型在多家算力中心持续运行，对外只有一个地址。运行站点能够看到请求内容。",

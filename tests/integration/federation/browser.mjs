@@ -1,4 +1,5 @@
 // What the steps of a test do with Chromium. Its Python file describes the sites in $WORLD.
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 
 export const world = JSON.parse(process.env.WORLD);
@@ -91,6 +92,8 @@ export async function examine(name) {
   faults.push(...violations.map((each) => `${name}: ${each.id} at ${each.nodes[0].html}`));
   if ((await page.evaluate(() => document.documentElement.scrollWidth)) > page.viewportSize().width)
     faults.push(`${name}: too wide`);
+  for (const link of await page.locator(".manual-link").evaluateAll((all) => all.map((each) => each.getAttribute("href"))))
+    if (!existsSync(`${world.build}/bin/public/${link.split("#")[0]}`)) faults.push(`${name}: no page ${link}`);
   await page.evaluate(() => scrollTo(0, 0));
   await page.screenshot({ path: `${world.build}/screenshots/${name}.png`, fullPage: true, caret: "initial" });
 }

@@ -18,6 +18,7 @@ await run({
     await page.getByLabel("Token").fill("wrong");
     await page.keyboard.press("Enter");
     await sees("this token is not known");
+    await page.locator('a[href="manual/companies/sign-in.html"]').waitFor();
     await inspect("sign-in");
     await page.getByLabel("Token").fill(` ${world.token} `);
     await page.keyboard.press("Enter");
@@ -70,6 +71,7 @@ await run({
     await sees(markup, "h2");
     await sees("Expected start");
     await sees("In the queue", ".phases .current");
+    await sees("Why jobs wait", 'a[href="manual/users/job-waits.html"]');
     await inspect("waiting");
   },
   async "a job in another site's queue gets a longer time limit, and a cost limit that covers it"() {
@@ -323,6 +325,7 @@ await run({
     await page.getByLabel("Decision").selectOption("false");
     await page.reload();
     await sees("No line matches");
+    await sees("See the manual", '.empty a[href="manual/operators/audit.html"]');
   },
   async "the picture has a tint and a sum for each region"() {
     const regions = ["cn/east/suzhou", "cn/west/guizhou", "cn/west/sichuan"];
@@ -395,10 +398,13 @@ await run({
     await sees("Pending", "h2");
     await press("Close");
   },
-  async "the lost site is given up on its page"() {
+  async "the lost site's page says what to try, and then lets the operator give it up"() {
     await follow("Sites");
     await follow("taihu");
-    await confirm("Give up taihu");
+    await press("Check taihu");
+    await sees("Failed:", "ol output");
+    await inspect("what-to-try");
+    await confirm("Give up taihu", {}, page.locator("ol li").last());
     await sees("taihu is declared lost");
     await press("Close");
     await follow("Audit log");
