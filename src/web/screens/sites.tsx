@@ -4,7 +4,7 @@ import { openPools, pflops, reportedPools, stateOf, sum, takesJobs } from "../ca
 import { Field, Occupancy, Panel, State, Table } from "../parts";
 import { state } from "../state";
 import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
-import type { Site } from "../types";
+import type { Pool, Site } from "../types";
 import { Federation } from "./federation";
 
 // One for each currency.
@@ -44,6 +44,10 @@ export function Capacity() {
   );
 }
 
+function busyOfAll({ pool, units, units_free }: Pool): string {
+  return `${pool}\u00a0${units_free === null ? "?" : units - units_free}/${units}`;
+}
+
 // This site, then those that are in trouble, then by region.
 export function SiteTable() {
   const [part, set] = useState("");
@@ -59,12 +63,12 @@ export function SiteTable() {
     <State of={stateOf(site)} />,
     site.region,
     site.self ? t("thisSite") : site.rtt_s && t("milliseconds", amount(site.rtt_s * 1000, 1)),
-    takesJobs(site) && listed(site.pools.map((pool) => `${pool.pool}\u00a0${pool.units_free ?? "?"}/${pool.units}`)),
+    takesJobs(site) && listed(site.pools.map(busyOfAll)),
     !site.self && span(site.age_s),
   ];
   return (
     <Panel title="allSites" tools={<Field label="findSite" type="search" value={part} set={set} />}>
-      <Table heads={["site", "state", "region", "delay", "freeNow", "age"]} rows={sites} cells={cells} />
+      <Table heads={["site", "state", "region", "delay", "units", "age"]} rows={sites} cells={cells} />
     </Panel>
   );
 }
