@@ -28,19 +28,33 @@ VersionPlan plan_version(std::vector<PlannedReplica> replicas, std::size_t neede
   return plan;
 }
 
+Quote within_budget(Quote quote) {
+  std::erase_if(quote.lines, [&](const QuoteLine& line) {
+    return !quote.budget.empty() && line.terms.most() > std::max(quote.available.amount + line.voucher_part, Amount{});
+  });
+  return quote;
+}
+
 }  // namespace
 
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions) {
   std::vector<VersionPlan> plans(versions.size());
   std::size_t covered = 0;  // by newer versions
+  bool is_newer_running = false;
+  bool needs_fallback = versions.back().is_on_trial;
   for (auto i = versions.size(); i-- > 0;) {
     const auto& version = versions[i];
+    const bool is_older = i + 1 < versions.size();
     const std::size_t wanted = covered > 0 ? versions.back().wanted : version.wanted;
-    const bool is_given_up = !version.may_work && i + 1 < versions.size();
-    const auto needed = is_given_up ? 0 : wanted - std::min(wanted, covered);
+    const bool is_given_up = is_older && !version.may_work;
+    const bool has_handed_over = is_newer_running && version.replicas.empty();
+    const auto needed = is_given_up || has_handed_over ? 0 : wanted - std::min(wanted, covered);
     plans[i] = plan_version(version.replicas, needed);
-    plans[i].is_replaced = needed == 0;
+    plans[i].is_replaced = needed == 0 && (is_given_up || !needs_fallback);
+    if (!version.may_work || version.is_failing) continue;  // the older versions can't rely on this one
     covered += std::min(needed, count_ready(version.replicas, false) + count_ready(version.replicas, true));
+    is_newer_running = is_newer_running || std::ranges::any_of(version.replicas, &PlannedReplica::has_started);
+    needs_fallback = needs_fallback && !is_older;
   }
   return plans;
 }
@@ -55,7 +69,9 @@ std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration te
 
 std::vector<QuoteLine> timely_offers(const Quote& quote) {
   auto offers = quote.lines;
-  std::erase_if(offers, [](const QuoteLine& line) { return !line.offers; });
+  std::erase_if(offers, [&](const QuoteLine& line) {
+    return !line.offers || line.terms.most() > quote.max_cost.value_or(amount_max);
+  });
   if (offers.empty()) return offers;
   const auto latest = std::ranges::min(offers, {}, &QuoteLine::start).start + 15min;
   std::erase_if(offers, [&](const QuoteLine& line) { return line.start > latest; });
@@ -65,7 +81,7 @@ std::vector<QuoteLine> timely_offers(const Quote& quote) {
 
 std::vector<SiteName> sites_to_avoid(const Quote& quote, const std::map<SiteName, unsigned>& siblings) {
   unsigned fewest = UINT32_MAX;
-  for (const auto& offer : timely_offers(quote))
+  for (const auto& offer : timely_offers(within_budget(quote)))
     fewest = std::min(fewest, siblings.contains(offer.site) ? siblings.at(offer.site) : 0);
   std::vector<SiteName> avoided;
   for (const auto& [site, count] : siblings) {

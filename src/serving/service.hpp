@@ -31,6 +31,7 @@ struct Replica {
 struct Version {
   RunIndex::ServiceArray array;
   bool may_work = false;  // as in PlannedVersion
+  std::optional<Instant> first_ready;
   std::map<JobId, Replica> replicas;
   std::optional<std::int32_t> next_task;
 

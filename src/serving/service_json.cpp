@@ -73,13 +73,14 @@ ordered_json service_json(const ServiceName& name, const Service& service, const
     for (const auto& [id, replica] : version.replicas)
       replicas.push_back(replica_json(replica, &version == &service.newest()));
   }
+  const bool is_updating = replicas.size() > service.newest().replicas.size();
   const auto figures = service.traffic->figures();
   ordered_json shown{{"name", name.name},
                      {"user", service.request().user},
                      {"address", around.url + name.path()},
                      {"health_path", service.request().home->options->health_path},
                      {"job", format_job(around.site, service.newest().array.id)},
-                     {"is_updating", service.versions.size() > 1},
+                     {"is_updating", is_updating},
                      {"replicas_wanted", service.newest().array.replicas},
                      {"replicas_ready", service.count(&Replica::takes_requests)},
                      {"replicas", std::move(replicas)},

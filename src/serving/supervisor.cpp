@@ -54,6 +54,8 @@ bool is_lost(Instant now, const Replica& replica) {
 
 PlannedVersion planned(Instant now, const Version& version) {
   PlannedVersion planned{version.array.replicas, version.may_work};
+  planned.is_failing = version.failures > 0;
+  planned.is_on_trial = planned.is_failing || now < version.first_ready.value_or(now) + good_start;
   for (const auto& [id, replica] : version.replicas) {
     if (is_ending(replica)) continue;
     planned.replicas.push_back(
@@ -124,8 +126,9 @@ bool Supervisor::tick() {
     if (service.failure_mail && !service.failure_mail->tick(now.instant, around_)) service.failure_mail.reset();
   }
   follow_budgets(now.instant);
+  tell_of_operators_stops();
   end_stray_replicas(now.instant);
-  return entrance_.tick(now.instant) || !services_.empty() || has_stray_replicas_;
+  return entrance_.tick(now.instant) || !services_.empty() || has_stray_replicas_ || !stopped_.empty();
 }
 
 // An array that is older than this supervisor may have served well.
@@ -143,8 +146,12 @@ void Supervisor::look_at_arrays() {
 }
 
 void Supervisor::forget_versions_except(const std::set<JobId>& arrays) {
-  for (auto& [name, service] : services_)
+  for (auto& [name, service] : services_) {
+    const auto newest = name_of(service.newest());
     std::erase_if(service.versions, [&](const auto& each) { return !arrays.contains(each.second.array.id); });
+    if (service.versions.empty())
+      around_.controller({.is_operator = true}, GetJob{newest}, stopped_.emplace_back().ask());
+  }
   std::erase_if(services_, [](const auto& each) { return each.second.versions.empty(); });
 }
 
@@ -221,6 +228,7 @@ void Supervisor::check_replicas(Instant now, Service& service, Version& version)
       around_.streams.connect(submitter_of(request), name, service_port, std::move(answer));
     });
     version.may_work = version.may_work || health.is_ready();
+    if (health.is_ready() && !version.first_ready) version.first_ready = now;
     const bool has_lasted = health.is_ready() && (now > *replica.started + good_start || replica.is_leaving);
     if (has_lasted && !std::exchange(replica.has_lasted, true)) version.failures = 0;
     if (health.is_dead(now) || (!health.was_ready() && now > *replica.started + start_time_max)) {
@@ -299,6 +307,19 @@ void Supervisor::tell_if_down(Instant now, Service& service) const {
                 .text = {lacks_money ? ReasonCode::mail_service_unpaid : ReasonCode::mail_service_down,
                          {{"service", service.request().home->options->service}}},
                 .is_about_money = lacks_money});
+}
+
+void Supervisor::tell_of_operators_stops() {
+  for (auto& stopped : stopped_) {
+    const auto answer = stopped.take();
+    if (!answer || !*answer) continue;
+    const auto& array = std::get<JobView>(**answer);
+    if (array.reason.code != ReasonCode::cancelled_by_operator) continue;
+    around_.mail({.user = array.request->user,
+                  .subject = ReasonCode::mail_service_down_subject,
+                  .text = concerning(array.request->home->options->service, refusal(array.reason))});
+  }
+  std::erase_if(stopped_, [](const auto& each) { return !each.is_open(); });
 }
 
 // A warning comes again only after the budget has lasted for a day longer than it warns of.

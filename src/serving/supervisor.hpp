@@ -32,6 +32,7 @@ class Supervisor final : public AdapterState {
   void start_replica(Instant now, Version& version);
   void end_retired(Instant now, const Version& version, Replica& replica) const;
   void tell_if_down(Instant now, Service& service) const;
+  void tell_of_operators_stops();
   void follow_budgets(Instant now);
   void cancel(const Version& version, const JobName& job) const;
   JobName name_of(const Version& version) const { return {around_.site, version.array.id.number}; }
@@ -43,6 +44,7 @@ class Supervisor final : public AdapterState {
   Instant next_look_{};
   bool has_stray_replicas_ = false;
   Instant next_stray_cancel_{};
+  std::vector<Awaited<ApiAnswer>> stopped_;  // the last array of each service that has just ended
   Awaited<ApiAnswer> budgets_;
   Instant next_budgets_{};
 };

@@ -231,7 +231,7 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   if (const auto address = text_of(answer, "address"); !address.empty() && !manner.quiet && !manner.json) {
     const auto name = address.substr(address.rfind('/') + 1);
     remark(flag_of(answer, "is_update")
-               ? tr("this updates the service {}. To keep its old version, run hansa cancel {}", name,
+               ? tr("this updates the service {}. For ten minutes, hansa cancel {} brings its old version back", name,
                     text_of(answer, "id"))
                : tr("the service has the address {}. Make a key for it with hansa token create --service {}", address,
                     name));

@@ -40,6 +40,29 @@ class Lasting(ServiceSites):
         self.assertEqual((service["problems"], service["replicas_wanted"]), ([], 2))
         self.assertEqual((load.failures, shop.ask().value["version"]), ([], "2"))
 
+    def test_the_old_version_returns_when_a_finished_update_is_cancelled_or_crashes(self):
+        shop = self.serving(self.ana, "undone")
+        self.submit(self.ana, "undone", arguments=("2",))
+        self.ana.hansa("cancel", self.settled(self.ana, "undone")["job"], check=True)
+        wait_until(lambda: shop.ask().value.get("version") == "1", "the cancel has brought the old version back")
+        self.ana.hansa("submit", "--serve", "undone", "--exclude", "wujiang", "--input", "server.py", "--wrap",
+                       f"python3 server.py 3 & {self.sites.until_released('crash')}; exit 1", cwd=self.sites.folder, check=True)
+        self.settled(self.ana, "undone")
+        self.assertEqual(shop.ask().value["version"], "3")
+        self.sites.release("crash")
+        wait_until(lambda: any(each["is_of_older_version"] and each["state"] == "ready"
+                               for each in self.service(self.ana, "undone")["replicas"]), "the old version serves again")
+
+    def test_replicas_share_the_only_site_that_they_can_pay(self):
+        for person, limit in ((self.ana, ("--max-cost", "13")), (self.paying("Thrifty", 30), ("--prefer", "cheapest"))):
+            self.submit(person, "thrifty", "--replicas", "2", *limit)
+            self.assertEqual({each["site"] for each in self.settled(person, "thrifty")["replicas"]}, {"taihu"})
+
+    def test_a_company_is_told_when_the_operator_stops_its_service(self):
+        self.submit(self.ana, "banned")
+        self.home.hansa("cancel", "--reason", "abuse", self.settled(self.ana, "banned")["job"], check=True)
+        wait_until(lambda: "banned: cancelled by the operator of wujiang: abuse" in self.mails.read_text(encoding="utf-8"), "a mail")
+
     def test_replicas_leave_a_site_at_which_they_fail(self):
         self.ana.hansa("submit", "--serve", "picky", "--replicas", "2", "--sites", "taihu,kunshan", "--wrap",
                        '[ $HANSA_SITE = kunshan ] && exec python3 -m http.server $HANSA_PORT_API', check=True)

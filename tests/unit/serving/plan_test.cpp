@@ -27,6 +27,12 @@ PlannedVersion version(std::uint32_t wanted, std::string_view replicas, bool may
   return made;
 }
 
+PlannedVersion on_trial(PlannedVersion made, bool is_failing = false) {
+  made.is_on_trial = true;
+  made.is_failing = is_failing;
+  return made;
+}
+
 // For each version: "+" if it starts one, the places of those that go, and "." if it is replaced.
 std::string plan_of(const std::vector<PlannedVersion>& versions) {
   std::string text;
@@ -79,6 +85,22 @@ TEST(ServicePlan, AVersionThatNeverWorkedMakesWayForTheNext) {
   EXPECT_EQ(plan_of({version(1, "r"), version(1, "s", false), version(1, "", false)}), "|0.|+");
 }
 
+TEST(ServicePlan, OneOldVersionIsKeptWithoutReplicasWhileTheUpdateIsOnTrial) {
+  EXPECT_EQ(plan_of({version(1, "r"), on_trial(version(1, "r"))}), "0|");
+  EXPECT_EQ(plan_of({version(1, ""), version(1, ""), on_trial(version(1, "r"))}), ".||");
+  EXPECT_EQ(plan_of({version(1, ""), version(1, "r")}), ".|");
+}
+
+TEST(ServicePlan, NeitherAResizeNorARestartStartsTheKeptVersion) {
+  EXPECT_EQ(plan_of({version(3, ""), on_trial(version(3, "r"))}), "|+");
+  EXPECT_EQ(plan_of({version(1, ""), on_trial(version(1, "s"))}), "|");
+}
+
+TEST(ServicePlan, TheKeptVersionReturnsAndStaysWhileTheUpdateFails) {
+  EXPECT_EQ(plan_of({version(1, ""), on_trial(version(1, "s"), true)}), "+|");
+  EXPECT_EQ(plan_of({version(1, "r"), on_trial(version(1, "r"), true)}), "|");
+}
+
 TEST(ServicePlan, NoPlanLeavesFewerReadyReplicasThanItCould) {
   std::mt19937 random(78);
   for (int round = 0; round < 5'000; ++round) {
@@ -113,6 +135,17 @@ TEST(ServicePlan, AReplicaAvoidsItsSiblingsOnlyIfAnotherSiteStartsItSoon) {
               ElementsAre(SiteName{"taihu"}));
   EXPECT_THAT(sites_to_avoid({{offer("taihu", 0s, 1), offer("kunshan", 5h, 2)}}, siblings), IsEmpty());
   EXPECT_THAT(sites_to_avoid({}, siblings), IsEmpty());
+}
+
+TEST(ServicePlan, AReplicaSharesASiteIfItCannotPayAnother) {
+  const std::map<SiteName, unsigned> siblings{{{"taihu"}, 1}};
+  std::vector lines{offer("taihu", 0s, 1, 1), offer("kunshan", 0s, 2, 3)};
+  for (auto& line : lines) line.terms.time_limit = 1h;
+  const Amount two{2 * one_million};
+  EXPECT_THAT(sites_to_avoid({.lines = lines, .max_cost = two}, siblings), IsEmpty());
+  EXPECT_THAT(sites_to_avoid({lines, "main", {two, "CNY"}}, siblings), IsEmpty());
+  lines.back().voucher_part = two;
+  EXPECT_THAT(sites_to_avoid({lines, "main", {two, "CNY"}}, siblings), ElementsAre(SiteName{"taihu"}));
 }
 
 TEST(ServicePlan, StartsThatKeepFailingComeUpToAnHourApart) {
