@@ -147,10 +147,11 @@ void Supervisor::look_at_arrays() {
 
 void Supervisor::forget_versions_except(const std::set<JobId>& arrays) {
   for (auto& [name, service] : services_) {
-    const auto newest = name_of(service.newest());
+    auto last_replica = name_of(service.newest());
+    last_replica.task = service.newest().next_task.value_or(1) - 1;
     std::erase_if(service.versions, [&](const auto& each) { return !arrays.contains(each.second.array.id); });
     if (service.versions.empty())
-      around_.controller({.is_operator = true}, GetJob{newest}, stopped_.emplace_back().ask());
+      around_.controller({.is_operator = true}, GetJob{last_replica, 1min}, stopped_.emplace_back().ask());
   }
   std::erase_if(services_, [](const auto& each) { return each.second.versions.empty(); });
 }
@@ -309,15 +310,16 @@ void Supervisor::tell_if_down(Instant now, Service& service) const {
                 .is_about_money = lacks_money});
 }
 
+// An array shows only the counts of its tasks, so the operator's reason is read from a replica.
 void Supervisor::tell_of_operators_stops() {
   for (auto& stopped : stopped_) {
     const auto answer = stopped.take();
     if (!answer || !*answer) continue;
-    const auto& array = std::get<JobView>(**answer);
-    if (array.reason.code != ReasonCode::cancelled_by_operator) continue;
-    around_.mail({.user = array.request->user,
+    const auto& replica = std::get<JobView>(**answer);
+    if (replica.reason.code != ReasonCode::cancelled_by_operator) continue;
+    around_.mail({.user = replica.request->user,
                   .subject = ReasonCode::mail_service_down_subject,
-                  .text = concerning(array.request->home->options->service, refusal(array.reason))});
+                  .text = concerning(replica.request->home->options->service, refusal(replica.reason))});
   }
   std::erase_if(stopped_, [](const auto& each) { return !each.is_open(); });
 }

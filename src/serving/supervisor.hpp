@@ -44,7 +44,7 @@ class Supervisor final : public AdapterState {
   Instant next_look_{};
   bool has_stray_replicas_ = false;
   Instant next_stray_cancel_{};
-  std::vector<Awaited<ApiAnswer>> stopped_;  // the last array of each service that has just ended
+  std::vector<Awaited<ApiAnswer>> stopped_;  // the last replica of each service that has just ended
   Awaited<ApiAnswer> budgets_;
   Instant next_budgets_{};
 };
