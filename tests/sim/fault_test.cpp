@@ -1,4 +1,4 @@
-// Full disks, torn commits and clocks that drift, each in a story of its own.
+// Full disks, torn commits, lost messages and clocks that drift, each in a story of its own.
 #include <set>
 
 #include "tests/sim/small.hpp"
@@ -27,6 +27,43 @@ struct Faults : Small {
     for (const auto& each : federation.unrest()) ADD_FAILURE() << each;
   }
 };
+
+// A guest at b whose news gets lost for some seconds, while the link stays up.
+struct LostProgress : Small {
+  JobId id;
+
+  void submit_guest() {
+    auto wanted = request();
+    wanted.wishes.sites = {site(1).name()};
+    federation.network().set_fate([](const SiteName&, const SiteName&, const Message& message) {
+      return std::holds_alternative<Progress>(message) ? Fate::lost : Fate::usual;
+    });
+    id = submit(0, wanted);
+    pass(seconds(2));
+  }
+  Progress shown_after_the_loss() {
+    pass(seconds(2));
+    federation.network().set_fate([](const SiteName&, const SiteName&, const Message&) { return Fate::usual; });
+    pass(seconds(10));
+    const auto& shown = site(0).controller().origin().find(id)->dealings->progress;
+    return shown ? **shown : Progress{};
+  }
+};
+
+TEST_F(LostProgress, TheOriginStillLearnsThatItsJobRuns) {
+  plan.duration = seconds(90);
+  found({1, 1});
+  submit_guest();
+  EXPECT_EQ(shown_after_the_loss().phase, RunPhase::running);
+}
+
+TEST_F(LostProgress, TheOriginStillLearnsWhyItsJobWaitsInTheBatchSystem) {
+  plan.wrapper_delay = seconds(90);
+  found({1, 1});
+  submit_guest();
+  site(1).backend_says(LoadReported{.waits = {{.run = run_key(job(0, id)), .reason = "PartitionTimeLimit"}}});
+  EXPECT_EQ(shown_after_the_loss().batch_reason, "PartitionTimeLimit");
+}
 
 TEST_F(Faults, ASubmissionIsAcknowledgedOnlyOnceTheDiskHasRoomForIt) {
   found({1});

@@ -59,6 +59,8 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
   } else {
     if (occupying_.erase(change.run) > 0 && run) learn_from(run->record);
     freed_.erase(change.run);
+    told_starts_.erase(change.run);
+    looks_.clear(change.run);
     planner_.remove(change.run);
     policy_.gone(change.run);
     // An own job that had to wait for this run's end may be placed at home again.
@@ -128,7 +130,15 @@ static Instant next_look(Instant now, Instant start) {
   return std::chrono::floor<std::chrono::minutes>(now + pause);
 }
 
+// Nobody answers a Progress, and one can get lost while the link stays up, as when the transport changes connections.
+// So it is repeated, more rarely as its phase grows older (H6a).
+static Instant next_repetition(Instant now, const Progress& progress) {
+  return now + std::clamp<Duration>(4 * progress.since, std::chrono::seconds(10), std::chrono::hours(1));
+}
+
 void RunQueue::add_estimate(Now now, Progress& progress) {
+  looks_.clear(progress.run);
+  if (progress.phase != RunPhase::queued) looks_.set(progress.run, next_repetition(now.instant, progress));
   if (progress.phase != RunPhase::queued && (progress.phase != RunPhase::starting || progress.batch_reason.empty()))
     return;
   const auto start = planner_.expected_start(progress.run, now.instant);
@@ -136,12 +146,16 @@ void RunQueue::add_estimate(Now now, Progress& progress) {
   progress.expected_start = std::clamp(*start - now.instant, Duration{0}, forever);
   progress.queue = planner_.facts_of(progress.run);
   told_starts_[progress.run] = *start;
-  looks_.set(progress.run, next_look(now.instant, *start));
+  looks_.set_sooner(progress.run, next_look(now.instant, *start));
 }
 
 void RunQueue::tick(Now now, Effects& out) {
   for (const auto& key : looks_.take_due(now.instant)) {
     const auto* run = host_.find(key);
+    if (run && phase_of(*run) != RunPhase::queued) {
+      host_.say_progress(now, *run, out);
+      continue;
+    }
     const auto start = run ? planner_.expected_start(key, now.instant) : std::nullopt;
     if (!start) {
       told_starts_.erase(key);

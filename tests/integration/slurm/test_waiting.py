@@ -19,7 +19,11 @@ class Waiting(ClusterTest):
         sites.wait_until(lambda: free() == units, f"{units} units of {pool} are free")
 
     def waits(self, origin, job, reason):
-        sites.wait_until(lambda: f"PENDING ({reason})" in origin.hansa("why", job).stdout, f"{job} waits for {reason}")
+        try:
+            sites.wait_until(lambda: f"PENDING ({reason})" in origin.hansa("why", job).stdout, f"{job} waits for {reason}")
+        except AssertionError:
+            print(origin.hansa("why", job), self.shell("squeue"), self.site.log()[-2000:], sep="\n")
+            raise
 
     def test_a_job_in_the_queue_of_slurm_is_pending_with_its_reason_also_at_its_origin(self):
         self.start_other()
