@@ -26,6 +26,10 @@ inline constexpr std::string_view restored_jobs = "restored/job/";
 inline constexpr std::string_view excused_members = "restored/without/";
 // The number of its last job, until all members have named the later ones.
 inline constexpr const char* last_copied_job = "restored/last_job";
+// The peers that have listened to a restored site, each with the store that the site had then.
+inline constexpr std::string_view listeners = "stores/listener/";
+// A restored site has found its original alive. The daemon does not start until an operator removes this.
+inline constexpr const char* held = "journal/held";
 // When a backup was made, in milliseconds.
 inline constexpr const char* copied_at = "journal/copied_at";
 // Where the journal lies: a copy of its file lies elsewhere.

@@ -5,6 +5,7 @@ hansa_library(hansa_controller
     api/array_views.cpp api/confinement.cpp api/copy_views.cpp api/job_actions.cpp api/job_lookup.cpp api/job_outlook.cpp api/job_queries.cpp api/job_selection.cpp api/job_submission.cpp api/job_views.cpp api/job_waits.cpp api/site_actions.cpp api/site_health.cpp api/site_queries.cpp
     api/guest_runs.cpp
     custody/adopted_reruns.cpp custody/custody_service.cpp custody/daemon_watch.cpp custody/journal_guard.cpp
+    custody/takeover_guard.cpp
     custody/journal_marks.cpp custody/restored_jobs.cpp custody/restored_lost_jobs.cpp custody/restored_runs.cpp controller_restore.cpp
     hosting/bid_responder.cpp hosting/guest_return.cpp hosting/maintenance_planner.cpp hosting/pool_offers.cpp
     hosting/reclaimer.cpp hosting/run_queue.cpp policy/site_lending.cpp

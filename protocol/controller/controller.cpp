@@ -98,6 +98,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   reclaimer_.restore(now, stored.facts);
   policy_.shares().restore(now, stored.documents);
   restored_.restore(stored.documents);
+  takeover_.restore(stored.documents);
   shelf_.restore(std::move(stored.copies));
   custodian_.restore(stored.facts);
   count_under_policy(now);

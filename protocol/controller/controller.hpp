@@ -36,6 +36,7 @@
 #include "protocol/controller/custody/journal_guard.hpp"
 #include "protocol/controller/custody/journal_marks.hpp"
 #include "protocol/controller/custody/restored_jobs.hpp"
+#include "protocol/controller/custody/takeover_guard.hpp"
 #include "protocol/controller/files_links.hpp"
 #include "protocol/controller/hosting/bid_responder.hpp"
 #include "protocol/controller/hosting/maintenance_planner.hpp"
@@ -158,6 +159,7 @@ class Controller final {
   Trust trust_;
   StoreBook stores_{options_.site, store_, [this](const SiteName& site) { return trust_.peers.identity_of(site); }};
   DaemonWatch daemons_{stores_};
+  TakeoverGuard takeover_{store_};
   JournalMarks marks_;
   std::vector<std::function<void(Now now, Effects& out)>> postponed_;  // until the journal is not in doubt
   std::size_t postponed_messages_ = 0;

@@ -35,7 +35,7 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
       confirms_store(from, message, *store, out) ? store_believed(now, from, *store, out) : stores_.await_word(from);
     }
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
-    journal_.refuse(from, *ask, out);
+    journal_.refuse(from, *ask, daemons_.original_lives(from), out);
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
     marks_.hear(now, from, report->mark, out);  // this site's own signature, whoever shows it
   }
@@ -125,6 +125,7 @@ void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyRe
   journal_.step(now, from, m, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);
   if (is_copy) restored_.suspect(out);
+  if (!restored_.copied_from().is_zero()) takeover_.hear(now, from, m, out);
   restored_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const AskPayload& m, Effects& out) {

@@ -35,6 +35,7 @@ void Controller::hear_backend(Now now, const FencedOut& event, Effects& out) {
                         .at = now.wall,
                         .site = options_.site,
                         .text = condition_.degraded});
+  if (!event.was_replaced && !restored_.copied_from().is_zero()) takeover_.fenced_out(now, out);
 }
 
 // A daemon behind the fence would take its original's connections, and deny the files of runs that it has not found.

@@ -258,4 +258,9 @@ Status accept_moved_site(const std::string& folder) {
   return config ? accept_moved_journal(config->state) : Status(config.error());
 }
 
+Status release_held_site(const std::string& folder) {
+  const auto config = load_config(folder + "/" + config_name);
+  return config ? release_held_journal(config->state) : Status(config.error());
+}
+
 }  // namespace hansa

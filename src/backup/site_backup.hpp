@@ -44,5 +44,7 @@ Result<Restored> restore_site(const std::string& file, const std::string& folder
 
 // The site's state folder was moved to where it is now, and no other copy of it is in use. The site must be down.
 Status accept_moved_site(const std::string& folder);
+// A restored site that stopped beside its living original may start again. The site must be down.
+Status release_held_site(const std::string& folder);
 
 }  // namespace hansa

@@ -226,6 +226,13 @@ int accept_moved(const std::string& folder) {
   return 0;
 }
 
+int allow_takeover(const std::string& folder) {
+  if (auto done = release_held_site(folder); !done) return fail(done.error());
+  client::print(
+      tr("the site in {} may now replace its original: stop the original for good, then start the daemon\n", folder));
+  return 0;
+}
+
 void tell_of_machine(const InitOptions& options) {
   const auto config = load_config(options.folder + "/hansad.toml");
   if (!config) return;
@@ -296,6 +303,7 @@ int run(const std::vector<std::string>& arguments) {
   if (arguments.size() == 3 && arguments[0] == "--verify-backup") return try_backup(arguments[1], arguments[2]);
   if (arguments.size() == 3 && arguments[0] == "--restore") return restore(arguments[1], arguments[2]);
   if (arguments.size() == 2 && arguments[0] == "--moved") return accept_moved(arguments[1]);
+  if (arguments.size() == 2 && arguments[0] == "--take-over") return allow_takeover(arguments[1]);
   const auto args = client::parse_args(client::init_options, arguments, client::Words::anywhere);
   if (!args) return fail(args.error());
   const std::size_t folders = args->has("system") ? 0 : 1;

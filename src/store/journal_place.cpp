@@ -48,7 +48,8 @@ bool is_copied(std::string_view recorded, std::string_view now) {
   return !made(recorded).empty() && !made(now).empty() && made(recorded) != made(now);
 }
 
-Status accept_moved_journal(const fs::path& state_folder) {
+template <class... Values>
+static Status change_closed_journal(const fs::path& state_folder, std::string_view sql, const Values&... values) {
   const auto lock = FolderLock::take(state_folder);
   if (!lock) return lock.error();
   const auto file = state_folder / "journal.db";
@@ -57,12 +58,21 @@ Status accept_moved_journal(const fs::path& state_folder) {
   if (*found == JournalFile::absent) return refusal("there is no journal in " + state_folder.string());
   auto journal = sqlite::Database::open(file, sqlite::OpenAs::writer);
   if (!journal) return journal.error();
-  sqlite::Statement put;
-  int code = journal->prepare("REPLACE INTO documents VALUES (?,?)", put);
-  const auto place = place_of_journal(state_folder);
-  if (code == SQLITE_OK) code = put.run(sqlite::Text{documents::place}, std::string_view(place));
+  sqlite::Statement change;
+  int code = journal->prepare(sql, change);
+  if (code == SQLITE_OK) code = change.run(values...);
   if (code == SQLITE_OK) return success();
   return internal_error("cannot write to the journal " + file.string() + ": " + journal->message());
+}
+
+Status accept_moved_journal(const fs::path& state_folder) {
+  const auto place = place_of_journal(state_folder);
+  return change_closed_journal(state_folder, "REPLACE INTO documents VALUES (?,?)", sqlite::Text{documents::place},
+                               std::string_view(place));
+}
+
+Status release_held_journal(const fs::path& state_folder) {
+  return change_closed_journal(state_folder, "DELETE FROM documents WHERE name = ?", sqlite::Text{documents::held});
 }
 
 bool rename_job_files(const fs::path& state_folder, const StoreId& former, const StoreId& fresh) {

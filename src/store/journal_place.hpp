@@ -26,6 +26,9 @@ bool is_copied(std::string_view recorded, std::string_view now);
 // After a copied folder was checked by an operator: its journal is no copy, but was moved here. The site must be down.
 Status accept_moved_journal(const std::filesystem::path& state_folder);
 
+// Lets a restored journal start again that was held because its original still ran. The site must be down.
+Status release_held_journal(const std::filesystem::path& state_folder);
+
 // The files of jobs are named by the store. Gives those of `former` names of `fresh` as well; staging removes the old
 // names. False when the folder has no files of jobs.
 bool rename_job_files(const std::filesystem::path& state_folder, const StoreId& former, const StoreId& fresh);

@@ -29,30 +29,30 @@ bool is_goodbye(const SiteName& from, const Message& message) {
 bool DaemonWatch::hears(Now now, const SiteName& from, const Message& message, Effects& out) {
   auto& site = sites_[from];
   if (const auto* hello = std::get_if<Hello>(&message)) return greeted(now, from, site, *hello, out);
-  if (site.waiting) {
-    site.second_heard = now.instant;
-    return false;
-  }
+  if (site.waiting) return false;
   site.heard = now.instant;
   site.said_goodbye = site.said_goodbye || is_goodbye(from, message);
   return true;
 }
 
 bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello& hello, Effects& out) {
-  site.waiting.reset();
+  const auto waited = std::exchange(site.waiting, std::nullopt);
   site.has_hung_up = false;
   if (hello.daemon != site.daemon && is_second(now, from, site, hello)) {
     site.waiting = hello;
-    note_second(now, from, site, out);
+    if (site.waiting_since.size() >= daemons_remembered) site.waiting_since.clear();
+    site.waiting_since.try_emplace(hello.daemon, now.instant);
     return false;
   }
   site.said_goodbye = false;
   if (is_in(site.former, hello.daemon)) {  // it was followed by another, and is there still
     remember(site.copies, site.daemon);
     note_second(now, from, site, out);
+  } else if (waited && waited->daemon != hello.daemon) {
+    note_second(now, from, site, out);  // only the original's return shows that it had not died before the restore
   }
   change_daemon(site, hello.daemon);
-  site.heard = now.instant;
+  site.heard = site.greeted = now.instant;
   return true;
 }
 
@@ -68,6 +68,7 @@ void DaemonWatch::change_daemon(Site& site, const DaemonId& daemon) {
   if (site.daemon == daemon) return;
   std::erase(site.former, daemon);
   std::erase(site.copies, daemon);
+  if (site.waiting_since.erase(daemon) > 0) site.second_heard.reset();
   if (!site.daemon.is_zero() && !is_in(site.copies, site.daemon)) remember(site.former, site.daemon);
   site.daemon = daemon;
 }
@@ -75,7 +76,7 @@ void DaemonWatch::change_daemon(Site& site, const DaemonId& daemon) {
 void DaemonWatch::note_second(Now now, const SiteName& from, Site& site, Effects& out) {
   if (!site.second_heard || now.instant - *site.second_heard >= second_remembered) site.has_warned = false;
   site.second_heard = now.instant;
-  if (site.said_goodbye || std::exchange(site.has_warned, true)) return;
+  if (std::exchange(site.has_warned, true)) return;
   out.events.push_back({.kind = "site_runs_twice",
                         .at = now.wall,
                         .site = from,
@@ -105,6 +106,16 @@ bool DaemonWatch::has_another(Now now, const SiteName& site) const {
   const auto found = sites_.find(site);
   if (found == sites_.end() || !found->second.second_heard) return false;
   return now.instant - *found->second.second_heard < second_remembered;
+}
+
+// Only a greeting says which daemon speaks, so the original must have greeted since the copy did.
+bool DaemonWatch::original_lives(const SiteName& site) const {
+  const auto found = sites_.find(site);
+  if (found == sites_.end()) return false;
+  const auto& known = found->second;
+  if (!known.waiting || known.said_goodbye) return false;
+  const auto since = known.waiting_since.at(known.waiting->daemon);
+  return known.greeted > since && known.heard - since >= silence;
 }
 
 }  // namespace hansa

@@ -34,18 +34,22 @@ class DaemonWatch {
   void link_down(const SiteName& site);
   // Whether another daemon of that site spoke within the last minutes.
   bool has_another(Now now, const SiteName& site) const;
+  // Whether the daemon that counts was still heard `silence` after the waiting one first greeted.
+  bool original_lives(const SiteName& site) const;
 
  private:
   struct Site {
     DaemonId daemon;  // the one that counts
     Instant heard{};
+    Instant greeted{};
     std::vector<DaemonId> former;  // those before it, the latest last
     std::vector<DaemonId> copies;  // those that were found to be second
     std::optional<Hello> waiting;  // of a daemon that does not count
     bool has_hung_up = false;      // since that greeting
-    bool said_goodbye = false;     // the one that counts: who follows it now is no second one to warn of
+    bool said_goodbye = false;     // the one that counts
     bool has_warned = false;       // of the second one
     std::optional<Instant> second_heard;
+    std::map<DaemonId, Instant> waiting_since;  // the first greeting of each daemon that had to wait
   };
 
   bool greeted(Now now, const SiteName& from, Site& site, const Hello& hello, Effects& out);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "protocol/controller/custody/daemon_watch.hpp"
 #include "protocol/copies/custodian.hpp"
 
 namespace hansa {
@@ -117,16 +118,20 @@ std::vector<StoreUse> JournalGuard::stores_used_by(Now now, const SiteName& orig
   return uses;
 }
 
-void JournalGuard::refuse(const SiteName& from, const AskCustody& m, Effects& out) const {
+void JournalGuard::refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const {
   if (m.origin != from) return;
   out.send_durable.push_back({from, CustodyReport{.origin = from,
                                                   .with_copies = m.with_copies,
                                                   .other_daemon = true,
-                                                  .mark = marks_.highest_of(m.after_run.job.store)}});
+                                                  .mark = marks_.highest_of(m.after_run.job.store),
+                                                  .original_lives = original_lives}});
 }
 
 void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out) {
   constexpr Duration told_every = std::chrono::minutes(10);
+  // A peer also refuses at first when the original died just before the restore.
+  if (!counts && now.instant - refused_since_.try_emplace(from, now.instant).first->second < DaemonWatch::silence)
+    return;
   const auto [told, is_new] = told_.try_emplace(from, now.instant);
   if (!is_new && now.instant - told->second < told_every) return;
   told->second = now.instant;

@@ -45,7 +45,7 @@ class JournalGuard {
   // --- As a host. `other_daemon`: another one speaks for the asker as well.
   void step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const;
   // The asker is a daemon that does not count while another speaks for its site.
-  void refuse(const SiteName& from, const AskCustody& m, Effects& out) const;
+  void refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const;
   // Whether the epoch was used before for another run: then the award is refused, or ignored if it was refused before.
   bool refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out);
 
@@ -65,6 +65,7 @@ class JournalGuard {
   Host& host_;
   PayloadOfRun payload_of_run_;
   std::map<SiteName, Instant> told_;  // when a peer last said that two daemons speak for this site
+  std::map<SiteName, Instant> refused_since_;
 };
 
 }  // namespace hansa

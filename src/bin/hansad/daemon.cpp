@@ -93,6 +93,10 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     storage_meter->read_prices();
   if (event.kind == "selling_changed") return;
   if (event.kind == "records_returned") return sealed_changes->fetch();
+  if (event.kind == "copy_is_held") {  // the new start finds the journal's note, and is refused
+    log_event(LogSeverity::error, event.kind, {{"text", event.text}});
+    return restart();
+  }
   if (event.kind == "site_alive") {
     sealed_changes->enforce_bans();
     sealed_changes->send();  // it may be the first holder

@@ -7,6 +7,7 @@
 #include "hansa/types/sessions/idle.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/store_id.hpp"
+#include "messages/restore.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/audit/audit_folder.hpp"
@@ -84,6 +85,10 @@ Status Daemon::Parts::check_maker(const StoreId& id) const {
 
 // A copied journal becomes that of a restored site before anybody hears of this daemon.
 Status Daemon::Parts::check_place(StoredState& stored) {
+  if (stored.documents.contains(documents::held)) {
+    const auto folder = std::filesystem::absolute(config_path).parent_path().string();
+    return refusal(Reason{ReasonCode::copy_is_held, {{"site", config.site.value}, {"folder", folder}}});
+  }
   const auto now = place_of_journal(config.state);
   const auto recorded = stored.documents.find(documents::place);
   const bool is_known = recorded != stored.documents.end();

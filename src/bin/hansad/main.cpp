@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "messages/health.hpp"
+#include "messages/restore.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/bin/hansad/preflight.hpp"
@@ -27,7 +28,7 @@
 namespace {
 
 constexpr int exit_usage = 2;
-constexpr int exit_config = 78;  // EX_CONFIG
+constexpr int exit_config = 78;  // EX_CONFIG: only an operator can help, so systemd does not try again
 constexpr int exit_failed = 1;
 
 constexpr std::string_view help =
@@ -153,7 +154,7 @@ int run(const std::string& config_path) {
     auto daemon = hansa::Daemon::start(config_path, std::move(*config), open_files, on_fatal, on_restart);
     if (!daemon) {
       std::fprintf(stderr, "hansad: %s\n", daemon.error().text.c_str());
-      return exit_failed;
+      return hansa::reason_of(daemon.error()).code == hansa::ReasonCode::copy_is_held ? exit_config : exit_failed;
     }
     hansa::log_event(hansa::LogSeverity::info, "ready",
                      {{"site", site}, {"version", std::string(hansa::hansa_version)}});

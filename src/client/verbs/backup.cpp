@@ -26,9 +26,11 @@ Outcome run_backup(Context&, const Args& args) {
 
 Outcome run_restore(Context&, const Args& args) {
   const auto moved = args.last("moved");
-  if (moved && args.words.empty()) return run_helper({"--moved", *moved});
-  if (moved || args.words.size() != 2) {
-    return usage_error(tr("write hansa restore FILE DIR, or hansa restore --moved DIR"));
+  const auto held = args.last("take-over");
+  if (held && !moved && args.words.empty()) return run_helper({"--take-over", *held});
+  if (moved && !held && args.words.empty()) return run_helper({"--moved", *moved});
+  if (moved || held || args.words.size() != 2) {
+    return usage_error(tr("write hansa restore FILE DIR, hansa restore --moved DIR, or hansa restore --take-over DIR"));
   }
   return run_helper({"--restore", args.words.front(), args.words.back()});
 }

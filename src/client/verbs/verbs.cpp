@@ -260,6 +260,7 @@ const Option backup_options[] = {
 
 const Option restore_options[] = {
     {"moved", 0, "DIR", N_("keep the site in DIR as it is: its state folder was moved, and no other copy is in use")},
+    {"take-over", 0, "DIR", N_("let the restored site in DIR start again after it found its original running")},
     help_option,
 };
 
@@ -481,7 +482,8 @@ const Verb site_verbs[] = {
      backup_options, run_backup, Words::anywhere,
      N_("DIR is the site's folder (default: that of $HANSA_SOCKET, else /etc/hansa). FILE gets the journal, the\n"
         "configuration, the policy, the keys and the tokens, but no files of jobs. Only its owner may read it.\n")},
-    {"restore", N_("restore a site from a backup (operators)"), "FILE DIR\n       hansa restore --moved DIR",
+    {"restore", N_("restore a site from a backup (operators)"),
+     "FILE DIR\n       hansa restore --moved DIR\n       hansa restore --take-over DIR",
      "  hansa restore /backups/taihu-monday /srv/taihu\n", restore_options, run_restore, Words::anywhere,
      N_("Restored jobs wait until all sites have said whether they ran since the backup. Stop the original site\n"
         "for good first.\n")},

@@ -4,7 +4,7 @@ import shutil
 import threading
 import unittest
 
-from sites import Federation, Site, free_port_pair, wait_until
+from sites import DEADLINE_S, Federation, Site, free_port_pair, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=2,memory_gb=8"
 
@@ -86,19 +86,27 @@ class Backup(unittest.TestCase):
         self.restored.wait_for(never, "COMPLETED")
         self.assertEqual(self.federation.starts_of("since"), 1)
         self.assertEqual(self.federation.starts_of("never"), 1)
+        self.assertNotIn("event=site_runs_twice", self.away.log() + self.restored.log())
 
-    def test_beside_the_running_original_it_does_nothing_and_all_three_say_so(self):
+    def test_beside_the_running_original_it_does_nothing_and_stops_until_its_operator_lets_it_take_over(self):
         job = self.submit_held("once")
         backup = self.back_up_under_load()
         self.restore(backup)
+        self.assertEqual(self.restored.hansa("release", job).returncode, 0)
+        self.assertEqual(self.restored.state(job), "PENDING")
+        self.run_at_home(job)
+        self.assertEqual(self.restored.process.wait(DEADLINE_S), 78)
         for site in (self.away, self.restored, self.home):
             wait_until(lambda site=site: "event=site_runs_twice" in site.log(), f"{site.folder} says that two run")
-        self.assertEqual(self.restored.hansa("release", job).returncode, 0)
-        self.run_at_home(job)
-        self.assertEqual(self.restored.state(job), "PENDING")
-        self.restored.stop()
         after = self.home.submit("--sites", "away", "--wrap", self.federation.witnessed("after", "true"))
         self.home.wait_for(after, "COMPLETED")
+
+        self.home.stop()
+        self.restored.launch()
+        self.assertEqual(self.restored.process.wait(DEADLINE_S), 78)
+        self.assertIn(f"hansa restore --take-over {self.restored.folder},", self.restored.log())
+        self.restored.hansa("restore", "--take-over", self.restored.folder, check=True)
+        self.restored.start().wait_for(job, "COMPLETED")
         self.assertEqual(self.federation.starts_of("once"), 1)
         self.assertEqual(self.federation.starts_of("after"), 1)
 

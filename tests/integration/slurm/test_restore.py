@@ -10,9 +10,9 @@ class BothAtOnce(Day):
         self.morning()
         clone = RestoredSite(str(self.folder), self.site, f"{self.folder}/backups-alpha")
         self.addCleanup(clone.kill)
-        clone.start()
-        sites.wait_until(lambda: "another daemon of this site" in clone.hansa("status").stdout, "the clone is fenced out")
-        clone.stop()
+        clone.launch()
+        self.assertEqual(clone.process.wait(sites.DEADLINE_S), 78)
+        self.assertIn("is still in charge of its runs", clone.log())
         self.lose_and_restore(self.site, self.platform)
         self.evening()
 

@@ -1,6 +1,8 @@
 // Two daemons speak for one site: a restored one beside its original, or both on copies of one machine.
 #include "protocol/controller/custody/daemon_watch.hpp"
 
+#include "protocol/admission/documents.hpp"
+#include "protocol/controller/custody/takeover_guard.hpp"
 #include "src/simulation/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
 
@@ -42,8 +44,7 @@ TEST_F(TwoDaemons, ARestoredOneIsHeardOnceTheOriginalHasBeenSilent) {
   EXPECT_TRUE(hears_something());
   now.instant += seconds(20);
   EXPECT_FALSE(hears(hello(2, 3, 2)));
-  ASSERT_EQ(out.events.size(), 1u);
-  EXPECT_EQ(out.events.front().kind, "site_runs_twice");
+  EXPECT_TRUE(out.events.empty()) << "the original may be dead";
   EXPECT_FALSE(hears_something());
   EXPECT_FALSE(watch.take_greeting(now, wujiang));
   now.instant += seconds(11);
@@ -51,6 +52,7 @@ TEST_F(TwoDaemons, ARestoredOneIsHeardOnceTheOriginalHasBeenSilent) {
   ASSERT_TRUE(greeting);
   EXPECT_EQ(greeting->daemon, daemon_of(2));
   EXPECT_TRUE(hears_something());
+  EXPECT_FALSE(watch.has_another(now, wujiang));
 }
 
 TEST_F(TwoDaemons, ARestoreAfterTheOriginalsGoodbyeWarnsNobodyUnlessTheOriginalComesBack) {
@@ -59,8 +61,29 @@ TEST_F(TwoDaemons, ARestoreAfterTheOriginalsGoodbyeWarnsNobodyUnlessTheOriginalC
   EXPECT_FALSE(hears(hello(2, 3, 2)));
   EXPECT_TRUE(out.events.empty());
   EXPECT_TRUE(hears(hello(3)));
-  EXPECT_FALSE(hears(hello(2, 3, 2)));
-  EXPECT_EQ(out.events.size(), 1u);
+  ASSERT_EQ(out.events.size(), 1u);
+  EXPECT_EQ(out.events.front().kind, "site_runs_twice");
+}
+
+TEST_F(TwoDaemons, TheOriginalLivesIfItIsStillHeardAfterTheWaitOfThisVeryCopy) {
+  hears(hello(1));
+  hears(hello(2, 3, 2));
+  for (const bool has_waited : {false, true}) {
+    now.instant += seconds(15);
+    hears(hello(1));
+    EXPECT_FALSE(hears(hello(2, 3, 2)));
+    EXPECT_EQ(watch.original_lives(wujiang), has_waited);
+  }
+  EXPECT_FALSE(hears(hello(3, 3, 2)));
+  EXPECT_FALSE(watch.original_lives(wujiang)) << "the copy was started again, and the original may just have died";
+}
+
+TEST_F(TwoDaemons, APeerThatHasRestartedDoesNotSayThatTheOriginalLives) {
+  for (int greeting = 0; greeting < 3; ++greeting) {
+    hears(hello(2, 3, 2));
+    EXPECT_FALSE(watch.original_lives(wujiang));
+    now.instant += seconds(29);
+  }
 }
 
 TEST_F(TwoDaemons, TheOriginalIsHeardWheneverItIsConnected) {
@@ -99,6 +122,69 @@ TEST_F(TwoDaemons, AGreetingThatWaitedDoesNotOutliveItsConnection) {
   now.instant += seconds(31);
   EXPECT_FALSE(watch.take_greeting(now, wujiang));
   EXPECT_TRUE(hears(hello(3, 4, 2)));
+}
+
+struct RestoredCopy : testing::Test {
+  TestClock now;
+  Effects out;
+  TakeoverGuard guard{store_of(3)};
+
+  void listens(const char* peer) { guard.hear(now, SiteName{peer}, {.agreed = true}, out); }
+  void refuses(const char* peer, bool original_lives = false) {
+    guard.hear(now, SiteName{peer}, {.other_daemon = true, .original_lives = original_lives}, out);
+  }
+  void hears_original_after_wait(const char* peer) {
+    refuses(peer);
+    now.instant += DaemonWatch::silence;
+    refuses(peer, true);
+  }
+  std::map<std::string, std::string> journal() const {
+    std::map<std::string, std::string> written;
+    for (const auto& record : out.persist) {
+      const auto& document = std::get<PutDocument>(record);
+      written[document.name] = document.bytes;
+    }
+    return written;
+  }
+  void restart_with(const StoreId& store) {
+    guard = TakeoverGuard(store);
+    guard.restore(journal());
+  }
+  bool is_held() const { return journal().contains(documents::held); }
+};
+
+TEST_F(RestoredCopy, IsHeldOnlyIfItsPeerHearsTheOriginalAfterTheWait) {
+  refuses("a", true);
+  now.instant += minutes(60);
+  refuses("a");
+  EXPECT_FALSE(is_held()) << "an older peer, or one that keeps restarting, only refuses";
+  refuses("a", true);
+  EXPECT_TRUE(is_held());
+}
+
+TEST_F(RestoredCopy, NeedsTwoWitnessesAmongSeveralPeers) {
+  refuses("a");
+  hears_original_after_wait("b");
+  EXPECT_FALSE(is_held());
+  listens("cut-off-from-the-original");
+  refuses("a", true);
+  EXPECT_TRUE(is_held());
+}
+
+TEST_F(RestoredCopy, ThatAPeerHasListenedToIsNotStoppedByOneLiarEvenAfterARestart) {
+  listens("a");
+  restart_with(store_of(3));
+  hears_original_after_wait("a");
+  hears_original_after_wait("b");
+  guard.fenced_out(now, out);
+  EXPECT_FALSE(is_held());
+}
+
+TEST_F(RestoredCopy, DoesNotInheritTheListenersOfItsOriginal) {
+  listens("a");
+  restart_with(store_of(4));
+  guard.fenced_out(now, out);
+  EXPECT_TRUE(is_held());
 }
 
 }  // namespace

@@ -1,0 +1,46 @@
+#include "protocol/controller/custody/takeover_guard.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/admission/documents.hpp"
+#include "protocol/controller/custody/daemon_watch.hpp"
+
+namespace hansa {
+
+// A backup also has the listeners of the store that it was copied from.
+void TakeoverGuard::restore(const std::map<std::string, std::string>& documents) {
+  for (const auto& [name, store] : documents) {
+    if (name.starts_with(documents::listeners) && store == to_hex(store_))
+      listeners_.insert(SiteName{name.substr(documents::listeners.size())});
+  }
+}
+
+void TakeoverGuard::hear(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
+  witnesses_.erase(from);
+  if (m.agreed && listeners_.insert(from).second) {
+    refusers_.erase(from);
+    out.persist.emplace_back(PutDocument{std::string(documents::listeners) + from.value, to_hex(store_)});
+  }
+  if (!m.other_daemon || listeners_.contains(from)) return;
+  refusers_.insert(from);
+  if (!first_refusal_) first_refusal_ = now.instant;
+  // This site measures the wait too, so that a peer that lies can't decide before the others have answered.
+  if (!m.original_lives || now.instant - *first_refusal_ < DaemonWatch::silence) return;
+  witnesses_.insert(from);
+  if (witnesses_.size() > listeners_.size() && witnesses_.size() >= std::min<std::size_t>(2, refusers_.size()))
+    hold(now, from.value + " still hears the original of this site", out);
+}
+
+// There is no wait here, because the fence passes to the copy in the moment in which the original stops.
+void TakeoverGuard::fenced_out(Now now, Effects& out) {
+  if (listeners_.empty()) hold(now, "the original of this site is still in charge of its runs", out);
+}
+
+void TakeoverGuard::hold(Now now, const std::string& evidence, Effects& out) {
+  if (std::exchange(is_held_, true)) return;
+  out.persist.emplace_back(PutDocument{documents::held, "1"});
+  out.events.push_back({.kind = "copy_is_held", .at = now.wall, .text = evidence + ", so this copy stops"});
+}
+
+}  // namespace hansa
