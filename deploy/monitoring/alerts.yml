@@ -20,6 +20,16 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} problems."
           action: hansa status at that site says what is wrong, since when, and what to do.
 
+      - alert: HansaJobsKeepFailing
+        expr: hansa_early_failures > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            Jobs of several users keep failing at {{ $labels.instance }}{{ with $labels.pool }},
+            pool {{ . }}{{ end }}{{ with $labels.node }}, node {{ . }}{{ end }}.
+          action: hansa nodes at that site names the last failure. Drain or repair the node.
+
       - alert: HansaMemberFailed
         expr: hansa_sites{state="failed"} > 0
         for: 15m

@@ -9,6 +9,7 @@ tests:
       - {series: 'up{job="hansa", instance="taihu"}', values: '1x180'}
       - {series: 'hansa_problems{instance="taihu", severity="error"}', values: '0x180'}
       - {series: 'hansa_problems{instance="taihu", severity="warning"}', values: '1x180'}
+      - {series: 'hansa_early_failures{instance="taihu"}', values: '0x180'}
       - {series: 'hansa_sites{instance="taihu", state="alive"}', values: '6x180'}
       - {series: 'hansa_sites{instance="taihu", state="failed"}', values: '0x180'}
       - {series: 'hansa_sites_connected{instance="taihu"}', values: '6x180'}
@@ -35,11 +36,25 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS) or vector(0)', eval_time: 30m, exp_samples: [{labels: '{}', value: 0}]}
 
+  - name: the alert names the node on which jobs keep failing
+    interval: 1m
+    input_series:
+      - {series: 'hansa_early_failures{instance="taihu", pool="a100", node="gpu3"}', values: '12x10'}
+    alert_rule_test:
+      - alertname: HansaJobsKeepFailing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: page, instance: taihu, pool: a100, node: gpu3}
+            exp_annotations:
+              summary: Jobs of several users keep failing at taihu, pool a100, node gpu3.
+              action: hansa nodes at that site names the last failure. Drain or repair the node.
+
   - name: everything is wrong
     interval: 1m
     input_series:
       - {series: 'up{job="hansa", instance="taihu"}', values: '0x180'}
       - {series: 'hansa_problems{instance="taihu", severity="error"}', values: '2x180'}
+      - {series: 'hansa_early_failures{instance="taihu"}', values: '12x180'}
       - {series: 'hansa_sites{instance="taihu", state="failed"}', values: '1x180'}
       - {series: 'hansa_sites_connected{instance="taihu"}', values: '0x180'}
       - {series: 'hansa_sites_without_files{instance="taihu"}', values: '1x180'}
@@ -67,6 +82,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="HansaDown"}', value: 1}
           - {labels: '{alertname="HansaSiteNotWell"}', value: 1}
+          - {labels: '{alertname="HansaJobsKeepFailing"}', value: 1}
           - {labels: '{alertname="HansaMemberFailed"}', value: 1}
           - {labels: '{alertname="HansaNoSiteConnected"}', value: 1}
           - {labels: '{alertname="HansaFilesPortClosed"}', value: 1}

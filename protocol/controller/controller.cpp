@@ -57,7 +57,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       site_actions_(options_.site, condition_, membership_, placement_.placer, origin_, host_),
       site_queries_(options_, store_, parts_.abilities,
                     {condition_, links_, membership_, trust_.service, trust_.peers, origin_, host_, queue_,
-                     job_queries_, tally_, *parts_.planner}),
+                     job_queries_, tally_, *parts_.planner, waiting_}),
       health_(options_, condition_, membership_, trust_.service),
       custody_(options_.site, store_, membership_, host_, shelf_, custodian_),
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
@@ -269,6 +269,7 @@ void Controller::tick_work(Now now, Effects& out) {
   placement_.market.tick(now, out);
   if (condition_.ready) copier_.tick(now, origin_, out);
   shelf_.tick(now, out);
+  if (waiting_.tick(now.instant, billing_->funding)) publisher_.repeat_soon();
   if (condition_.ready) {
     custody_.tick(now, out);
     reruns_.tick(now, out);
@@ -312,6 +313,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(site_actions_.deadline());
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
+  sooner(waiting_.deadline());
   sooner(placement_.home.deadline());
   sooner(placement_.deadlines.deadline());
   if (condition_.ready) sooner(publisher_.deadline());
@@ -331,6 +333,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     for (const auto& id : placement_.placer.rentals().take_due(now)) origin_.look_again(id);
     const auto changes = host_.take_changed();
     for (const auto& change : changes) billing_->metering.follow(now, change.run, planner_.pools(), out);
+    for (const auto& change : changes) nodes_.follow(now.wall, change.run);
     wake_funded_jobs(now, out);
     origin_.check_changed(now);
     const auto jobs = origin_.take_changed();
@@ -406,6 +409,7 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   submission_.job_changed(id, out);
   promises_.follow(now, id, job);
   placement_.load.follow(id);
+  waiting_.follow(now.instant, id);
   policy_.shares().follow(now.instant, id, job);
   if (marks_.is_in_doubt()) {
     postponed_.emplace_back([this, id](Now, Effects&) { origin_.look_again(id); });
@@ -418,9 +422,11 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
 void Controller::publish_digest(Now now, Effects& out) {
   if (!condition_.ready || !publisher_.wants(now.instant)) return;
   const bool is_closed = is_closed_to_guests();
-  auto digest = parts_.planner->digest(now.instant);
+  auto digest = site_queries_.own_pools(now);
   if (!publisher_.offer(now.instant, is_closed, digest)) return;
-  membership_.publish({.site = options_.site, .draining = is_closed, .pools = std::move(digest)}, links_, out);
+  membership_.publish(
+      {.site = options_.site, .draining = is_closed, .pools = std::move(digest), .waiting = waiting_.units()}, links_,
+      out);
 }
 
 // Awards to one host that leave in the same step travel as one message.

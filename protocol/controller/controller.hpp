@@ -29,6 +29,7 @@
 #include "protocol/controller/api/job_queries.hpp"
 #include "protocol/controller/api/site_actions.hpp"
 #include "protocol/controller/api/site_health.hpp"
+#include "protocol/controller/api/site_nodes.hpp"
 #include "protocol/controller/api/site_queries.hpp"
 #include "protocol/controller/custody/adopted_reruns.hpp"
 #include "protocol/controller/custody/custody_service.hpp"
@@ -45,6 +46,7 @@
 #include "protocol/controller/hosting/run_queue.hpp"
 #include "protocol/controller/options.hpp"
 #include "protocol/controller/placement/placement.hpp"
+#include "protocol/controller/placement/waiting_work.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/controller/policy/user_quotas.hpp"
 #include "protocol/controller/site_condition.hpp"
@@ -111,7 +113,7 @@ class Controller final {
   }
   void set_degraded(std::string problem) { condition_.degraded = std::move(problem); }
   // Called now and then, so that hansa status can say since when something is wrong.
-  void look_at_health(Now now) { health_.look(now); }
+  void look_at_health(Now now) { health_.look(now, nodes_.open_failures(now.wall)); }
   // The daemon is about to end: guests that have not started go home, others are told goodbye.
   void stop(Now now, Effects& out);
   void tick(Now now, Effects& out);
@@ -181,6 +183,7 @@ class Controller final {
                          *billing_};
   BidResponder bids_;
   Placement placement_;
+  WaitingWork waiting_{origin_, *parts_.planner, membership_};
 
   // What users and operators ask.
   JobLookup jobs_;
@@ -189,6 +192,7 @@ class Controller final {
   JobActions job_actions_;
   SiteActions site_actions_;
   SiteQueries site_queries_;
+  SiteNodes nodes_{host_, static_cast<RentalPlanner&>(planner_.inner()), parts_.abilities.has_own_queue};
   SiteHealth health_;
   CustodyService custody_;
   AdoptedReruns reruns_;
@@ -281,6 +285,7 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const GetStatus& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const ActOnSite& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const GetFigures& call, Effects& out);
+  void ask(Now now, Ticket ticket, const Caller& caller, const ListNodes& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TestPolicy& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out);

@@ -79,7 +79,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Ef
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
   auto status = site_queries_.status();
-  status.problems = health_.look(now);
+  status.problems = health_.look(now, nodes_.open_failures(now.wall));
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   billing::add_problems(now, *billing_, status.problems);
   billing::add_things_to_do(now, *billing_, placement_.market.orders(), caller, status.problems);
@@ -87,10 +87,16 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, Effects& out) {
   auto figures = site_queries_.figures(now);
-  figures.status.problems = health_.look(now);
+  figures.failures = nodes_.open_failures(now.wall);
+  figures.status.problems = health_.look(now, figures.failures);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
   billing::add_problems(now, *billing_, figures.status.problems);
   reply(out, ticket, ApiAnswer{std::move(figures)});
+}
+void Controller::ask(Now now, Ticket ticket, const Caller&, const ListNodes&, Effects& out) {
+  auto list = nodes_.list(now.wall);
+  if (!condition_.backend_problem.empty() || is_read_only()) list.is_current = false;
+  reply(out, ticket, ApiAnswer{std::move(list)});
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJob& call, Effects& out) {

@@ -16,7 +16,7 @@ bool is_read(const ApiCall& call) {
   return std::holds_alternative<ListJobs>(call) || std::holds_alternative<GetJob>(call) ||
          std::holds_alternative<WhyJob>(call) || std::holds_alternative<ListSites>(call) ||
          std::holds_alternative<GetStatus>(call) || std::holds_alternative<GetFigures>(call) ||
-         std::holds_alternative<GetShares>(call);
+         std::holds_alternative<GetShares>(call) || std::holds_alternative<ListNodes>(call);
 }
 
 }  // namespace

@@ -93,6 +93,10 @@ void Host::step(Now now, const StartFailed& event, Effects& out) {
   if (is_cancelled(*run)) return cancel_unstarted(now, *run, out);
   run->record.return_reason = event.claim_lost ? ReturnReason::claim_lost : ReturnReason::start_failed;
   run->record.text = event.why;
+  if (!event.claim_lost) {  // so that the site still knows after a restart when and where starts have failed
+    run->record.outcome.edit().ended = now.wall;
+    run->record.outcome.edit().where = event.where;
+  }
   to_returned(now, *run, out);
 }
 

@@ -24,6 +24,17 @@ Json known(const PoolDigest* digest, Number PoolDigest::*field) {
   return digest ? Json(digest->*field) : Json();
 }
 
+Json known(const PoolDigest* digest, std::uint64_t UnitCounts::*field) {
+  return digest != nullptr && digest->counts ? Json((*digest->counts).*field) : Json();
+}
+
+Json waiting_json(const SiteView& site) {
+  if (!site.waiting) return nullptr;
+  auto rows = Json::array();
+  for (const auto& [model, units] : *site.waiting) rows.push_back({{"model", model}, {"units", units}});
+  return rows;
+}
+
 Json pool_json(const Pool& pool, const PoolDigest* digest) {
   Json shown{{"pool", pool.name},
              {"model", pool.model},
@@ -37,6 +48,8 @@ Json pool_json(const Pool& pool, const PoolDigest* digest) {
              {"watts_per_unit", pool.watts_per_unit},
              {"units", pool.units()},
              {"units_free", known(digest, &PoolDigest::units_free)},
+             {"units_used", known(digest, &UnitCounts::used)},
+             {"units_unavailable", known(digest, &UnitCounts::unavailable)},
              {"nodes_free", known(digest, &PoolDigest::largest_nodes)},
              {"largest_units_on_node", known(digest, &PoolDigest::largest_units_on_node)},
              {"queued_unit_s", known(digest, &PoolDigest::queued_unit_seconds)},
@@ -81,11 +94,14 @@ Json site_json(const SiteView& site) {
             {"endpoints", record.endpoints},
             {"labels", Json::array()},
             {"datasets", record.datasets},
+            {"waiting", waiting_json(site)},
             {"title", ""},
             {"currency", ""}};
   for (const auto& label : record.labels) {
     if (label.starts_with(title_label)) {
       view["title"] = label.substr(title_label.size());
+    } else if (label.starts_with(contact_label)) {
+      view["contact"] = contact_of(record);
     } else if (label.starts_with(currency_label)) {
       view["currency"] = label.substr(currency_label.size());
     } else if (label == isolates_label || label == sandbox_label || label == separate_network_label ||

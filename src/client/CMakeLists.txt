@@ -25,7 +25,7 @@ hansa_library(hansa_client LIGHT
     slurm/squeue_filter.cpp slurm/squeue_steps.cpp slurm/srun.cpp slurm/streamed_allocation.cpp slurm/variables.cpp
     verbs/reclaim.cpp
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
-    verbs/login.cpp verbs/logs.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
+    verbs/login.cpp verbs/logs.cpp verbs/nodes.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp
     files/volume.cpp files/volume_copy.cpp verbs/closing.cpp verbs/dataset.cpp verbs/workspace.cpp verbs/template.cpp
     files/merge_results.cpp files/sent_jobs.cpp submit/submit_mounts.cpp
@@ -33,7 +33,7 @@ hansa_library(hansa_client LIGHT
     submit/project_plan.cpp submit/settled_findings.cpp verbs/prepare.cpp
     reach/forward.cpp reach/job_stream.cpp reach/lasting_stream.cpp reach/run_in_job.cpp reach/shell.cpp reach/ssh_config.cpp
     verbs/check_pools.cpp check/pool_check.cpp check/probe_files.cpp check/probe_run.cpp check/remedies.cpp
-    jobs/job_use.cpp dispatch.cpp
+    jobs/anonymous.cpp jobs/job_use.cpp verbs/capacity_history.cpp dispatch.cpp
     submit/evidence.cpp submit/mount_groups.cpp submit/survey_evidence.cpp submit/written_passwords.cpp
     submit/workspace_copy.cpp verbs/machine.cpp verbs/services.cpp
     watch/new_evidence.cpp watch/run_findings.cpp watch/strace_log.cpp watch/system_files.cpp watch/watched_run.cpp

@@ -343,6 +343,9 @@ std::vector<Setting> site_settings() {
           HANSA_AT(region), ReasonCode::allows_region, is_region_or_empty),
       text_setting({"", "title", "What the web page shows beside this site's name, in any language."}, HANSA_AT(title),
                    ReasonCode::allows_title, is_title),
+      text_setting(
+          {"", "contact", "How other sites reach this site's operator, such as a phone number or a mail address."},
+          HANSA_AT(contact), ReasonCode::allows_title, is_title),
       list_setting({"", "labels", "What jobs can ask for with --label: software, versions, properties."},
                    HANSA_AT(labels), ReasonCode::allows_labels, is_label),
   };

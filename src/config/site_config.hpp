@@ -162,6 +162,7 @@ struct SiteConfig {
 
   SiteName site;
   std::string title;
+  std::string contact;
   std::string region;
   std::vector<std::string> labels;
 

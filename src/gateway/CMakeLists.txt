@@ -11,7 +11,7 @@ file(READ ${HANSA_GENERATED}/openapi.json OPENAPI_TEXT)  # with the codes of src
 configure_file(routing/openapi.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp @ONLY)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 hansa_library(hansa_gateway
-  SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp http/listen.cpp callers/callers.cpp http/http.cpp
+  SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp event_file.cpp http/listen.cpp callers/callers.cpp http/http.cpp
     http/problem.cpp routing/routes.cpp jobs/mount_rules.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
     files/routes_files.cpp files/routes_run_files.cpp site/routes_cards.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp site/routes_manual.cpp
     routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp jobs/stream_socket.cpp http/tls_terminator.cpp
@@ -25,7 +25,7 @@ hansa_library(hansa_gateway
     files/routes_images.cpp files/routes_workspaces.cpp files/routes_dataset_files.cpp files/routes_result_datasets.cpp
     apps/app_heads.cpp apps/app_origins.cpp apps/app_session.cpp apps/routes_apps.cpp apps/body_end.cpp apps/proxy_session.cpp
     serving/routes_services.cpp serving/service_name.cpp serving/service_session.cpp
-    jobs/routes_machines.cpp jobs/workspace_copies.cpp
+    jobs/routes_machines.cpp jobs/workspace_copies.cpp site/routes_nodes.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp
   LINKS hansa_types hansa_shares
   PRIVATE_LINKS hansa_stream_frames hansa_api_json hansa_billing_json hansa_bundle hansa_identity hansa_platform hansa_telemetry hansa_wire Boost::headers OpenSSL::SSL sodium Threads::Threads ZLIB::ZLIB)

@@ -25,6 +25,10 @@ std::optional<std::uint64_t> number_in(std::string_view text) {
   return number;
 }
 
+std::string event_id(const std::string& life, std::uint64_t number) {
+  return life + "." + std::to_string(number);
+}
+
 }  // namespace
 
 EventRing::EventRing(std::size_t events_max, std::uint32_t life) : life_(hex_of(life)), events_(events_max) {}
@@ -39,11 +43,27 @@ static bool sees_event(const Caller& reader, const FederationEvent& event) {
 
 void EventRing::add(const FederationEvent& event) {
   const std::lock_guard lock(mutex_);
-  kept(++last_) = {.event = event};
+  kept(++last_) = {.life = life_, .event = event};
+}
+
+void EventRing::restore(NumberedEvent saved) {
+  const std::lock_guard lock(mutex_);
+  if (saved.number <= last_) return;
+  if (saved.number > last_ + 1) never_restored_ = saved.number - 1;
+  last_ = last_of_life_[saved.life] = saved.number;
+  kept(last_) = {.life = std::move(saved.life), .event = std::move(saved.event)};
+}
+
+std::vector<NumberedEvent> EventRing::since(std::uint64_t number) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<NumberedEvent> found;
+  for (auto next = std::max(number, gone()) + 1; next <= last_; ++next)
+    found.push_back({kept(next).life, next, kept(next).event});
+  return found;
 }
 
 std::uint64_t EventRing::gone() const {
-  return last_ - std::min<std::uint64_t>(last_, events_.size());
+  return std::max(never_restored_, last_ - std::min<std::uint64_t>(last_, events_.size()));
 }
 
 EventPlace EventRing::end() const {
@@ -59,6 +79,8 @@ std::optional<EventPlace> EventRing::place_of(std::string_view id) const {
   const auto mark = id.find('.');
   const auto number = mark == std::string_view::npos ? std::nullopt : number_in(id.substr(mark + 1));
   if (!number) return std::nullopt;
+  if (const auto earlier = last_of_life_.find(id.substr(0, mark)); earlier != last_of_life_.end())
+    return EventPlace{.number = std::min(*number, earlier->second), .of_another_life = true};
   if (id.substr(0, mark) != life_ || *number > last_) return EventPlace{.of_another_life = true};
   return EventPlace{.number = *number};
 }
@@ -66,10 +88,10 @@ std::optional<EventPlace> EventRing::place_of(std::string_view id) const {
 EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max, const Caller& reader) const {
   const std::lock_guard lock(mutex_);
   const auto lost = gone();
-  Piece piece{.next = {.number = place.of_another_life ? lost : std::max(lost, place.number)}};
+  Piece piece{.next = {.number = std::max(lost, place.number)}};
   if (place.of_another_life || place.number < lost) {
-    piece.text = lost_text(place, lost);
-    piece.lost = place.of_another_life ? lost : lost - place.number;
+    piece.text = lost_text(place, piece.next.number);
+    piece.lost = piece.next.number - place.number;
   }
   while (piece.next.number < last_ && piece.text.size() < bytes_max) {
     const auto& event = kept(++piece.next.number).event;
@@ -79,22 +101,19 @@ EventRing::Piece EventRing::after(const EventPlace& place, std::size_t bytes_max
 }
 
 const std::string& EventRing::text_of(std::uint64_t number) const {
-  auto& [event, text] = kept(number);
+  auto& [life, event, text] = kept(number);
   if (text.empty())
-    text = "id: " + id_of(number) + "\nevent: " + event.kind + "\ndata: " + to_text(event_json(event)) + "\n\n";
+    text =
+        "id: " + event_id(life, number) + "\nevent: " + event.kind + "\ndata: " + to_text(event_json(event)) + "\n\n";
   return text;
-}
-
-std::string EventRing::id_of(std::uint64_t number) const {
-  return life_ + "." + std::to_string(number);
 }
 
 std::string EventRing::lost_text(const EventPlace& place, std::uint64_t through) const {
   nlohmann::ordered_json data{{"kind", "lost"}};
   data["count"] = place.of_another_life ? nlohmann::ordered_json() : nlohmann::ordered_json(through - place.number);
   data["text"] =
-      place.of_another_life ? "the daemon restarted: earlier events are lost" : "these events are no longer kept";
-  return "id: " + id_of(through) + "\nevent: lost\ndata: " + to_text(data) + "\n\n";
+      place.of_another_life ? "the daemon restarted: some events may be lost" : "these events are no longer kept";
+  return "id: " + event_id(life_, through) + "\nevent: lost\ndata: " + to_text(data) + "\n\n";
 }
 
 }  // namespace hansa::gateway

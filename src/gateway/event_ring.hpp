@@ -5,11 +5,12 @@
 // Idea: there is one bounded ring, and each reader is a place in it. Who falls behind the ring's beginning, while
 // connected or between two connections, is told how many events it lost.
 //
-// An id is "LIFE.NUMBER": numbers count from 1 in each life of the daemon, so that an id of an earlier life is known
-// for what it is: nobody knows how many events came in between.
+// An id is "LIFE.NUMBER": a new life of the daemon counts on from the last event that was saved (event_file.hpp). A
+// crash may have lost later ones, whose numbers are then used again. The life tells them apart.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -23,7 +24,13 @@ namespace hansa::gateway {
 // Where a reader is: it has seen everything up to `number`.
 struct EventPlace {
   std::uint64_t number = 0;
-  bool of_another_life = false;  // and that `number` means nothing here
+  bool of_another_life = false;  // so it may have missed events that were never saved
+};
+
+struct NumberedEvent {
+  std::string life;
+  std::uint64_t number = 0;
+  FederationEvent event;
 };
 
 class EventRing {
@@ -33,6 +40,11 @@ class EventRing {
 
   // From any thread.
   void add(const FederationEvent& event);
+  // Takes the events of earlier lives, in their order and before any add(). Those before a gap count as lost.
+  void restore(NumberedEvent saved);
+  // The events that follow this number and are still kept.
+  std::vector<NumberedEvent> since(std::uint64_t number) const;
+  std::size_t capacity() const { return events_.size(); }
 
   // Of a reader that wants what happens from now on.
   EventPlace end() const;
@@ -50,12 +62,12 @@ class EventRing {
   Piece after(const EventPlace& place, std::size_t bytes_max, const Caller& reader) const;
 
  private:
-  std::string id_of(std::uint64_t number) const;
   std::string lost_text(const EventPlace& place, std::uint64_t through) const;
 
   const std::string life_;
   mutable std::mutex mutex_;
   struct Kept {
+    std::string life;
     FederationEvent event;
     std::string text;  // as the stream has it, once somebody wanted it
   };
@@ -64,6 +76,8 @@ class EventRing {
   const std::string& text_of(std::uint64_t number) const;
   mutable std::vector<Kept> events_;  // number N at N modulo their count, all there from the start
   std::uint64_t last_ = 0;
+  std::uint64_t never_restored_ = 0;                                // the events up to this number
+  std::map<std::string, std::uint64_t, std::less<>> last_of_life_;  // of earlier lives
 };
 
 }  // namespace hansa::gateway

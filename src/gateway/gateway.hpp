@@ -32,6 +32,7 @@ namespace hansa {
 
 class VolumeHandler;
 
+class AdapterHost;
 class ImageAccess;
 class StreamAccess;
 
@@ -93,6 +94,8 @@ struct GatewayOptions {
   std::vector<IpRange> trusted_proxies = {};      // see visitor_address
   std::function<bool(pid_t, uid_t)> is_job = {};  // the socket refuses such a peer; empty: none is
   StreamAccess* streams = nullptr;                // outlives the gateway; null: no job can be entered
+  AdapterHost* adapters = nullptr;                // null: events are kept in memory only
+  std::string events_file = {};
 };
 
 class GatewayServer;

@@ -78,7 +78,9 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
       bodies_(shared_by_users(options_.limits.body_bytes_total_max, options_.limits.user_share_percent)),
       large_answers_(shared_by_users(options_.limits.answer_bytes_total_max, options_.limits.user_share_percent)),
       stream_shares_(shared_by_users(options_.limits.streams_max, options_.limits.user_share_percent)),
-      events_(options_.limits.events_kept_max, std::random_device{}()) {}
+      events_(options_.limits.events_kept_max, std::random_device{}()) {
+  if (options_.adapters != nullptr) event_file_.emplace(options_.events_file, events_, *options_.adapters);
+}
 
 GatewayServer::~GatewayServer() {
   stop();
@@ -333,6 +335,7 @@ void GatewayServer::each_stream(void (Session::*tell)()) {
 // A stream that joins meanwhile either finds the event in the ring or begins behind it.
 void GatewayServer::publish(const FederationEvent& event) {
   events_.add(event);
+  if (event_file_) event_file_->save_soon();
   if (streams_ == 0 || streams_ > options_.limits.prompt_streams_max || news_coming_.exchange(true)) return;
   asio::post(loop_, [this] {
     news_coming_ = false;

@@ -23,6 +23,7 @@
 
 #include "src/gateway/apps/app_origins.hpp"
 #include "src/gateway/callers/callers.hpp"
+#include "src/gateway/event_file.hpp"
 #include "src/gateway/event_ring.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/gateway/http/connections.hpp"
@@ -121,6 +122,7 @@ class GatewayServer : public std::enable_shared_from_this<GatewayServer> {
   std::vector<std::pair<SessionId, gateway::HttpResponse>> answers_;  // that the loop has not taken yet
 
   gateway::EventRing events_;
+  std::optional<gateway::EventFile> event_file_;
   std::atomic<std::size_t> streams_ = 0;   // the size of streaming_, for publish
   std::atomic<bool> news_coming_ = false;  // the loop will look at the ring
   std::uint64_t requests_total_ = 0;

@@ -130,6 +130,7 @@ struct StartFailed {
   RunKey run;
   bool claim_lost = false;
   Reason why;
+  std::string where = {};  // as in Outcome, if a batch system had chosen its nodes
 
   bool operator==(const StartFailed&) const = default;
 };
@@ -217,7 +218,9 @@ struct LoadReported {
     Instant end = end_of_time;
     std::string reservation = {};  // its name, if it is one
     bool is_down = false;          // the node takes no job
+    bool is_off_limits = false;    // the node lies outside the reservation in which this site's jobs run
 
+    bool is_job() const { return !is_down && !is_off_limits && reservation.empty(); }
     bool operator==(const Use&) const = default;
   };
   // A run of ours that waits in the batch system's line.
@@ -263,6 +266,12 @@ struct LoadReported {
 
     bool operator==(const Offer&) const = default;
   };
+  struct Node {
+    std::string name;         // empty: not known
+    std::string closed = {};  // why it takes no jobs, in the batch system's words
+
+    bool operator==(const Node&) const = default;
+  };
   std::string problem;    // not empty: it does not answer; what was known of it stands
   bool given_up = false;  // … and has not for so long that who waits here should go elsewhere
   std::vector<Use> uses;
@@ -271,9 +280,10 @@ struct LoadReported {
   std::vector<Reserved> reserved_later;
   std::map<RunKey, std::string> troubles = {};  // of runs that have started: what a person should know
   PoolAccess access = {};
-  std::optional<Offer> offer = {};           // nothing: its pools never change
-  std::vector<Reason> warnings = {};         // for the operator
-  std::vector<OwnerWaits> owners_wait = {};  // in the batch system's order
+  std::optional<Offer> offer = {};                      // nothing: its pools never change
+  std::vector<Reason> warnings = {};                    // for the operator
+  std::vector<OwnerWaits> owners_wait = {};             // in the batch system's order
+  std::map<std::string, std::vector<Node>> nodes = {};  // by pool and number
 
   bool operator==(const LoadReported&) const = default;
 };

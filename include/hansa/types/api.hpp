@@ -21,6 +21,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/maintenance.hpp"
 #include "hansa/types/money.hpp"
+#include "hansa/types/nodes.hpp"
 #include "hansa/types/offer_figures.hpp"
 #include "hansa/types/one_of.hpp"
 #include "hansa/types/reason.hpp"
@@ -264,7 +265,7 @@ struct BillingAnswer {
 
 #define HANSA_API_CALLS                                                                                             \
   SubmitJobs, QuoteJob, ListJobs, GetJob, WhyJob, ActOnJob, ListSites, GetStatus, ActOnSite, GetFigures, TrustCall, \
-      TestPolicy, BillingCall, GetShares
+      TestPolicy, BillingCall, GetShares, ListNodes
 
 using ApiCall = OneOf<HANSA_API_CALLS>;
 
@@ -365,6 +366,7 @@ struct SiteView {
   Duration age{0};                        // of the digest
   std::vector<PoolDigest> pools;
   bool lacks_link = false;  // alive, but only other sites reach it
+  std::optional<std::vector<WaitingUnits>> waiting{};
 };
 struct SiteList {
   std::vector<SiteView> sites;
@@ -422,6 +424,7 @@ struct SiteFigures {
   WallTime membership_expires;            // of this site in its federation
   Counts events;                          // by kind, as /v1/events shows them: "job_submitted"
   Counts jobs_ended;                      // by final state: "COMPLETED"
+  std::vector<FailureStreak> failures{};  // at places that still take jobs
 };
 struct LoadSample {
   WallTime at;
@@ -501,7 +504,7 @@ struct PolicyAnswer {
 
 #define HANSA_API_ANSWERS                                                                                         \
   Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, Reclaimed, \
-      InvitationMade, TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList
+      InvitationMade, TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList, NodeList
 
 using ApiAnswer = OneOf<HANSA_API_ANSWERS>;
 using ApiReply = Result<ApiAnswer>;

@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "hansa/types/ids.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/run_use.hpp"
 
@@ -19,7 +21,9 @@ struct CardState {
   std::uint64_t memory_total_mib = 0;
   CardSample use;
   bool has_job = false;
-  Reason fault;  // why it takes no jobs; empty: it takes them
+  Reason fault;                              // why it takes no jobs; empty: it takes them
+  std::vector<RunKey> runs{};                // that have it
+  std::optional<std::size_t> node_number{};  // in its pool, where nodes are parts of one machine
 
   bool operator==(const CardState&) const = default;
 };

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,36 @@ struct SiteRecord {
   bool operator==(const SiteRecord&) const = default;
 };
 
+// What a pool's units are doing. The others are idle, also while they are held for a bid or beyond a quota.
+struct UnitCounts {
+  std::uint64_t used = 0;         // given to jobs, including those of the batch system's own users
+  std::uint64_t unavailable = 0;  // without a job, and down, faulty, drained, reserved or rented
+
+  HANSA_FIELDS(used, unavailable)
+  bool operator==(const UnitCounts&) const = default;
+};
+
+// These stand for a model where supply and demand are counted.
+inline constexpr std::string_view cores_model = "cpu";
+inline constexpr std::string_view any_model = "any";      // of jobs that name no model
+inline constexpr std::string_view other_model = "other";  // of models that are not counted one by one
+
+inline std::string counted_model(const Pool& pool) {
+  if (!pool.has_accelerators()) return std::string(cores_model);
+  return pool.model.empty() ? pool.name : pool.model;
+}
+
+// The units of one model for which an origin's jobs wait, at whatever site they queue.
+struct WaitingUnits {
+  static constexpr std::size_t models_max = 32;  // in one digest
+
+  std::string model;
+  std::uint64_t units = 0;
+
+  HANSA_FIELDS(model, units)
+  bool operator==(const WaitingUnits&) const = default;
+};
+
 // One pool's state. Waits are estimates for a request of one unit, a quarter of the pool, and the whole pool.
 struct PoolDigest {
   std::string pool;
@@ -60,9 +91,10 @@ struct PoolDigest {
   std::uint32_t wait_large_s = 0;
   std::uint32_t free_for_s = 0;  // the free units are promised to somebody after so long; 0: they are not
   LentUnits lent{};
+  std::optional<UnitCounts> counts{};  // unknown at an older site, and while a batch system does not answer
 
   HANSA_FIELDS(pool, units_free, largest_nodes, largest_units_on_node, queued_unit_seconds, wait_small_s, wait_middle_s,
-               wait_large_s, appended_group, free_for_s, appended_group, lent)
+               wait_large_s, appended_group, free_for_s, appended_group, lent, appended_group, counts)
   bool operator==(const PoolDigest&) const = default;
 };
 
@@ -74,8 +106,9 @@ struct CapacityDigest {
   DigestVersion version;
   bool draining = false;  // takes no guests now
   std::vector<PoolDigest> pools;
+  std::optional<std::vector<WaitingUnits>> waiting{};  // unknown at an older site
 
-  HANSA_FIELDS(site, incarnation, version, draining, pools)
+  HANSA_FIELDS(site, incarnation, version, draining, pools, appended_group, waiting)
   bool operator==(const CapacityDigest&) const = default;
 };
 
@@ -99,5 +132,9 @@ bool within_region(std::string_view path, std::string_view region);
 inline constexpr std::string_view title_label = "title:";
 // So does the currency of its prices.
 inline constexpr std::string_view currency_label = "hansa:currency=";
+// And so does the way to reach its operator.
+inline constexpr std::string_view contact_label = "hansa:contact=";
+// One line of at most 120 bytes, whatever the site has announced. Empty if it names no contact.
+std::string contact_of(const SiteRecord& record);
 
 }  // namespace hansa

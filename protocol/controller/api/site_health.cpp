@@ -6,6 +6,7 @@
 #include "messages/guests.hpp"
 #include "messages/health.hpp"
 #include "messages/limits.hpp"
+#include "messages/nodes.hpp"
 
 namespace hansa {
 namespace {
@@ -31,6 +32,29 @@ const Outcome* outcome_in(const BackendEvent& event) {
   return found != nullptr ? &found->outcome : nullptr;
 }
 
+// Every user of the site can read this, so it names no job and no user.
+Reason reason_of_streak(const FailureStreak& streak) {
+  const auto& [pool, node] = streak.place;
+  if (pool.empty()) return {ReasonCode::jobs_fail_at_site, {{"users", streak.users}}};
+  if (node.empty()) return {ReasonCode::jobs_fail_in_pool, {{"users", streak.users}, {"pool", pool}}};
+  return {ReasonCode::jobs_fail_on_node, {{"users", streak.users}, {"pool", pool}, {"node", node}}};
+}
+
+void add_failure_streaks(const std::vector<FailureStreak>& streaks, std::vector<SiteProblem>& found) {
+  const auto named = std::min<std::size_t>(streaks.size(), 5);
+  for (std::size_t i = 0; i < named; ++i)
+    found.push_back({.what = reason_of_streak(streaks[i]), .since = streaks[i].since});
+  if (named < streaks.size())
+    found.push_back({.what = {ReasonCode::jobs_fail_elsewhere, {{"count", streaks.size() - named}}}});
+}
+
+Reason reason_of_lost(const SiteRecord& record) {
+  Reason lost(ReasonCode::member_failed, {{"site", record.site.value}});
+  if (const auto contact = contact_of(record); !contact.empty())
+    lost.values.emplace_back("ask", Reason(ReasonCode::ask_its_operator, {{"contact", contact}}));
+  return lost;
+}
+
 }  // namespace
 
 void SiteHealth::hear(const BackendEvent& event) {
@@ -39,9 +63,10 @@ void SiteHealth::hear(const BackendEvent& event) {
     last_memory_shortage_ = std::max(last_memory_shortage_, outcome->ended);
 }
 
-std::vector<SiteProblem> SiteHealth::look(Now now) {
+std::vector<SiteProblem> SiteHealth::look(Now now, const std::vector<FailureStreak>& failures) {
   Problems found;
   look_at_site(found);
+  add_failure_streaks(failures, found);
   look_at_memory(now, found);
   look_at_federation(now, found);
   look_at_members(now, found);
@@ -115,9 +140,8 @@ void SiteHealth::look_at_members(Now now, Problems& found) const {
     if (auto why = membership_.missing_link(now.instant, member))
       found.push_back({.what = std::move(*why), .is_warning = true});
     if (member.state != MemberState::failed) continue;
-    found.push_back({.what = {ReasonCode::member_failed, {{"site", site.value}}},
-                     .since = wall_time_of(now, member.since),
-                     .is_warning = true});
+    found.push_back(
+        {.what = reason_of_lost(member.record->value), .since = wall_time_of(now, member.since), .is_warning = true});
   }
 }
 

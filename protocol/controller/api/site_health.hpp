@@ -28,7 +28,7 @@ class SiteHealth {
   // The end of a run can show what the machine lacks.
   void hear(const BackendEvent& event);
   // The worst first.
-  std::vector<SiteProblem> look(Now now);
+  std::vector<SiteProblem> look(Now now, const std::vector<FailureStreak>& failures = {});
 
  private:
   using Problems = std::vector<SiteProblem>;

@@ -19,7 +19,7 @@ WallTime PodSupervisor::start_of(const RunKey& key) const {
 
 void PodSupervisor::tell_status(const RunKey& key, const RunStatus& status) {
   if (status.ending != RunEnding::never_ran) return tell_end(key, status);
-  tell(StartFailed{.run = key, .why = status.reason.why()});
+  tell(StartFailed{.run = key, .why = status.reason.why(), .where = status.where});
 }
 
 void PodSupervisor::on(const StopRun& command) {

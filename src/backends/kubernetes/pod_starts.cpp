@@ -3,6 +3,7 @@
 
 #include <cstring>
 
+#include "hansa/types/host_list.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/shared/run/start_claim.hpp"
@@ -142,12 +143,22 @@ void PodSupervisor::grant(const RunKey& key, PodRun& run) {
   look_at_granted(key, run);
 }
 
+// "a100[node3]": the nodes that the scheduler has chosen so far.
+static std::string where_scheduled(const PodRun& run) {
+  std::vector<std::string> nodes;
+  for (const auto& pod : run.pods) {
+    if (pod.state && !pod.state->node.empty()) nodes.push_back(pod.state->node);
+  }
+  return run.pool + "[" + compact_host_list(nodes) + "]";
+}
+
 // With a full disk there is no claim, but no pod of the run can get one either.
 void PodSupervisor::fail_start(const RunKey& key, const Reason& cause) {
   const auto why = with_claim_named(key, cause);
+  const auto where = runs_.contains(key) ? where_scheduled(runs_.at(key)) : "";
   drop(key);
   claim_for_host(key);
-  tell(StartFailed{.run = key, .why = why});
+  tell(StartFailed{.run = key, .why = why, .where = where});
 }
 
 }  // namespace hansa::kubernetes

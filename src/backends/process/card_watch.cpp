@@ -208,9 +208,15 @@ void CardWatch::for_each_card(const std::function<void(const Pool&, std::size_t,
 
 std::vector<CardState> CardWatch::cards() const {
   std::vector<CardState> states;
-  for_each_card([&](const Pool& pool, std::size_t, const Card& card) {
+  for_each_card([&](const Pool& pool, std::size_t place, const Card& card) {
     states.push_back(state_of(card, pool.name, machine_name()));
-    states.back().has_job = has_job(&vendor_of(pool.model), card.number);
+    auto& state = states.back();
+    state.node_number = place / pool.per_node.accelerators;
+    for (const auto& [run, taken] : jobs_) {
+      if (taken.first == &vendor_of(pool.model) && std::ranges::count(taken.second, card.number) > 0)
+        state.runs.push_back(run);
+    }
+    state.has_job = !state.runs.empty();
   });
   return states;
 }

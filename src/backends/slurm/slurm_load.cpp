@@ -67,6 +67,8 @@ class Builder {
       dealt_[pool].resize(names.size());
       const auto count = std::min<std::size_t>(names.size(), pools.pools[pool].nodes);
       for (std::size_t node = 0; node < count; ++node) places_[names[node]].emplace_back(pool, node);
+      auto& named = report.nodes[pools.pools[pool].name];
+      for (std::size_t node = 0; node < count; ++node) named.push_back({.name = names[node]});
     }
   }
 
@@ -110,6 +112,7 @@ class Builder {
         const auto* node = known[{pools_.partitions[pool].partition, name}];
         report.pools[pool].closed = node ? add_node(*node, pool, number, state.now_s) : close(pool, number);
         if (report.pools[pool].closed.empty()) open.insert(pool);
+        report.nodes[pools_.pools[pool].name][number].closed = node != nullptr ? why_down(*node) : "ReqNodeNotAvail";
       }
     }
     for (const auto pool : open) report.pools[pool].closed.clear();
@@ -167,7 +170,12 @@ class Builder {
     report.uses.push_back(whole(foreign_key(Taker::closed_node, pool, number), pool, {number}));
     report.uses.back().end = until;
     report.uses.back().is_down = reason != "Reservation";
+    report.uses.back().is_off_limits = reason == "Reservation";
     return reason;
+  }
+
+  std::string why_down(const slurm::Node& node) const {
+    return node.usable(reserved_.contains(node.name)) ? std::string(partition_reason(node)) : node.state;
   }
 
   // Why it takes no job of ours now, in Slurm's words; empty if it does.

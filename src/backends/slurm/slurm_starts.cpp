@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "hansa/types/host_list.hpp"
 #include "messages/preemption.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
@@ -112,7 +113,7 @@ void SlurmSupervisor::on(const StartRun& command) {
     case SlurmStanding::host_claimed:
       return tell(StartFailed{.run = run, .claim_lost = true, .why = ReasonCode::start_revoked});
     case SlurmStanding::never_ran:
-      return tell(StartFailed{.run = run, .why = sight.status.reason.why()});
+      return tell(StartFailed{.run = run, .why = sight.status.reason.why(), .where = sight.status.where});
     case SlurmStanding::running:
     case SlurmStanding::unsettled:
       note_started(run, runs_[run], sight);
@@ -124,7 +125,7 @@ void SlurmSupervisor::on(const StartRun& command) {
 }
 
 // The claim comes first: what is said to have failed must never start after all.
-void SlurmSupervisor::fail_start(const RunKey& run, const Reason& why) {
+void SlurmSupervisor::fail_start(const RunKey& run, const Reason& why, const std::string& where) {
   const auto claim = claim_for_host(run);
   if (claim == HostClaim::no_room && !runs_.contains(run)) {  // else it is submitted again, and refused again
     return loop_.post_later([this, run, why] {
@@ -132,7 +133,7 @@ void SlurmSupervisor::fail_start(const RunKey& run, const Reason& why) {
     });
   }
   if (claim != HostClaim::ours) return poll_soon();  // a wrapper was faster: it runs
-  tell(StartFailed{.run = run, .why = why});
+  tell(StartFailed{.run = run, .why = why, .where = where});
   run_is_over(run);
 }
 
@@ -282,7 +283,8 @@ void SlurmSupervisor::look_at_unclaimed(const RunKey& key, SlurmRun& run, const 
 void SlurmSupervisor::look_at_unlaunched(const RunKey& key, SlurmRun& run, const slurm::Job& job) {
   if (job.nodes.empty() || ++run.launches >= launches_max) {
     const auto why = job.reason == "None" ? "" : " (" + job.reason + ")";
-    return fail_start(key, {ReasonCode::slurm_ended_before_start, {{"said", job.state + why}}});
+    return fail_start(key, {ReasonCode::slurm_ended_before_start, {{"said", job.state + why}}},
+                      job.partition + "[" + compact_host_list(job.nodes) + "]");
   }
   run.id = 0;  // the next answer that does not know a later one has it submitted again
   run.unsure = false;

@@ -133,7 +133,7 @@ void SlurmSupervisor::look_at(const RunKey& key, const SlurmSight& sight, const 
         status.ending = RunEnding::wrapper_killed;
         return settle(key, run, status, lines);
       }
-      tell(StartFailed{.run = key, .why = sight.status.reason.why()});
+      tell(StartFailed{.run = key, .why = sight.status.reason.why(), .where = sight.status.where});
       return run_is_over(key);
     case SlurmStanding::running:
       return look_at_claimed(key, run, sight, lines);

@@ -56,7 +56,7 @@ class SlurmSupervisor final : public ShimBackend {
   void submit(const RunKey& run);
   void submitted(const RunKey& run, const CommandResult& result);
   void remember_submission(const RunKey& run, std::uint64_t id);
-  void fail_start(const RunKey& run, const Reason& why);
+  void fail_start(const RunKey& run, const Reason& why, const std::string& where = {});
   void look_at_unclaimed(const RunKey& key, SlurmRun& run, const Lines& lines);
   void look_at_unlaunched(const RunKey& key, SlurmRun& run, const slurm::Job& job);
   void look_at_missing(const RunKey& key, SlurmRun& run);

@@ -317,6 +317,14 @@ SettleHome Daemon::Parts::open_home() {
 PageAccess Daemon::Parts::open_page() {
   load = std::make_unique<LoadHistory>(config.state + "/load", ControllerClient(addresses),
                                        [this] { return clock.now().wall; });
+  capacity_history = std::make_unique<history::Recorder>(
+      history::RecorderOptions{
+          .path = config.state + "/" + history::file_name,
+          .site = config.site,
+          .utc_offset_minutes = config.billing.utc_offset_minutes,
+          .clock = [this] { return clock.now().wall; },
+          .list_sites = std::bind_front(AskController(ControllerClient(addresses)), Caller{}, ListSites{})},
+      *store->charges(), *runtime);
   const auto& secret = keys.identity_secret.bytes;
   return {.files = page_files(),
           .title = config.title,
@@ -334,7 +342,9 @@ PageAccess Daemon::Parts::open_page() {
                 const auto id = directory->resolve(name);
                 const auto job = id ? directory->find(*id) : std::nullopt;
                 return id && job ? std::optional(RunKey{*id, job->epoch}) : std::nullopt;
-              }};
+              },
+          .capacity_report = std::bind_front(&history::Recorder::answer, capacity_history.get()),
+          .capacity_metrics = std::bind_front(&history::Recorder::metrics, capacity_history.get())};
 }
 
 MachineAccess* Daemon::Parts::open_machines() {
@@ -401,6 +411,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
       std::bind_front(&HiddenRuns::may_have, HiddenRuns(RunFolders(shared_runs.empty() ? config.state : shared_runs)));
   options.page = open_page();
   options.page.sign_outs_file = config.state + "/sign_outs";
+  options.adapters = runtime.get();
+  options.events_file = config.state + "/events";
   options.billing = {.charges = store->charges(),
                      .legal_name = config.billing.legal_name,
                      .power_price = config.billing.power_price,

@@ -54,6 +54,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.labels.emplace_back(rentals_label);
   if (!config.billing.currency.empty()) options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
+  if (!config.contact.empty()) options.labels.push_back(std::string(contact_label) + config.contact);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);
   options.bulk_endpoints = or_else(config.bulk_advertise, config.bulk_listen);

@@ -4,11 +4,14 @@
 #include <thread>
 
 #include "hansa/types/translation.hpp"
+#include "src/client/jobs/anonymous.hpp"
 #include "src/client/submit/quote_table.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
+#include "src/client/text/text_width.hpp"
 #include "src/client/text/times.hpp"
+#include "src/client/verbs/capacity_history.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -65,6 +68,11 @@ void complain_of_closed_port(const nlohmann::json& site) {
                        : tr("the port for files of {}, {}, does not answer", text_of(port, "site"), endpoint);
   complain(tr("no files travel to or from {}: {} (since {}); hansa site check {} tests it", name, why,
               show_time(text_of(port, "since")), name));
+}
+
+void name_contact_if_lost(const nlohmann::json& site) {
+  if (text_of(site, "state") != "failed" || text_of(site, "contact").empty()) return;
+  complain(tr("{} does not answer: ask its operator ({})", text_of(site, "site"), harmless(text_of(site, "contact"))));
 }
 
 std::vector<Cell> site_row(const nlohmann::json& site) {
@@ -139,12 +147,13 @@ struct Listing {
 
 Outcome show(Context& context, const Args& args, const Listing& listing) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
-  if (args.has("json")) {
+  if (args.has("json") && !args.has("anonymous")) {
     const auto reply = context.daemon.ask({.target = listing.target});
     return reply ? (print(reply->body + "\n"), Outcome(0)) : Outcome(reply.error());
   }
   const auto answer = ask_settled(context.daemon, listing.target);
   if (!answer) return answer.error();
+  if (args.has("anonymous")) return print(anonymous_sites(*answer).dump() + "\n"), 0;
   Table table{.header = args.has("noheader") ? std::vector<std::string>{} : listing.header, .rows = {}};
   for (const auto& item : list_of(*answer, listing.list)) table.rows.push_back(listing.row(item));
   add_card_facts(list_of(*answer, listing.list), table);
@@ -153,12 +162,15 @@ Outcome show(Context& context, const Args& args, const Listing& listing) {
   if (const auto rows = list_of(*answer, listing.list); !rows.empty() && flag_of(rows.front(), "price_hidden"))
     remark(why_prices_are_hidden());
   for (const auto& item : list_of(*answer, listing.list)) complain_of_closed_port(item);
+  for (const auto& site : list_of(*answer, "sites")) name_contact_if_lost(site);
   return 0;
 }
 
 }  // namespace
 
 Outcome run_sites(Context& context, const Args& args) {
+  if (args.has("trust") && args.has("anonymous"))
+    return usage_error(tr("give either --trust or --anonymous, not both"));
   if (args.has("trust")) return run_trust(context, args);
   return show(context, args,
               {"/v1/sites",
@@ -168,6 +180,10 @@ Outcome run_sites(Context& context, const Args& args) {
 }
 
 Outcome run_capacity(Context& context, const Args& args) {
+  if (args.has("since")) return show_capacity_history(context, args);
+  for (const auto* option : {"until", "by", "csv", "excel"}) {
+    if (args.has(option)) return usage_error(tr("--{} needs --since, as in hansa capacity --since 30d", option));
+  }
   return show(context, args,
               {"/v1/capacity",
                "pools",

@@ -20,7 +20,18 @@ constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 
 const Option plain_options[] = {help_option};
 const Option json_options[] = {json_option, help_option};
-const Option table_options[] = {json_option, noheader_option, help_option};
+const Option anonymous_option = {
+    "anonymous", 0, "", N_("print only what hansa simulate needs, in JSON, without names of users, jobs or data")};
+const Option capacity_options[] = {
+    {"since", 0, "WHEN", N_("report use and demand from this month, day or age on: 2026-12, 2026-12-05, 30d")},
+    {"until", 0, "WHEN", N_("the last month or day of the report (default: now)")},
+    {"by", 0, "model|region|site", N_("the rows of the report's table (default: model)")},
+    {"csv", 0, "", N_("print the whole report as CSV")},
+    {"excel", 0, "", N_("CSV with a byte-order mark, so that Excel reads Chinese")},
+    json_option,
+    noheader_option,
+    help_option,
+};
 const Option guests_option = {"guests", 0, "", N_("only jobs of other sites at this site")};
 const Option reason_option = {"reason", 0, "TEXT", N_("tell the users why their jobs are cancelled (operators)")};
 const Option cancel_guests_option = {"cancel-guests", 0, "", N_("cancel the guests that would go on running here")};
@@ -43,6 +54,7 @@ const Option history_options[] = {
     {"state", 't', "STATE[,STATE…]",
      N_("only jobs that ended in these states: COMPLETED,FAILED,CANCELLED,TIMEOUT,OUT_OF_MEMORY,NODE_FAIL,PREEMPTED")},
     {"limit", 0, "N", N_("only the last N jobs")},
+    anonymous_option,
     json_option,
     noheader_option,
     help_option,
@@ -102,6 +114,7 @@ const Option fetch_options[] = {
 
 const Option sites_options[] = {
     {"trust", 0, "", N_("show each site's sponsor, key, promises and expiry, and open invitations")},
+    anonymous_option,
     json_option,
     noheader_option,
     help_option};
@@ -415,8 +428,9 @@ const Verb common_verbs[] = {
         "do not change it: they concern other sites.\n")},
     {"sites", N_("list the sites of the federation, as this site sees them"), "[options]",
      "  hansa sites\n  hansa sites --trust\n", sites_options, run_sites},
-    {"capacity", N_("list the pools of all sites, and what is free"), "[options]", "  hansa capacity --json\n",
-     table_options, run_capacity},
+    {"capacity", N_("list the pools of all sites, and what is free"), "[options]",
+     "  hansa capacity --json\n  hansa capacity --since 2026-12 --until 2026-12 --by region\n", capacity_options,
+     run_capacity},
     {"web", N_("open the site's web page, signed in as you"), "[options]",
      "  hansa web\n  hansa web --no-open --port 7781\n", web_options, run_web, Words::anywhere,
      N_("The address signs in once, within ten minutes. The page works until you end this command.\n"
@@ -503,6 +517,8 @@ const Verb site_verbs[] = {
     {"reclaim", N_("take a pool back from reclaimable jobs (operators)"), "[options] POOL",
      "  hansa reclaim a100\n  hansa reclaim --for 2d a100\n  hansa reclaim --end a100\n", reclaim_options, run_reclaim,
      Words::anywhere, N_("Each job gets its notice once it has had its least run. Firm jobs stay.\n")},
+    {"nodes", N_("list this site's nodes and cards, with their jobs and health (operators)"), "[--json]",
+     "  hansa nodes\n", json_options, run_nodes},
     {"check", N_("prove with real guest jobs that this site's pools and accelerators work (operators)"),
      "[options] [POOL...]", "  hansa check\n  hansa check --image oci-archive:cann.tar 910b\n", check_options,
      run_check, Words::anywhere,

@@ -45,6 +45,7 @@ Outcome run_ban(Context&, const Args&);
 Outcome run_evict(Context&, const Args&);
 Outcome run_key(Context&, const Args&);
 Outcome run_status(Context&, const Args&);
+Outcome run_nodes(Context&, const Args&);
 Outcome run_check(Context&, const Args&);
 Outcome run_site_check(Context&, const Args&);
 Outcome run_version(Context&, const Args&);

@@ -13,6 +13,12 @@ std::uint64_t in_seconds(Duration time) {
 }
 
 void put_jobs(const SiteFigures& figures, MetricText& out) {
+  out.gauge(
+      "hansa_early_failures",
+      "Runs of several users that failed in a row, soon after their start. Empty labels mean a whole pool or site.");
+  if (figures.failures.empty()) out.sample({{"pool", ""}, {"node", ""}}, 0);
+  for (const auto& streak : figures.failures)
+    out.sample({{"pool", streak.place.pool}, {"node", streak.place.node}}, static_cast<double>(streak.runs));
   out.gauge("hansa_jobs",
             "Jobs submitted at this site, by state, wherever they run; ended jobs count until they leave the history.");
   out.samples("state", figures.jobs, {"PENDING", "CONFIGURING", "RUNNING", "COMPLETING", "UNKNOWN"});

@@ -1,9 +1,12 @@
 #include <nlohmann/json.hpp>
 
+#include "hansa/types/platform_user.hpp"
 #include "messages/federation.hpp"
+#include "messages/history.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/api/csv.hpp"
 #include "src/api/json_common.hpp"
 #include "src/api/json_fields.hpp"
 #include "src/api/json_views.hpp"
@@ -67,10 +70,21 @@ HttpResponse show_readiness(bool tells_why, const SiteStatus& status) {
   return problem(503, "unreachable", why);
 }
 
+// The sums name nobody, but they include what all organisations have paid.
+bool sees_spending(const Caller& caller) {
+  return caller.is_operator || caller.reads_only;
+}
+
 }  // namespace
 
 void list_sites(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto render = [](const SiteList& list) { return HttpResponse{.body = to_text(site_list_json(list))}; };
+  const auto render = [is_customer = is_platform_user(request.caller.user)](const SiteList& list) {
+    auto shown = site_list_json(list);
+    if (is_customer) {
+      for (auto& site : shown["sites"]) site.erase("contact");
+    }
+    return HttpResponse{.body = to_text(shown)};
+  };
   context.handler.call(request.caller, ListSites{}, answering<SiteList>(std::move(respond), render));
 }
 
@@ -81,6 +95,23 @@ void list_capacity(const RouteContext& context, HttpRequest request, const PathA
     return HttpResponse{.body = to_text(shown)};
   };
   context.handler.call(request.caller, ListSites{}, answering<SiteList>(std::move(respond), render));
+}
+
+void get_capacity_history(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
+  if (!context.page.capacity_report) return respond(problem(not_found(ReasonCode::history_not_kept)));
+  const auto text = [&](const char* name) { return std::string(request.parameter(name).value_or("")); };
+  const auto format = request.parameter("format").value_or("json");
+  if (format != "json" && format != "csv") return respond(bad_parameter("format", ReasonCode::report_format_invalid));
+  auto report = context.page.capacity_report({.since = text("since"),
+                                              .until = text("until"),
+                                              .site = text("site"),
+                                              .region = text("region"),
+                                              .model = text("model"),
+                                              .sees_spending = sees_spending(request.caller),
+                                              .wants_csv = format == "csv"});
+  if (!report) return respond(problem(report.error()));
+  if (format == "json") return respond({.body = std::move(*report)});
+  respond({.content_type = "text/csv; charset=utf-8", .body = std::string(excel_mark) + *report});
 }
 
 void get_status(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
@@ -165,7 +196,8 @@ void get_openapi(const RouteContext&, HttpRequest, const PathArguments&, Respond
 // A brain that does not answer takes only its own figures along: what the transport and the journal do is told.
 void get_metrics(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   respond = with_billing_figures(context, request.caller, std::move(respond));
-  auto others = context.handler.metrics() + context.own_metrics();
+  auto others = context.handler.metrics() + context.own_metrics() +
+                context.page.capacity_metrics(context.billing.in_metrics && sees_spending(request.caller));
   context.handler.call(request.caller, GetFigures{},
                        [respond = std::move(respond), others = std::move(others)](ApiReply reply) {
                          const auto* figures = reply ? std::get_if<SiteFigures>(&reply.value()) : nullptr;

@@ -20,9 +20,11 @@ import { Services } from "./services";
 import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
+import { Nodes } from "./nodes";
 import { Organisations, OrganisationScreen } from "./organisations";
 import { Overview } from "./overview";
 import { Apply } from "./passwords";
+import { Planning } from "./planning";
 import { Platform } from "./platform";
 import { Prices } from "./prices";
 import { Rentals } from "./rentals";
@@ -64,6 +66,8 @@ const site: Screen[] = [
     Detail: SiteScreen,
     nameOf: siteName,
   },
+  { path: "capacity", title: "planTitle", icon: "chart", roles: ["operator", "reader"], View: Planning },
+  { path: "nodes", title: "nodesTitle", icon: "box", roles: ["operator"], View: Nodes },
   { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: Prices },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
   { path: "tokens", title: "allTokens", icon: "key", roles: ["operator"], View: Tokens },

@@ -37,14 +37,16 @@ function Acts({ id, site, trust }: Known) {
   );
 }
 
-function WhatToTry({ id }: { id: string }) {
+function WhatToTry({ id, site }: Known) {
   return (
     <Panel title="whatToTry" tools={<ManualLink page="docs/operators/troubleshooting.md#a-site-is-lost" />}>
       <ol class="stack">
         <li>
           {t("lostCheck")} <Check site={id} />
         </li>
-        <li>{t("lostAsk")}</li>
+        <li>
+          {t("lostAsk")} {site?.contact && <strong>{t("labelled", t("siteContact"), site.contact)}</strong>}
+        </li>
         <li>{t("lostWait")}</li>
         <li>
           {t("lostForget")} <Forget site={id} />
@@ -58,6 +60,7 @@ function Facts({ site, trust }: Known) {
   return (
     <dl class="facts">
       {site?.region && <Figure label="region">{site.region}</Figure>}
+      {site?.contact && <Figure label="siteContact">{site.contact}</Figure>}
       {site?.rtt_s && <Figure label="delay">{t("milliseconds", amount(site.rtt_s * 1000, 1))}</Figure>}
       {site && !site.self && <Figure label="age">{span(site.age_s)}</Figure>}
       {trust && <Figure label="standing">{word(trust.standing)}</Figure>}
@@ -129,7 +132,7 @@ export function SiteScreen({ id }: { id: string }) {
         {site?.maintenance && <p class="band warning">{t("maintenanceFrom", moment(site.maintenance.from))}</p>}
         <Facts id={id} site={site} trust={trust} />
       </section>
-      {isOperator && !site?.self && site?.state !== "alive" && <WhatToTry id={id} />}
+      {isOperator && !site?.self && site?.state !== "alive" && <WhatToTry id={id} site={site} />}
       {site && <Pools site={site} />}
       <Work id={id} />
     </>

@@ -38,6 +38,7 @@ function LostSite({ site }: { site: string }) {
 const steps: Step[] = [
   leadsTo(itsBill, "bill_overdue", "bill_not_received", "bill_to_sign", "bill_awaits_signature"),
   leadsTo(() => "bills", "more_bills_overdue", "more_bills_unsigned", "credit_holds_jobs", "credit_holds_guests"),
+  leadsTo(() => "nodes", "jobs_fail_on_node", "jobs_fail_in_pool", "jobs_fail_at_site", "jobs_fail_elsewhere"),
   leadsTo(() => "balance", "top_ups_requested"),
   {
     codes: [

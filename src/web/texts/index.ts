@@ -4,7 +4,9 @@ import finance from "./finance";
 import lending from "./lending";
 import machines from "./machines";
 import money from "./money";
+import nodes from "./nodes";
 import organisations from "./organisations";
+import planning from "./planning";
 import rentals from "./rentals";
 import shop from "./shop";
 import selling from "./selling";
@@ -18,7 +20,9 @@ export const areaTexts = {
   ...lending,
   ...machines,
   ...money,
+  ...nodes,
   ...organisations,
+  ...planning,
   ...rentals, ...selling,
   ...services,
   ...shop,

@@ -50,6 +50,15 @@ class OfAnyVendor:
 class Nvidia(OfAnyVendor, OnANode):
     NODE = nodes.Nvidia
 
+    def test_the_list_of_nodes_shows_each_card_with_its_job_or_its_fault(self):
+        self.node.set(0, lost=True)
+        job, (number,) = self.hold(self.guest)
+        self.wait_for_faults([0])
+        listed = self.host.hansa("nodes").stdout
+        self.assertRegex(listed, rf"degraded +1/8 +{job}\n")
+        self.assertRegex(listed, rf"(?m)^\S+ +0 +{number} .* {job} ")
+        self.assertRegex(listed, r"(?m)^\S+ +0 +0 .* does not answer")
+
     def test_a_card_in_mig_mode_is_passed_over_unless_the_site_lacks_the_setting(self):
         self.node.set(0, mig=True)
         self.assertNotEqual(self.numbers_in(self.output(self.guest, self.probe)), [0])

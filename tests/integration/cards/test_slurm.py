@@ -69,6 +69,7 @@ class Nvidia(UnderSlurm):
         self.addCleanup(self.node.heal)
         self.node.set(number, load=61)
         wait_until(lambda: "61 % now" in self.guest.shell(f"hansa job {job}"), "the origin shows the load")
+        wait_until(lambda: self.host.hansa("nodes").stdout.count(job) == 2, "its node and its card name the job")
         wait_until(lambda: self.guest.run(f"hansa submit --test-only --time 5m {self.ON_A100} --gpu-memory 80G "
                                           "--label 'cuda>=12' --wrap true").returncode == 0, "the pool is measured")
 

@@ -55,6 +55,18 @@ class AfterTheStart(WithKubernetes):
         self.assertRegex(self.end_of(job, "PREEMPTED")["reason"], "(?i)evict")
         self.assertEqual((self.logs(job).splitlines()[0], self.witness.count("evicted")), ("before", 1))
 
+    def test_the_node_on_which_jobs_keep_failing_has_its_name_in_the_cluster(self):
+        def nodes(state):
+            return [row.split() for row in self.kube.hansa("nodes").stdout.splitlines() if row.startswith("a100") and state in row]
+        long = self.submit(self.witness.holds("long"), "--gpu a100 --gpus 16")
+        self.witness.wait_for("long")
+        busy, = sites.wait_until(lambda: nodes(long), "a node names the job")
+        self.assertEqual(busy[1], self.namespace.kubectl("get", "pods", "-o", "jsonpath={.items[0].spec.nodeName}"))
+        for site in (self.kube, self.home):
+            site.hansa("wait", site.submit("--sites", "kube", "--gpu", "a100", "--gpus", "1", "--array", "1-3", "--wrap", "exit 3"))
+        failing, = nodes("failing")
+        self.assertIn(f"on node {failing[1]} ", self.kube.hansa("status").stdout)
+
     def test_a_job_that_is_killed_for_memory_keeps_its_results(self):
         job = self.submit("echo kept >result; exec tail /dev/zero", "--mem 64M --output result")
         self.end_of(job, "OUT_OF_MEMORY")

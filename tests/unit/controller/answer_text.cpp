@@ -196,6 +196,10 @@ std::string text_of(const BillingAnswer&) {
   return Line("billing").end();
 }
 
+std::string text_of(const NodeList&) {
+  return Line("nodes").end();
+}
+
 std::string text_of(const ShareList&) {
   return Line("shares").end();
 }

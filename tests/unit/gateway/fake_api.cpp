@@ -286,6 +286,8 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
         .account = "guests",
         .lines = {{.place = "a100", .accepted = true, .rule = "night", .why = ReasonCode::accepted_by_rule}}}};
   }
+  if (std::holds_alternative<ListNodes>(asked))
+    return ApiAnswer{NodeList{.nodes = {{.place = {"a100", "gpu1"}, .units = 8}}}};
   if (std::holds_alternative<GetShares>(asked))
     return ApiAnswer{ShareList{.site = here, .enabled = true, .shares = {{.name = {here, "lab", "ana"}, .usage = 60}}}};
   if (std::holds_alternative<ListSites>(asked)) {

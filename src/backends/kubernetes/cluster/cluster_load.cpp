@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "hansa/types/host_list.hpp"
 #include "src/backends/kubernetes/cluster/node_match.hpp"
 #include "src/backends/kubernetes/cluster/node_models.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
@@ -40,6 +41,10 @@ struct PoolNode {
   NodeResources free;
   NodeResources own;
   bool has_accelerators = false;
+  std::set<std::string> hosts;  // of the pods that count here
+
+  // A site that may not read the nodes still learns their names from its own pods.
+  std::string shown_name() const { return name.empty() ? compact_host_list({hosts.begin(), hosts.end()}) : name; }
 };
 
 class PoolLoad {
@@ -58,6 +63,7 @@ class PoolLoad {
     nodes_.resize(pool_.pool.nodes, may_come ? PoolNode{.offered = size_, .free = size_} : missing);
     for (const auto& node : nodes_) places.nodes.push_back(node.name);
     add_runs(facts, report);
+    for (const auto& node : nodes_) report.nodes[pool_.pool.name].push_back({node.shown_name(), node.closed});
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) add_foreign(node, report);
     report.pools.push_back(outlook(facts));
   }
@@ -127,6 +133,7 @@ class PoolLoad {
       auto& [share, nodes] = runs[pod.own->run];
       share = share_of(pod);
       nodes.insert(node);
+      if (!pod.node.empty()) nodes_[node].hosts.insert(pod.node);
       if (!is_there) nodes_[node].free -= share;
     }
     for (const auto& [run, taken] : runs) {

@@ -36,7 +36,7 @@ std::vector<CardState> NodeCards::all() const {
   std::map<std::pair<std::string, std::string>, CardState> by_id;
   const std::lock_guard lock(mutex_);
   for (const auto& [run, cards] : running_) {
-    for (const auto& card : cards) by_id[{card.node, card.id}] = card;
+    for (const auto& card : cards) by_id.try_emplace({card.node, card.id}, card).first->second.runs.push_back(run);
   }
   for (const auto& [key, fault] : faults_) {
     if (fault.until_us > boottime_us()) by_id[key] = fault.card;

@@ -1,0 +1,40 @@
+// EventFile: keeps the ring's events on disk, so that they outlast a restart.
+//
+// An adapter appends them a moment after they happened, one line of JSON each. Nobody waits for that, and nothing is
+// synced. A file with as many lines as the ring has places becomes PATH.old. Lines that can't be read are skipped.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+
+#include "src/gateway/event_ring.hpp"
+#include "src/os/adapter.hpp"
+
+namespace hansa::gateway {
+
+class EventFile {
+ public:
+  // Restores the saved events into `ring`, which is still empty and outlives this object.
+  EventFile(std::string path, EventRing& ring, AdapterHost& host);
+  // Saves what is left. The host has stopped by then.
+  ~EventFile();
+  EventFile(const EventFile&) = delete;
+  EventFile& operator=(const EventFile&) = delete;
+
+  // Call it after adding to the ring. Any thread; never blocks.
+  void save_soon();
+
+ private:
+  struct Timer;
+  void save();
+
+  const std::string path_;
+  const EventRing& ring_;
+  std::size_t lines_ = 0;    // in the newer file
+  std::uint64_t saved_ = 0;  // the number of the last event on disk
+  std::atomic<bool> is_due_ = false;
+  Adapter<> adapter_;
+};
+
+}  // namespace hansa::gateway

@@ -1,0 +1,27 @@
+import type { Texts } from "./area";
+
+export default {
+  nodesTitle: ["Nodes", "节点"],
+  nodeName: ["Node", "节点"],
+  nodesAll: ["All nodes", "全部节点"],
+  nodesSeveral: ["several", "多个"],
+  nodeCards: ["Cards", "加速卡"],
+  nodeCard: ["Card", "卡号"],
+  nodeCardLoad: ["Load", "负载"],
+  nodeCardMemory: ["Memory in use", "已用显存"],
+  nodeCardFault: ["Fault", "故障"],
+  nodeFailures: ["Where jobs keep failing", "作业接连失败的位置"],
+  nodeFailedRuns: ["Failures", "失败次数"],
+  nodeFailedUsers: ["Users", "用户数"],
+  nodeFailedSince: ["Since", "始于"],
+  nodeLastJob: ["Last job", "最近的作业"],
+  nodeLastReason: ["Reason", "原因"],
+  node_idle: ["Idle", "空闲"],
+  node_busy: ["Busy", "使用中"],
+  node_reserved: ["Reserved", "已预留"],
+  node_degraded: ["Faulty card", "有故障卡"],
+  node_failing: ["Jobs fail", "作业失败"],
+  node_down: ["Down", "不可用"],
+  node_unknown: ["Unknown", "未知"],
+  siteContact: ["Operator's contact", "管理员联系方式"],
+} satisfies Texts;
