@@ -25,16 +25,17 @@ class Reader(unittest.TestCase):
         self.folder = Path(folder.name)
         self.folder.chmod(0o755)
 
-    def follow(self, *steps, typed=""):
+    def follow(self, *steps, typed="", plays_nodes=False, deadline_s=DEADLINE_S):
         """What the commands print. Each must succeed."""
         script = "".join(steps).replace("./dev build && export PATH=$PWD/build/bin:$PATH", "")
         script = script.replace(":7700", f":{free_ports(3)}").replace(":7710", f":{free_ports(3)}")
         script = f"trap 'kill $(jobs -p) || true; wait' EXIT\nset -e\n{script}"
         variables = dict(os.environ, PATH=f"{PROGRAMS}:{os.environ['PATH']}", XDG_CONFIG_HOME=str(self.folder / "config"))
-        done = subprocess.run(["timeout", str(DEADLINE_S), "bash", "-c", script], cwd=self.folder, text=True,
+        done = subprocess.run(["timeout", str(deadline_s), "bash", "-c", script], cwd=self.folder, text=True,
                               input=typed, capture_output=True, env=variables)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertNotRegex(done.stderr, "warning: (the )?pool")
+        if not plays_nodes:
+            self.assertNotRegex(done.stderr, "warning: (the )?pool")
         return done.stdout
 
 
