@@ -40,7 +40,7 @@ Status add_guests(Daemon& daemon, const JobQuery& query, nlohmann::json& jobs) {
   const auto guests =
       read_page(daemon, query.filters, {.after = jobs.empty() ? "" : place_of(jobs.back()), .guests = true});
   if (!guests) return guests.error();
-  for (const auto& job : *guests) jobs.push_back(job);
+  for (const auto& job : *guests) jobs.push_back(query.shorten ? query.shorten(job) : job);
   return success();
 }
 
@@ -53,7 +53,7 @@ Result<nlohmann::json> list_latest(Daemon& daemon, const JobQuery& query) {
   while (true) {
     const auto page = read_page(daemon, query.filters, next);
     if (!page) return page.error();
-    for (const auto& job : *page) jobs.push_back(job);
+    for (const auto& job : *page) jobs.push_back(query.shorten ? query.shorten(job) : job);
     keep_latest();
     if (page->size() < page_size) break;
     next.after = place_of(jobs.back());

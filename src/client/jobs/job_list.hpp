@@ -4,6 +4,7 @@
 // and come once.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -28,6 +29,9 @@ struct JobQuery {
   bool guests = true;
   std::size_t most = 100'000;
   bool latest = false;  // of more than `most`, the last ones
+  // With `latest`, this replaces each job as it arrives, so that a long history fits in memory. It must keep "number"
+  // and "task".
+  std::function<nlohmann::json(const nlohmann::json&)> shorten = {};
 };
 
 // Whether each word names a job, as in wujiang-1042, 1042 or 1042_7; nothing is asked of the daemon for others.

@@ -9,6 +9,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/command/local_users.hpp"
+#include "src/client/jobs/anonymous.hpp"
 #include "src/client/jobs/checkpoint_text.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/job_use.hpp"
@@ -88,6 +89,7 @@ void add_cost_column(Table& table, const nlohmann::json& jobs) {
 Result<nlohmann::json> latest_guests(Daemon& daemon, const JobQuery& query) {
   auto guests = list_jobs(daemon, {.filters = query.filters + "&order=newest", .most = query.most});
   if (guests) std::reverse(guests->begin(), guests->end());
+  if (guests && query.shorten) std::transform(guests->begin(), guests->end(), guests->begin(), query.shorten);
   return guests;
 }
 
@@ -98,6 +100,7 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
     return usage_error(tr("unexpected argument '{}': hansa job ID shows one job", args.words.front()));
   if (args.has("me")) args.given.emplace_back("user", user_name_at(context.daemon));
   JobQuery query;
+  if (args.has("anonymous")) query = {.filters = {}, .most = SIZE_MAX, .shorten = JobAnonymiser()};
   if (const auto limit = args.last("limit")) {
     const auto count = parse_count(*limit);
     if (!count || *count == 0) return usage_error(tr("--limit: must be a number of 1 or more"));
@@ -110,7 +113,7 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
   const auto jobs =
       history && args.has("guests") ? latest_guests(context.daemon, query) : list_jobs(context.daemon, query);
   if (!jobs) return jobs.error();
-  if (args.has("json")) {
+  if (args.has("json") || args.has("anonymous")) {
     print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n");
     return 0;
   }
