@@ -13,8 +13,7 @@ def model_of(pool):
 
 def pool_text(pool, width):
     """a100 ████░░ 24/32, as wide as `width`."""
-    units, free = pool["units"], pool["units_free"]
-    used = units - (units if free is None else free)
+    units, used = pool["units"], pool["units_used"] or 0
     count = f"{used}/{units}"
     room = max(4, width - 6 - 9 - 2)
     style = "yellow" if used == units else "green"

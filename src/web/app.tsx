@@ -20,6 +20,7 @@ import "./styles/job.css";
 import "./styles/parts.css";
 import "./styles/money.css";
 import "./styles/pictures.css";
+import "./styles/planning.css";
 import { language, siteName, span, speak, t } from "./text";
 import type { Front, Me, Site } from "./types";
 

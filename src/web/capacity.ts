@@ -35,23 +35,23 @@ export function pflops(pools: Pool[]): string {
     .join(" / ");
 }
 
-// Counts the sites' accelerators, or their cores if they have none. A unit is busy if a new job can't have it now.
-// Sites that take no jobs, and pools that have not reported yet, are neither busy nor free, and are left out.
-export function loadOf(sites: Site[]): { busy: number; units: number; text: (part: number) => string } {
-  const known = reportedPools(sites);
-  const accelerated = known.some((pool) => pool.accelerators_per_node > 0);
-  const pools = known.filter((pool) => pool.accelerators_per_node > 0 === accelerated);
+// Counts the sites' accelerators, or their cores if they have none. A unit is busy while a job holds it.
+// Sites that take no jobs are left out. So are pools that have not reported `field`: an older release reports no use.
+export function loadOf(
+  sites: Site[],
+  field: "units_used" | "units_free" | "units_unavailable" = "units_used",
+): { count: number; units: number; text: string } {
+  const open = openPools(sites);
+  const accelerated = open.some((pool) => pool.accelerators_per_node > 0);
+  const pools = open.filter((pool) => pool.accelerators_per_node > 0 === accelerated && typeof pool[field] === "number");
   const units = sum(pools, (pool) => pool.units);
-  return {
-    busy: units - sum(pools, (pool) => pool.units_free!),
-    units,
-    text: (part) => t(accelerated ? "gpusOfAll" : "coresOfAll", amount(part), amount(units)),
-  };
+  const count = sum(pools, (pool) => pool[field]!);
+  return { count, units, text: t(accelerated ? "gpusOfAll" : "coresOfAll", amount(count), amount(units)) };
 }
 
 export function regionSum(sites: Site[]): string {
-  const { busy, units, text } = loadOf(sites);
-  return t("regionSum", amount(sites.length), units > 0 ? text(busy) : "–");
+  const { units, text } = loadOf(sites);
+  return t("regionSum", amount(sites.length), units > 0 ? text : "–");
 }
 
 // How many of these jobs this site has sent to `others`, and taken from them.

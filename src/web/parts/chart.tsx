@@ -13,17 +13,17 @@ const height = 170;
 const margin = { top: 10, right: 18, bottom: 24, left: 44 };
 
 // From 0, in whole steps of 1, 2 or 5 times a power of ten.
-function valueTicks(most: number): number[] {
+export function valueTicks(most: number): number[] {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, most / 4)));
   const step = [1, 2, 5, 10].find((each) => each * power * 4 >= most)! * power;
   return Array.from({ length: Math.max(1, Math.ceil(most / step)) + 1 }, (_, i) => i * step);
 }
 
-// At round times of the reader's day.
-function timeTicks(begin: number, end: number, most: number): number[] {
+// At round times of the reader's day, or of a day that is so many minutes behind UTC.
+export function timeTicks(begin: number, end: number, most: number, behind = new Date(end).getTimezoneOffset()): number[] {
   const least = (end - begin) / most / minute;
-  const step = ([1, 5, 10, 15, 30, 60, 120, 180, 360].find((each) => each >= least) ?? Math.ceil(least / 720) * 720) * minute;
-  const zone = new Date(end).getTimezoneOffset() * minute;
+  const step = ([1, 5, 10, 15, 30, 60, 120, 180, 360, 720].find((each) => each >= least) ?? Math.ceil(least / 1440) * 1440) * minute;
+  const zone = behind * minute;
   const first = Math.ceil((begin - zone) / step) * step + zone;
   return Array.from({ length: Math.floor((end - first) / step) + 1 }, (_, i) => first + i * step);
 }

@@ -1,4 +1,4 @@
-// How busy some sites are, as a ring around the origin of an SVG. A full ring means that nothing is free.
+// How busy some sites are, as a ring around the origin of an SVG. A full ring means that jobs hold every unit.
 import { loadOf, stateOf, takesJobs } from "../capacity";
 import { t, word } from "../text";
 import type { Site } from "../types";
@@ -8,13 +8,13 @@ export const ringRadius = 22;
 // "6/8 GPUs", or why there is no such figure.
 export function ringCaption(sites: Site[]): string {
   if (!sites.some(takesJobs)) return word(stateOf(sites[0]));
-  const { busy, units, text } = loadOf(sites);
-  return units > 0 ? text(busy) : t(sites.some((site) => site.pools.length > 0) ? "loadUnknown" : "noMachines");
+  const { units, text } = loadOf(sites);
+  return units > 0 ? text : t(sites.some((site) => site.pools.length > 0) ? "loadUnknown" : "noMachines");
 }
 
 export function Ring({ sites }: { sites: Site[] }) {
-  const { busy, units } = loadOf(sites);
-  const share = busy / (units || 1);
+  const { count, units } = loadOf(sites);
+  const share = count / (units || 1);
   return (
     <g class={sites.some(takesJobs) ? "ring" : "ring closed"}>
       <circle class="all" r={ringRadius} />

@@ -7,6 +7,7 @@ import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
 import type { JobList, Organisation, Reason, Sample, Status, Trust } from "../types";
 import { Federation } from "./federation";
+import { HubDay, HubFigures, isHub } from "./hub_load";
 import { Drain, Resume } from "./site_acts";
 import { SiteTable } from "./sites";
 import { Steps } from "./steps";
@@ -16,7 +17,7 @@ function unitsOf(accelerators: boolean): { busy: number; all: number } {
     (pool) => pool.accelerators_per_node > 0 === accelerators,
   );
   return {
-    busy: sum(pools, (pool) => pool.units - (pool.units_free ?? pool.units)),
+    busy: sum(pools, (pool) => pool.units_used ?? 0),
     all: sum(pools, (pool) => pool.units),
   };
 }
@@ -122,6 +123,7 @@ export function Overview() {
     { label: "busyCores", of: "cores_busy", ...unitsOf(false) },
   ] as const;
   const present = kinds.filter((kind) => kind.all > 0);
+  const showsOwnLoad = !isHub() || samples.some((each) => each.cores_busy > 0);
   const chart = (label: Text, of: Exclude<keyof Sample, "at">, limit?: number) => (
     <Chart
       title={t(label)}
@@ -133,23 +135,27 @@ export function Overview() {
     <>
       <Condition status={status} />
       <dl class="cards">
+        {isHub() && <HubFigures />}
         {present.map(({ label, busy, all }) => (
           <Figure label={label}>
             <Meter value={busy} max={all} />
           </Figure>
         ))}
-        <Figure label="running">{amount(status.runs_here)}</Figure>
-        <Figure label="waiting">{amount(status.jobs_pending)}</Figure>
+        {present.length > 0 && <Figure label="running">{amount(status.runs_here)}</Figure>}
+        {showsOwnLoad && <Figure label="waiting">{amount(status.jobs_pending)}</Figure>}
         <Figure label="disk">{bytes(status.disk_free_bytes)}</Figure>
       </dl>
       <NeedsYou status={status} trust={trust} unknown={unknown.total} />
       <Federation />
-      <Panel title="day">
-        <div class="columns">
-          {present.map(({ label, of, all }) => chart(label, of, all))}
-          {chart("waiting", "waiting")}
-        </div>
-      </Panel>
+      {isHub() && <HubDay />}
+      {showsOwnLoad && (
+        <Panel title="day">
+          <div class="columns">
+            {present.map(({ label, of, all }) => chart(label, of, all))}
+            {chart("waiting", "waiting")}
+          </div>
+        </Panel>
+      )}
       <Events />
       <SiteTable />
     </>

@@ -60,8 +60,7 @@ function readPlatform() {
 function freeInFederation(): string {
   const pools = openPools();
   const hasPflops = sum(pools, (pool) => pool.units * pool.tflops_per_unit) >= 100;
-  const { busy, units, text } = loadOf([...state.sites.values()]);
-  return hasPflops ? `${pflops(pools)} PFLOPS` : text(units - busy);
+  return hasPflops ? `${pflops(pools)} PFLOPS` : loadOf([...state.sites.values()], "units_free").text;
 }
 
 function Catalogue() {

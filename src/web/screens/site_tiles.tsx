@@ -1,5 +1,5 @@
 // A federation that is too large for the schematic: a tile for each site, by region.
-import { grouped, jobsBetween, regionSum, sum, takesJobs } from "../capacity";
+import { grouped, jobsBetween, loadOf, regionSum, sum, takesJobs } from "../capacity";
 import { Ring, ringCaption } from "../parts/ring";
 import { amount, siteName, t } from "../text";
 import type { Job, Site } from "../types";
@@ -12,6 +12,7 @@ function inOrder(a: Site, b: Site): number {
 
 function Tile({ site, jobs }: { site: Site; jobs: Job[] }) {
   const { sent, taken } = jobsBetween(site.self ? [] : [site], jobs);
+  const unavailable = loadOf([site], "units_unavailable").count;
   return (
     <a href={`#/sites/${site.site}`}>
       <svg viewBox="-26 -26 52 52">
@@ -20,6 +21,7 @@ function Tile({ site, jobs }: { site: Site; jobs: Job[] }) {
       <span>
         <strong>{siteName(site.site)}</strong>
         <small>{ringCaption([site])}</small>
+        {unavailable > 0 && <small>{t("unitsUnavailable", amount(unavailable))}</small>}
         {site.self && <small>{t("thisSite")}</small>}
         {sent > 0 && <small class="sent">{t("tileSent", amount(sent))}</small>}
         {taken > 0 && <small class="taken">{t("tileTaken", amount(taken))}</small>}

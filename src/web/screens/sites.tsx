@@ -1,7 +1,8 @@
 // What is free, by model and by site.
 import { useState } from "preact/hooks";
-import { openPools, pflops, reportedPools, stateOf, sum, takesJobs } from "../capacity";
-import { Field, Occupancy, Panel, State, Table } from "../parts";
+import { openPools, pflops, reportedPools, stateOf, takesJobs } from "../capacity";
+import { Field, Panel, State, Table } from "../parts";
+import { PoolUse } from "../parts/pool_use";
 import { state } from "../state";
 import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
 import type { Pool, Site } from "../types";
@@ -22,12 +23,10 @@ export function Capacity() {
   const all = reportedPools();
   const cells = (model: string) => {
     const pools = all.filter((pool) => pool.model === model);
-    const free = sum(pools, (pool) => pool.units_free ?? 0);
-    const units = sum(pools, (pool) => pool.units);
     const soonest = Math.min(...pools.map((pool) => pool.wait_small_s ?? Infinity));
     return [
       model || t("cores"),
-      <Occupancy free={free} units={units} />,
+      <PoolUse pools={pools} />,
       model && pflops(pools),
       soonest < 1e8 ? wait(soonest) : "",
       lowestPrices(model),
@@ -44,8 +43,8 @@ export function Capacity() {
   );
 }
 
-function busyOfAll({ pool, units, units_free }: Pool): string {
-  return `${pool}\u00a0${units_free === null ? "?" : units - units_free}/${units}`;
+function busyOfAll({ pool, units, units_used }: Pool): string {
+  return `${pool}\u00a0${units_used ?? "?"}/${units}`;
 }
 
 // This site, then those that are in trouble, then by region.

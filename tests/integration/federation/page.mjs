@@ -257,7 +257,11 @@ await run({
     assert.doesNotMatch(page.url(), /code/);
     await sees("Job ended", "td");
     assert.equal(await page.evaluate(() => window.notice), undefined);
-    assert.deepEqual(await page.locator(".chart").first().locator(".value-tick").allTextContents(), [..."01234"]);
+    const samples = [{ at: new Date().toISOString(), accelerators_busy: 0, cores_busy: 1, waiting: 0 }];
+    await page.route("**/v1/history", (route) => route.fulfill({ json: { samples } })); // a hub hides a day without use
+    await page.reload();
+    await sees("Cores in use", ".chart");
+    assert.deepEqual(await page.locator(".chart", { hasText: "Cores in use" }).locator(".value-tick").allTextContents(), [..."01234"]);
     await sees(/\d\d:\d\d/, ".time-tick");
     await inspectEveryScreen("en");
     await follow("Trust and policy");
@@ -346,7 +350,7 @@ await run({
       const { sites } = await (await route.fetch()).json();
       const away = sites.find((site) => !site.self);
       const gpus = away.pools.find((pool) => pool.accelerators_per_node > 0);
-      const made = (site, units_free, state = "alive") => ({ ...away, site, state, region: "cn/east/suzhou", pools: [{ ...gpus, units_free }] });
+      const made = (site, units_free, state = "alive") => ({ ...away, site, state, region: "cn/east/suzhou", pools: [{ ...gpus, units_free, units_used: units_free === null ? null : 8 - units_free }] });
       const more = Array.from({ length: 31 }, (_, n) => made(`made-up-${n}`, n % 9));
       await route.fulfill({ json: { sites: [...sites, ...more, made("new", null), made("silent", 0, "failed")] } });
     });
