@@ -20,6 +20,7 @@ from image_job import build_image, missing_tools  # noqa: E402
 from isolation import has_sandbox, note_on_guests  # noqa: E402
 from python_image import build_python_image  # noqa: E402
 from scenario import Scenario, load  # noqa: E402
+from simulated_month import REGIONS, simulate_month  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 HOME, HOSTS, NAMED_IN_PUBLIC = "wujiang", ("huqiu", "sjtu", "kunshan"), ("huqiu", "kunshan")
@@ -45,6 +46,7 @@ class Platform:
     city_key: str  # the secret file
     origin_key: str
     sample: str
+    month: str  # the folder of the simulated month, or empty
 
 
 def scenario() -> Scenario:
@@ -106,7 +108,7 @@ def run_companies_without_sandbox(site: Site) -> None:
     wait(120, site.is_ready, f"{site.name} to start again")
 
 
-def start(federation: Federation) -> Platform:
+def start(federation: Federation, with_month: bool) -> Platform:
     if missing_tools():
         raise DemoError(f"a template's image needs {', '.join(missing_tools())}: ./dev demo --platform installs them")
     federation.make()
@@ -116,6 +118,9 @@ def start(federation: Federation) -> Platform:
     for name in NAMED_IN_PUBLIC:
         sites[name].configure("", 'labels = ["public=yes"]')
     write_sample(folder / "parts")
+    if with_month:
+        print("Simulating a month of 35 sites. This takes a minute or two; --no-month skips it.\n", file=sys.stderr)
+        simulate_month(home.programs, folder / "month", home.folder / "state", REGIONS)
     federation.open(list(sites), wait)
     if note := note_on_guests(home):
         print(f"{note}\n", file=sys.stderr)
@@ -127,10 +132,15 @@ def start(federation: Federation) -> Platform:
                     invitation=json.loads(home.must("org", "invite", "--json"))["url"],
                     operator_token=home.must("token", "create", "--user", "operator", "--role", "operator"),
                     sockets={name: str(site.socket) for name, site in sites.items()},
-                    city_key=str(folder / "city.key"), origin_key=home.identity_key(), sample=str(folder / "parts"))
+                    city_key=str(folder / "city.key"), origin_key=home.identity_key(), sample=str(folder / "parts"),
+                    month=str(folder / "month") if with_month else "")
 
 
 def instructions(platform: Platform, programs: Path) -> str:
+    planning = f"""
+5. As the operator, open "Supply and demand". It shows a simulated month of 35 sites, whose jobs and sites are here:
+  {platform.month}
+"""
     return f"""The platform is up, with the sites of four owners. Their accelerators are only declared.
   {platform.url}
 
@@ -146,7 +156,7 @@ def instructions(platform: Platform, programs: Path) -> str:
   {platform.sample}
 
 4. Press "Start a development machine", "Start" and "Open". Its next start has your files and packages, at any site.
-
+{planning if platform.month else ""}
 The operator's and the city's commands; ORG is the company's id:
   export PATH={shlex.quote(str(programs))}:"$PATH" HANSA_SOCKET={shlex.quote(platform.sockets[HOME])}
   hansa org list
@@ -165,12 +175,13 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev demo --platform", description=__doc__)
     parser.add_argument("build_dir", type=Path, help=argparse.SUPPRESS)
     parser.add_argument("--json", action="store_true", help="print addresses, keys and folders for a program")
+    parser.add_argument("--no-month", action="store_true", help="start sooner, without a simulated month of supply and demand")
     asked = parser.parse_args()
     programs = asked.build_dir.resolve() / "bin"
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     federation = Federation(scenario(), programs)
     try:
-        platform = start(federation)
+        platform = start(federation, not asked.no_month)
         print(json.dumps(asdict(platform)) if asked.json else instructions(platform, programs), flush=True)
         return 0
     except BaseException:

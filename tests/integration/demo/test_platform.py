@@ -26,11 +26,14 @@ class Platform(unittest.TestCase):
 
     def test_a_company_joins_and_runs_every_template_and_the_end_leaves_nothing(self):
         said = subprocess.check_output([DEMO / "public_platform.py", Path(PROGRAMS).parent], text=True)
-        address, invitation, operator, sample, _notebook, commands, end = said.strip().split("\n\n")
+        address, invitation, operator, sample, _notebook, month, commands, end = said.strip().split("\n\n")
         port, sample = int(re.search(r":(\d+)/", address)[1]), Path(sample.splitlines()[-1].strip())
         try:
             self.assertEqual(Client(port).json("/v1/front")["sites"], 4)
             self.assertEqual(Client(port, operator.split()[-1]).json("/v1/me")["role"], "operator")
+            report = Client(port, operator.split()[-1]).json("/v1/capacity/history")
+            self.assertEqual((report["simulated"], len({row["site"] for row in report["sites"]})), (True, 35))
+            self.assertTrue(Path(month.split()[-1], "jobs.csv").exists())
             company = Member.by_link(port, {"secret": invitation.rpartition("/")[2]})
             company.json("/v1/organisations", {"name": "Parts Ltd", "contact": "office@example.org"})
             script = commands.partition("\n")[2].replace(" ORG", f" {company.org}")

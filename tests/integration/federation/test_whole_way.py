@@ -40,7 +40,7 @@ class WholeWay(unittest.TestCase):
     @unittest.skipUnless(shutil.which("chromium"), "needs chromium")
     def test_from_the_front_page_to_the_statement_on_a_desk_and_a_phone_in_chinese(self):
         build = Path(PROGRAMS).parent
-        world = json.loads(subprocess.check_output([sys.executable, DEMO / "public_platform.py", build, "--json"]))
+        world = json.loads(subprocess.check_output([sys.executable, DEMO / "public_platform.py", build, "--json", "--no-month"]))
         self.addCleanup(subprocess.run, [DEMO / "end", world["folder"]], check=True)
         world.update(own_code(Path(world["folder"])))
         world.update(port=urlsplit(world["url"]).port, build=str(build), chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)

@@ -17,7 +17,7 @@ class Notebook(unittest.TestCase):
     @unittest.skipUnless(shutil.which("chromium") and shutil.which("jupyter-notebook"), "needs chromium and jupyter-notebook")
     def test_a_cell_runs_and_after_a_stop_its_file_is_at_another_owners_site(self):
         build = Path(PROGRAMS).parent
-        world = json.loads(subprocess.check_output([sys.executable, DEMO / "public_platform.py", build, "--json"]))
+        world = json.loads(subprocess.check_output([sys.executable, DEMO / "public_platform.py", build, "--json", "--no-month"]))
         self.addCleanup(subprocess.run, [DEMO / "end", world["folder"]], check=True)
         operator = Member(urlsplit(world["url"]).port, world["operator_token"])
         ana = Member.by_link(operator.port, operator.json("/v1/invitations", {"name": "Ana"}))
