@@ -28,7 +28,10 @@ void TakeoverGuard::hear(Now now, const SiteName& from, const CustodyReport& m, 
   // This site measures the wait too, so that a peer that lies can't decide before the others have answered.
   if (!m.original_lives || now.instant - *first_refusal_ < DaemonWatch::silence) return;
   witnesses_.insert(from);
-  if (witnesses_.size() > listeners_.size() && witnesses_.size() >= std::min<std::size_t>(2, refusers_.size()))
+  // A refuser of an older release never becomes a witness. But if the original were dead, it would listen by now.
+  const bool has_waited_long = now.instant - *first_refusal_ >= 3 * DaemonWatch::silence;
+  const auto needed = has_waited_long ? 1 : std::min<std::size_t>(2, refusers_.size());
+  if (witnesses_.size() > listeners_.size() && witnesses_.size() >= needed)
     hold(now, from.value + " still hears the original of this site", out);
 }
 

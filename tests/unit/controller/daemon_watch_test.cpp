@@ -171,6 +171,14 @@ TEST_F(RestoredCopy, NeedsTwoWitnessesAmongSeveralPeers) {
   EXPECT_TRUE(is_held());
 }
 
+TEST_F(RestoredCopy, IsHeldByOneWitnessOnceTheOtherPeersHaveHadTimeToListen) {
+  refuses("older");
+  hears_original_after_wait("b");
+  now.instant += 2 * DaemonWatch::silence;
+  refuses("b", true);
+  EXPECT_TRUE(is_held());
+}
+
 TEST_F(RestoredCopy, ThatAPeerHasListenedToIsNotStoppedByOneLiarEvenAfterARestart) {
   listens("a");
   restart_with(store_of(3));
