@@ -224,6 +224,7 @@ void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects
 void Controller::on(Now now, const SiteName& from, const Bid& m, Effects& out) {
   if (!stores_.has_had(from, m.store) && stores_.said(from, m.store, out)) store_believed(now, from, m.store, out);
   placement_.market.step(now, from, m, out);
+  waiting_.count_soon(now.instant);  // the price may leave a job waiting for money, or for a better hour
 }
 
 void Controller::on(Now now, const SiteName& from, const Decline& m, Effects& out) {
@@ -365,6 +366,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
   const auto& member = *membership_.find(event.site);
   const auto& record = member.record->value;
   capacity_.learn(record);
+  waiting_.count_soon(now.instant);
   // A record with other prices voids the digest in the view, and no new digest follows it.
   if (member.digest && member.digest->value.incarnation == record.incarnation) {
     capacity_.learn(member.digest_at, member.digest->value);

@@ -57,7 +57,7 @@ void LoadHistory::add(const SiteList& sites, const SiteStatus& status) {
     for (const auto& pool : site.record.value.pools) {
       auto& busy = pool.per_node.accelerators > 0 ? sample.accelerators_busy : sample.cores_busy;
       for (const auto& digest : site.pools) {
-        if (digest.pool == pool.name) busy += pool.units() - std::min(pool.units(), digest.units_free);
+        if (digest.pool == pool.name && digest.counts) busy += digest.counts->used;
       }
     }
   }

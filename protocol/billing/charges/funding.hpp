@@ -61,6 +61,7 @@ class Funding {
   // Sets the reason and the next step of a job that waits for money.
   void explain(Now now, JobView& view) const;
   std::size_t waiting_for(const std::string& budget) const;
+  bool waits_for_money(const JobId& id) const { return waits_.contains(id); }
 
  private:
   // The cheapest offer that was not covered.

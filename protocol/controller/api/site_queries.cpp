@@ -4,13 +4,24 @@
 
 namespace hansa {
 
+std::vector<PoolDigest> SiteQueries::own_pools(Now now) const {
+  auto digests = of_.planner.digest(now.instant);
+  for (std::size_t i = 0; i < digests.size(); ++i) {
+    auto& counts = digests[i].counts;
+    if (!of_.condition.backend_problem.empty()) counts.reset();
+    if (counts && of_.condition.closed_to_guests()) counts->unavailable = of_.planner.pools()[i].units() - counts->used;
+  }
+  return digests;
+}
+
 SiteList SiteQueries::list(Now now) const {
   SiteList list;
   list.sites.push_back({.self = true,
                         .connected = true,
                         .draining = of_.condition.draining,
                         .maintenance = of_.condition.maintenance,
-                        .pools = of_.planner.digest(now.instant)});
+                        .pools = own_pools(now),
+                        .waiting = of_.waiting.units()});
   if (const auto* own = of_.membership.own_record()) list.sites.front().record = *own;
   for (const auto& [site, member] : of_.membership.members()) {
     SiteView view{.record = *member.record,
@@ -23,6 +34,7 @@ SiteList SiteQueries::list(Now now) const {
     if (member.digest) {
       view.draining = member.digest->value.draining;
       view.pools = member.digest->value.pools;
+      view.waiting = member.digest->value.waiting;
       view.age = now.instant - std::max(member.digest_at, member.heard_at);  // a site at rest repeats nothing
     }
     list.sites.push_back(std::move(view));

@@ -9,6 +9,7 @@
 #include "protocol/controller/api/job_queries.hpp"
 #include "protocol/controller/hosting/run_queue.hpp"
 #include "protocol/controller/options.hpp"
+#include "protocol/controller/placement/waiting_work.hpp"
 #include "protocol/controller/site_condition.hpp"
 #include "protocol/controller/tally.hpp"
 #include "protocol/controller/trust/trust_service.hpp"
@@ -31,11 +32,14 @@ class SiteQueries {
     const JobQueries& jobs;
     const Tally& tally;
     Planner& planner;
+    const WaitingWork& waiting;
   };
   SiteQueries(const ControllerOptions& options, const StoreId& store, const BackendAbilities& abilities,
               const Sources& sources)
       : options_(options), store_(store), abilities_(abilities), of_(sources) {}
 
+  // As this site tells them to the others.
+  std::vector<PoolDigest> own_pools(Now now) const;
   SiteList list(Now now) const;
   SiteStatus status() const;
   SiteFigures figures(Now now) const;

@@ -138,6 +138,7 @@ PoolDigest EasyPlanner::digest_of(std::size_t pool, Instant now) {
         wait_of(pool, shape_of_units(facts, std::max<std::uint64_t>(1, units)), now).value_or(end_of_time), now);
   };
   digest.lent = lent_units(pool, now);
+  digest.counts = counts_of(pool, now);
   digest.wait_small_s = wait(1);
   digest.wait_middle_s = wait(facts.units() / 4);
   digest.wait_large_s = wait(facts.units());

@@ -113,8 +113,8 @@ void EasyPlanner::learn(const LoadReported& load, Instant now) {
   for (const auto& use : load.uses) {
     if (!use.foreign) continue;
     const auto known = gone.extract(use.run);
-    const bool is_known =
-        known && known.mapped().allocation == use.allocation && is_same_end(known.mapped().end, use.end);
+    const bool is_known = known && known.mapped().allocation == use.allocation &&
+                          known.mapped().is_job() == use.is_job() && is_same_end(known.mapped().end, use.end);
     foreign_[use.run] = is_known ? known.mapped() : use;
     if (!is_known) occupy_for_others(use.run, use.allocation, std::max(now, use.end));
   }

@@ -274,6 +274,10 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   std::optional<Instant> wait_of(std::size_t pool, const Shape& shape, Instant now);
   PoolDigest digest_of(std::size_t pool, Instant now);
 
+  // Used and unavailable units (easy_counts.cpp).
+  PoolUse use_of_runs(std::size_t pool) const;
+  UnitCounts counts_of(std::size_t pool, Instant now) const;
+
   std::vector<Pool> pool_facts_;
   EasyOptions options_;
   const ShareOrder* shares_ = nullptr;

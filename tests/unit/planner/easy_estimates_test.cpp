@@ -85,8 +85,12 @@ TEST(Digest, TellsWhatIsFreeAndHowLongOneWaits) {
                                    .queued_unit_seconds = 100,
                                    .wait_small_s = 0,
                                    .wait_middle_s = 0,
-                                   .wait_large_s = 3600}));
-  EXPECT_EQ(digest[1], (PoolDigest{.pool = "cpu", .units_free = 128, .largest_nodes = 2, .largest_units_on_node = 64}));
+                                   .wait_large_s = 3600,
+                                   .counts = UnitCounts{.used = 21}}));
+  EXPECT_EQ(
+      digest[1],
+      (PoolDigest{
+          .pool = "cpu", .units_free = 128, .largest_nodes = 2, .largest_units_on_node = 64, .counts = UnitCounts{}}));
 }
 
 TEST(Timetable, IsNotBuiltAgainMoreOftenThanItsCostAllows) {
