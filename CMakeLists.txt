@@ -108,7 +108,7 @@ foreach(box IN ITEMS
     src/types protocol
     src/scheduling/planner src/scheduling/placement src/scheduling/policy src/simulation
     src/os src/clock src/identity src/audit src/config src/enrolment src/store src/backup src/transport src/bundle src/images src/staging src/backends
-    src/api src/billing src/sealed src/platform src/gateway src/telemetry src/service src/streams src/home src/web
+    src/api src/billing src/sealed src/platform src/gateway src/telemetry src/history src/service src/streams src/home src/web
     actors src/job_description src/templates src/dev_machines src/serving src/client src/replay src/oidc src/bin)
   if(EXISTS ${CMAKE_SOURCE_DIR}/${box}/CMakeLists.txt)
     add_subdirectory(${box})

@@ -4,4 +4,4 @@ execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/docs/routes.py states OUTPUT
 configure_file(state_kinds.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/state_kinds.cpp @ONLY)
 hansa_library(hansa_backup LIGHT SOURCES ${CMAKE_CURRENT_BINARY_DIR}/state_kinds.cpp site_backup.cpp backup_folder.cpp bulk_files.cpp checksum.cpp template_files.cpp
   LINKS hansa_types hansa_backup_names
-  PRIVATE_LINKS hansa_config hansa_identity hansa_images hansa_staging hansa_store hansa_platform_store hansa_toml hansa_wire)
+  PRIVATE_LINKS hansa_config hansa_history_store hansa_identity hansa_images hansa_staging hansa_store hansa_platform_store hansa_toml hansa_wire)

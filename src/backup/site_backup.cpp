@@ -17,6 +17,7 @@
 #include "src/backup/bulk_files.hpp"
 #include "src/backup/checksum.hpp"
 #include "src/config/site_config.hpp"
+#include "src/history/history_store.hpp"
 #include "src/identity/secret_file.hpp"
 #include "src/platform/store/platform_store.hpp"
 #include "src/store/backup_file.hpp"
@@ -51,6 +52,7 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
           {"oidc-device.secret", config.platform.oidc.device_client_secret_file, true},
           {"api.token", config.api_token, true},
           {platform::store_file_name, config.state + "/" + platform::store_file_name, true},
+          {history::file_name, config.state + "/" + history::file_name, true},
           {"tokens", config.tokens, true}};
 }
 
@@ -61,7 +63,15 @@ Result<std::string> read_whole(const std::string& path) {
   return internal_error({ReasonCode::site_file_forbidden, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
+// A damaged history must not cost the site its backup, so it is copied as it is.
+Result<std::string> read_history(const std::string& path) {
+  auto store = history::HistoryStore::open(path, 0);
+  auto bytes = store ? store->snapshot() : store.error();
+  return !bytes && bytes.error().kind == ErrorKind::corrupt ? read_whole(path) : bytes;
+}
+
 Result<std::string> read_site_file(const SiteFile& file) {
+  if (std::string_view(file.name) == history::file_name) return read_history(file.path);
   if (std::string_view(file.name) != platform::store_file_name) return read_whole(file.path);
   const auto store = platform::PlatformStore::open(file.path);
   return store ? (*store)->snapshot() : store.error();

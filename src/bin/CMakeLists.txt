@@ -41,7 +41,7 @@ add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp 
   hansad/preflight.cpp hansad/daemon_link.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp hansad/image_saving.cpp
   hansad/card_report.cpp hansad/changed_prices.cpp hansad/daemon_sealed.cpp hansad/daemon_services.cpp hansad/platform_mail.cpp hansad/storage_meter.cpp hansad/backup_schedule.cpp hansad/site_modules.cpp)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
-target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_backup_names hansa_job_description hansa_clock hansa_config hansa_dev_machines hansa_serving hansa_gateway hansa_home hansa_identity hansa_images
+target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_backup_names hansa_job_description hansa_clock hansa_config hansa_dev_machines hansa_serving hansa_gateway hansa_history hansa_home hansa_identity hansa_images
   hansa_placement hansa_planner hansa_platform hansa_sealed hansa_staging hansa_store hansa_streams hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
 
 add_executable(hansa-oidc hansa_oidc.cpp)  # beside hansad, which starts it for a sign-in at an identity provider

@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <charconv>
 #include <cstring>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -18,6 +19,7 @@
 #include "src/client/text/text_width.hpp"
 #include "src/os/standard_output.hpp"
 #include "src/replay/accounts.hpp"
+#include "src/replay/history_recording.hpp"
 #include "src/replay/job_table.hpp"
 #include "src/replay/lending.hpp"
 #include "src/replay/report.hpp"
@@ -119,8 +121,15 @@ void simulate(const client::Args& args) {
       if (trace.lends()) wanted.push_back({mode, wanted.back().seed, wanted.back().moved_s_max, ""});
     }
   }
+  std::optional<HistoryRecording> recording;
+  if (const auto path = args.last("capacity-history")) {
+    if (wanted.front().mode == Mode::isolated)
+      throw BadInput(tr("--capacity-history needs the mode federated, central or all"));
+    wanted.front().recording = &recording.emplace(*path, trace, WallTime{std::time(nullptr) * 1'000});
+  }
   Replays all_firm;
   const auto replays = replay_all(trace, wanted, all_firm);
+  if (recording) recording->save();
   Json figures, chosen;
   for (const auto& [mode, runs] : replays) {
     auto& each = figures.emplace_back(Json{{"read", read}});

@@ -9,6 +9,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/config/tuning.hpp"
 #include "src/replay/files.hpp"
+#include "src/replay/history_recording.hpp"
 #include "src/replay/job_parts.hpp"
 #include "src/replay/requests.hpp"
 #include "src/scheduling/placement/registry.hpp"
@@ -38,6 +39,7 @@ class World {
     std::stable_sort(order.begin(), order.end(),
                      [&](auto a, auto b) { return result_.fates[a].submit_s < result_.fates[b].submit_s; });
     for (const auto job : order) {
+      record_until(result_.fates[job].submit_s);
       const auto at = begin_ + lasting(result_.fates[job].submit_s);
       while (timeline_.step(at)) ++result_.events;
       timeline_.pass_to(at);
@@ -54,6 +56,7 @@ class World {
 
  private:
   void build();
+  void record_until(double end_s);
   void add_site(const TraceSite& site, std::vector<Pool> pools);
   void submit(std::size_t job);
   void carry(const SiteName& from, const SiteName& to, Message message);
@@ -107,7 +110,7 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
                      .message_bytes_max = gossip.message_bytes_max,
                      .push_pull_every = probe_period};
   if (options_.mode != Mode::federated) {  // nobody to tell or to ask
-    core.publisher = {24h, 24h, 24h};
+    if (options_.recording == nullptr) core.publisher = {24h, 24h, 24h};
     core.market.look_again = 24h;
   }
   core.copier.holders = 0;
@@ -163,6 +166,19 @@ void World::build() {
     site.clock().set_wall_error(trace_.first_s > trace_seconds_max ? error : error % (7 * 24h));
     site.start(peers);
     for (const auto& peer : peers) timeline_.after(1s, [&site, peer] { site.link(peer.site, true); });
+  }
+}
+
+void World::record_until(double end_s) {
+  auto* recording = options_.recording;
+  while (recording != nullptr && recording->next_sample_s() < end_s) {
+    while (timeline_.step(begin_ + lasting(recording->next_sample_s()))) ++result_.events;
+    const auto& membership = sites_.front().controller().membership();
+    if (options_.mode == Mode::central) {
+      recording->sample_central(membership.own_digest()->value);
+    } else {
+      recording->sample(membership);
+    }
   }
 }
 

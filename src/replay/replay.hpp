@@ -17,12 +17,15 @@ namespace hansa::replay {
 enum class Mode : std::uint8_t { isolated, federated, central };
 inline constexpr const char* mode_words[] = {"isolated", "federated", "central"};
 
+class HistoryRecording;
+
 struct ReplayOptions {
   Mode mode = Mode::federated;
   std::uint64_t seed = 1;
   double moved_s_max = 0;  // of submissions
   std::string explain;     // a job's id
   bool lends = false;      // else all jobs are firm
+  HistoryRecording* recording = nullptr;
 };
 
 // One run of a reclaimable job.

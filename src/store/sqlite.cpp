@@ -127,6 +127,14 @@ void Database::Close::operator()(sqlite3* connection) const {
   sqlite3_close_v2(connection);
 }
 
+std::optional<std::string> Database::serialize() {
+  sqlite3_int64 size = 0;
+  const std::unique_ptr<void, void (*)(void*)> bytes(sqlite3_serialize(connection_.get(), "main", &size, 0),
+                                                     sqlite3_free);
+  if (!bytes) return std::nullopt;
+  return std::string(static_cast<const char*>(bytes.get()), static_cast<std::size_t>(size));
+}
+
 int Database::execute(const char* sql) {
   return sqlite3_exec(handle(), sql, nullptr, nullptr, nullptr);
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -86,6 +87,8 @@ class Database {
   int prepare(std::string_view sql, Statement& statement);
   // The first column of the first row; -1 when there is none.
   std::int64_t number(std::string_view sql);
+  // The bytes of the whole file as of its last commit; nothing when it can't be read.
+  std::optional<std::string> serialize();
 
   // What the last failed call says, as the end of a sentence.
   std::string message() const;

@@ -43,7 +43,7 @@ def seconds(site, words):
 
 def measure(site):
     return {words: statistics.median(seconds(site, words) for _ in range(5))
-            for words in ("start", "usage", "usage --by month", "usage --user user7", "charges 1", "job 1")}
+            for words in ("start", "usage", "usage --by month", "usage --user user7", "charges 1", "job 1", "capacity --since 365d")}
 
 
 def main():
@@ -58,9 +58,9 @@ def main():
         copy_charge(site, count)
         many = measure(site)
         runs = sum(row["runs"] for row in json.loads(site.hansa("usage", "--by", "month", "--json").stdout)["usage"])
-    print(f"{'median of 5':<20}{'1 charge':>12}{runs:>12,}")
+    print(f"{'median of 5':<24}{'1 charge':>12}{runs:>12,}")
     for words, first in few.items():
-        print(f"{words:<20}{first * 1000:>9.0f} ms{many[words] * 1000:>9.0f} ms")
+        print(f"{words:<24}{first * 1000:>9.0f} ms{many[words] * 1000:>9.0f} ms")
 
 
 if __name__ == "__main__":

@@ -129,6 +129,7 @@ DaemonHealth Daemon::Parts::health() {
   for (const auto& queue : stalled_queues()) found.problems.push_back(problem_of(queue, clock.now().wall));
   card_report->add_problems(clock.now().wall, found.problems);
   backups->report(found);
+  if (const auto damage = capacity_history->damage()) found.problems.push_back(*damage);
   config_changes.report(config_path, as_written, clock.now().wall, found);
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
   return found;
@@ -213,6 +214,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);
+  capacity_history->start();
   if (storage_meter) storage_meter->read_prices();
   sealed_changes->enforce_bans();
   sealed_changes->fetch();

@@ -27,6 +27,7 @@
 #include "src/dev_machines/dev_machines.hpp"
 #include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/gateway.hpp"
+#include "src/history/recorder.hpp"
 #include "src/home/call_relay.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/home/job_mail.hpp"
@@ -115,6 +116,7 @@ struct Daemon::Parts {
   std::unique_ptr<BackupSchedule> backups;
   std::unique_ptr<ApiService> api;
   std::unique_ptr<LoadHistory> load;
+  std::unique_ptr<history::Recorder> capacity_history;
   std::unique_ptr<ImageFetcher> image_fetcher;
   std::shared_ptr<PlatformParts> platform_parts;  // null: this site is no platform
   std::unique_ptr<PlatformMail> platform_mail;    // null: no platform, or no mailer

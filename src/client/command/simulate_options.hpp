@@ -31,6 +31,7 @@ inline constexpr Option simulate_options[] = {
     {"excel", 0, "", N_("CSV with a byte-order mark, so that Excel reads Chinese")},
     {"compare", 0, "FILE", N_("compare each job with what --csv wrote in another run")},
     {"report", 0, "FILE", N_("run all modes; write an HTML page with plots, and CSV beside it")},
+    {"capacity-history", 0, "FILE", N_("write the federation's history as a new capacity.db, marked as simulated")},
     {"json", 0, "", N_("print JSON, with times in seconds")},
     {"help", 0, "", N_("print this help")},
 };

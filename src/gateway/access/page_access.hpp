@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
+#include "src/history/question.hpp"
 
 namespace hansa {
 
@@ -37,6 +38,8 @@ struct PageAccess {
   std::function<void(const SignOut&)> on_sign_out = [](const SignOut&) {};
   std::string apps_domain = {};
   std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // the latest; it never blocks
+  std::function<Result<std::string>(const history::Question&)> capacity_report = {};
+  std::function<std::string(bool with_money)> capacity_metrics = [](bool) { return std::string(); };  // never blocks
 };
 
 }  // namespace hansa

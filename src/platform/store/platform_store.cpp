@@ -131,13 +131,11 @@ void PlatformStore::keep_room() {
 
 Result<std::string> PlatformStore::snapshot() {
   const std::lock_guard lock(mutex_);
-  sqlite3_int64 size = 0;
-  const std::unique_ptr<void, void (*)(void*)> bytes(sqlite3_serialize(database_->handle(), "main", &size, 0),
-                                                     sqlite3_free);
+  auto bytes = database_->serialize();
   if (!bytes)
     return internal_error(
         {ReasonCode::site_file_not_read, {{"path", store_file_name}, {"error", database_->message()}}});
-  return std::string(static_cast<const char*>(bytes.get()), static_cast<std::size_t>(size));
+  return std::move(*bytes);
 }
 
 }  // namespace hansa::platform

@@ -6,3 +6,7 @@ foreach(subject IN LISTS suites)
   set_tests_properties(federation.${subject} PROPERTIES LABELS integration TIMEOUT 900 COST 50 SKIP_RETURN_CODE 77
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
+
+hansa_add_test(federation.replayed_month ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/tests/bench/capacity_history.py --brief)
+set_tests_properties(federation.replayed_month PROPERTIES LABELS integration TIMEOUT 900
+  ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

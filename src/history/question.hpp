@@ -1,0 +1,15 @@
+// What somebody asks of the federation's history, as they typed it.
+#pragma once
+
+#include <string>
+
+namespace hansa::history {
+
+struct Question {
+  std::string since = {}, until = {};              // see read_period()
+  std::string site = {}, region = {}, model = {};  // empty ones don't filter
+  bool sees_spending = false;
+  bool wants_csv = false;
+};
+
+}  // namespace hansa::history

@@ -1,0 +1,48 @@
+// What the federation has and wants at one moment, as one member knows it from gossip.
+#pragma once
+
+#include <array>
+#include <map>
+#include <string>
+
+#include "hansa/types/api.hpp"
+
+namespace hansa::history {
+
+// Without a model, a series is about the site itself. Without a site, it is about the whole federation.
+struct Series {
+  std::string site = {}, region = {}, model = {}, currency = {};
+
+  auto operator<=>(const Series&) const = default;
+};
+
+// Every figure can be added up over sites. Multiplied by seconds, it can also be added up over time.
+struct Figures {
+  double seen = 0;           // of a site: 1 while it is alive
+  double tells_waiting = 0;  // of a site: 1 while it reports its waiting units
+  double units = 0;
+  double known_units = 0;  // whose use is known
+  double used = 0;
+  double unavailable = 0;
+  double waiting = 0;
+  double tflops = 0;
+  double used_tflops = 0;
+  double list_price = 0;  // of all its units for an hour
+  double shortage = 0;    // of a model in the federation: 1 while more units are waited for than are idle
+
+  double idle() const { return known_units - used - unavailable; }
+  void add(const Figures& other, double factor = 1);
+};
+
+// In the order of the file's columns.
+inline constexpr std::array all_figures{&Figures::seen,        &Figures::tells_waiting, &Figures::units,
+                                        &Figures::known_units, &Figures::used,          &Figures::unavailable,
+                                        &Figures::waiting,     &Figures::tflops,        &Figures::used_tflops,
+                                        &Figures::list_price,  &Figures::shortage};
+
+using Sample = std::map<Series, Figures>;
+
+// Leaves out the sites that are not seen alive.
+Sample sample_of(const SiteList& list);
+
+}  // namespace hansa::history
