@@ -114,6 +114,14 @@ void tell_time_limit(const SubmitForm& form, const nlohmann::json& answer) {
   remark(tr("the job may run for {}: set another limit with --time", format_elapsed(limit)));
 }
 
+// Such a job pays for a part of a node with accelerators, and gets only its cores.
+void warn_of_model_without_count(const SubmitForm& form) {
+  const bool names_count = form.gpus || form.gpus_per_node || form.gpus_per_socket || form.gpus_per_task ||
+                           form.tasks_per_gpu || form.gpu_memory_bytes || form.pflops || form.exclusive;
+  if (names_count || form.models.empty() || form.models.front() == "none" || form.models.front() == "cpu") return;
+  remark(tr("the job gets no GPU, because --gpu only chooses the model: add --gpus 1 if it needs one"));
+}
+
 void tell_budget(const SubmitForm& form, const nlohmann::json& answer) {
   if (form.manner.json || form.manner.quiet) return;
   const auto warnings = list_of(answer, "budget_warnings");
@@ -259,6 +267,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (!shape) return shape.error();
   if (names_rental(context.daemon, form)) std::erase(form.left_out, "--reservation");
   if (const auto warning = describe_limited_options(form); !warning.empty()) remark(warning);
+  warn_of_model_without_count(form);
   WorkspaceCopy copy;
   if (auto taken = copy.take_over(context.daemon, form); !taken) return taken.error();
   const auto project = Project::of_current_folder();

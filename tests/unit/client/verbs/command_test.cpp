@@ -120,6 +120,11 @@ TEST_F(Command, WhoGivesNoTimeLimitIsToldWhichOneTheJobGot) {
   EXPECT_EQ(hansa({"submit", "-t", "5", "-p", "night", "--wrap=x"}).err, "");
 }
 
+TEST_F(Command, WhoNamesAModelWithoutACountIsToldThatTheJobGetsNoCard) {
+  EXPECT_THAT(hansa({"submit", "-t", "5", "--gpu=a100", "--wrap=x"}).err, testing::HasSubstr("add --gpus 1"));
+  EXPECT_EQ(hansa({"submit", "-t", "5", "--gpu=a100", "--gpus=1", "--wrap=x"}).err, "");
+}
+
 TEST_F(Command, AWrappedLineBecomesAScript) {
   EXPECT_EQ(hansa({"submit", "--wrap=echo hi"}).code, 0);
   EXPECT_EQ(decode<JobPayload>(*api_.submissions().at(0).payload)->script, "#!/bin/sh\necho hi\n");
