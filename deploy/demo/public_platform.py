@@ -20,7 +20,7 @@ from image_job import build_image, missing_tools  # noqa: E402
 from isolation import has_sandbox, note_on_guests  # noqa: E402
 from python_image import build_python_image  # noqa: E402
 from scenario import Scenario, load  # noqa: E402
-from simulated_month import REGIONS, simulate_month  # noqa: E402
+from simulated_month import simulate_month  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 HOME, HOSTS, NAMED_IN_PUBLIC = "wujiang", ("huqiu", "sjtu", "kunshan"), ("huqiu", "kunshan")
@@ -119,8 +119,7 @@ def start(federation: Federation, with_month: bool) -> Platform:
         sites[name].configure("", 'labels = ["public=yes"]')
     write_sample(folder / "parts")
     if with_month:
-        print("Simulating a month of 35 sites. This takes a minute or two; --no-month skips it.\n", file=sys.stderr)
-        simulate_month(home.programs, folder / "month", home.folder / "state", REGIONS)
+        simulate_month(home.programs, folder / "month", home.folder / "state")
     federation.open(list(sites), wait)
     if note := note_on_guests(home):
         print(f"{note}\n", file=sys.stderr)
@@ -175,7 +174,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev demo --platform", description=__doc__)
     parser.add_argument("build_dir", type=Path, help=argparse.SUPPRESS)
     parser.add_argument("--json", action="store_true", help="print addresses, keys and folders for a program")
-    parser.add_argument("--no-month", action="store_true", help="start sooner, without a simulated month of supply and demand")
+    parser.add_argument("--no-month", action="store_true", help="record the supply and demand of the demo's own sites, and simulate no month")
     asked = parser.parse_args()
     programs = asked.build_dir.resolve() / "bin"
     signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -16,8 +16,6 @@ CARDS_PER_NODE = 8
 REGIONS = {"cn/east/suzhou": 15, "cn/east/wuxi": 5, "cn/east/shanghai": 5, "cn/west/guizhou": 5, "cn/west/gansu": 5}
 WEST_PRICE_FACTOR = 0.65
 JOB_NODES, JOB_HOURS = 4, (8, 36)
-# Messages between the sites take most of the replay's time.
-FEWER_MESSAGES = ("--set", "gossip.digest_interval_min_ms=60000", "--set", "placement.call_again_ms=30000")
 
 
 @dataclass(frozen=True)
@@ -93,11 +91,11 @@ def write_scenario(folder: Path, regions: dict[str, int]) -> None:
     (folder / "jobs.csv").write_text("\n".join(["site,submit_s,run_s,limit_s,gpus,models", *jobs, ""]))
 
 
-def simulate_month(programs: Path, folder: Path, state: Path, regions: dict[str, int]) -> None:
+def simulate_month(programs: Path, folder: Path, state: Path) -> None:
     """Writes the scenario into `folder`, and its history into the state folder of a site that has not started yet."""
-    write_scenario(folder, regions)
-    done = subprocess.run([programs / "hansa", "simulate", "--jobs", "jobs.csv", "--capacity", "sites.toml", "--mode", "federated",
-                           *FEWER_MESSAGES, "--capacity-history", state / "capacity.db"],
+    write_scenario(folder, REGIONS)
+    done = subprocess.run([programs / "hansa", "simulate", "--jobs", "jobs.csv", "--capacity", "sites.toml", "--mode", "central",
+                           "--capacity-history", state / "capacity.db"],
                           cwd=folder, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise DemoError(f"hansa simulate failed: {done.stderr}")

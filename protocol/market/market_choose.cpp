@@ -82,8 +82,8 @@ void Market::close(Now now, CallId id, Effects& out) {
         retry_later(now.instant, *group);
       }
     } else {
-      group->pause = awards.empty() ? std::clamp(2 * group->pause, options_.call_interval, options_.call_interval_max)
-                                    : options_.call_interval;
+      const auto doubled = std::min(2 * group->pause, options_.call_interval_max);
+      group->pause = awards.empty() ? std::max(doubled, options_.call_interval) : options_.call_interval;
       retry_later(now.instant, *group);
     }
     book_.note_call(*group, std::nullopt);

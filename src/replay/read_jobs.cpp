@@ -47,6 +47,9 @@ std::vector<TraceJob> jobs_of_history(const TextFile& file) {
                     number_of(object_of(job, "outcome"), "elapsed_s"), number_of(job, "time_limit_s"), nodes,
                     of_all("accelerators_per_node", 1), of_all("cores_per_node", 1),
                     of_all("memory_bytes_per_node", 1 << 30)});
+    for (const auto& model : list_of(request, "models")) {
+      if (model.is_string()) jobs.back().models.push_back(model.get<std::string>());
+    }
   }
   return jobs;
 }

@@ -81,6 +81,7 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
     throw BadInput(tr("{} is cut short, or not what hansa sites --json prints", file.name));
   for (const auto& site : list_of(answer, "sites")) {
     if (text_of(site, "state") == "left") continue;
+    add_pool(sites, text_of(site, "site"), {}).region = text_of(site, "region");  // a platform may have no pools
     for (const auto& pool : list_of(site, "pools")) {
       const NodeResources node{whole(number_of(pool, "accelerators_per_node"), node_gpus_max),
                                whole(number_of(pool, "cores_per_node"), 1e6),
@@ -89,9 +90,10 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
                       .model = text_of(pool, "model"),
                       .nodes = whole(number_of(pool, "nodes"), pool_nodes_max),
                       .per_node = node,
+                      .tflops_per_unit = std::clamp(number_of(pool, "tflops_per_unit"), 0.0, 1e9),
                       .price_per_unit_hour = std::clamp(number_of(pool, "price_per_unit_hour"), 0.0, 1e9),
                       .watts_per_unit = std::clamp(number_of(pool, "watts_per_unit"), 0.0, 1e6)};
-      add_pool(sites, text_of(site, "site"), made).region = text_of(site, "region");
+      add_pool(sites, text_of(site, "site"), made);
     }
   }
 }

@@ -18,6 +18,7 @@ ResourceRequest resources_of(const TraceJob& job, const std::vector<Pool>& pools
       request.pools.push_back(pool.name);
   }
   if (gpus == 0) gpus = 8;
+  if (pools.empty()) cores = std::max(1.0, job.cpus);
   const auto nodes = std::ceil(std::max({1.0, job.nodes, job.gpus / gpus, job.gpus > 0 ? 0 : job.cpus / cores}));
   const auto share = [&](double all) { return static_cast<std::uint32_t>(std::ceil(std::min(all / nodes, 1e9))); };
   request.nodes = static_cast<std::uint32_t>(nodes);

@@ -290,12 +290,13 @@ long_tutorial() (
   cp "$build_dir"/screenshots/machine-{form,row,result}-{en,zh}.png "$build_dir/screenshots/machine-notebook-en.png" docs/companies/pictures
 )
 
-# the planner's tutorial with a month of 35 sites; it makes the tutorial's pictures
+# the planner's tutorial, which makes its pictures; a month of gossip between 35 sites beside its trace
 long_planning() {
   setup_tests; build
-  HANSA_WHOLE_CITY=1 HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/federation/test_plan_capacity.py
+  HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/federation/test_plan_capacity.py
   cp "$build_dir/screenshots/month-en.png" docs/operators/pictures/capacity-en.png
   cp "$build_dir/screenshots/month-zh-desk.png" docs/operators/pictures/capacity-zh.png
+  python3 -B tests/bench/capacity_history.py
 }
 
 # a platform and a Slurm site lose their daemons in a day's work, and are restored from automatic backups

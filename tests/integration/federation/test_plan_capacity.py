@@ -1,7 +1,6 @@
 """docs/operators/plan-capacity.md: its commands as they are written, and its screen in Chromium (plan_capacity.mjs).
 
-The screen shows a month of three sites. With HANSA_WHOLE_CITY it shows the demo's 35, which take minutes to replay. The
-pictures and the printed reports go to build/screenshots.
+The pictures and the printed reports go to build/screenshots.
 """
 import json
 import os
@@ -21,7 +20,6 @@ from simulated_month import REGIONS, simulate_month, write_scenario  # noqa: E40
 
 TUTORIAL = (ROOT / "docs/operators/plan-capacity.md").read_text(encoding="utf-8")
 MAKE_TOKEN, REPORT, EXPORT, ADD_CARDS = re.findall(r"```sh\n(.*?)```", TUTORIAL, re.DOTALL)
-SHOWN_REGIONS = REGIONS if os.environ.get("HANSA_WHOLE_CITY") else {"cn/east/suzhou": 2, "cn/west/gansu": 1}
 
 
 class Planner(unittest.TestCase):
@@ -35,7 +33,7 @@ class Planner(unittest.TestCase):
             site.set("", f'http = "127.0.0.1:{reader.port}"')
             site.show_all_jobs()
         cls.sites.taihu.set("", 'labels = ["secret=1"]')
-        simulate_month(Path(PROGRAMS), cls.folder / "month", Path(cls.sites.hub.folder, "state"), SHOWN_REGIONS)
+        simulate_month(Path(PROGRAMS), cls.folder / "month", Path(cls.sites.hub.folder, "state"))
         cls.sites.start()
         for site, reader in cls.readers.items():
             reader.token = site.hansa(*MAKE_TOKEN.split()[1:], check=True).stdout.strip()
@@ -76,6 +74,14 @@ class Planner(unittest.TestCase):
         self.as_reader(site, EXPORT.replace("--anonymous", "--json") + ADD_CARDS)
         self.assertEqual((self.folder / "before.csv").read_text().replace("secret-a", "user-1").replace("secret-b", "user-2"), replayed)
 
+    def test_the_jobs_of_a_platform_without_machines_wait_for_the_model_that_they_asked_for(self):
+        job = dict(origin="hub", submitted="2026-12-01T00:00:00Z", started="2026-12-01T00:00:00Z", outcome={"elapsed_s": 900},
+                   request={"accelerators_per_node": 8, "models": ["a100"]})
+        (self.folder / "jobs.json").write_text(json.dumps({"jobs": [dict(job, id=f"hub-{n}") for n in range(3)]}))
+        printed = self.as_reader(self.sites.hub, "hansa sites --anonymous > sites.json\n" + ADD_CARDS).stdout
+        self.assertEqual(re.findall(r"mean wait, s +(\d+)", printed), ["900", "900"], "H800s don't help them")
+        self.as_reader(self.sites.hub, "hansa simulate --jobs jobs.json --capacity sites.json --set placement.call_again_ms=3600000")
+
     def test_the_export_of_a_reader_goes_beyond_one_page(self):
         hub = self.sites.hub
         user = Client(self.readers[hub].port, hub.hansa("token", "create", "--user", "many").stdout.strip())
@@ -104,7 +110,7 @@ class Planner(unittest.TestCase):
             sites = {site["site"]: site for site in reader.json("/v1/sites")["sites"]}
             return sites["taihu"]["pools"][0]["units_used"], sites["hub"]["waiting"]
         wait_until(lambda: load() == (8, [{"model": "nvidia-a100", "units": 40}]), "one task runs, and five wait")
-        world = dict(port=reader.port, token=reader.token, sites=sum(SHOWN_REGIONS.values()), build=str(Path(PROGRAMS).parent),
+        world = dict(port=reader.port, token=reader.token, sites=sum(REGIONS.values()), build=str(Path(PROGRAMS).parent),
                      chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
         subprocess.run(["node", Path(__file__).with_name("plan_capacity.mjs")], check=True, env=dict(os.environ, WORLD=json.dumps(world)))
 
