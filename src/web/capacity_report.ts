@@ -26,7 +26,7 @@ export function useReport(query: string): Answer<Report> {
 }
 
 export function figure(value: number | null | undefined): string {
-  return typeof value === "number" ? amount(value, value < 100 ? 1 : 0) : t("planUnknown");
+  return typeof value === "number" ? amount(value, value < 1 ? 2 : value < 100 ? 1 : 0) : t("planUnknown");
 }
 
 export function percent(share: number | null): string {

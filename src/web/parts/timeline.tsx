@@ -64,8 +64,11 @@ export function SupplyChart({ report, row, measure }: { report: Report; row: Row
   const height = 180;
   const [all, used, waiting] = measures[measure];
   const demand = (step: Step) => (step[used] ?? 0) + (step[waiting] ?? 0);
-  const values = valueTicks(Math.max(0, ...(row.points ?? []).flatMap((step) => [step[all] ?? 0, demand(step)])));
-  const y = (value: number | null) => (value === null ? null : height * (1 - value / values.at(-1)!));
+  const highest = (of: (step: Step) => number) => Math.max(0, ...(row.points ?? []).map(of));
+  const supply = highest((step) => step[all] ?? 0);
+  // Demand is cut off at three times the capacity, or one wide array would flatten all else.
+  const values = valueTicks(Math.max(supply, Math.min(highest(demand), 3 * supply || Infinity)));
+  const y = (value: number | null) => (value === null ? null : height * Math.max(0, 1 - value / values.at(-1)!));
   // Units of unknown use must not look idle, so their share of the capacity is grey too.
   const known = (step: Step) => y((step[all] ?? 0) * (1 - step.unknown / (step.units || 1)));
   const caption = (shown: Step | Row = row) => (

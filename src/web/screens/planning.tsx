@@ -48,12 +48,14 @@ function Use({ utilisation }: Row) {
 function Summary(report: Report) {
   const { total } = report;
   const [shortest] = shortModels(report);
+  const withoutSpeed = sum(report.sites, (row) => (row.model === "cpu" || row.pflops ? 0 : row.units));
   return (
     <dl class="cards">
       <Figure label="planCapacity">
         {figure(total.pflops)} PFLOPS <small>{sizeOf(total, "cards")}</small>
+        {withoutSpeed > 0 && <small>{t("planWithoutSpeed", figure(withoutSpeed))}</small>}
       </Figure>
-      <Figure label="planUsed">
+      <Figure label="planCardsUsed">
         {percent(total.utilisation)} <small>{t("planCardHours", figure(total.used_unit_hours))}</small>
         {total.unknown > 0 && <small>{t("labelled", t("loadUnknown"), t("planCardCount", figure(total.unknown)))}</small>}
       </Figure>
@@ -181,7 +183,7 @@ function Answers({ report, measure }: { report: Report; measure: Measure }) {
 }
 
 function periods(): string[][] {
-  const latest = [7, 30, 365].map((days) => [`${days}d`, t("planLast", span(days * 86_400))]);
+  const latest = [1, 7, 30, 365].map((days) => [`${days}d`, t("planLast", span(days * 86_400))]);
   const thisMonth = new Date().toLocaleDateString("sv"); // Swedish dates are those of ISO 8601
   return [...latest, ...monthsUpTo(thisMonth).slice(0, 37)];
 }

@@ -1,9 +1,10 @@
 // One site: its state, pools and jobs, and what an operator can do about it.
 import { useAnswer } from "../api";
 import { stateOf, takesJobs } from "../capacity";
-import { Figure, Occupancy, Panel, State, Table } from "../parts";
+import { Figure, Panel, State, Table } from "../parts";
 import { Reclaim } from "../parts/lending";
 import { ManualLink } from "../parts/manual_link";
+import { PoolUse } from "../parts/pool_use";
 import { state } from "../state";
 import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
 import type { Job, Pool, Site, Trust } from "../types";
@@ -79,7 +80,7 @@ function Pools({ site }: { site: Site }) {
     pool.pool,
     pool.accelerator_gb ? t("withRemark", pool.model, t("cardMemory", pool.accelerator_gb)) : pool.model || t("cores"),
     t("nodesOfPool", amount(pool.nodes), pool.cores_per_node, bytes(pool.memory_bytes_per_node)),
-    isOpen && pool.units_free !== null ? <Occupancy free={pool.units_free} units={pool.units} /> : `– / ${amount(pool.units)}`,
+    isOpen && pool.units_free !== null ? <PoolUse pools={[pool]} /> : `– / ${amount(pool.units)}`,
     isOpen && (pool.wait_small_s ?? Infinity) < 1e8 && wait(pool.wait_small_s!),
     unitPrice(pool.price_per_unit_hour, site.currency),
   ];

@@ -16,6 +16,8 @@ export default {
   planUnknown: ["Unknown", "未知"],
   planCapacity: ["Capacity", "总量"],
   planUsed: ["Used", "已使用"],
+  planCardsUsed: ["Cards in use", "卡的使用率"],
+  planWithoutSpeed: ["{0} of them have no stated PFLOPS", "其中 {0} 卡未声明算力"],
   planWaiting: ["Waiting", "排队"],
   planUnavailable: ["Unavailable", "不可用"],
   planCards: ["Cards", "卡数"],

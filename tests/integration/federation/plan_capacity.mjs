@@ -59,7 +59,7 @@ await run({
       Object.assign(row, { used: null, used_pflops: null, used_unit_hours: null, utilisation: null, unknown: row.units });
     await page.route("**/v1/capacity/history*", (route) => route.fulfill({ json: report }));
     await choose("Period", "7d");
-    await sees("UsedUnknown", ".cards");
+    await sees("Cards in useUnknown", ".cards");
     assert.deepEqual([await isPainted("use", 0.5), await isPainted("supply", 0.5)], [false, false]);
   },
   async "a broken card is not busy"() {
