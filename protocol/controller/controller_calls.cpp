@@ -1,6 +1,7 @@
 // Controller: whom each call of a user concerns.
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
+#include "messages/health.hpp"
 #include "messages/links.hpp"
 #include "messages/outlook.hpp"
 #include "protocol/billing/calls/calls.hpp"
@@ -23,6 +24,19 @@ void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, co
     if (const auto* member = membership.find(site); member != nullptr && membership.missing_link(now.instant, *member))
       problems.push_back(
           {.what = {ReasonCode::restore_lacks_link, {{"site", site.value}}}, .since = now.wall, .is_warning = true});
+  }
+}
+
+// A daemon that starts while a peer is down may never get that peer's record, so gossip can't declare it failed.
+void add_never_heard(Now now, const PeerDirectory& peers, const Membership& membership,
+                     std::vector<SiteProblem>& problems) {
+  const auto silence = std::chrono::duration_cast<std::chrono::milliseconds>(now.instant - peers.last_added());
+  if (silence < std::chrono::minutes(1)) return;
+  for (const auto& peer : peers.known()) {
+    if (membership.find(peer.site) != nullptr) continue;
+    problems.push_back({.what = {ReasonCode::member_failed, {{"site", peer.site.value}}},
+                        .since = {now.wall.unix_ms - silence.count()},
+                        .is_warning = true});
   }
 }
 
@@ -80,6 +94,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Ef
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
   auto status = site_queries_.status();
   status.problems = health_.look(now, nodes_.open_failures(now.wall));
+  add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   billing::add_problems(now, *billing_, status.problems);
   billing::add_things_to_do(now, *billing_, placement_.market.orders(), caller, status.problems);
@@ -89,6 +104,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   auto figures = site_queries_.figures(now);
   figures.failures = nodes_.open_failures(now.wall);
   figures.status.problems = health_.look(now, figures.failures);
+  add_never_heard(now, trust_.peers, membership_, figures.status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
   billing::add_problems(now, *billing_, figures.status.problems);
   reply(out, ticket, ApiAnswer{std::move(figures)});

@@ -85,6 +85,20 @@ TEST(AJobThatNobodyCouldRun, WaitsWhileAPeerThatWasJustAddedMayStillHaveRoomForI
   EXPECT_THAT(trouble_with_job(site, 65, {}), HasSubstr("(1 known, 1 not heard from yet); hansa capacity"));
 }
 
+TEST(TheStatusOfASite, WarnsOfAPeerThatItHasNeverHeardAfterAMinute) {
+  PolicySite site;
+  const auto problems = [&] {
+    const auto status = site.ask<SiteStatus>(ana, GetStatus{});
+    std::string text;
+    for (const auto& problem : status->problems) text += to_text(problem.what);
+    return text;
+  };
+  site.know({"huqiu"});
+  EXPECT_THAT(problems(), testing::Not(HasSubstr("huqiu")));
+  site.pass(std::chrono::minutes(1));
+  EXPECT_THAT(problems(), HasSubstr("huqiu does not answer"));
+}
+
 TEST(TheListOfSites, NamesThisSiteBeforeDiskAndBackendHaveAnswered) {
   PolicySite site;
   const sim::FakeSignatures signatures("taihu");
