@@ -8,6 +8,7 @@ import unittest
 from paying_sites import ME, answer, charge_of, must, set_policy
 from person import Person
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Federation, free_port_pair, wait_until
+from test_backup import RestoredSite
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8,price=3600"
 RELEASE = subprocess.check_output([f"{RELEASED_PROGRAMS}/hansad", "--version"], text=True).split()[1]
@@ -114,6 +115,17 @@ class Versions(unittest.TestCase):
         listing = subprocess.check_output(["curl", "-fs", "--noproxy", "*", "-H", f"X-Api-Key: {key['key']}", key["address"]], text=True)
         self.assertIn("Directory listing", listing)
         must(self.new, "services", "stop", "chat")
+
+    @unittest.skipIf(RELEASE >= "0.5", "it tells a copy that the original lives")
+    def test_a_copy_beside_its_living_original_stops_although_one_of_its_two_peers_is_older(self):
+        self.upgrade(3, RELEASED_PROGRAMS)
+        backup = f"{self.federation.folder}/backup"
+        must(self.new, "backup", backup)
+        copy = RestoredSite(self.federation.folder, self.new, backup)
+        self.addCleanup(copy.kill)
+        copy.start()
+        self.assertEqual(copy.process.wait(2 * DEADLINE_S), 78)
+        self.moves(self.new, self.old, "from-the-original")
 
     def test_a_folder_goes_to_a_release_before_0_3_only_by_name_and_with_a_warning(self):
         person = Person(self.new)
