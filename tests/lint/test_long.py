@@ -45,6 +45,12 @@ class Long(Repository):
         self.assertIn("not recorded", self.long("a").stdout)
         self.assertEqual(self.green(), {})
 
+    def test_a_part_that_makes_the_manuals_pictures_is_recorded(self):
+        self.write({"tests/long/parts.sh": "long_a() { echo new >docs/users/pictures/a.png; }\n", "docs/users/pictures/a.png": "old"})
+        commit = self.commit()
+        self.passes(self.long("a"))
+        self.assertEqual(self.green(), {"a": commit})
+
     def test_an_unknown_part_is_refused_before_any_runs(self):
         self.fails(self.long("a", "z"), "no part is called 'z'")
         self.assertEqual(self.green(), {})

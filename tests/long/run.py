@@ -14,6 +14,7 @@ from pathlib import Path
 
 PARTS = Path("tests/long/parts.sh")
 GREEN = Path("tests/long/green.txt")
+PICTURES = "docs/*/pictures/*"  # the parts that follow a tutorial make these anew
 HEAD = """\
 # Each part of ./dev long, the last commit at which it passed, and the minutes that it took then. ./dev long writes this.
 # A part with "never" has no recorded run, and its minutes are an estimate.
@@ -60,7 +61,7 @@ def record(name: str, commit: str, minutes: int) -> None:
 
 def clean_commit() -> str:
     """The commit that the checkout equals; empty when it has changes, which no commit stands for."""
-    return "" if git("status", "--porcelain", "--", ".", f":!{GREEN}") else git("rev-parse", "--short=8", "HEAD")
+    return "" if git("status", "--porcelain", "--", ".", f":!{GREEN}", f":!{PICTURES}") else git("rev-parse", "--short=8", "HEAD")
 
 
 def run(part: Part) -> str:
