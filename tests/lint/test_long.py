@@ -46,7 +46,8 @@ class Long(Repository):
         self.assertEqual(self.green(), {})
 
     def test_a_part_that_makes_the_manuals_pictures_is_recorded(self):
-        self.write({"tests/long/parts.sh": "long_a() { echo new >docs/users/pictures/a.png; }\n", "docs/users/pictures/a.png": "old"})
+        picture = "docs/operators/pictures/capacity-en.png"
+        self.write({"tests/long/parts.sh": f"long_a() {{ echo new >{picture}; }}\n", picture: "old"})
         commit = self.commit()
         self.passes(self.long("a"))
         self.assertEqual(self.green(), {"a": commit})
