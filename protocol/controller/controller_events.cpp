@@ -46,7 +46,11 @@ void Controller::on(Now now, const SiteName& from, const Hello& m, Effects& out)
   membership_.step(now, from, m, out);
   if (m.record.value.site != from || !membership_.find(from)) return;
   const auto& store = m.record.value.store;
-  if (stores_.said(from, store, out)) store_believed(now, from, store, out);
+  // A greeting that a record of the site's next store has overtaken must not bring the former store back. If the site
+  // really has that store again, it refutes the record.
+  const auto newest = membership_.find(from)->record->value.store;
+  const bool may_be_late = newest != store && stores_.of(from) == newest && stores_.knows(from, store);
+  if (!may_be_late && stores_.said(from, store, out)) store_believed(now, from, store, out);
   journal_.ask(from, out);
   restored_.greeted(from);
   billing_->sync.greeted(now, from);

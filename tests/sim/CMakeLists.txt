@@ -65,10 +65,12 @@ else()
   hansa_add_test(sim.an_outdated_store_revokes_nothing sim_seeds --seeds 1 --from 649 --restores --money)
   hansa_add_test(sim.a_lost_hello_blocks_no_budget sim_seeds --seeds 1 --from 3629 --restores --money)
   hansa_add_test(sim.a_late_hello_hides_no_new_store sim_seeds --seeds 1 --from 347 --restores --lending)
+  hansa_add_test(sim.a_late_hello_brings_no_old_store_back sim_seeds --seeds 1 --from 979 --restores)
   hansa_add_test(sim.a_bid_tells_of_a_new_store sim_seeds --seeds 1 --from 14721 --restores --money)
   hansa_add_test(sim.a_record_alone_revokes_nothing sim_seeds --seeds 1 --from 14968 --restores --money)
   hansa_add_test(sim.an_empty_site_asks_for_its_lists sim_seeds --seeds 1 --from 15042 --restores --money)
   set_tests_properties(sim.fresh sim.an_outdated_store_revokes_nothing sim.a_lost_hello_blocks_no_budget
+    sim.a_late_hello_hides_no_new_store sim.a_late_hello_brings_no_old_store_back
     sim.a_bid_tells_of_a_new_store sim.a_record_alone_revokes_nothing sim.an_empty_site_asks_for_its_lists
     PROPERTIES LABELS unit TIMEOUT 600)
 endif()
