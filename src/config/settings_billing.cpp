@@ -111,9 +111,10 @@ std::vector<Setting> billing_settings() {
                      HANSA_AT(billing.require_budget)),
       number_setting({"billing", "warn_percent", "Warn a budget's members when less than this share of it is left."},
                      HANSA_AT(billing.warn_percent), 0, 100),
-      switch_setting(
-          {"billing", "in_metrics", "Show balances, credit and lists of charges in /metrics, which needs no token."},
-          HANSA_AT(billing.in_metrics)),
+      switch_setting({"billing", "in_metrics",
+                      "Show balances, credit and lists of charges in /metrics. Except on a platform, anybody can read "
+                      "them there."},
+                     HANSA_AT(billing.in_metrics)),
   };
 }
 
