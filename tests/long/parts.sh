@@ -10,6 +10,9 @@ needs_micromamba() { command -v micromamba >/dev/null || cannot_run "micromamba 
 # on_minimal SUITE COMMAND…
 on_minimal() { setup mmdebstrap; fetch_package_lists; as_root tests/long/minimal-system "$@"; }
 
+# run_seeds FIRST COUNT [OPTION…]: seeds of the simulation on all cores. COUNT is a multiple of 250.
+run_seeds() { seq "$1" 250 $(($1 + $2 - 1)) | xargs -P "$(nproc)" -n 1 "$build_dir/tests/sim_seeds" "${@:3}" --seeds 250 --from; }
+
 # the ctests that ./dev test leaves out, but for those of Kubernetes
 long_rest() {
   setup_tests
@@ -173,9 +176,9 @@ long_monitoring() { monitoring; }
 
 # 20,000 new seeds of the simulation, 3,000 with restored sites, 1,000 with a copied site
 long_seeds() {
-  build_optimised all
-  "$build_dir/tests/sim_seeds" --seeds 20000 --fresh
-  "$build_dir/tests/sim_seeds" --seeds 3000 --from 1 --restores
+  build_optimised sim_seeds sim_test fenced_site_test
+  run_seeds 1 3000 --restores
+  run_seeds "$(date +%s%6N)" 20000
   HANSA_CLONE_SEEDS=1000 "$build_dir/tests/sim_test" --gtest_filter='ClonedSite.*'
   HANSA_CLONE_SEEDS=200 "$build_dir/tests/fenced_site_test"
 }
@@ -184,14 +187,14 @@ long_seeds() {
 long_money() {
   build_optimised sim_seeds sales_test
   HANSA_SALES_SEEDS=3000 "$build_dir/tests/sales_test"
-  seq 1 2500 20000 | xargs -P "$(nproc)" -n 1 "$build_dir/tests/sim_seeds" --money --restores --check-every 100 --seeds 2500 --from
+  run_seeds 1 20000 --money --restores --check-every 100
 }
 
 # 5,000 seeds of the simulation with rented nodes and restored sites
 long_rentals() {
   build_optimised sim_seeds
-  "$build_dir/tests/sim_seeds" --rentals --restores --money --check-every 100 --seeds 2500 --from 1
-  "$build_dir/tests/sim_seeds" --rentals --restores --money --lending --check-every 100 --seeds 2500 --from 2501
+  run_seeds 1 2500 --rentals --restores --money --check-every 100
+  run_seeds 2501 2500 --rentals --restores --money --lending --check-every 100
 }
 
 # 5,000 seeds of the simulation in which owners take machines back, with restored sites
@@ -199,8 +202,8 @@ long_lending() {
   build_optimised lending_test
   HANSA_LENDING_SEEDS=500 "$build_dir/tests/lending_test" --gtest_filter='LendingSeeds.*'
   build_optimised sim_seeds
-  "$build_dir/tests/sim_seeds" --lending --restores --check-every 100 --seeds 2500 --from 1
-  "$build_dir/tests/sim_seeds" --lending --restores --money --check-every 100 --seeds 2500 --from 2501
+  run_seeds 1 2500 --lending --restores --check-every 100
+  run_seeds 2501 2500 --lending --restores --money --check-every 100
 }
 
 # 1,000 seeds with prices and wishes: none passes its --max-cost, and cheapest takes the cheapest
