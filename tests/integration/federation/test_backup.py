@@ -94,8 +94,11 @@ class Backup(unittest.TestCase):
         self.restore(backup)
         self.assertEqual(self.restored.hansa("release", job).returncode, 0)
         self.assertEqual(self.restored.state(job), "PENDING")
+        astray = self.restored.submit("--hold", "--wrap", "true")
         self.run_at_home(job)
         self.assertEqual(self.restored.process.wait(DEADLINE_S), 78)
+        with open(os.path.join(self.restored.folder, "state/events"), encoding="utf-8") as events:
+            self.assertIn(f'"job_submitted","{astray}"', events.read())
         for site in (self.away, self.restored, self.home):
             wait_until(lambda site=site: "event=site_runs_twice" in site.log(), f"{site.folder} says that two run")
         after = self.home.submit("--sites", "away", "--wrap", self.federation.witnessed("after", "true"))
@@ -107,6 +110,7 @@ class Backup(unittest.TestCase):
         self.assertIn(f"hansa restore --take-over {self.restored.folder},", self.restored.log())
         self.restored.hansa("restore", "--take-over", self.restored.folder, check=True)
         self.restored.start().wait_for(job, "COMPLETED")
+        self.assertEqual(self.restored.state(astray), "PENDING")
         self.assertEqual(self.federation.starts_of("once"), 1)
         self.assertEqual(self.federation.starts_of("after"), 1)
 
