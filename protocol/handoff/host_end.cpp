@@ -13,8 +13,8 @@ void Host::step(Now now, const SiteName& from, const Revoke& message, Effects& o
   auto* run = find_run(message.run);
   if (!run) {
     if (rule(Rule::revoke_uses_up_the_bid)) bidder_.use_up(message.bid, from);
-    // A restored origin asks about old runs, whose records may have gone from memory but not yet from the disk.
-    (message.after_restore ? out.send_durable : out.send).push_back({from, Revoked{.run = message.run}});
+    // A record may have gone from memory while a full disk still holds it as confirmed. A restart would start that run.
+    out.send_durable.push_back({from, Revoked{.run = message.run}});
     return;
   }
   if (run->record.origin == from && answer_after_restore(now, *run, message, out)) return;

@@ -10,18 +10,18 @@ struct HostEnd : testing::Test, HostKit {
 
 // --- Revoke ---------------------------------------------------------------------------------------------------------
 
-TEST_F(HostEnd, RevokeOfNothingKillsTheLiveBidAndIsAnsweredAtOnce) {
+TEST_F(HostEnd, RevokeOfNothingKillsTheLiveBid) {
   const auto live = bid();
   revoke(run, RevokeMode::always, live);
-  EXPECT_EQ(expect_prompt<Revoked>(out, wujiang).run, run);
+  EXPECT_EQ(expect_send<Revoked>(out, wujiang).run, run);
   EXPECT_EQ(host.bidder().live_count(), 0u);
   award(run, live);
   expect_prompt<Refused>(out, wujiang);  // an award that comes later finds nothing to stand on
 }
 
-TEST_F(HostEnd, RevokeOfNothingWithADeadBidIsAnsweredAtOnce) {
+TEST_F(HostEnd, RevokeOfNothingWithADeadBidStoresNothing) {
   revoke(run, RevokeMode::always, bid_of(9));
-  expect_prompt<Revoked>(out, wujiang);
+  expect_send<Revoked>(out, wujiang);
   EXPECT_TRUE(out.persist.empty());
 }
 
@@ -315,6 +315,16 @@ TEST_F(HostEnd, AnAcknowledgedOrRevokedRecordGoesAfterTheRetentionTime) {
   EXPECT_EQ(all_of_type<ForgetRun>(out.backend).size(), 2u);
   EXPECT_TRUE(host.runs().empty());
   EXPECT_FALSE(host.deadline());
+}
+
+TEST_F(HostEnd, RevokeOfAForgottenRunIsAnsweredOnlyWhenTheDiskHasCaughtUp) {
+  accept(run);
+  revoke(run);
+  pass(minutes(11));
+  ASSERT_TRUE(host.runs().empty());
+  revoke(run);
+  EXPECT_TRUE(out.send.empty());
+  EXPECT_EQ(expect_send<Revoked>(out, wujiang).run, run);
 }
 
 // --- What membership says -------------------------------------------------------------------------------------------
