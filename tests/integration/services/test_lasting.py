@@ -19,6 +19,12 @@ class Lasting(ServiceSites):
     def jobs(self, name, state="ready"):
         return {each["job"] for each in self.service(self.ana, name)["replicas"] if each["state"] == state}
 
+    def bring_back(self, host):
+        """A restarted host bids only when all its peers have answered it (H54), which may be seconds after home sees it."""
+        self.home.sees(host.start())
+        wait_until(lambda: '"offers":true' in self.ana.hansa("quote", "--json", "--sites", host.name, "--wrap", "true").stdout,
+                   f"{host.name} bids again")
+
     def test_a_renewal_loses_no_request(self):
         shop = self.serving(self.ana, "renewed", "--replicas", "2", "--time", "90s", "--lease", "40s")  # which is renewed every 5 s
         first = self.jobs("renewed")
@@ -86,8 +92,7 @@ class Lasting(ServiceSites):
         streams = [shop.begin("/events").getresponse() for _ in range(2)]
         by_site = {each.readline().decode().split()[1]: each for each in streams}
         self.sites.taihu.kill()
-        self.addCleanup(self.home.sees, self.sites.taihu)
-        self.addCleanup(self.sites.taihu.start)
+        self.addCleanup(self.bring_back, self.sites.taihu)
         self.assertRaises(http.client.IncompleteRead, by_site["taihu"].read)
         self.assertEqual({shop.ask().value["site"] for _ in range(4)}, {"kunshan"})
         shop.ask("/release")
