@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/inotify.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -109,6 +110,17 @@ TEST(Accelerators, AreFoundAmongTheNodesOfTheMachine) {
                                               folder + "/kfd", folder + "/dri"));
   std::filesystem::remove_all(folder);
   EXPECT_TRUE(accelerator_nodes(folder).empty());
+}
+
+// Every job's start pays for this, and a large machine has a thousand entries in /dev.
+TEST(Accelerators, OfAllVendorsAreFoundByReadingTheFolderOnce) {
+  const test::TemporaryFolder nodes;
+  const int watch = ::inotify_init1(IN_NONBLOCK);
+  ASSERT_GE(::inotify_add_watch(watch, nodes.path().c_str(), IN_OPEN | IN_CLOSE), 0);
+  accelerator_nodes(nodes.path());
+  std::string events(4096, '\0');
+  EXPECT_EQ(::read(watch, events.data(), events.size()), static_cast<ssize_t>(2 * sizeof(inotify_event)));
+  ::close(watch);
 }
 
 Pool pool(std::string name, std::string model, std::uint32_t nodes, std::uint32_t accelerators) {

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <sstream>
 
 #include "src/backends/shared/accelerators/tool_output.hpp"
@@ -132,15 +133,20 @@ std::vector<std::string> entries_of(std::string_view list) {
   return entries;
 }
 
-// A static program can't use glob(3), which looks up users.
+// A static program can't use glob(3), which looks up users. Each folder is read once, because the start of every job
+// looks in /dev for the cards of all vendors.
 std::vector<std::string> paths_matching(std::string_view patterns, const std::string& root) {
+  std::map<std::string, std::vector<std::string>> by_folder;
+  for (const std::filesystem::path pattern : entries_of(patterns))
+    by_folder[root + pattern.parent_path().string()].push_back(pattern.filename());
   std::vector<std::string> paths;
-  for (const std::filesystem::path pattern : entries_of(patterns)) {
+  for (const auto& [folder, wanted] : by_folder) {
     std::error_code error;
-    for (std::filesystem::directory_iterator entry(root + pattern.parent_path().string(), error), end; entry != end;
-         entry.increment(error)) {
-      if (::fnmatch(pattern.filename().c_str(), entry->path().filename().c_str(), FNM_EXTMATCH) == 0)
-        paths.push_back(entry->path());
+    for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
+      const auto matches = [name = last_part(entry->path())](const std::string& pattern) {
+        return ::fnmatch(pattern.c_str(), name.c_str(), FNM_EXTMATCH) == 0;
+      };
+      if (std::ranges::any_of(wanted, matches)) paths.push_back(entry->path());
     }
   }
   std::ranges::sort(paths, {}, [](const std::string& path) { return std::pair(path.size(), path); });

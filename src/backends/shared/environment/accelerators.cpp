@@ -1,7 +1,6 @@
 #include "src/backends/shared/environment/accelerators.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "src/backends/shared/accelerators/cards.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
@@ -73,9 +72,7 @@ std::vector<std::string> accelerator_nodes(const std::string& folder) {
   std::string patterns = "/kfd";
   for (const auto& vendor : accelerator_vendors())
     patterns.append(" ").append(vendor.files.cards.substr(begin, vendor.files.cards.find('/', begin + 1) - begin));
-  const auto found = paths_matching(patterns, folder);
-  const std::set<std::string> nodes(found.begin(), found.end());
-  return {nodes.begin(), nodes.end()};
+  return paths_matching(patterns, folder);
 }
 
 }  // namespace hansa
