@@ -174,7 +174,7 @@ Status one_of(const std::string& value, std::initializer_list<const char*> known
   return usage_error({ReasonCode::choice_unknown, {{"text", value}, {"words", words}}});
 }
 
-const SubmitOption settings[] = {
+constexpr SubmitOption settings[] = {
     {{"name", 'J', "NAME", N_("the job's name (default: the name of the script or command)")},
      set_field<&SubmitForm::name>,
      nullptr,

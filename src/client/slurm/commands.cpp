@@ -20,7 +20,7 @@ constexpr Option cluster_option{"cluster", 0, "LIST", "the same as --clusters", 
 constexpr Option sort_option{"sort", 'S', "LIST",
                              "sort by these letters of the format; '-' before a letter reverses its order"};
 
-const Option squeue_options[] = {
+constexpr Option squeue_options[] = {
     {"account", 'A', "LIST", "only jobs with these accounts"},
     {"accounts", 0, "LIST", "the same as --account", "account"},
     {"all", 'a', "", "no effect"},
@@ -65,7 +65,7 @@ const Option squeue_options[] = {
     yaml_option,
     alias_help,
 };
-const Option scancel_options[] = {
+constexpr Option scancel_options[] = {
     {"account", 'A', "ACCOUNT", "only jobs with this account"},
     {"batch", 'b', "", "send the signal to the script alone"},
     cluster_option,
@@ -92,7 +92,7 @@ const Option scancel_options[] = {
     {"wckey", 0, "KEY", "only jobs that named this key"},
     alias_help,
 };
-const Option sinfo_options[] = {
+constexpr Option sinfo_options[] = {
     {"all", 'a', "", "no effect"},
     cluster_option,
     {"clusters", 'M', "LIST", "only these sites"},
@@ -125,7 +125,7 @@ const Option sinfo_options[] = {
     alias_help,
 };
 
-const Option sacct_options[] = {
+constexpr Option sacct_options[] = {
     {"accounts", 'A', "LIST", "only jobs with these accounts"},
     {"allclusters", 'L', "", "no effect"},
     {"allocations", 'X', "", "no lines for steps"},
@@ -158,7 +158,7 @@ const Option sacct_options[] = {
     {"user", 'u', "LIST", "only jobs of these users (default: yours)"},
     alias_help,
 };
-const Option scontrol_options[] = {
+constexpr Option scontrol_options[] = {
     {"all", 'a', "", "no effect"},
     {"clusters", 'M', "LIST", "no effect"},
     {"details", 'd', "", "no effect"},
@@ -167,7 +167,7 @@ const Option scontrol_options[] = {
     {"quiet", 'Q', "", "no effect"},
     alias_help,
 };
-const Option sacctmgr_options[] = {
+constexpr Option sacctmgr_options[] = {
     {"associations", 's', "", "no effect"},
     {"immediate", 'i', "", "no effect"},
     {"noheader", 'n', "", "print no header"},
@@ -177,7 +177,7 @@ const Option sacctmgr_options[] = {
     {"readonly", 'r', "", "no effect"},
     alias_help,
 };
-const Option sshare_options[] = {
+constexpr Option sshare_options[] = {
     {"accounts", 'A', "LIST", "only these budgets or sites"},
     {"all", 'a', "", "all users, not only you"},
     {"clusters", 'M', "LIST", "no effect"},
@@ -194,7 +194,7 @@ const Option sshare_options[] = {
     version_option,
     alias_help,
 };
-const Option sprio_options[] = {
+constexpr Option sprio_options[] = {
     {"clusters", 'M', "LIST", "only jobs that wait at these sites"},
     {"federation", 0, "", "no effect"},
     {"format", 'o', "FORMAT", "columns as in '%.15i %.8u %.10Y %.10F %E'"},
@@ -214,9 +214,9 @@ const Option sprio_options[] = {
     {"weights", 'w', "", "print the weight of each factor"},
     alias_help,
 };
-const Option seff_options[] = {alias_help};
+constexpr Option seff_options[] = {alias_help};
 
-const Verb table_of_aliases[] = {
+constexpr Verb table_of_aliases[] = {
     {.name = "sbatch",
      .summary = "submit a script, as sbatch does",
      .usage = "[options] [SCRIPT [arguments]]",

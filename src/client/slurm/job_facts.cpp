@@ -100,7 +100,7 @@ std::string of_cost(Job job, const char* field) {
 }
 
 // Of two that begin alike the first is meant.
-const JobFact all_job_facts[] = {
+constexpr JobFact all_job_facts[] = {
     {"Account", 10,
      [](Job job) { return of_cost(job, "budget").empty() ? of_submission(job, "account") : of_cost(job, "budget"); }},
     {"AllocCPUS", 10, as_squeue<'C'>},

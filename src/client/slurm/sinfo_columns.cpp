@@ -116,7 +116,7 @@ std::string usual_time_in(Line line) {
   return format_elapsed(limit > 0 ? limit : 3'600);
 }
 
-const Column<SinfoLine> columns_of_pools[] = {
+constexpr Column<SinfoLine> columns_of_pools[] = {
     {'a', "Available", "AVAIL", [](Line line) { return std::string(state_in(line) == "down" ? "down" : "up"); }},
     {'b', "features_act", "ACTIVE_FEATURES", features_in, "(null)"},
     {'c', "CPUs", "CPUS", cores_in},

@@ -217,7 +217,7 @@ const LocalUser& owner(Shown row) {
 
 constexpr std::string_view null = "(null)";
 
-const Column<JobRow> columns_of_jobs[] = {
+constexpr Column<JobRow> columns_of_jobs[] = {
     {'a', "Account", "ACCOUNT", [](Shown row) { return job_fact("Account", *row.job); }, null},
     {'b', "tres-per-node", "TRES_PER_NODE", gpus_per_node, "N/A"},
     {'c', "MinCpus", "MIN_CPUS", [](Shown row) { return std::to_string(requested(row, "cores_per_node")); }},

@@ -37,7 +37,7 @@ std::string step_time(const StepRow& row) {
   return format_elapsed(std::max(0.0, now - parse_utc(text_of(row.step, "started")).value_or(now)));
 }
 
-const Column<StepRow> columns_of_steps[] = {
+constexpr Column<StepRow> columns_of_steps[] = {
     {'b', "tres-per-job", "TRES_PER_JOB", nullptr, "(null)"},
     {'i', "StepID", "STEPID", step_id},
     {'j', "StepName", "NAME", step_name},

@@ -55,7 +55,7 @@ struct StepFact {
   std::string (*of)(Step step);
 };
 
-const StepFact all_step_facts[] = {
+constexpr StepFact all_step_facts[] = {
     {" AllocCPUS NCPUS ReqCPUS ", [](Step step) { return text_of(step, "cores"); }},
     {" AllocNodes NNodes ReqNodes ", node_count_of_step},
     {" AllocTRES ", [](Step step) { return "cpu=" + text_of(step, "cores") + ",node=" + node_count_of_step(step); }},

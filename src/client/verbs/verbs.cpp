@@ -18,11 +18,11 @@ constexpr Option json_option{"json", 0, "", N_("print the daemon's answer in JSO
 constexpr Option help_option{"help", 0, "", N_("print this help")};
 constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 
-const Option plain_options[] = {help_option};
-const Option json_options[] = {json_option, help_option};
-const Option anonymous_option = {
+constexpr Option plain_options[] = {help_option};
+constexpr Option json_options[] = {json_option, help_option};
+constexpr Option anonymous_option = {
     "anonymous", 0, "", N_("print only what hansa simulate needs, in JSON, without names of users, jobs or data")};
-const Option capacity_options[] = {
+constexpr Option capacity_options[] = {
     {"since", 0, "WHEN", N_("report use and demand from this month, day or age on: 2026-12, 2026-12-05, 30d")},
     {"until", 0, "WHEN", N_("the last month or day of the report (default: now)")},
     {"by", 0, "model|region|site", N_("the rows of the report's table (default: model)")},
@@ -32,10 +32,10 @@ const Option capacity_options[] = {
     noheader_option,
     help_option,
 };
-const Option guests_option = {"guests", 0, "", N_("only jobs of other sites at this site")};
-const Option reason_option = {"reason", 0, "TEXT", N_("tell the users why their jobs are cancelled (operators)")};
-const Option cancel_guests_option = {"cancel-guests", 0, "", N_("cancel the guests that would go on running here")};
-const Option list_options[] = {
+constexpr Option guests_option = {"guests", 0, "", N_("only jobs of other sites at this site")};
+constexpr Option reason_option = {"reason", 0, "TEXT", N_("tell the users why their jobs are cancelled (operators)")};
+constexpr Option cancel_guests_option = {"cancel-guests", 0, "", N_("cancel the guests that would go on running here")};
+constexpr Option list_options[] = {
     {"user", 'u', "USER", N_("only jobs of this user")},
     {"me", 0, "", N_("only your own jobs")},
     guests_option,
@@ -46,7 +46,7 @@ const Option list_options[] = {
     noheader_option,
     help_option,
 };
-const Option history_options[] = {
+constexpr Option history_options[] = {
     {"user", 'u', "USER", N_("only jobs of this user")},
     {"me", 0, "", N_("only your own jobs")},
     guests_option,
@@ -59,7 +59,7 @@ const Option history_options[] = {
     noheader_option,
     help_option,
 };
-const Option cancel_options[] = {
+constexpr Option cancel_options[] = {
     {"user", 'u', "USER", N_("all jobs of this user")},
     {"name", 'n', "NAME", N_("all jobs of this name")},
     {"state", 't', "STATE[,STATE…]", N_("all jobs in these states")},
@@ -68,25 +68,25 @@ const Option cancel_options[] = {
     {"json", 0, "", N_("print the ids of the cancelled jobs in JSON")},
     help_option,
 };
-const Option site_options[] = {
+constexpr Option site_options[] = {
     {"short", 0, "", N_("check: test only the connection, without a bid and a test job")},
     {"even-if-alive", 0, "", N_("forget: also if the site is alive; you accept that its jobs may run twice")},
     json_option,
     help_option,
 };
-const Option reclaim_options[] = {
+constexpr Option reclaim_options[] = {
     {"for", 0, "TIME", N_("lend nothing there for so long once the jobs have left (default 1h)")},
     {"end", 0, "", N_("lend again; notices that were given stand")},
     json_option,
     help_option,
 };
-const Option check_options[] = {
+constexpr Option check_options[] = {
     {"image", 0, "IMAGE", N_("an image with the vendor's toolkit, such as CANN or ROCm; NVIDIA needs none")},
     {"wait", 0, "TIME", N_("how long each job may wait for room in its pool (default: 2m)")},
     json_option,
     help_option,
 };
-const Option drain_options[] = {
+constexpr Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
     {"until", 0, "TIME", N_("resume the site by itself then")},
@@ -95,13 +95,13 @@ const Option drain_options[] = {
     {"json", 0, "", N_("print the site's state and its guests in JSON")},
     help_option,
 };
-const Option logs_options[] = {
+constexpr Option logs_options[] = {
     {"follow", 'f', "", N_("keep printing until the job has ended")},
     {"all-runs", 0, "", N_("begin with the logs of earlier runs, as for a reclaimable job")},
     {"stderr", 'e', "", N_("print standard error instead of standard output")},
     help_option,
 };
-const Option fetch_options[] = {
+constexpr Option fetch_options[] = {
     {"list", 0, "", N_("list the results with their sizes, and fetch nothing")},
     {"only", 0, "GLOB", N_("only these files; repeatable")},
     {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file of the job")},
@@ -112,13 +112,13 @@ const Option fetch_options[] = {
     help_option,
 };
 
-const Option sites_options[] = {
+constexpr Option sites_options[] = {
     {"trust", 0, "", N_("show each site's sponsor, key, promises and expiry, and open invitations")},
     anonymous_option,
     json_option,
     noheader_option,
     help_option};
-const Option invite_options[] = {
+constexpr Option invite_options[] = {
     {"site", 0, "NAME", N_("only a site with this name can use the invitation")},
     {"region", 0, "PATH", N_("only a site in this region can use the invitation: cn/east")},
     {"sponsor", 0, "", N_("the new site may admit other sites within that region")},
@@ -128,19 +128,21 @@ const Option invite_options[] = {
     json_option,
     help_option,
 };
-const Option leave_options[] = {{"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},
-                                cancel_guests_option,
-                                reason_option,
-                                help_option};
-const Option ban_options[] = {{"lift", 0, "", N_("lift the ban")}, cancel_guests_option, reason_option, help_option};
-const Option evict_options[] = {
+constexpr Option leave_options[] = {
+    {"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},
+    cancel_guests_option,
+    reason_option,
+    help_option};
+constexpr Option ban_options[] = {
+    {"lift", 0, "", N_("lift the ban")}, cancel_guests_option, reason_option, help_option};
+constexpr Option evict_options[] = {
     {"subtree", 0, "", N_("also evict all sites that joined through it")},
     {"withdraw", 0, "", N_("withdraw this site's admission of SITE, without a vote")},
     {"reason", 0, "TEXT", N_("the reason to tell the other members")},
     help_option,
 };
 
-const Option org_options[] = {
+constexpr Option org_options[] = {
     {"org", 0, "ORG", N_("the id or name of the organisation (default: your own)")},
     {"contact", 0, "TEXT", N_("register: how the operator reaches you")},
     {"registry-number", 0, "TEXT", N_("register, correct: the number in the register of companies")},
@@ -164,7 +166,7 @@ const Option org_options[] = {
     help_option,
 };
 
-const Option policy_options[] = {
+constexpr Option policy_options[] = {
     {"from", 0, "SITE", N_("test: a job from SITE; without it, whether a job of this site's own user may leave")},
     {"from-region", 0, "PATH", N_("test: the region of that site, if this site does not know it")},
     {"user", 'u', "USER", N_("test: the user of the job")},
@@ -181,7 +183,7 @@ const Option policy_options[] = {
     help_option,
 };
 
-const Option login_options[] = {
+constexpr Option login_options[] = {
     {"name", 0, "NAME", N_("your name, if a link or an application makes your account")},
     {"email", 0, "ADDRESS", N_("sign in with a password; with a link, set one")},
     {"set-password", 0, "", N_("set or change your password")},
@@ -190,7 +192,7 @@ const Option login_options[] = {
     help_option,
 };
 
-const Option token_options[] = {
+constexpr Option token_options[] = {
     {"user", 'u', "NAME", N_("create: the user of the token")},
     {"name", 0, "TEXT", N_("create: what your own token at a platform is for")},
     {"service", 0, "NAME", N_("create or list keys that open this service, and nothing else")},
@@ -202,7 +204,7 @@ const Option token_options[] = {
     help_option,
 };
 
-const Option template_options[] = {
+constexpr Option template_options[] = {
     {"name", 'J', "NAME", N_("the job's name (default: that of the template)")},
     {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
     {"time", 't', "TIME", N_("time limit (default: that of the template)")},
@@ -217,7 +219,7 @@ const Option template_options[] = {
     help_option,
 };
 
-const Option dataset_options[] = {
+constexpr Option dataset_options[] = {
     {"sites", 0, "LIST",
      N_("add, link: the only other sites that it may go to, or * for all (default: as before, or all)")},
     {"key-file", 0, "FILE", N_("link: a read-only key, which this site and the hosts of jobs will hold")},
@@ -231,7 +233,7 @@ const Option dataset_options[] = {
     help_option,
 };
 
-const Option workspace_options[] = {
+constexpr Option workspace_options[] = {
     {"all", 'a', "", N_("list: also those of members and former members (administrators)")},
     {"user", 'u', "NAME", N_("remove: the owner of the workspace (administrators, operators)")},
     json_option,
@@ -239,9 +241,9 @@ const Option workspace_options[] = {
     help_option,
 };
 
-const Option service_options[] = {json_option, noheader_option, help_option};
+constexpr Option service_options[] = {json_option, noheader_option, help_option};
 
-const Option machine_options[] = {
+constexpr Option machine_options[] = {
     {"gpu", 0, "MODEL", N_("the model of its card, or none")},
     {"gpus", 'G', "N", N_("how many cards it has")},
     {"gpu-memory", 0, "SIZE", N_("the least memory of each accelerator: 80G")},
@@ -260,24 +262,24 @@ const Option machine_options[] = {
     help_option,
 };
 
-const Option web_options[] = {
+constexpr Option web_options[] = {
     {"port", 0, "PORT", N_("the loopback port of the page (default: any free one)")},
     {"no-open", 0, "", N_("only print the address; start no browser")},
     help_option,
 };
 
-const Option backup_options[] = {
+constexpr Option backup_options[] = {
     {"now", 0, "", N_("make an automatic backup now, in backup.folder")},
     help_option,
 };
 
-const Option restore_options[] = {
+constexpr Option restore_options[] = {
     {"moved", 0, "DIR", N_("keep the site in DIR as it is: its state folder was moved, and no other copy is in use")},
     {"take-over", 0, "DIR", N_("let the restored site in DIR start again after it found its original running")},
     help_option,
 };
 
-const Option audit_options[] = {
+constexpr Option audit_options[] = {
     {"site", 0, "NAME", N_("the site that wrote the audit log")},
     {"key", 0, "KEY", N_("the identity key of that site, to verify a copy of its audit log")},
     help_option,
@@ -296,7 +298,7 @@ Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
 }
 
-const Option prepare_options[] = {
+constexpr Option prepare_options[] = {
     {"run", 0, "", N_("really run the job at this site, and watch which files it uses")},
     {"here", 0, "", N_("with --run: run it on this machine instead of as a job")},
     {"for", 0, "TIME", N_("with --run: stop it after this time, such as 90s or 5m")},
@@ -306,7 +308,7 @@ const Option prepare_options[] = {
     {"json", 0, "", N_("only list what the job needs beyond its folder and its mounts, in JSON")},
     {"forget", 0, "", N_("withdraw your consent for this project, and forget its watched runs")}};
 
-const Verb job_verbs[] = {
+constexpr Verb job_verbs[] = {
     {"submit",
      N_("submit a job"),
      "[options] [SCRIPT [arguments]]\n       hansa submit [options] -- COMMAND [arguments]",
@@ -402,7 +404,7 @@ const Verb job_verbs[] = {
      "list"},
 };
 
-const Verb money_verbs[] = {
+constexpr Verb money_verbs[] = {
     {"quote",
      N_("show what a job would cost at each site, and what its budget has left"),
      "[options] [SCRIPT]",
@@ -420,7 +422,7 @@ const Verb money_verbs[] = {
     rental_verb,
 };
 
-const Verb common_verbs[] = {
+constexpr Verb common_verbs[] = {
     {"status", N_("show whether this site is well, what is wrong, since when, and what to do"), "[--json]",
      "  hansa status\n  hansa status > /dev/null || echo look at this site\n", json_options, run_status,
      Words::anywhere,
@@ -445,7 +447,7 @@ const Verb common_verbs[] = {
      run_version},
 };
 
-const Verb platform_verbs[] = {
+constexpr Verb platform_verbs[] = {
     {"login", N_("sign in at a platform"), "[ADDRESS | LINK] [options]",
      "  hansa login https://compute.example.org\n  hansa login 'https://compute.example.org/#/join/invite_3f2a…'\n",
      login_options, run_login, Words::anywhere,
@@ -484,7 +486,7 @@ const Verb platform_verbs[] = {
      "list"},
 };
 
-const Verb site_verbs[] = {
+constexpr Verb site_verbs[] = {
     {"init", N_("create a site in a folder (operators)"),
      "DIR --site NAME [options]\n       hansa init --system --site NAME [options]",
      "  hansa init /srv/taihu --site taihu --region cn/east/suzhou --listen tcp://127.0.0.1:7700 \\\n"
@@ -532,7 +534,7 @@ const Verb site_verbs[] = {
      run_resume},
 };
 
-const Verb federation_verbs[] = {
+constexpr Verb federation_verbs[] = {
     {"federation", N_("create a federation, or vote on a sponsor (operators)"), "create NAME | sponsor SITE",
      "  hansa federation create east-china\n  hansa federation sponsor wujiang\n", plain_options, run_federation},
     {"invite", N_("print an invitation for one new site (operators)"), "[options]",
@@ -570,7 +572,7 @@ const Verb federation_verbs[] = {
     lending_verb,
 };
 
-const VerbGroup all_verb_groups[] = {
+constexpr VerbGroup all_verb_groups[] = {
     {N_("For users who run jobs:"), job_verbs},   {N_("For those who pay:"), money_verbs},
     {N_("For everyone:"), common_verbs},          {N_("For users of a platform or of the API:"), platform_verbs},
     {N_("For operators of a site:"), site_verbs}, {N_("For operators in a federation:"), federation_verbs},

@@ -10,7 +10,7 @@ namespace hansa::client {
 namespace {
 
 // Their letters go before sbatch's.
-const SbatchOption step_options[] = {
+constexpr SbatchOption step_options[] = {
     {"accel-bind", 0, SbatchValue::needed},
     {"bcast", 0, SbatchValue::optional},
     {"cpu-bind", 0, SbatchValue::needed},
@@ -47,7 +47,7 @@ const SbatchOption step_options[] = {
 };
 
 // Hansa's own, for the allocation.
-const SbatchOption session_options[] = {
+constexpr SbatchOption session_options[] = {
     {"idle", 0, SbatchValue::needed}, {"travel", 0, SbatchValue::needed}, {"workspace", 0, SbatchValue::needed}};
 
 template <class Matches>
