@@ -14,6 +14,12 @@ std::string rank_of(const Said& said) {
   }
 }
 
+void count_idle_units_as_unavailable(const std::vector<Pool>& pools, std::vector<PoolDigest>& digests) {
+  for (std::size_t i = 0; i < digests.size(); ++i) {
+    if (auto& counts = digests[i].counts) counts->unavailable = pools[i].units() - counts->used;
+  }
+}
+
 // `pools`: what the planner of `seen` says now, not what it last announced.
 std::string fault_in_view(const Controller& viewer, const Controller& seen, const std::vector<PoolDigest>& pools) {
   const auto* record = seen.membership().own_record();
@@ -140,7 +146,8 @@ std::vector<std::string> CheckedFederation::wrong_views() const {
     if (!site->is_up()) return {site->name().value + " is down"};
   }
   for (const auto& seen : sites()) {
-    const auto pools = seen->planner().clone()->digest(timeline().now());
+    auto pools = seen->planner().clone()->digest(timeline().now());
+    if (seen->controller().is_closed_to_guests()) count_idle_units_as_unavailable(seen->planner().pools(), pools);
     for (const auto& viewer : sites()) {
       const auto fault = viewer == seen ? "" : fault_in_view(viewer->controller(), seen->controller(), pools);
       if (!fault.empty())
