@@ -87,6 +87,7 @@ class Explorer {
         level_end = found_.size();
       }
       if (found_.size() > limits_.states_max || report_.depth >= limits_.depth_max) return;
+      if (world_.site_states() > limits_.site_states_max) return;
       begins_.push_back(edges_.size());
       expand(number);
       if (!report_.broken.empty()) return;

@@ -16,6 +16,7 @@ namespace hansa::model {
 
 struct Limits {
   std::size_t states_max = 20'000'000;
+  std::size_t site_states_max = 1'500'000;  // these take nearly all the memory
   unsigned depth_max = 1'000;
 };
 

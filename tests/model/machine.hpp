@@ -5,7 +5,7 @@
 // the daemon takes it, and is lost with the daemon.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <map>
 #include <variant>
 
@@ -45,13 +45,13 @@ class Machine {
 
   static bool is_alive(const Run& run) { return run.stage == Stage::running || run.stage == Stage::stopping; }
   const std::map<RunKey, Run>& runs() const { return runs_; }
-  std::deque<MachineEvent>& events() { return events_; }
-  const std::deque<MachineEvent>& events() const { return events_; }
+  std::list<MachineEvent>& events() { return events_; }
+  const std::list<MachineEvent>& events() const { return events_; }
   bool hunts() const { return hunts_; }
 
  private:
   std::map<RunKey, Run> runs_;
-  std::deque<MachineEvent> events_;
+  std::list<MachineEvent> events_;
   bool hunts_ = false;
 
   void on(const StartRun& command);

@@ -6,7 +6,7 @@
 #pragma once
 
 #include <array>
-#include <deque>
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
@@ -22,7 +22,7 @@ struct Disk {
   std::map<JobId, JobRecord> jobs;
   std::map<RunKey, RunRecord> runs;
   std::uint64_t job_number = 0;
-  std::deque<std::pair<BatchNumber, std::vector<StoreRecord>>> batches;  // issued, not there yet
+  std::list<std::pair<BatchNumber, std::vector<StoreRecord>>> batches;  // issued, not there yet
 };
 
 // What nobody in the world knows, and the judge does.
