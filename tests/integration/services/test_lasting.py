@@ -79,8 +79,9 @@ class Lasting(ServiceSites):
 
     def test_a_reclaim_loses_no_request(self):
         shop = self.serving(self.ana, "lent", "--reclaimable", "--prefer", "cheapest")
-        self.assertEqual(shop.ask().value["site"], "taihu")
         first = self.jobs("lent")
+        self.assertEqual(shop.ask().value["site"], "taihu",
+                         f"{self.home.hansa('why', *first).stdout}\n{self.home.log()[-3000:]}\n{self.sites.taihu.log()[-3000:]}")
         with Load(shop.ask_slowly) as load:
             self.sites.taihu.hansa("reclaim", "cpu", check=True)
             self.addCleanup(self.sites.taihu.hansa, "reclaim", "--end", "cpu")
