@@ -33,6 +33,8 @@ bool Membership::hear_record(const Now& now, const SiteName& from, const Shared<
   events_.emplace_back(RecordLearned{site, heard.store_changed, heard.previous_store});
   if (!heard.raised) return true;
   suspicions_.erase(site);
+  // The probe may have left while its daemon was down, so its silence says nothing of this incarnation.
+  if (probe_ && probe_->target == site) probe_->answered = true;
   queue_.forget_claims(site);
   if (heard.is_new) {
     round_.insert(site, rng_);

@@ -135,6 +135,17 @@ TEST(Restart, AFailedSiteThatStartsAgainIsAliveEverywhere) {
   EXPECT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(10)));
 }
 
+TEST(Restart, AProbeThatLeftWhileASiteWasDownDoesNotAccuseItsNewDaemon) {
+  for (int down_ms = 100; down_ms <= 3'000; down_ms += 100) {
+    Accusable f(3);
+    f.kill(2);
+    f.run_for(milliseconds(down_ms));
+    f.start(2);
+    f.run_for(seconds(20));
+    EXPECT_EQ(f.at(2).incarnation().value, 2u) << "it had to refute after " << down_ms << " ms";
+  }
+}
+
 TEST(Restart, ALostStoreIsNoticedFromTheOldRecordAndTheSiteGoesOnAbove) {
   Accusable f(5);
   f.restart(2);
