@@ -83,7 +83,9 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   condition_.draining = fact(stored, "draining") != 0;
   condition_.maintenance = {.from = time_fact(stored, maintenance_from_fact),
                             .until = time_fact(stored, maintenance_until_fact)};
-  origin_.restore(now, std::move(stored.jobs), numbers, out);
+  const Duration uptime(fact(stored, Uptime::fact));
+  uptime_ = Uptime(now.instant, uptime);
+  origin_.restore(now, std::move(stored.jobs), numbers, out, uptime);
   for (auto& run : stored.runs) {  // one copy of what a job and its run both have
     const auto* job = origin_.find(run.key.job);
     if (job && job->record.request == run.request) run.request = job->record.request;
@@ -93,7 +95,7 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
       placement_.models.learn(*job.record.request, ended->host, *ended->outcome);
   }
   host_.set_store(store_, parts_.abilities.spares_runs && !stored.fresh);
-  host_.restore(now, std::move(stored.runs), out);
+  host_.restore(now, std::move(stored.runs), out, uptime);
   queue_.recall_run_times();
   reclaimer_.restore(now, stored.facts);
   policy_.shares().restore(now, stored.documents);
@@ -240,6 +242,7 @@ void Controller::stop(Now now, Effects& out) {
   return_waiting_guests(now, options_.site, host_, out);
   policy_.shares().keep(now, out);
   billing_->bid_counts.keep(out);
+  uptime_.save(now.instant, out);
   if (marks_.deadline()) mark_journal(now, out);
   if (condition_.ready) membership_.leave(now, out);
   settle(now, out);
@@ -261,6 +264,7 @@ void Controller::tick(Now now, Effects& out) {
 void Controller::tick_work(Now now, Effects& out) {
   origin_.tick(now, out);
   host_.tick(now, out);
+  if (uptime_.is_save_due(now.instant)) uptime_.save(now.instant, out);
   queue_.tick(now, out);
   site_actions_.follow_plan(now, out);
   const auto hears_of = [this](const SiteName& site) { return membership_.hears_of(site); };

@@ -197,6 +197,7 @@ class Controller final {
   CustodyService custody_;
   AdoptedReruns reruns_;
   Tally tally_;
+  Uptime uptime_;
 
   // Messages, one overload each: a message without one does not compile.
   void on(Now now, const SiteName& from, const Hello& m, Effects& out);

@@ -17,6 +17,11 @@ bool may_go(const RunRecord& record) {
   return record.answered || (record.forgotten && rule(Rule::forgotten_records_go));
 }
 
+Instant expiry_of(const Host::Run& run, const HostOptions& options) {
+  const bool awaits_fetch = run.record.outputs_kept && !run.record.outcome->outputs.is_zero() && !run.record.forgotten;
+  return run.since + (awaits_fetch ? std::max(options.retention, options.outputs_kept) : options.retention);
+}
+
 }  // namespace
 
 Host::Host(SiteName self, DaemonId daemon, BootId boot, HostOptions options)
@@ -27,13 +32,15 @@ bool Host::operator==(const Host& other) const {
          checkpoints_ == other.checkpoints_;
 }
 
-void Host::restore(Now now, std::vector<RunRecord> records, Effects& out) {
+void Host::restore(Now now, std::vector<RunRecord> records, Effects& out, Duration uptime) {
+  uptime_ = Uptime(now.instant, uptime);
   StopStrayRuns strays{.known = {}, .spares = spares_};
   for (auto& record : records) {
     const auto key = record.key;
     strays.known.push_back(key);
     auto& run = runs_.put_last(Run{.record = std::move(record)});
-    run.since = began_at(run.record, now);
+    run.since =
+        is_over(run.record) ? uptime_.instant_of(run.record.kept_since, now.instant) : began_at(run.record, now);
     run.queued_at = now.instant;
     run.stored = run.record.state;
     // Where it starts is on disk before it starts: its wrapper may be under way, and its units are taken.
@@ -72,6 +79,7 @@ Host::Run* Host::find_of(const SiteName& origin, const RunKey& key) {
 
 void Host::save(Run& run, Effects& out) {
   check(run);
+  run.record.kept_since = is_over(run.record) ? uptime_.stamp(run.since) : 0;
   out.persist.emplace_back(PutRun{run.record});
   run.stored = run.record.state;
 }
@@ -142,7 +150,10 @@ void Host::arm(Now now, const Run& run) {
   const bool owes_a_word = record.state == RunState::accepted || (is_over(record) && !record.answered);
   if (run.looked && owes_a_word && !record.stopping) sooner(now.instant + options_.resend.after(run.tries));
   if (record.unconfirmed && !record.stopping) sooner(now.instant + options_.resend.after(2));
-  if (is_over(record) && may_go(record) && !record.stopping) sooner(run.since + options_.retention);
+  if (is_over(record) && may_go(record) && !record.stopping) {
+    sooner(expiry_of(run, options_));
+    if (record.kept_since == 0) sooner(run.since + Uptime::save_period);
+  }
   if (run.looked && leased(run) && record.origin != self_ && waits(run) && record.state == RunState::confirmed) {
     sooner(record.lease_until - options_.stop_time);
   }
@@ -158,10 +169,11 @@ void Host::repeat(Now now, const RunKey& key, Effects& out) {
   if (!run) return;
   auto& record = run->record;
   const bool settled = may_go(record) || !rule(Rule::unanswered_is_kept);
-  if (is_over(record) && settled && !record.stopping && now.instant >= run->since + options_.retention) {
+  if (is_over(record) && settled && !record.stopping && now.instant >= expiry_of(*run, options_)) {
     drop(key, out);
     return;
   }
+  if (is_over(record) && settled && record.kept_since == 0) save(*run, out);  // stamps the record of an older release
   if (record.state == RunState::confirmed && waits(*run) && run->looked && !lease_allows_start(*run, now.instant)) {
     give_back(now, key, ReturnReason::lease_out, ReasonCode::lease_over_before_start, out);
     return;

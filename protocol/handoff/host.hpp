@@ -23,6 +23,7 @@
 #include "protocol/handoff/bidder.hpp"
 #include "protocol/handoff/by_id.hpp"
 #include "protocol/handoff/timers.hpp"
+#include "protocol/handoff/uptime.hpp"
 
 namespace hansa {
 
@@ -35,6 +36,7 @@ struct HostOptions {
   Duration stop_time = std::chrono::seconds(30);
   // How long an acknowledged run, its log and its outputs can be asked for.
   Duration retention = std::chrono::hours(24);
+  Duration outputs_kept{0};  // counts where it is longer, while the origin has not fetched the outputs
 };
 
 class Host {
@@ -53,7 +55,7 @@ class Host {
     RunState stored = RunState::accepted;  // as it was last persisted
     std::uint16_t tries = 0;
     std::uint16_t load_percent = 0;  // of its origin (AwardTask)
-    Instant since{};                 // of the phase, in this daemon's life
+    Instant since{};                 // of the phase; in this daemon's life unless it has started or is over
     Instant queued_at{};             // its place in line
     Duration waited{0};              // in other queues before
     std::uint64_t staged_bytes = 0;
@@ -68,7 +70,7 @@ class Host {
   Host(SiteName self, DaemonId daemon, BootId boot, HostOptions options);
 
   // --- At the start: every run that is not over is looked for. With a fresh store, strays are stopped first.
-  void restore(Now now, std::vector<RunRecord> records, Effects& out);
+  void restore(Now now, std::vector<RunRecord> records, Effects& out, Duration uptime = {});
 
   // --- Runs that a daemon with a lost journal has started (host_spared.cpp). First of all calls: the store under
   // which this host asks to go on with them, and whether strays are to be spared.
@@ -182,6 +184,7 @@ class Host {
   StoreId store_;
   bool spares_ = false;
   HostOptions options_;
+  Uptime uptime_;
   Bidder bidder_;
   Runs runs_;
   std::uint64_t last_number_ = 0;

@@ -158,12 +158,13 @@ void Host::settle(Now now, Run& run, Effects& out) {
   touch(run.record.key);
 }
 
-void Host::step(Now, const SiteName& from, const OutputsAck& message, Effects& out) {
+void Host::step(Now now, const SiteName& from, const OutputsAck& message, Effects& out) {
   auto* run = find_of(from, message.run);
   if (!run || !run->record.outputs_kept) return;
   run->record.outputs_kept = false;
   save(*run, out);
   out.staging.emplace_back(DropRunFiles{message.run});
+  if (run->record.answered) arm(now, *run);
 }
 
 void Host::origin_reachable(Now now, const SiteName& origin, Effects& out) {
@@ -192,6 +193,7 @@ std::size_t Host::forget(Now now, const SiteName& origin, Effects& out) {
     auto& record = run.record;
     if (record.origin != origin || origin == self_ || record.answered || record.forgotten) continue;
     record.forgotten = true;
+    if (record.state == RunState::finished) run.since = now.instant;  // its results may have waited for long
     ++count;
     if (end_if_forgotten(now, run, out)) continue;
     save(run, out);

@@ -22,7 +22,9 @@ bool Origin::operator==(const Origin& other) const {
          arrivals_ == other.arrivals_ && begins_ == other.begins_ && folder_retries_ == other.folder_retries_;
 }
 
-void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out) {
+void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out,
+                     Duration uptime) {
+  uptime_ = Uptime(now.instant, uptime);
   last_number_ = std::max(number_floor, options_.numbers_from);
   for (auto& record : records) {
     last_number_ = std::max(last_number_, record.id.number);
@@ -30,7 +32,7 @@ void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t numb
     record.request = last_request_;
     const auto id = record.id;
     auto& job = jobs_.put_last(Job{.record = std::move(record)});
-    job.since = now.instant;
+    job.since = uptime_.instant_of(job.record.kept_since, now.instant);
     // A restart forgets when it granted last: this is the latest it can have been.
     const auto* host = host_of(job.record.state);
     if (rule(Rule::restart_counts_as_grant) && host && *host != self_) job.dealings.edit().last_grant = now.instant;
@@ -78,6 +80,7 @@ std::vector<JobId> Origin::take_changed() {
 
 void Origin::save(Job& job, Effects& out) {
   check(job);
+  job.record.kept_since = std::holds_alternative<Ended>(job.record.state) ? uptime_.stamp(job.since) : 0;
   out.persist.emplace_back(PutJob{job.record});
   recount(job);
 }
@@ -180,6 +183,7 @@ void Origin::arm(Now now, Job& job) {
   }
   if (const auto* ended = std::get_if<Ended>(&record.state); ended && record.duties.empty() && ended->outputs_home) {
     sooner(job.since + options_.history);
+    if (record.kept_since == 0) sooner(job.since + Uptime::save_period);
   }
   if (at) {
     timers_.set(record.id, std::max(*at, now.instant + std::chrono::milliseconds(1)));
@@ -215,7 +219,9 @@ void Origin::repeat(Now now, Job& job, Effects& out) {
     ++job.dealings.edit().tries;
     if (rule(Rule::duty_is_repeated)) send_duties(job, out);
   }
-  if (std::holds_alternative<Ended>(job.record.state)) expire(now, id, out);
+  if (!std::holds_alternative<Ended>(job.record.state)) return;
+  if (job.record.kept_since == 0) save(job, out);  // stamps the record of an older release
+  expire(now, id, out);
 }
 
 void Origin::send_award(const Job& job, Effects& out) {

@@ -26,6 +26,7 @@
 #include "protocol/effects.hpp"
 #include "protocol/handoff/by_id.hpp"
 #include "protocol/handoff/timers.hpp"
+#include "protocol/handoff/uptime.hpp"
 
 namespace hansa {
 
@@ -85,7 +86,7 @@ class Origin {
   // What is known of a job: its record, and what its host last said.
   struct Job {
     JobRecord record;
-    Instant since{};  // of the current state, in this daemon's life
+    Instant since{};  // of the current state; in this daemon's life unless it has ended
     Rare<Dealings> dealings{};
     bool counted_active = false;  // as the counts of all jobs have it
     bool counted_running = false;
@@ -116,7 +117,7 @@ class Origin {
   Origin(SiteName self, StoreId store, OriginOptions options);
 
   // --- At the start, from the store.
-  void restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out);
+  void restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out, Duration uptime = {});
 
   // --- What users want. The record is on disk before anyone is answered: replies go with the same effects.
   Result<JobId> submit(Now now, const Submission& submission, Effects& out);
@@ -268,6 +269,7 @@ class Origin {
   SiteName self_;
   StoreId store_;
   OriginOptions options_;
+  Uptime uptime_;
   Shared<JobRequest> last_request_;  // people submit the same again and again: one copy for all of a row
   Jobs jobs_;
   std::uint64_t last_number_ = 0;

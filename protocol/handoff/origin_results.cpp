@@ -87,6 +87,7 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   auto& ended = std::get<Ended>(job.record.state);
   const bool was_done = is_done(job.record);
   ended.outputs_home = true;
+  job.since = now.instant;  // results that come late are kept as long as any
   if (!event.datasets.empty()) job.record.request.edit().datasets.edit().made = event.datasets;
   was_done ? wake_dependents(job.record.id) : ended_changes_others(job);
   if (!event.remark.empty() || !event.missing.empty() || event.conflicts > 0) {

@@ -101,7 +101,8 @@ std::vector<Setting> limit_settings() {
       duration_setting<Seconds>({"limits", "history_s", "How long a finished job of this site stays in the history."},
                                 HANSA_AT(limits.history), Seconds(60), ten_years),
       duration_setting<Seconds>(
-          {"limits", "outputs_kept_s", "How long outputs are kept for an origin that does not fetch them."},
+          {"limits", "outputs_kept_s",
+           "How long outputs are kept for an origin that does not fetch them, at least retention_s."},
           HANSA_AT(limits.outputs_kept), Seconds(60), ten_years),
       duration_setting<Seconds>(
           {"limits", "checkpoint_every_s",

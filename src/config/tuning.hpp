@@ -16,6 +16,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
   options.membership.message_bytes_max = config.gossip.message_bytes_max;
   options.host.stop_time = config.backend.grace + std::chrono::seconds(2);
   options.host.retention = config.limits.retention;
+  options.host.outputs_kept = config.limits.outputs_kept;
   options.origin.history = config.limits.history;
   options.origin.numbers_from = config.backend.traits().numbers_from;
   options.publisher.interval_min = config.gossip.digest_interval_min;

@@ -138,6 +138,7 @@ struct JobRecord {
   bool held = false;
   bool folder_read = false;      // its payload names the files of its submission folder
   bool accepts_results = false;  // released, though results that it waited for are missing or in conflict
+  std::uint32_t kept_since = 0;  // once ended: a stamp of its origin's Uptime
   StatedReason reason;           // why it waits, or what became of it
   WallTime submitted;
   std::vector<Duty> duties;
@@ -150,7 +151,7 @@ struct JobRecord {
 
   HANSA_FIELDS(id, epoch, state, cancel_wished, held, reason.sentence, submitted, duties, request, idempotency_key,
                array, checkpoint, appended_group, folder_read, appended_group, reason.coded, appended_group,
-               accepts_results, earlier, appended_group, former)
+               accepts_results, earlier, appended_group, former, appended_group, kept_since)
   bool operator==(const JobRecord&) const = default;
 };
 
@@ -194,10 +195,11 @@ struct RunRecord {
   Rare<BootId> lease_boot;  // the deadline below counts in this boot only
   Instant lease_until = end_of_time;
   Shared<Agreement> agreement;
+  std::uint32_t kept_since = 0;  // once over: a stamp of its host's Uptime
 
   HANSA_FIELDS(key, origin, state, stopping, answered, outputs_kept, request, allocation, outcome, return_reason,
                text.sentence, accepted_at, lease_boot, lease_until, forgotten, appended_group, text.coded,
-               appended_group, agreement, appended_group, spared, unconfirmed)
+               appended_group, agreement, appended_group, spared, unconfirmed, appended_group, kept_since)
   bool operator==(const RunRecord&) const = default;
 };
 

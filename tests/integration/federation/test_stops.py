@@ -18,6 +18,7 @@ class Stops(unittest.TestCase):
         self.site = self.federation.sites["one"]
         self.site.set("backend", 'kind = "fake"')
         self.site.set("limits", "history_s = 60")
+        self.site.set("limits", "retention_s = 60")
         self.site.start()
 
     def tearDown(self):

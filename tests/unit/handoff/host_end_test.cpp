@@ -317,6 +317,36 @@ TEST_F(HostEnd, AnAcknowledgedOrRevokedRecordGoesAfterTheRetentionTime) {
   EXPECT_FALSE(host.deadline());
 }
 
+TEST_F(HostEnd, OldResultsStayForTheRetentionTimeAfterTheirOriginIsForgotten) {
+  finish(run);
+  pass(minutes(60));
+  did([&] { host.forget(now, wujiang, out); });
+  pass(minutes(9));
+  EXPECT_NE(host.find(run), nullptr);
+  pass(minutes(2));
+  EXPECT_EQ(host.find(run), nullptr);
+}
+
+TEST_F(HostEnd, OutputsThatWereNotFetchedStayForTheirOwnTime) {
+  options.outputs_kept = minutes(30);
+  restart();
+  ContentHash outputs;
+  outputs.bytes[0] = 1;
+  for (const auto& each : {run_of(1, 1), run_of(2, 1)}) {
+    start(each);
+    end(each, {});
+    event(OutputsCollected{.run = each, .outputs = outputs});
+    hear(wujiang, FinishedAck{.run = each});
+  }
+  pass(minutes(28));
+  EXPECT_EQ(host.runs().size(), 2u);
+  hear(wujiang, OutputsAck{.run = run_of(1, 1)});
+  pass(minutes(1));
+  EXPECT_EQ(host.runs().size(), 1u);
+  pass(minutes(2));
+  EXPECT_TRUE(host.runs().empty());
+}
+
 TEST_F(HostEnd, RevokeOfAForgottenRunIsAnsweredOnlyWhenTheDiskHasCaughtUp) {
   accept(run);
   revoke(run);

@@ -232,6 +232,19 @@ TEST_F(OriginUser, AFinalJobStaysWhileADutyIsOpenOrOutputsAreAway) {
   EXPECT_NE(origin.find(away), nullptr);
 }
 
+TEST_F(OriginUser, ResultsThatComeHomeLateAreKeptForTheWholeHistoryTime) {
+  const auto id = delegated();
+  Outcome outcome;
+  outcome.outputs.bytes[0] = 1;
+  hear(taihu, Finished{.run = run(id), .outcome = outcome});
+  pass(minutes(60));
+  did([&] { origin.step(now, OutputsHome{.run = run(id)}, out); });
+  pass(minutes(9));
+  EXPECT_NE(origin.find(id), nullptr);
+  pass(minutes(2));
+  EXPECT_EQ(origin.find(id), nullptr);
+}
+
 TEST_F(OriginUser, HistoryExpiresAlsoAfterARestart) {
   finished();
   restart();
