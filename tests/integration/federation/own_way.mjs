@@ -164,7 +164,7 @@ export const ownWay = {
     await examine("own-images-zh");
     await page.goto(`${world.url}#/new?again=${company.job}`);
     await sees("A100", ".shop [aria-pressed=true]");
-    assert.equal(await page.getByRole("combobox", { name: "我的镜像" }).inputValue(), "saved:vision");
+    assert.equal(await page.getByRole("combobox", { name: "选择镜像" }).inputValue(), "saved:vision");
     assert.equal(await page.getByLabel("运行命令").inputValue(), "./train.sh");
     await shows(`${company.rate.toFixed(2)} 元`);
     await inspect("own-form-zh");
