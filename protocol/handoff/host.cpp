@@ -184,6 +184,8 @@ void Host::repeat(Now now, const RunKey& key, Effects& out) {
     ++run->tries;
     if (record.state == RunState::accepted && rule(Rule::accepted_is_repeated)) say_accepted(now, *run, out);
     if (is_over(record) && rule(Rule::ends_are_repeated)) say_end(*run, out);
+    // Revoked has no acknowledgement. The answer to this question shows whether the origin has heard it (H59).
+    if (record.state == RunState::revoked) ask_to_go_on(now, *run, out);
   }
   arm(now, *run);
 }

@@ -67,6 +67,8 @@ bool Host::answer_after_restore(Now now, Run& run, const Revoke& message, Effect
     message.after_restore || message.wants_outputs || is_move ? ask_to_go_on(now, run, out) : discard(run, out);
     return true;
   }
+  const bool has_given_up = message.bid.is_zero() && !message.after_restore;
+  if (record.state == RunState::revoked && !record.answered && has_given_up) settle(now, run, out);
   if (!message.after_restore) return false;
   if (record.state == RunState::started && message.mode == RevokeMode::always) {
     ask_to_go_on(now, run, out);
@@ -96,7 +98,9 @@ void Host::unconfirmed_found(Now now, Run& run, bool lives, Effects& out) {
   record.unconfirmed = false;
   record.outcome.edit().state = FinalState::node_fail;
   run.looked = true;
-  to_revoked(now, run, out);
+  // An origin that did not ask for this end may have confirmed the run meanwhile, and then asks no more.
+  const bool is_unasked = record.forgotten || is_cancelled(run);
+  is_unasked ? leave_without_outputs(now, run, RunState::revoked, out) : to_revoked(now, run, out);
   out.backend.emplace_back(ForgetRun{.run = record.key, .only_note = true});
 }
 

@@ -97,5 +97,23 @@ TEST_F(HostCancel, AnOrderWaitsUntilTheBackendHasFoundTheRun) {
   expect_stopped();
 }
 
+TEST_F(HostCancel, TheEndOfASparedRunIsRepeatedUntilItsOriginHasGivenItUp) {
+  host.set_store(store_of(2), true);
+  did([&] { host.take_spared(now, {.run = run, .origin = wujiang}, out); });
+  order();
+  pass(seconds(10));
+  event(RunEnded{.run = run});
+  ASSERT_EQ(state(run), RunState::revoked);
+  hear(wujiang, Revoke{.run = run, .after_restore = true});
+  pass(minutes(60));
+  pass(seconds(10));
+  EXPECT_FALSE(durable<Revoked>(out, wujiang).empty());
+  EXPECT_FALSE(durable<Accepted>(out, wujiang).empty());
+  revoke(run);
+  pass(minutes(11));
+  EXPECT_TRUE(out.send_durable.empty());
+  EXPECT_TRUE(host.runs().empty());
+}
+
 }  // namespace
 }  // namespace hansa::test
