@@ -25,7 +25,7 @@ function(hansa_precompiled level)
     target_compile_options(${target} PRIVATE -fpch-codegen)
     # The fuzzer's tables would keep the unused functions in the program.
     set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS
-      "-Xclang;-building-pch-with-obj;-fno-sanitize=fuzzer-no-link;-fno-sanitize-coverage=inline-8bit-counters,pc-table")
+      "-Xclang;-building-pch-with-obj;-fno-sanitize-coverage=inline-8bit-counters,pc-table")
   endif()
 endfunction()
 
