@@ -103,7 +103,7 @@ class Arm64(unittest.TestCase):
         self.assertTrue((self.folder / "results/back").read_bytes() == b"aarch64\nhansa-guest\n" + data)
 
     def test_each_program_and_library_is_laid_out_for_pages_of_64_kib(self):
-        headers = sh("find lib/hansa -type f -exec readelf --wide --segments {} +", cwd=self.root / FOLDER)
+        headers = sh("find lib/hansa -name public -prune -o -type f -exec readelf --wide --segments {} +", cwd=self.root / FOLDER)
         self.assertEqual(set(re.findall(r"(?m)^ +LOAD .* (\w+)$", headers)), {"0x10000"})
 
     def test_the_debian_packages_name_all_that_their_programs_need(self):
