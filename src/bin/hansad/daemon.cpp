@@ -14,6 +14,7 @@
 #include "src/config/advice.hpp"
 #include "src/config/tuning.hpp"
 #include "src/identity/sodium.hpp"
+#include "src/os/start_mark.hpp"
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/telemetry/log.hpp"
@@ -228,6 +229,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
 Result<std::unique_ptr<Daemon>> Daemon::start(const std::string& config_path, SiteConfig config,
                                               std::uint64_t open_files, std::function<void(std::string)> on_fatal,
                                               std::function<void()> on_restart) {
+  const auto mark = mark_daemon_as_starting(config.socket);
   ensure_sodium();
   auto parts = std::make_unique<Parts>();
   parts->restart = std::move(on_restart);

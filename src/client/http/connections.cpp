@@ -17,13 +17,15 @@
 #include "hansa/types/translation.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/socket_machine.hpp"
+#include "src/os/start_mark.hpp"
 #include "src/os/subprocess.hpp"
 #include "src/os/unix_socket.hpp"
 
 namespace hansa::client {
 namespace {
 
-constexpr auto start_takes_max = std::chrono::seconds(5);
+constexpr auto launch_takes_max = std::chrono::seconds(5);  // until the daemon has marked itself as starting
+constexpr auto start_takes_max = std::chrono::minutes(2);
 
 int open_unix_now(const std::string& path) {
   return unix_socket_at(path, ::connect).release();
@@ -32,11 +34,7 @@ int open_unix_now(const std::string& path) {
 // A daemon that was started a moment ago has no socket yet, or is only about to listen at it. Where neither a socket
 // nor a site's configuration lies, none will come.
 bool may_come_soon(const std::string& path, int error) {
-  if (error == ECONNREFUSED) {
-    const bool is_here = other_machine_of(path).empty();
-    errno = error;
-    return is_here;
-  }
+  if (error == ECONNREFUSED) return other_machine_of(path).empty();
   std::error_code ignored;
   return error == ENOENT &&
          std::filesystem::exists(std::filesystem::path(path).replace_filename("hansad.toml"), ignored);
@@ -55,12 +53,16 @@ int descriptor_of_authorities() {
 
 int open_unix(const std::string& path, Patience patience) {
   constexpr auto pause = std::chrono::milliseconds(20);
-  const auto until = std::chrono::steady_clock::now() + start_takes_max;
+  const auto begun = std::chrono::steady_clock::now();
   int fd = open_unix_now(path);
-  while (fd < 0 && patience == Patience::for_a_start && may_come_soon(path, errno) &&
-         std::chrono::steady_clock::now() < until) {
-    std::this_thread::sleep_for(pause);
-    fd = open_unix_now(path);
+  if (patience == Patience::none) return fd;
+  // The last try comes after the mark is gone, since the daemon drops it when it has opened its socket.
+  for (bool is_expected = true; fd < 0 && is_expected; fd = open_unix_now(path)) {
+    const int error = errno;
+    const auto waited = std::chrono::steady_clock::now() - begun;
+    is_expected =
+        is_daemon_starting(path) ? waited < start_takes_max : waited < launch_takes_max && may_come_soon(path, error);
+    if (is_expected) std::this_thread::sleep_for(pause);
   }
   return fd;
 }

@@ -1,4 +1,5 @@
 """What an operator is told about a configuration, before a start and after a reload."""
+import os
 import signal
 import subprocess
 import unittest
@@ -51,6 +52,28 @@ class Configuration(unittest.TestCase):
         checked = self.hansad("--check")
         self.assertEqual(checked.returncode, 0)
         self.assertIn("warning: backend.private_view", checked.stderr)
+
+    def command_during_a_start(self):
+        """The daemon stands still as it opens its journal. With -D, the site's process is the daemon, and not strace."""
+        pause = ["strace", "-D", "-o", os.devnull, "-e", "trace=flock", "-e", "inject=flock:signal=STOP:when=1"]
+        self.site.inside = [*self.site.inside, *pause]
+        self.site.launch()
+        wait_until(Path(self.site.folder, "state/lock").exists, "the daemon has begun its start")
+        command = subprocess.Popen([f"{PROGRAMS}/hansa", "sites"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+                                   env=dict(os.environ, HANSA_SOCKET=f"{self.site.folder}/hansa.sock"))
+        self.addCleanup(command.kill)
+        self.assertRaises(subprocess.TimeoutExpired, command.wait, 7)  # without a daemon, it gives up after 5 s
+        return command
+
+    def test_a_command_waits_for_a_daemon_whose_start_is_slow(self):
+        command = self.command_during_a_start()
+        self.site.process.send_signal(signal.SIGCONT)
+        self.assertEqual(command.wait(DEADLINE_S), 0)
+
+    def test_a_command_gives_up_when_a_starting_daemon_dies(self):
+        command = self.command_during_a_start()
+        self.site.kill()
+        self.assertEqual(command.wait(90), 69)  # well before its limit for a start
 
     def test_a_reload_names_the_keys_that_wait_for_a_restart(self):
         self.site.start()
