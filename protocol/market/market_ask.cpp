@@ -176,6 +176,9 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   call.id = last_call_;
   const auto count = static_cast<std::uint32_t>(std::max<std::size_t>(1, call.jobs.size()));
   auto patience = call.compares_all ? std::max(options_.answer_by, options_.compare_answer_by) : options_.answer_by;
+  // A job calls again, but a quote is answered once. It holds no units, so it can wait for a busy site.
+  constexpr Duration quote_answer_by = std::chrono::seconds(3);
+  if (call.quote) patience = std::max(patience, quote_answer_by);
   for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
   const auto load_percent = view_.load_with(*call.request);
   const auto to_spare = call.compares_all ? time_to_spare(now, *call.request) : Duration{0};

@@ -456,6 +456,22 @@ TEST_F(MarketTest, AQuestionHoldsNothingAndAwardsNothing) {
   }
 }
 
+TEST_F(MarketTest, AQuestionWaitsForABusySiteButNotForEver) {
+  site("busy", 4, 32);
+  site("silent", 4, 32);
+  Effects out;
+  market.quote(now_at(0), {5}, gpus(8), std::nullopt, out);
+  tick(2'000);
+  hear("busy", bid(call_in(out.send).call, {}));
+  tick(3'000);
+  const auto quotes = market.take_quotes();
+  ASSERT_EQ(quotes.size(), 1u);
+  const auto& lines = quotes[0].explanation->sites;
+  const auto chosen = std::ranges::find(lines, 1u, &ExplainedSite::chosen);
+  ASSERT_NE(chosen, lines.end());
+  EXPECT_EQ(chosen->site.value, "busy");
+}
+
 TEST_F(MarketTest, AQuestionThatNobodyCanAnswerIsAnsweredAtOnce) {
   Effects out;
   market.quote(now_at(0), {5}, gpus(8), std::nullopt, out);
