@@ -105,20 +105,25 @@ export function useAnswer<T>(key: string | null, ask: (key: string) => Promise<T
   const [answer, setAnswer] = useState<Answer<T>>({});
   useEffect(() => {
     if (key === null) return;
-    let latest = 0;
+    // An answer counts unless a later one is shown. A slow site may never answer before it is asked again.
+    let asked = 0;
+    let shown = 0;
     const renew = () => {
-      const own = ++latest;
+      const own = ++asked;
+      const show: typeof setAnswer = (next) => {
+        if (own < shown) return;
+        shown = own;
+        setAnswer(next);
+      };
       ask(key).then(
-        (value) => own === latest && setAnswer({ value, key }),
-        (error) =>
-          own === latest &&
-          setAnswer((last) => (state.lost && last.key === key ? last : { error: error.message, key })),
+        (value) => show({ value, key }),
+        (error) => show((last) => (state.lost && last.key === key ? last : { error: error.message, key })),
       );
     };
     const timer = setTimeout(renew, delay);
     changes.addEventListener("refresh", renew);
     return () => {
-      latest++;
+      shown = Infinity;
       clearTimeout(timer);
       changes.removeEventListener("refresh", renew);
     };

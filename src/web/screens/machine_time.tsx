@@ -12,6 +12,12 @@ import { cost, span, t } from "../text";
 import { secondsIn, timeWord } from "../typed";
 import { MachinePrice, useMachinePrice } from "./machine_price";
 
+async function quoteRestart(machine: Machine, more: number) {
+  const left = Math.ceil(secondsUntil(Date.parse(machine.stops_at!)) / 60) * 60;
+  const wishes = { options: { time: timeWord(left + more) } };
+  return { ...(await quoteMachine(machine.name, wishes)), wishes };
+}
+
 export function MoreTime({ machine }: { machine: Machine }) {
   const { name, time_s } = machine;
   const job = machine.job!;
@@ -19,16 +25,15 @@ export function MoreTime({ machine }: { machine: Machine }) {
   const [isAsked, setAsked] = useState(false);
   const more = secondsIn(time);
   const restarts = time_s + more > job.time_limit_s;
-  const left = Math.ceil(secondsUntil(Date.parse(machine.stops_at!)) / 60) * 60;
-  const wishes = { options: { time: timeWord(left + more) } };
-  const question = restarts && isAsked ? wishes.options.time : null;
-  const quotes = useAnswer(question, () => quoteMachine(name, wishes), 300);
+  // The time that is left is no part of the question, or the price would vanish each minute.
+  const question = restarts && isAsked ? `${job.id} ${time_s + more}` : null;
+  const quotes = useAnswer(question, () => quoteRestart(machine, more), 300);
   const price = useMachinePrice(quotes.key === question ? quotes.value : undefined);
   const run = async () => {
     if (!more) throw new Error(t("timeExample"));
     if (!restarts) return change("POST", `machines/${name}/time`, { more_s: more });
     if (!price.terms) throw new Error(t("machineNotRestarted"));
-    await startMachine(name, wishes, { ...price.terms, restart: true }).finally(refresh);
+    await startMachine(name, quotes.value!.wishes, { ...price.terms, restart: true }).finally(refresh);
   };
   const money = job.cost?.at_most && cost(roundedUp((Number(job.cost.at_most) * more) / job.time_limit_s), job.cost.currency);
   return (

@@ -157,15 +157,23 @@ await run({
     await type("cat results/*/model.json", '"scrap": 24.9');
     await tab.close();
   },
-  async "beyond its limit, more time starts it again"() {
+  async "beyond its limit, more time starts it again, also when prices come late and a minute passes"() {
     const before = (await machine()).job.id;
     await navigate(say("Development machines", "开发机"));
     await press(say("More time", "延长时间"));
+    const held = []; // each question for a price goes on only when the page asks the next one
+    await page.route(/test_only/, (question) => held.splice(0, 1, question)[0]?.continue());
     await fill(say("Time to add", "延长多久"), "23h");
     await sees(/1[67]\d\.\d\d/, "dialog");
+    await page.evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() + 60_000;
+    });
+    await fill(say("Time to add", "延长多久"), "1380m"); // the same time, which only draws the dialog again
     shownAmounts.push(170);
     await page.getByRole("dialog").getByRole("button", { name: say("More time", "延长时间") }).click();
     await page.getByRole("link", { name: before }).waitFor({ state: "detached" });
+    await page.unroute(/test_only/);
     await isShown(say("Running", "运行中"));
     assert.equal(Math.ceil((await machine()).time_s / 3600), 25); // what was left of two hours, and 23 more
   },
