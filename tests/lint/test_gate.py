@@ -131,6 +131,15 @@ class Times(Repository):
         self.fails(self.run_here(LINT / "timed.py", "sh", "-c", "kill -9 $$"), "signal 9")
 
 
+class Failures(Repository):
+    def test_a_failed_test_is_named_with_its_error_or_else_with_its_last_lines(self):
+        self.write({"build/noisy": "python3 -c 'assert 0, 42'; seq 100; false\n", "build/CTestTestfile.cmake":
+                    'add_test(good true)\nadd_test(noisy sh noisy)\nadd_test(plain sh -c "echo no room && false")\n'})
+        self.run_here("ctest", "--test-dir", "build", "--output-junit", "report.xml")
+        self.assertEqual(self.run_here(LINT / "failures.py", "build/report.xml").stdout,
+                         "FAILED: noisy\n    AssertionError: 42\nFAILED: plain\n    no room\n")
+
+
 class Registered(Repository):
     def check(self, files):
         self.write({"tests/long/parts.sh": "python3 tests/b/test_slow.py", "tests/long/outside_ci.txt": "day\n",
