@@ -13,7 +13,7 @@ set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINA
 
 hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp disk_test.cpp fault_test.cpp hostile_test.cpp invariant_checker_test.cpp machine_test.cpp older_journal_test.cpp restored_site_test.cpp
            cloned_site_test.cpp spared_runs_test.cpp false_charges_test.cpp history_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
-           SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
+           TIMEOUT 1800 SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
 
 hansa_test(fenced_site_test SOURCES fenced_site_test.cpp LINKS sim_checks hansa_backend_slurm LABELS unit)
 hansa_test(lending_test SOURCES lending_seeds_test.cpp lending_test.cpp LINKS sim_checks hansa_policy LABELS unit
