@@ -79,11 +79,13 @@ class Finder {
     if (!root.ok()) return root.error();
     auto limits = options_.limits;
     limits.entries_max -= std::min(limits.entries_max, found_.entries.size());
-    auto tree = walk_tree(root->get(), globs_, limits,
-                          {.below = place.below, .ignores = [this](const std::string& path, bool is_folder) {
-                             return (options_.reads_ignore_files && ignore_.ignores(path, is_folder)) ||
-                                    (options_.stays && options_.stays(path, is_folder));
-                           }});
+    const auto ignores = [this](const std::string& path, bool is_folder) {
+      const bool is_ignored = (options_.reads_ignore_files && ignore_.ignores(path, is_folder)) ||
+                              (options_.stays && options_.stays(path, is_folder));
+      if (is_ignored) found_.ignored.push_back(path);
+      return is_ignored;
+    };
+    auto tree = walk_tree(root->get(), globs_, limits, {.below = place.below, .ignores = ignores});
     ignored_ += tree.ignored;
     return tree;
   }

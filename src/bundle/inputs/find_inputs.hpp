@@ -45,7 +45,8 @@ struct FoundInputs {
   std::vector<ManifestEntry> entries;           // without chunks, in the order of a walk
   std::map<std::string, std::string> followed;  // files that a link led to: their path in the bundle and on disk
   std::vector<std::string> links_followed;
-  std::vector<Refused> left_out;  // what .hansaignore leaves out is not named
+  std::vector<Refused> left_out;
+  std::vector<std::string> ignored;  // by .hansaignore or by `stays`; these are not in `left_out`
 };
 
 // Empty `globs` select everything. Refuses what can't be read, and more than the limits allow.

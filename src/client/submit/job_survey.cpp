@@ -82,6 +82,7 @@ class JobSurveyor {
     for (const auto& entry : files()) {
       if (entry.kind != EntryKind::folder) around.sent_files.insert(entry.path);
     }
+    if (has_own_folder() && !parts_.folder.stays()) around.left_out = parts_.folder.left_out();
     for (const auto& mount : form_.mounts) {
       if (mount.source == mount.path) around.mounted.insert(mount.path);
     }

@@ -104,7 +104,9 @@ void SubmitFolder::look_at_files(SubmitForm& form) {
   }
   for (const auto& entry : found->entries) bytes_ += entry.size_bytes;
   files_ = std::move(found->entries);
+  left_out_.insert(found->ignored.begin(), found->ignored.end());
   for (const auto& one : found->left_out) {
+    left_out_.insert(one.path);
     const auto link = path_ + "/" + one.path;
     std::error_code error;
     if (std::filesystem::is_symlink(link, error) && path_exists(link) &&

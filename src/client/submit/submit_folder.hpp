@@ -3,6 +3,7 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ class SubmitFolder {
   bool is_of_parent() const { return is_of_parent_; }
   const std::vector<ManifestEntry>& files() const { return files_; }                // that would travel
   const std::vector<std::string>& links_outside() const { return links_outside_; }  // a copy lacks them
+  const std::set<std::string>& left_out() const { return left_out_; }  // files and folders that would not travel
   // Whether this absolute path lies in a read-only mount that travels by itself.
   bool leaves_to_mount(const std::string& path) const;
 
@@ -41,6 +43,7 @@ class SubmitFolder {
   std::string path_;  // empty: the job has no folder
   bool is_of_parent_ = false;
   std::vector<ManifestEntry> files_;
+  std::set<std::string> left_out_;
   std::uint64_t bytes_ = 0;
   std::string why_it_stays_;
   std::vector<std::string> secrets_;  // that are left out

@@ -27,6 +27,17 @@ bool matches_pattern(const std::string& pattern, const std::string& relative) {
   return ::fnmatch(pattern.c_str(), relative.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
 }
 
+// Earlier jobs write into the folder while this one is submitted. Such a file counts as one that does not exist yet.
+bool came_after_listing(const std::string& file, const Surroundings& around) {
+  if (!around.left_out) return false;
+  const auto& left_out = *around.left_out;
+  const auto was_listed = [&](const std::string& path) {
+    return around.sent_files.contains(path) || is_within_any(path, left_out);
+  };
+  std::error_code error;
+  return !was_listed(file) && !was_listed(std::filesystem::relative(around.folder + "/" + file, around.folder, error));
+}
+
 }  // namespace
 
 std::string NeedCollector::note_inside(const std::string& path, const TextScope& scope, PathUse use) {
@@ -38,7 +49,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   if (use == PathUse::mentioned || !settled_.insert(relative).second) return {};
   std::error_code error;
   const auto file = std::filesystem::is_regular_file(path, error) ? relative : unsent_file_of(relative);
-  if (file.empty()) return {};
+  if (file.empty() || came_after_listing(file, around_)) return {};
   for (auto above = staging::parent_of(file); !above.empty(); above = staging::parent_of(above)) {
     if (!staging::is_python_environment(around_.folder + "/" + above)) continue;
     if (is_left_out_of(around_.folder + "/" + above, path)) break;
@@ -66,7 +77,7 @@ std::string NeedCollector::unsent_file_of(const std::string& relative) {
     const bool is_hidden = entry->path().filename().native().starts_with('.');
     if (is_hidden || (is_pattern && relative.find('/', top.size() + 1) == relative.npos))
       entry.disable_recursion_pending();
-    if (is_hidden || !entry->is_regular_file(error)) continue;
+    if (is_hidden || !entry->is_regular_file(error) || came_after_listing(file, around_)) continue;
     const bool is_sent = around_.sent_files.contains(file);
     if (is_sent && !is_pattern) return {};
     if (!is_sent && (!is_pattern || matches_pattern(relative, file))) unsent = std::move(file);

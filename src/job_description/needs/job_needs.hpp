@@ -27,6 +27,8 @@ struct Surroundings {
   std::set<std::string> output_folders = {};  // that become data sets
   bool has_workspace = false;                 // ~ means that, and nothing of this machine
   bool is_prepared = false;                   // its user has been through hansa prepare for the project
+  // The files and folders that the listing of `sent_files` passed over. Unset unless the whole folder was listed.
+  std::optional<std::set<std::string>> left_out = {};
 
   // Whether this absolute path is a sent file, or a folder within the job's that holds one.
   bool sends_any_of(const std::string& path) const;

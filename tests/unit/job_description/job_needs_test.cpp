@@ -154,6 +154,23 @@ TEST_F(JobNeedsTest, UnsentFilesCountByTheirFolderAndByPatternsUnlessTheJobMakes
     EXPECT_EQ(finding_in(body), "") << body;
 }
 
+TEST_F(JobNeedsTest, AFileThatAnEarlierJobWritesDuringTheSubmissionKeepsNoJobAtHome) {
+  around.left_out.emplace();
+  for (const auto* name : {"my project/number.txt", "my project/out/1.txt"}) put(name, "");
+  for (const auto* body : {"read n <number.txt", "cat *.txt", "wc out/*.txt", "report --from out"})
+    EXPECT_EQ(finding_in(body), "") << body;
+}
+
+TEST_F(JobNeedsTest, AFileThatWasLeftOutCountsBesideNewOnesAndBehindALink) {
+  around.left_out = std::set<std::string>{"big", "2.csv"};
+  for (const std::string name : {"big/a", "1.csv", "2.csv", "3.csv"}) put("my project/" + name, "");
+  std::filesystem::create_symlink("big", base / "my project/latest");
+  around.sent_files.insert("latest");
+  EXPECT_EQ(finding_in("cat big/a"), "names the unsent file 'big/a'");
+  EXPECT_EQ(finding_in("cat latest/a"), "names the unsent file 'latest/a'");
+  EXPECT_EQ(finding_in("cat *.csv"), "names the unsent file '2.csv'");
+}
+
 TEST_F(JobNeedsTest, PatternsRecipesTrapsAndGitAreFollowed) {
   put_in_folder("run_1.sh", "solver\n");
   put_in_folder("makefile", "all:\n\t@solver $(FLAGS)\n");
