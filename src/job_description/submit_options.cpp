@@ -227,7 +227,7 @@ constexpr SubmitOption settings[] = {
       N_("run in this container image: python:3.12, REGISTRY/NAME:TAG, FILE.sif, FILE.sqsh, oci-archive:FILE or "
          "docker-archive:FILE")},
      set_image},
-    {{"container-image", 0, "REF", N_("the same, as Pyxis spells it")},
+    {{"container-image", 0, "REF", N_("the same as --image, as Pyxis spells it")},
      set_image,
      nullptr,
      {.name = "container-image", .is_later = true}},

@@ -313,9 +313,9 @@ constexpr Verb job_verbs[] = {
      N_("submit a job"),
      "[options] [SCRIPT [arguments]]\n       hansa submit [options] -- COMMAND [arguments]",
      "  hansa submit train.sh\n"
-     "  hansa submit --gpus 8 --gpu a100,h800,ascend910b --time 2h -- python train.py\n"
+     "  hansa submit --gpus 8 --gpu a100,h800,ascend910b --time 2h --workdir . -- python3 train.py\n"
      "  hansa submit --array 1-100%10 --input data --output 'out/*.png' render.sh\n"
-     "  hansa submit --dependency afterok:wujiang-1042 --wrap 'tar cf all.tar out'\n"
+     "  hansa submit --in-place --dependency afterok:wujiang-1042 report.sh\n"
      "  hansa submit --test-only --pflops 2 train.sh\n",
      {},
      run_submit,
