@@ -23,7 +23,7 @@ function score({ url, page, heading, text }, words) {
   const points = words.map((word) => 8 * count(heading, word) + 3 * count(page, word) + count(text, word));
   if (points.includes(0)) return 0;
   const weight = (/^(contributors|source|api)\//.test(url) ? 1 : 5) * (url.startsWith("zh/") === isChinese ? 3 : 1);
-  return weight * points.reduce((sum, each) => sum + each);
+  return weight * points.reduce((sum, each) => sum + each, 0);
 }
 
 function excerpt(text, words) {
@@ -53,12 +53,21 @@ function loadSections() {
   loading ??= document.head.appendChild(element("script", { src: `${root}sections.js`, onload: search, onerror }));
 }
 
+// People type several Chinese words without spaces. Such a phrase is split only if the manual lacks it as a whole.
+function wordsOf(phrase) {
+  const canSplit = /\p{Script=Han}/u.test(phrase) && Intl.Segmenter;
+  if (!canSplit || window.sections.some((section) => score(section, [phrase]) > 0)) return [phrase];
+  const parts = [...new Intl.Segmenter("zh", { granularity: "word" }).segment(phrase)];
+  return parts.filter((part) => part.isWordLike).map((part) => part.segment);
+}
+
 function search() {
-  const words = folded(box.value).split(/\s+/).filter(Boolean);
-  found.hidden = words.length === 0;
+  const phrases = folded(box.value).split(/\s+/).filter(Boolean);
+  found.hidden = phrases.length === 0;
   article.hidden = !found.hidden;
   if (found.hidden) return;
   if (!window.sections) return loadSections();
+  const words = phrases.flatMap(wordsOf);
   const scored = window.sections.map((section) => [score(section, words), section]).filter(([points]) => points > 0);
   const best = scored.sort((a, b) => b[0] - a[0]).slice(0, shownMax);
   const items = best.map(([, section]) => hit(section, words));

@@ -41,6 +41,11 @@ await run({
     await follow("English");
     await sees("Hansa manual", "header");
   },
+  "two Chinese words are found without a space between them": async () => {
+    await page.goto(`${site}/manual/zh/`);
+    await find("GPU价格", "GPU");
+    await find("余额发票", "余额");
+  },
   "the words that readers search for lead to the page about them": async () => {
     const pages = {
       显卡: "zh/companies/gpus",
