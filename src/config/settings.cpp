@@ -161,8 +161,8 @@ std::vector<Setting> address_settings() {
            "work. Empty: any name."},
           HANSA_AT(http_hosts), ReasonCode::allows_host_names, is_host_name),
       list_setting({"", "trusted_proxies",
-                    "The addresses or ranges of reverse proxies whose X-Forwarded-For is believed, so that limits on "
-                    "sign-ins count each visitor apart. A proxy on this machine is always believed."},
+                    "The addresses or ranges of your reverse proxies. Hansa trusts their X-Forwarded-For header, so "
+                    "each visitor has a separate limit on sign-ins. A proxy on this machine is always trusted."},
                    HANSA_AT(trusted_proxies), ReasonCode::allows_address_ranges, is_address_range),
       text_setting({"", "apps_domain",
                     "Browsers reach the named ports of jobs below this domain, each under a name of its own. Empty: "

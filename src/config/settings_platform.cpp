@@ -45,7 +45,7 @@ std::vector<Setting> platform_settings() {
                    HANSA_AT(platform.name), ReasonCode::allows_text, is_front_text),
       text_setting({"platform", "contact", "How visitors reach the operator."}, HANSA_AT(platform.contact),
                    ReasonCode::allows_text, is_front_text),
-      text_setting({"platform", "join", "What the front page adds on how to join, as plain text."},
+      text_setting({"platform", "join", "Extra instructions for joining, which the front page shows as plain text."},
                    HANSA_AT(platform.join), ReasonCode::allows_text, is_front_text),
 
       switch_setting({"platform", "passwords",

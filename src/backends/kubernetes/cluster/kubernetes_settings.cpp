@@ -126,8 +126,8 @@ std::vector<BackendKey> kubernetes_start_keys() {
       {"kubernetes", "registry_auth_file", "The login to that registry, as `skopeo login` writes it. Empty: none.",
        Key::Text{&Kube::registry_auth_file, path_or_empty, is_one_line, with_whole_path}},
       {"kubernetes", "volume_claim",
-       "A PersistentVolumeClaim that all nodes can mount, for data sets, environments and read-only mounts. Empty: "
-       "each pod gets a copy.",
+       "A PersistentVolumeClaim that all nodes can mount, for data sets, environments and read-only mounts. "
+       "Without a claim, each pod gets its own copy of these files.",
        Key::Text{&Kube::volume_claim, ReasonCode::allows_name, is_claim_name}},
       {"kubernetes", "programs",
        "The folder with Hansa's programs for pods, in a subfolder for each architecture. Empty: beside hansa-shim.",
