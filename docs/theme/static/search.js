@@ -17,17 +17,22 @@ function folded(text) {
   return text.replace(/[！-～]/g, (sign) => sign.normalize("NFKC")).toLowerCase();
 }
 
+// A browser's dictionary lacks many Chinese words, and splits 余额 or 显卡 into single signs. So neighbours also count as one word.
+function withPairs(words) {
+  return [...words.slice(1).map((word, at) => words[at] + word), ...words];
+}
+
 // A heading counts most. Pages for contributors and the API's reference come after the others.
 function score({ url, page, heading, text }, words) {
   const count = (within, word) => Math.min(5, folded(within).split(word).length - 1);
-  const points = words.map((word) => 8 * count(heading, word) + 3 * count(page, word) + count(text, word));
-  if (points.includes(0)) return 0;
+  const points = (word) => 8 * count(heading, word) + 3 * count(page, word) + count(text, word);
+  if (!words.every(points)) return 0;
   const weight = (/^(contributors|source|api)\//.test(url) ? 1 : 5) * (url.startsWith("zh/") === isChinese ? 3 : 1);
-  return weight * points.reduce((sum, each) => sum + each, 0);
+  return weight * withPairs(words).reduce((sum, word) => sum + points(word), 0);
 }
 
 function excerpt(text, words) {
-  const word = words.find((each) => folded(text).includes(each)) ?? "";
+  const word = withPairs(words).find((each) => folded(text).includes(each)) ?? "";
   const at = folded(text).indexOf(word);
   const end = at + word.length;
   const before = (at > 60 ? "…" : "") + text.slice(Math.max(0, at - 60), at);

@@ -45,6 +45,7 @@ await run({
     await page.goto(`${site}/manual/zh/`);
     await find("GPU价格", "GPU");
     await find("余额发票", "余额");
+    await find("显卡价格", "显卡");
   },
   "the words that readers search for lead to the page about them": async () => {
     const pages = {
