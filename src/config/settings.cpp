@@ -132,7 +132,8 @@ std::vector<Setting> address_settings() {
                     "addresses: the daemon can't detect them. Left out: listen."},
                    HANSA_AT(advertise), endpoint_list_words, is_reachable_endpoint),
       list_setting({"", "bulk_advertise",
-                    "The same for files and logs. Left out: the hosts of advertise, with the port beside theirs."},
+                    "The endpoints that other sites connect to for files and logs. If you leave this out, Hansa takes "
+                    "the hosts of advertise, with the port beside theirs."},
                    HANSA_AT(bulk_advertise), endpoint_list_words, is_reachable_endpoint),
       text_setting({"", "enrol_listen",
                     "Where new sites enrol with an invitation. The port is open only while an invitation is valid. "
@@ -165,18 +166,20 @@ std::vector<Setting> address_settings() {
                     "each visitor has a separate limit on sign-ins. A proxy on this machine is always trusted."},
                    HANSA_AT(trusted_proxies), ReasonCode::allows_address_ranges, is_address_range),
       text_setting({"", "apps_domain",
-                    "Browsers reach the named ports of jobs below this domain, each under a name of its own. Empty: "
-                    "only by hansa forward."},
+                    "The domain under which browsers reach notebooks and other named ports of jobs. Each port gets its "
+                    "own subdomain. Without a domain, users reach ports only with hansa forward."},
                    HANSA_AT(apps_domain), ReasonCode::allows_apps_domain, is_apps_domain),
       word_setting({"", "show_jobs", "Whose jobs users and readers see: their own, or all. Operators see all."},
                    HANSA_AT(show_jobs),
                    std::vector<std::pair<std::string, std::string>>{{"own", "own"}, {"all", "all"}}),
-      list_setting({"", "trusted_hosts",
-                    "The sites at which a job of this site speaks for all jobs of its user. At other sites it reaches "
-                    "only itself, its array and what it submitted."},
-                   HANSA_AT(trusted_hosts), ReasonCode::allows_site_names, is_site_or_all),
+      list_setting(
+          {"", "trusted_hosts",
+           "The sites that you trust with your users' jobs. A job that runs there may read and change all jobs of its "
+           "user. At other sites it reaches only itself, its array and the jobs that it submitted."},
+          HANSA_AT(trusted_hosts), ReasonCode::allows_site_names, is_site_or_all),
       switch_setting({"", "tokens_are_local_users",
-                      "A token owns the jobs of the local user who has its name, also without that user's account."},
+                      "Treat a token and the local user of the same name as one person, even if the token was not made "
+                      "for that user's Unix account."},
                      HANSA_AT(tokens_are_local_users)),
       switch_setting({"", "reruns_pass_limits", "Users may rerun ended jobs beyond their limits in the policy."},
                      HANSA_AT(reruns_pass_limits)),
@@ -201,11 +204,11 @@ std::vector<Setting> file_settings() {
                       "With withhold_secrets, also keep back passwords in URLs, and files with keys that --workdir or "
                       "--input select, unless the user names them. hansa init turns it on."},
                      HANSA_AT(withhold_credentials)),
-      word_setting(
-          {"", "travel",
-           "Which jobs may leave this site: all that need nothing of it, or only those whose users ask for it."},
-          HANSA_AT(travel),
-          std::vector<std::pair<std::string, std::string>>{{"auto", "auto"}, {"on_request", "on_request"}}),
+      word_setting({"", "travel",
+                    "Which jobs may run at other sites: every job that needs no files or programs that only this site "
+                    "has, or only the jobs whose users ask for it."},
+                   HANSA_AT(travel),
+                   std::vector<std::pair<std::string, std::string>>{{"auto", "auto"}, {"on_request", "on_request"}}),
       switch_setting({"", "travel_needs_evidence",
                       "Keep a job that calls a program such as Blender or R at this site, until hansa prepare has "
                       "watched that program or its user has vouched for it. hansa init turns it on."},
@@ -272,18 +275,18 @@ std::vector<Setting> backend_settings() {
                     "The daemon measures it every few seconds and ends a run that uses more."},
                    HANSA_AT(backend.run_disk_bytes_max), 0, 1ull << 50),
       size_setting({"backend", "guest_disk_bytes_max",
-                    "With sandbox_guests: the most disk space that one guest may add to its inputs; 0: "
-                    "run_disk_bytes_max if that is set, else its share of the free space."},
+                    "The most disk space that one guest may use beyond its inputs, if sandbox_guests is on. With 0, "
+                    "run_disk_bytes_max applies. If that is 0 too, each guest gets a share of the free space."},
                    HANSA_AT(backend.guest_disk_bytes_max), 0, 1ull << 43),
       optional_path_setting(
           {"backend", "environment",
            "A file that bash reads before each job, as the job's user. The job finds what it exports: "
            "paths, the function module."},
           HANSA_AT(backend.environment)),
-      switch_setting(
-          {"backend", "trial_job",
-           "Try a job at the start and after a job could not start, and take no jobs while the trial fails."},
-          HANSA_AT(backend.trial_job)),
+      switch_setting({"backend", "trial_job",
+                      "Run a small test job when the daemon starts, and again after a job could not start. The site "
+                      "takes no jobs while this test fails."},
+                     HANSA_AT(backend.trial_job)),
       list_setting({"backend", "module_paths",
                     "The folders of this site's module files. hansa init takes them from MODULEPATH."},
                    HANSA_AT(backend.module_paths), ReasonCode::allows_absolute_paths,

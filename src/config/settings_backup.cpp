@@ -12,8 +12,8 @@ std::vector<Setting> backup_settings() {
       duration_setting({"backup", "interval_s", "The time from one backup to the next."}, HANSA_AT(backup.interval),
                        std::chrono::seconds(60), std::chrono::seconds(604'800)),
       number_setting({"backup", "keep_days",
-                      "One backup of each day stays so long. One of each hour stays for a day, and the newest six "
-                      "always stay."},
+                      "For how many days one backup of each day is kept. One backup of each hour is kept for a day, "
+                      "and the newest six are always kept."},
                      HANSA_AT(backup.keep_days), 1, 3'660),
       switch_setting({"backup", "datasets", "Include the data sets that users have uploaded."},
                      HANSA_AT(backup.datasets)),

@@ -46,13 +46,14 @@ std::vector<Setting> limit_settings() {
       size_setting(
           {"limits", "chunk_store_bytes_max", "The most disk space for the cache of compressed chunks of bundles."},
           HANSA_AT(limits.chunk_store_bytes_max), 64 * mib, 1000 * tib),
-      number_setting({"limits", "upload_share_percent",
-                      "How much one user's uploads may take of the room that all else leaves in that cache. With 100, "
-                      "users have no share and operators no reserve."},
-                     HANSA_AT(limits.upload_share_percent), 1, 100),
+      number_setting(
+          {"limits", "upload_share_percent",
+           "The part of the chunk cache that one user's uploads may fill, in percent of the space that everything else "
+           "leaves free. With 100, one user may fill the cache, and nothing is reserved for operators."},
+          HANSA_AT(limits.upload_share_percent), 1, 100),
       switch_setting({"limits", "follow_disks",
-                      "The limits of results, chunks and volumes that this file leaves out grow with the size of their "
-                      "disks. It is off if this key is left out."},
+                      "Let the default limits of results, chunks and volumes grow with the size of their disks. A "
+                      "limit that you set in this file stays as it is. It is off if this key is left out."},
                      HANSA_AT(limits.follow_disks)),
       switch_setting({"limits", "chunks_present_for_all",
                       "A stored chunk counts as present for every user and site. That saves transfers, but anybody who "
@@ -65,10 +66,11 @@ std::vector<Setting> limit_settings() {
                      HANSA_AT(limits.submissions_per_request_max), 1, 100'000),
       number_setting({"limits", "array_tasks_max", "The most tasks of one job array."},
                      HANSA_AT(limits.array_tasks_max), 1, 1'000'000),
-      size_setting({"limits", "request_memory_bytes",
-                    "Reading a request may take this much memory, plus twenty times its size. The API reads a script "
-                    "whose directives have up to 1/1024 of it."},
-                   HANSA_AT(limits.request_memory_bytes), 32 * mib, tib),
+      size_setting(
+          {"limits", "request_memory_bytes",
+           "The memory that the daemon may use to read one request, in addition to twenty times the request's size. "
+           "The directives of a script that is sent to the API may have up to 1/1024 of this many bytes."},
+          HANSA_AT(limits.request_memory_bytes), 32 * mib, tib),
       number_setting({"limits", "user_share_percent",
                       "How much one user may hold of the event streams, and of the memory for uploads and downloads, "
                       "that the other users leave free."},

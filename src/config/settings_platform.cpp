@@ -54,9 +54,10 @@ std::vector<Setting> platform_settings() {
       switch_setting({"platform", "applications", "With passwords: let visitors apply without a link of invitation."},
                      HANSA_AT(platform.applications)),
 
-      text_setting(
-          {"platform", "oidc_issuer", "The issuer of the OpenID Connect provider. Empty: links of invitation sign in."},
-          HANSA_AT(platform.oidc.issuer), ReasonCode::allows_issuer, is_issuer_or_empty),
+      text_setting({"platform", "oidc_issuer",
+                    "The issuer URL of the OpenID Connect provider. Without a provider, people sign in with a link of "
+                    "invitation, or with a password if passwords is on."},
+                   HANSA_AT(platform.oidc.issuer), ReasonCode::allows_issuer, is_issuer_or_empty),
       text_setting({"platform", "oidc_client_id", "The id of this site's client at the provider."},
                    HANSA_AT(platform.oidc.client_id), ReasonCode::allows_line, is_oidc_word),
       optional_path_setting({"platform", "oidc_client_secret_file",
@@ -67,7 +68,9 @@ std::vector<Setting> platform_settings() {
           HANSA_AT(platform.oidc.ca_file)),
       text_setting({"platform", "oidc_title", "What the page's button calls the provider."},
                    HANSA_AT(platform.oidc.title), ReasonCode::allows_line, is_oidc_word),
-      text_setting({"platform", "oidc_device_client_id", "A second client, for hansa login. Empty: the first one."},
+      text_setting({"platform", "oidc_device_client_id",
+                    "The id of a second client at the provider, which hansa login uses. Without it, hansa login uses "
+                    "oidc_client_id."},
                    HANSA_AT(platform.oidc.device_client_id), ReasonCode::allows_line, is_oidc_word),
       optional_path_setting({"platform", "oidc_device_client_secret_file",
                              "The file with the second client's secret, mode 0600. Empty: a public client."},
@@ -93,13 +96,13 @@ std::vector<Setting> platform_settings() {
           {"platform", "separate_networks_only",
            "Run organisations' jobs only at sites that announce a separate network for each job, also for pods."},
           HANSA_AT(platform.separate_networks_only)),
-      switch_setting(
-          {"platform", "isolating_hosts_only",
-           "Send organisations' jobs only to sites that keep guests apart. For this site that always holds."},
-          HANSA_AT(platform.isolating_hosts_only)),
+      switch_setting({"platform", "isolating_hosts_only",
+                      "Send organisations' jobs only to sites that keep guests apart. This site must keep guests apart "
+                      "to run such jobs itself, even if this key is off."},
+                     HANSA_AT(platform.isolating_hosts_only)),
       switch_setting({"platform", "sandboxing_hosts_only",
-                      "With isolating_hosts_only: send them only to pods, and to sites whose trial job saw a sandbox. "
-                      "It is off if this key is left out."},
+                      "Send organisations' jobs only to Kubernetes sites, and to sites whose test job ran in a "
+                      "sandbox. This needs isolating_hosts_only. It is off if this key is left out."},
                      HANSA_AT(platform.sandboxing_hosts_only)),
   };
 }

@@ -18,19 +18,20 @@ std::vector<BackendKey> process_keys() {
       {"backend", "limits", "Limit each job to its memory and cores with cgroups, where the machine allows it.",
        Key::Switch{&ProcessSettings::limits}},
       {"backend", "processes_max",
-       "The most processes and threads of one run; 0: no limit, but its share for a guest in a sandbox.",
+       "The most processes and threads of one run. With 0, only guests in a sandbox have a limit, which grows with "
+       "their cores and accelerators.",
        Key::Number{&ProcessSettings::processes_max, 0, 1'000'000}},
       {"backend", "guest_disks",
-       "Under root, with sandbox_guests: keep each guest's files in a loop file, so that the kernel bounds them. "
-       "Inputs and results are then copied once more.",
+       "Keep each guest's files in a loop file, so that the kernel enforces the guest's disk limit. This needs "
+       "sandbox_guests and a daemon that runs as root. Inputs and results are then copied once more.",
        Key::Switch{&ProcessSettings::guest_disks}},
       {"backend", "private_view",
        "Hide this folder, its keys and other jobs' folders from jobs, where the machine allows it. If an ordinary user "
        "starts the daemon, set-uid programs then have no effect in jobs.",
        Key::Switch{&ProcessSettings::private_view}},
       {"backend", "isolate_guests",
-       "Give each job of another site its own processes and /tmp, and hide the home and the agents of its account. A "
-       "run's socket answers only that run's processes.",
+       "Let each job of another site see only its own processes and /tmp. Such a job can't see the home folder or the "
+       "agents, such as ssh-agent, of the account that runs it. A run's socket answers only that run's processes.",
        Key::Switch{&ProcessSettings::isolate_guests}},
       {"backend", "hide_session",
        "Keep all jobs from the systemd and the session bus of their account, and from changing their cgroups.",

@@ -42,7 +42,9 @@ std::vector<BackendKey> sandbox_keys() {
       {"backend", "guest_ids_from",
        "The first uid and gid that root's process backend gives to guests in a sandbox. They need no account.",
        Key::Number{&SandboxSettings::ids_from, 1'000, 2'000'000'000}},
-      {"backend", "guest_ids", "How many such ids there are. A guest waits while other users' guests have all of them.",
+      {"backend", "guest_ids",
+       "How many ids, counted from guest_ids_from, guests may get. A guest waits while other users' guests have all of "
+       "them.",
        Key::Number{&SandboxSettings::ids, 1, 100'000'000}},
   };
 }

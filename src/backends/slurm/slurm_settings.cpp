@@ -48,9 +48,8 @@ std::vector<BackendKey> slurm_place_keys() {
        "the state folder.",
        BackendKey::Text{&SlurmSettings::runs, ReasonCode::allows_absolute_path, is_slurm_path}},
       {"slurm", "reach_address",
-       "The address of this machine that a node dials while a user is inside its job, with a range of ports or "
-       "without: "
-       "10.0.0.5:60001-60100. Empty: any IPv4 address and any port.",
+       "The address of this machine to which a node connects when a user opens a shell or a port in a job. It may "
+       "include a range of ports, as in 10.0.0.5:60001-60100. Empty: any IPv4 address and any port.",
        BackendKey::Text{&SlurmSettings::reach_address, ReasonCode::allows_reach_address, is_reach_address}},
       {"slurm", "partitions",
        "The partition of each pool whose name differs from it. Without any [[pool]], each partition is a "

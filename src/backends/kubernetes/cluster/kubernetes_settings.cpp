@@ -133,8 +133,8 @@ std::vector<BackendKey> kubernetes_start_keys() {
        "The folder with Hansa's programs for pods, in a subfolder for each architecture. Empty: beside hansa-shim.",
        Key::Text{&Kube::programs, path_or_empty, is_one_line, with_whole_path}},
       {"kubernetes", "network_policies_enforced",
-       "Your word that the cluster enforces NetworkPolicies. The site then announces that each job has a separate "
-       "network.",
+       "Set this only if you know that the cluster enforces NetworkPolicies. The site then announces that each job has "
+       "a separate network.",
        Key::Switch{&Kube::network_policies_enforced}},
       {"kubernetes", "lend_priority_class",
        "The PriorityClass of lent pods, low enough for the cluster's own pods to preempt them. Empty: that of the "

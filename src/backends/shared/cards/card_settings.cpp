@@ -8,11 +8,10 @@
 namespace hansa {
 
 std::vector<BackendKey> card_keys() {
-  return {
-      {"backend", "skip_busy_accelerators",
-       "Give no job an accelerator that is in MIG mode, or of whose memory a process outside Hansa holds more than a "
-       "fifth. It is off if this key is left out.",
-       BackendKey::Switch{&CardSettings::skips_busy}}};
+  return {{"backend", "skip_busy_accelerators",
+           "Don't give jobs an accelerator that is in MIG mode, or one on which a process outside Hansa uses more than "
+           "a fifth of the memory. It is off if this key is left out.",
+           BackendKey::Switch{&CardSettings::skips_busy}}};
 }
 
 RunCards run_cards_in(const Pool& pool, const BackendSettings& settings) {
