@@ -277,6 +277,9 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
     out.staging.emplace_back(DropJobFiles{former});
   timers_.clear(id);
   dependents_.erase(id);
+  if (id.task == JobId::no_task)  // also of the tasks that were cancelled before they were split off
+    dependents_.erase(dependents_.upper_bound(id),
+                      dependents_.lower_bound({.store = id.store, .number = id.number + 1}));
   array_active_.erase(id);
   array_unstarted_.erase(id);
   folder_failures_.erase(id);

@@ -8,12 +8,23 @@
 #include "hansa/types/service.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/handoff/origin.hpp"
+#include "protocol/handoff/waiting_tasks.hpp"
 
 namespace hansa {
 namespace {
 
 JobId array_of(const JobId& task) {
   return {.store = task.store, .number = task.number};
+}
+
+// The keys of this index that are tasks of the array, but have no record. None if `array` is itself a task.
+std::vector<JobId> unsplit_tasks_in(const std::map<JobId, std::set<JobId>>& dependents, const JobId& array,
+                                    const Origin& origin) {
+  std::vector<JobId> tasks;
+  for (auto each = dependents.upper_bound(array); each != dependents.end() && array_of(each->first) == array; ++each) {
+    if (origin.find(each->first) == nullptr) tasks.push_back(each->first);
+  }
+  return tasks;
 }
 
 bool ended_well(const JobRecord& record) {
@@ -64,6 +75,7 @@ std::vector<Dependency> Origin::resolve(std::vector<Dependency> dependencies) co
 Status Origin::check_dependencies(const JobRequest& request) const {
   for (const auto& dependency : resolve(request.dependencies)) {
     if (dependency.kind == DependencyKind::singleton || find(dependency.job)) continue;
+    if (waits_in_array(*this, dependency.job)) continue;
     return refusal(
         {ReasonCode::dependency_not_found, {{"job", format_job(self_, dependency.job)}, {"site", self_.value}}});
   }
@@ -103,7 +115,8 @@ bool Origin::is_first_of_its_name(const JobRecord& record) const {
   return true;
 }
 
-// Somebody who has not ended waits for this job, or for the array that it is a task of.
+// A job that has not ended waits for this one, for the array that this is a task of, or for a task that this array's
+// record stands for.
 bool Origin::is_depended_on(const JobId& id) const {
   const auto waits_for = [this](const JobId& key) {
     const auto found = dependents_.find(key);
@@ -112,6 +125,7 @@ bool Origin::is_depended_on(const JobId& id) const {
              return dependent && !is_done(dependent->record);
            });
   };
+  if (std::ranges::any_of(unsplit_tasks_in(dependents_, id, *this), waits_for)) return true;
   return waits_for(id) || (id.task != JobId::no_task && waits_for(array_of(id)));
 }
 
@@ -148,11 +162,13 @@ Origin::DependencyState Origin::state_of(const JobRecord& record, const Dependen
   }
   if (!dependency.from_start && active_tasks(dependency.job) > 0) return DependencyState::waiting;
   // An array stands for all its tasks; a job that is gone from history counts as neither well nor badly ended.
+  // A task that was not split off waits with its array's own record, and is cancelled with it.
+  const auto named = jobs_.contains(dependency.job) ? dependency.job : array_of(dependency.job);
   bool waits = false;
   auto after_ok = DependencyState::met;
-  const bool gone = !jobs_.contains(dependency.job);
-  for (auto other = jobs_.lower_bound(dependency.job); other != jobs_.end(); ++other) {
-    const bool is_it = other->first == dependency.job;
+  const bool gone = !jobs_.contains(named);
+  for (auto other = jobs_.lower_bound(named); other != jobs_.end(); ++other) {
+    const bool is_it = other->first == named;
     const bool is_task = dependency.job.task == JobId::no_task && other->first.number == dependency.job.number;
     if (!is_it && !is_task) break;
     waits = waits || !(dependency.from_start ? has_begun(other->second.record) : is_done(other->second.record));
@@ -271,6 +287,9 @@ void Origin::wake_namesakes(const Job& job) {
 void Origin::ended_changes_others(const Job& job) {
   const auto id = job.record.id;
   wake_dependents(id);
+  for (const auto& task : unsplit_tasks_in(dependents_, id, *this)) {
+    for (const auto& dependent : dependents_[task]) wake(dependent);
+  }
   wake_namesakes(job);
   if (id.task == JobId::no_task) return;
   const auto array = array_of(id);

@@ -4,6 +4,7 @@
 #include "messages/jobs.hpp"
 #include "protocol/handoff/origin.hpp"
 #include "protocol/handoff/rules.hpp"
+#include "protocol/handoff/waiting_tasks.hpp"
 
 namespace hansa {
 namespace {
@@ -239,7 +240,8 @@ Submission Origin::submission_again(const JobId& id, EncodedPayload payload, std
     again.array = {.tasks = tasks_of(id), .parallel_max = record.array->parallel_max};
   }
   const auto is_gone = [this](const Dependency& dependency) {
-    return dependency.kind != DependencyKind::singleton && !find(dependency.job);
+    return dependency.kind != DependencyKind::singleton && !find(dependency.job) &&
+           !waits_in_array(*this, dependency.job);
   };
   const auto& dependencies = record.request->dependencies;
   if (std::any_of(dependencies.begin(), dependencies.end(), is_gone)) {

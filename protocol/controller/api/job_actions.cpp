@@ -6,6 +6,7 @@
 #include "messages/jobs.hpp"
 #include "messages/services.hpp"
 #include "protocol/controller/api/confinement.hpp"
+#include "protocol/controller/api/dependency_cycles.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 
 namespace hansa {
@@ -76,6 +77,8 @@ Status JobActions::update(Now now, const Caller& caller, const JobId& id, JobCha
     if (auto error = submission_.refuse(now, caller, request)) return *error;
   }
   if (change.dependencies) change.dependencies = origin_.resolve(*change.dependencies);
+  if (change.dependencies && would_wait_for_itself(origin_, id, *change.dependencies))
+    return refusal({ReasonCode::dependency_cycle, {{"job", format_job(self_, id)}}});
   return origin_.update(now, id, change, out);
 }
 

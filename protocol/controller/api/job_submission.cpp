@@ -9,6 +9,7 @@
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 #include "protocol/controller/placement/deadlines.hpp"
+#include "protocol/handoff/waiting_tasks.hpp"
 
 namespace hansa {
 
@@ -95,8 +96,8 @@ std::optional<Error> JobSubmission::refuse(Now now, const Caller& caller, const 
 // A dependency tells that a job exists, and when and how it ends.
 std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, const JobRequest& request) const {
   for (const auto& each : request.dependencies) {
-    if (each.kind == DependencyKind::singleton || resolve_for(caller, origin_, each.job.number, each.job.task))
-      continue;
+    const auto task = waits_in_array(origin_, each.job) ? JobId::no_task : each.job.task;
+    if (each.kind == DependencyKind::singleton || resolve_for(caller, origin_, each.job.number, task)) continue;
     const auto& site = options_.site;
     const Reason why{ReasonCode::dependency_not_found, {{"job", format_job(site, each.job)}, {"site", site.value}}};
     return refusal(with_family_hint(caller, why));

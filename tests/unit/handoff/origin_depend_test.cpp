@@ -357,6 +357,45 @@ TEST_F(OriginDepend, AfterAnArrayMeansAfterAllItsTasks) {
   EXPECT_TRUE(origin.is_placeable(after));
 }
 
+TEST_F(OriginDepend, AJobMayWaitForATaskThatStillWaitsInItsArray) {
+  const auto array = submit_array(3, 1);
+  const auto after = submit_after(DependencyKind::after_ok, task(array, 2));
+  end(task(array, 1), FinalState::failed);
+  EXPECT_EQ(origin.waiting_reason(after), ReasonCode::dependency);
+  restart();
+  pass(Duration(0));
+  EXPECT_EQ(origin.waiting_reason(after), ReasonCode::dependency);
+  (void)origin.take_changed();
+  end(task(array, 2));
+  EXPECT_TRUE(is_reported_changed(after));
+  EXPECT_TRUE(origin.is_placeable(after));
+}
+
+TEST_F(OriginDepend, ATaskThatIsCancelledWithItsArrayNeverCountsAsCompleted) {
+  const auto array = submit_array(3, 0, true);
+  const auto after_ok = submit_after(DependencyKind::after_ok, task(array, 2));
+  const auto after_not_ok = submit_after(DependencyKind::after_not_ok, task(array, 2));
+  EXPECT_FALSE(origin.is_placeable(after_not_ok));
+  (void)origin.take_changed();
+  cancel(array);
+  EXPECT_TRUE(is_reported_changed(after_not_ok));
+  EXPECT_TRUE(origin.is_placeable(after_not_ok));
+  end(after_not_ok);
+  pass(minutes(60));
+  EXPECT_EQ(origin.waiting_reason(after_ok), ReasonCode::dependency_never_satisfied);
+  cancel(after_ok);
+  pass(minutes(60));
+  EXPECT_TRUE(origin.jobs().empty());
+}
+
+TEST_F(OriginDepend, AJobThatIsRunAgainStillWaitsForATaskInItsArray) {
+  const auto array = submit_array(3, 0, true);
+  const auto after = submit_after(DependencyKind::after_ok, task(array, 2));
+  cancel(after);
+  const auto again = submit(origin.submission_again(after, {}, ""));
+  EXPECT_EQ(origin.waiting_reason(again), ReasonCode::dependency);
+}
+
 TEST_F(OriginDepend, AfterAnArrayOneOfWhoseTasksFailedIsNotOk) {
   const auto array = submit_array(2);
   const auto after = submit_after(DependencyKind::after_ok, array);

@@ -1,0 +1,16 @@
+// A task that has not been split off its array has no record yet, but users can already name it.
+#pragma once
+
+#include <algorithm>
+
+#include "protocol/handoff/origin.hpp"
+
+namespace hansa {
+
+// Whether this is a task that the record of its array still lists.
+inline bool waits_in_array(const Origin& origin, const JobId& id) {
+  const auto* array = origin.find({.store = id.store, .number = id.number});
+  return array != nullptr && std::ranges::binary_search(array->record.array->tasks, id.task);
+}
+
+}  // namespace hansa
