@@ -371,7 +371,8 @@ constexpr SubmitOption settings[] = {
       N_("refuse the submission if a link would be followed or a file left out, other than by .hansaignore")},
      set_field<&SubmitForm::strict>},
     {{"output", 0, "GLOB",
-      N_("files to bring back: 'frames/*.png'; repeatable. In #SBATCH lines --output names the stdout "
+      N_("files to bring back, which hansa fetch then gets: 'frames/*.png'; repeatable. In #SBATCH lines --output "
+         "names the stdout "
          "file instead, as in Slurm")},
      add_item<&SubmitForm::outputs>},
     {{"stdout", 'o', "FILE", N_("the file to which hansa fetch writes standard output (Slurm's -o)")},

@@ -190,6 +190,8 @@ Result<ApiService::Found> ApiService::find(const Caller& caller, const JobName& 
   const auto placed = id ? parts_.directory->find(*id) : std::nullopt;
   // Who is called mei at a lost site is not who is called mei here.
   const bool own = name.site == parts_.site;
+  if (!placed && own && name.task != JobId::no_task && find(caller, {.site = name.site, .number = name.number}))
+    return not_found({ReasonCode::task_has_no_files, {{"task", text_of(name)}}});
   if (!placed || !(own ? sees_job(caller, *id, *placed->request) : sees_every_job(caller)))
     return not_found(with_family_hint(caller, {ReasonCode::files_elsewhere, {{"job", text_of(name)}}}));
   if (!caller.is_operator && !own)

@@ -23,6 +23,10 @@ Reason planned(const Maintenance& maintenance) {
   return reason;
 }
 
+bool could_run(const SiteRecord& at, const JobRequest& request, const SiteName& self) {
+  return !why_not(request, {at.site, at.site == self, at.region, at.labels, at.pools, {}, at.datasets});
+}
+
 }  // namespace
 
 void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
@@ -72,9 +76,7 @@ void JobOutlook::explain_files(const SiteName& other, JobView& view) const {
 void JobOutlook::explain_missing_link(Now now, JobView& view) const {
   const auto code = view.reason.code;
   if (code != ReasonCode::resources && code != ReasonCode::bidding && code != ReasonCode::no_site_fits) return;
-  const auto fits = [&](const SiteRecord& at) {
-    return !why_not(*view.request, {at.site, at.site == self_, at.region, at.labels, at.pools, {}, at.datasets});
-  };
+  const auto fits = [&](const SiteRecord& at) { return could_run(at, *view.request, self_); };
   if (const auto* own = membership_.own_record(); own == nullptr || fits(own->value)) return;
   std::optional<Reason> missing;
   for (const auto& [site, member] : membership_.members()) {
@@ -108,6 +110,9 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
   }
   if (condition_.has_failed_trial() && waits_for_this_site(view))
     view.next.add({ReasonCode::next_trial_passes, {{"site", self_.value}}});
+  const auto* own = condition_.draining && view.host.empty() ? membership_.own_record() : nullptr;
+  if (own != nullptr && waits_for_this_site(view) && could_run(own->value, *view.request, self_))
+    view.next.add({ReasonCode::next_resumed, {{"site", self_.value}}});
   if (condition_.closed_pools.empty() || !waits_for_this_site(view)) return;
   const auto& resources = view.request->resources;
   const auto closed = condition_.closed_pools.obstacle_to(resources, pools, home_pools(pools, resources));

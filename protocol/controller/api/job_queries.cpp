@@ -84,7 +84,9 @@ ApiReply JobQueries::from_elsewhere(Now now, const Caller& caller, const GetJob&
 }
 
 ApiReply JobQueries::why(Now now, const Caller& caller, const WhyJob& call) const {
-  const auto id = jobs_.find(caller, call.job);
+  auto id = jobs_.find(caller, call.job);
+  if (!id && reason_of(id.error()).code == ReasonCode::task_in_array)  // it waits for what its array waits for
+    id = jobs_.find(caller, {.site = call.job.site, .number = call.job.number});
   if (!id) return id.error();
   // The note itself is on disk; the reply is completed from there.
   return ApiAnswer{Why{.job = arrays_.view(now, *origin_.find(*id)), .note = {}}};

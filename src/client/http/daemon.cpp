@@ -143,8 +143,8 @@ Status Daemon::hear_of_handshake() {
   while (line.size() < 1'024 && recv(fd_, &next, 1, 0) == 1 && next != '\n') line += next;
   if (next == '\n' && line == "ok") return success();
   disconnect();
-  return unreachable_now(line.empty() ? tr("hansa-tls did not start: install it in the folder of hansa")
-                                      : to_local_text(recognised(line, notes_messages)));
+  if (line.empty()) return unreachable_now(tr("hansa-tls did not start: install it in the folder of hansa"));
+  return unreachable(tr("can't connect to {}: {}", address_.text(), to_local_text(recognised(line, notes_messages))));
 }
 
 // False when the other side reads no more; it may have answered before that.

@@ -257,7 +257,8 @@ Outcome run_drain(Context& context, const Args& args) {
                        advice_while_connected(until ? "drain --until '" + *until + "'" : "drain"));
 }
 Outcome run_resume(Context& context, const Args& args) {
-  return act_on_site(context, args, "resume");
+  auto resumed = act_on_site(context, args, "resume");
+  return resumed && args.has("json") ? after_drain_as_json(context.daemon, args) : resumed;
 }
 
 }  // namespace hansa::client

@@ -14,7 +14,8 @@
 namespace hansa::client {
 namespace {
 
-constexpr Option json_option{"json", 0, "", N_("print the daemon's answer in JSON; docs/api/README.md describes it")};
+constexpr Option json_option{"json", 0, "",
+                             N_("print the daemon's answer in JSON; docs/api/reference.md describes it")};
 constexpr Option help_option{"help", 0, "", N_("print this help")};
 constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 
@@ -86,15 +87,17 @@ constexpr Option check_options[] = {
     json_option,
     help_option,
 };
+constexpr Option site_state_option{"json", 0, "", N_("print the site's state and its guests in JSON")};
 constexpr Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
     {"until", 0, "TIME", N_("resume the site by itself then")},
     cancel_guests_option,
     reason_option,
-    {"json", 0, "", N_("print the site's state and its guests in JSON")},
+    site_state_option,
     help_option,
 };
+constexpr Option resume_options[] = {site_state_option, help_option};
 constexpr Option logs_options[] = {
     {"follow", 'f', "", N_("keep printing until the job has ended")},
     {"all-runs", 0, "", N_("begin with the logs of earlier runs, as for a reclaimable job")},
@@ -530,7 +533,7 @@ constexpr Verb site_verbs[] = {
      drain_options, run_drain, Words::anywhere,
      N_("Until a planned time this site goes on, but starts no job whose time limit reaches into it. Jobs that run by\n"
         "then go on. hansa resume ends a drain and cancels a planned one.\n")},
-    {"resume", N_("end a drain, or cancel a planned one (operators)"), "", "  hansa resume\n", plain_options,
+    {"resume", N_("end a drain, or cancel a planned one (operators)"), "[options]", "  hansa resume\n", resume_options,
      run_resume},
 };
 

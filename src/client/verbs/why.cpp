@@ -115,8 +115,11 @@ std::string moment_text(const nlohmann::json& note) {
 }
 
 // Nothing is noted of a job for which no other site was asked.
-std::string unasked_text(const nlohmann::json& job) {
-  if (!object_of(job, "array_counts").empty())
+std::string unasked_text(const nlohmann::json& job, const std::string& named) {
+  const bool is_array = !object_of(job, "array_counts").empty();
+  if (is_array && named.find('_', named.rfind('-') + 1) != std::string::npos)
+    return tr("task {} still waits in this array, so no site has been asked for it yet\n", named);
+  if (is_array)
     return tr("each task of an array is placed by itself: ask for one, as in hansa why {}_TASK\n", text_of(job, "id"));
   const bool has_started = has_run(job) || !text_of(job, "started").empty();
   if (!has_started && !text_of(job, "host").empty()) return tr("no other site was asked for bids\n");
@@ -143,6 +146,8 @@ Outcome run_why(Context& context, const Args& args) {
   print(host.empty() ? tr("{} is {}\n", text_of(job, "id"), state)
                      : tr("{} is {} at {}\n", text_of(job, "id"), state, host));
   if (const auto next = text_of(job, "next"); !next.empty()) print(tr("next: ") + next + "\n");
+  const auto dependency = text_of(object_of(job, "submission"), "dependency");
+  if (!dependency.empty() && text_of(job, "state") == "PENDING") print(tr("depends on: {}\n", dependency));
   if (const auto queue = text_of(*answer, "queue"); !queue.empty())
     print(tr("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
   if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty()) print(tr("checkpoint: ") + checkpoint + "\n");
@@ -151,7 +156,7 @@ Outcome run_why(Context& context, const Args& args) {
     if (line.is_string()) print(tr("remark") + ": " + harmless(line.get<std::string>()) + "\n");
   }
   if (note.is_string()) return print(harmless(note.get<std::string>()) + "\n"), 0;
-  if (!note.is_object()) return print(unasked_text(job)), 0;
+  if (!note.is_object()) return print(unasked_text(job, args.words.front())), 0;
   print("\n" + moment_text(note));
   const auto how = text_of(note, "how");
   const auto offers = offers_text(list_of(note, "sites"), context.coloured);

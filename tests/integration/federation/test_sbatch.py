@@ -88,6 +88,21 @@ class Sbatch(unittest.TestCase):
         with open(os.path.join(self.fetch(job), f"3/slurm-{job}_3.out"), encoding="utf-8") as file:
             self.assertEqual(file.read(), "3 of 3\n")
 
+    def test_a_job_waits_for_a_task_that_still_waits_in_its_array(self):
+        array = self.sbatch("-t", "5", "--hold", "-a", "1-3%1", "--wrap", "exit $((SLURM_ARRAY_TASK_ID != 3))")
+        job = self.sbatch("-t", "5", "--dependency", f"afterok:{array}_3", "--wrap", "true")
+        self.assertIn(f"depends on: afterok:{array}_3\n", self.site.hansa("why", job).stdout)
+        self.assertIn(f"task {array}_3 still waits in this array", self.site.hansa("why", f"{array}_3").stdout)
+        self.assertIn("it still waits in its array", self.site.hansa("logs", f"{array}_3").stderr)
+        self.site.hansa("release", array)
+        self.site.wait_for(job, "COMPLETED")
+        self.site.wait_for(f"{array}_3", "COMPLETED")
+
+    def test_a_script_reads_in_json_that_the_site_was_drained_and_resumed(self):
+        self.addCleanup(self.site.hansa, "resume")
+        answers = [json.loads(self.site.hansa(verb, "--json").stdout) for verb in ("drain", "resume")]
+        self.assertEqual([answer["draining"] for answer in answers], [True, False])
+
     def output(self, *words):
         """Of a job that sbatch submits with these words."""
         job = self.sbatch(*words)

@@ -33,6 +33,54 @@ TEST(ATaskOfAnArray, ThatNeverWasIsNotSaidToWait) {
   EXPECT_THAT(trouble_with_task(site, 3, 1), StartsWith("there is no job taihu-3_1"));
 }
 
+TEST(ATaskOfAnArray, ThatStillWaitsInItCanBeDependedOnAndIsExplainedByIt) {
+  PolicySite site;
+  const auto array = site.ask<Submitted>(
+      ana, SubmitJobs{{{.request = PolicySite::nodes(1), .array = {.tasks = {1, 7}}, .held = true}}});
+  ASSERT_TRUE(array);
+  const auto trouble_after = [&](std::int32_t task) {
+    auto request = PolicySite::nodes(1);
+    request.dependencies = {{.job = {.store = array->jobs[0].store, .number = 1, .task = task}}};
+    return trouble<Submitted>(site, SubmitJobs{{{.request = request}}});
+  };
+  EXPECT_EQ(trouble_after(7), "");
+  EXPECT_THAT(trouble_after(5), StartsWith("there is no job taihu-1_5"));
+  const auto why = site.ask<Why>(ana, WhyJob{.job = {.site = taihu, .number = 1, .task = 7}});
+  ASSERT_TRUE(why);
+  EXPECT_EQ(why->job.reason.code, ReasonCode::held);
+}
+
+TEST(AnUpdate, IsRefusedIfTheJobWouldWaitForItself) {
+  PolicySite site;
+  Submission held{.request = PolicySite::nodes(1), .array = {.tasks = {1, 2}}, .held = true};
+  const auto store = site.ask<Submitted>(ana, SubmitJobs{{held}})->jobs[0].store;
+  held.array = {};
+  ASSERT_TRUE(site.ask<Submitted>(ana, SubmitJobs{{held}}));
+  held.request.edit().dependencies = {{.job = {.store = store, .number = 1, .task = 2}}};
+  ASSERT_TRUE(site.ask<Submitted>(ana, SubmitJobs{{held}}));
+  const auto trouble_if = [&](std::uint64_t job, std::uint64_t waits_for, std::int32_t task = JobId::no_task) {
+    const JobChange change{.dependencies = std::vector<Dependency>{{.job = {store, waits_for, task}}}};
+    const auto answer =
+        site.ask<Acknowledged>({.user = "mei"}, ActOnJob{.act = JobAct::update, .job = {taihu, job}, .change = change});
+    return answer ? "" : answer.error().text;
+  };
+  EXPECT_THAT(trouble_if(2, 2), HasSubstr("job taihu-2 would wait for itself"));
+  EXPECT_THAT(trouble_if(1, 1, 2), HasSubstr("would wait for itself"));
+  EXPECT_EQ(trouble_if(2, 3), "");
+  EXPECT_THAT(trouble_if(1, 2), HasSubstr("would wait for itself")) << "through job 3 and its own task";
+}
+
+TEST(AJobAtADrainedSite, IsToldOfTheDrainUntilTheSiteResumes) {
+  PolicySite site;
+  const Caller root{.user = "root", .is_operator = true};
+  const auto next = [&] { return to_text(site.ask<JobView>(ana, GetJob{.job = {.site = taihu, .number = 1}})->next); };
+  ASSERT_TRUE(site.ask<Acknowledged>(root, ActOnSite{.act = SiteAct::drain}));
+  ASSERT_TRUE(site.ask<Submitted>(ana, SubmitJobs{{{.request = PolicySite::nodes(1)}}}));
+  EXPECT_THAT(next(), HasSubstr("taihu is drained"));
+  ASSERT_TRUE(site.ask<Acknowledged>(root, ActOnSite{.act = SiteAct::resume}));
+  EXPECT_THAT(next(), testing::Not(HasSubstr("drained")));
+}
+
 TEST(AJobOfAnotherSite, IsAskedForAndActedOnThereAndNotHere) {
   PolicySite site;
   const JobName job{.site = wujiang, .number = 5};

@@ -62,6 +62,7 @@ TEST_F(CommandOverTls, WhomNobodyVouchesForIsNotBelieved) {
   EXPECT_EQ(ran.code, 69);
   EXPECT_NE(ran.err.find("its certificate is not trusted: self-signed certificate"), std::string::npos) << ran.err;
   EXPECT_NE(ran.err.find("HANSA_CA_FILE"), std::string::npos) << ran.err;
+  EXPECT_EQ(ran.err.find("start hansad"), std::string::npos) << ran.err;
 }
 
 TEST_F(CommandOverTls, ACertificateForAnotherNameIsNotBelieved) {
