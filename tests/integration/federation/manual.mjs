@@ -55,6 +55,7 @@ await run({
       失败: "zh/users/job-failed",
       credentials: "users/credentials",
       spot: "users/reclaimable",
+      timeout: "users/job-failed",
     };
     for (const [word, name] of Object.entries(pages)) {
       await page.goto(`${site}/manual/${name.startsWith("zh/") ? "zh/" : ""}`);
