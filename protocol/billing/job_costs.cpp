@@ -91,8 +91,10 @@ void choose_covered(Quote& quote) {
 
 WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task) {
   if (const auto* run = books.host.find(run_key(task.record))) return run->record.outcome->started;
+  const auto* delegated = std::get_if<Delegated>(&task.record.state);
+  if (delegated == nullptr) return {};
   const auto& progress = task.dealings->progress;
-  if (!progress || (*progress)->phase != RunPhase::running) return {};
+  if (!progress || (*progress)->phase != RunPhase::running) return delegated->started_at;
   const auto since = (*progress)->since + (now.instant - task.dealings->progress_at);
   return {now.wall.unix_ms - since / std::chrono::milliseconds(1)};
 }

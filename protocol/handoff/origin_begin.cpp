@@ -6,11 +6,17 @@
 namespace hansa {
 namespace {
 
-// Of a job that runs, the start is not on record: the delay counts from now.
+WallTime recorded_start(const JobRecord& record) {
+  if (const auto* ended = std::get_if<Ended>(&record.state)) return ended->outcome->started;
+  const auto* delegated = std::get_if<Delegated>(&record.state);
+  return delegated != nullptr ? delegated->started_at : WallTime{};
+}
+
+// If the start is not on record, the delay counts from now.
 Instant begin_behind(Now now, const Dependency& dependency, const JobRecord& other) {
-  const auto* ended = std::get_if<Ended>(&other.state);
-  if (!ended || !ended->outcome->started.known()) return now.instant + dependency.delay;
-  const Duration since = std::chrono::milliseconds(now.wall.unix_ms - ended->outcome->started.unix_ms);
+  const auto start = recorded_start(other);
+  if (!start.known()) return now.instant + dependency.delay;
+  const Duration since = std::chrono::milliseconds(now.wall.unix_ms - start.unix_ms);
   return now.instant + dependency.delay - since;
 }
 

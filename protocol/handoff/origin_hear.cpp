@@ -62,6 +62,15 @@ Reason why_again(const Outcome& outcome, const SiteName& from) {
   return reason;
 }
 
+// Each report gives a slightly different start, so only a large difference counts, as when this site's clock was set.
+bool note_start(Now now, const Progress& progress, Delegated& delegated) {
+  if (progress.phase != RunPhase::running) return false;
+  const WallTime told{now.wall.unix_ms - progress.since / std::chrono::milliseconds(1)};
+  if (std::abs(told.unix_ms - delegated.started_at.unix_ms) < 60'000) return false;
+  delegated.started_at = told;
+  return true;
+}
+
 }  // namespace
 
 // The outputs of a run that does not count are wanted by nobody; those of a final job, and those that the
@@ -163,7 +172,8 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
   const bool drop_wish = alive && delegated.wish == Wish::move;
   // The folder was checked at the award, and may have gone while the run was queued.
   if (first && from != self_ && now.instant > job->since + std::chrono::seconds(1)) check_folder(*job, out);
-  if (first || drop_wish) {
+  const bool start_is_news = note_start(now, message, delegated);
+  if (first || drop_wish || start_is_news) {
     delegated.started = true;
     if (drop_wish) delegated.wish = Wish::none;
     save(*job, out);

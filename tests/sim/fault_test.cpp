@@ -32,14 +32,23 @@ struct Faults : Small {
 struct LostProgress : Small {
   JobId id;
 
-  void submit_guest() {
-    auto wanted = request();
-    wanted.wishes.sites = {site(1).name()};
+  void lose_news() {
     federation.network().set_fate([](const SiteName&, const SiteName&, const Message& message) {
       return std::holds_alternative<Progress>(message) ? Fate::lost : Fate::usual;
     });
+  }
+  void submit_guest() {
+    auto wanted = request();
+    wanted.wishes.sites = {site(1).name()};
     id = submit(0, wanted);
     pass(seconds(2));
+  }
+  WallTime shown_start() {
+    WallTime start;
+    site(0).call({.user = "mei"}, GetJob{.job = {.site = site(0).name(), .number = id.number}},
+                 [&start](const ApiReply& reply) { start = std::get<JobView>(reply.value()).started; });
+    pass(milliseconds(100));
+    return start;
   }
   Progress shown_after_the_loss() {
     pass(seconds(2));
@@ -53,6 +62,7 @@ struct LostProgress : Small {
 TEST_F(LostProgress, TheOriginStillLearnsThatItsJobRuns) {
   plan.duration = seconds(90);
   found({1, 1});
+  lose_news();
   submit_guest();
   EXPECT_EQ(shown_after_the_loss().phase, RunPhase::running);
 }
@@ -60,9 +70,24 @@ TEST_F(LostProgress, TheOriginStillLearnsThatItsJobRuns) {
 TEST_F(LostProgress, TheOriginStillLearnsWhyItsJobWaitsInTheBatchSystem) {
   plan.wrapper_delay = seconds(90);
   found({1, 1});
+  lose_news();
   submit_guest();
   site(1).backend_says(LoadReported{.waits = {{.run = run_key(job(0, id)), .reason = "PartitionTimeLimit"}}});
   EXPECT_EQ(shown_after_the_loss().batch_reason, "PartitionTimeLimit");
+}
+
+TEST_F(LostProgress, AnOriginThatRestartsStillKnowsSinceWhenItsJobRuns) {
+  plan.duration = seconds(90);
+  found({1, 1});
+  submit_guest();
+  const auto start = shown_start();
+  ASSERT_TRUE(start.known());
+  pass(seconds(30));
+  lose_news();
+  federation.crash(site(0), &SimSite::crash);
+  federation.start(site(0));
+  pass(seconds(5));
+  EXPECT_LT(std::abs(shown_start().unix_ms - start.unix_ms), 100);
 }
 
 TEST_F(Faults, ASubmissionIsAcknowledgedOnlyOnceTheDiskHasRoomForIt) {

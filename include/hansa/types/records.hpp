@@ -47,9 +47,10 @@ struct Delegated {
   StoreId host_store;
   BidId bid;
   Wish wish = Wish::none;
-  bool started = false;  // the host said that it runs
+  bool started = false;   // the host said that it runs
+  WallTime started_at{};  // by this site's clock; unknown after an upgrade or a restore, until the host says it again
 
-  HANSA_FIELDS(host, host_store, bid, wish, started)
+  HANSA_FIELDS(host, host_store, bid, wish, started, appended_group, started_at)
   bool operator==(const Delegated&) const = default;
 };
 

@@ -198,6 +198,7 @@ void JobViews::view_delegated(Now now, const Origin::Job& job, const Delegated& 
     const auto* run = host_.find(key);
     view.reason = run ? fill_from_run(now, *run, view) : ReasonCode::resources;
   } else {
+    view.started = delegated.started_at;
     if (job.dealings->progress) fill_from_progress(now, job, view);
     if (!membership_.hears_of(delegated.host)) {
       view.reason = {ReasonCode::awaiting_host, {{"site", delegated.host.value}}};

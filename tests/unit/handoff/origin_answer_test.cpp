@@ -68,6 +68,13 @@ TEST_F(OriginAnswer, ProgressIsShownAndTheStartIsStoredOnce) {
   EXPECT_TRUE(out.persist.empty());
 }
 
+TEST_F(OriginAnswer, AStoredStartThatProvesFarOffIsCorrected) {
+  const auto id = delegated();
+  hear(taihu, Progress{.run = first(id), .phase = RunPhase::running});
+  hear(taihu, Progress{.run = first(id), .phase = RunPhase::running, .since = minutes(60)});
+  EXPECT_EQ(std::get<Delegated>(written(out, id)->state).started_at.unix_ms, Now(now).wall.unix_ms - 3'600'000);
+}
+
 TEST_F(OriginAnswer, ALateProgressDoesNotShowARunningJobAsWaiting) {
   const auto id = delegated();
   hear(taihu, Progress{.run = first(id), .phase = RunPhase::running});

@@ -96,6 +96,20 @@ TEST_F(OriginDepend, AJobMayWaitForAnothersStartAlone) {
   EXPECT_TRUE(origin.is_placeable(later));
 }
 
+TEST_F(OriginDepend, ADelayCountsFromTheStartOfAJobThatRunsAlready) {
+  const auto first = delegated();
+  hear(taihu, Progress{.run = run(first), .phase = RunPhase::running});
+  pass(minutes(6));
+  auto dependent = request;
+  dependent.dependencies = {
+      {.kind = DependencyKind::after_any, .job = first, .from_start = true, .delay = minutes(10)}};
+  const auto later = submit({.request = dependent});
+  pass(minutes(3));
+  EXPECT_FALSE(origin.is_placeable(later));
+  pass(minutes(2));
+  EXPECT_TRUE(origin.is_placeable(later));
+}
+
 TEST_F(OriginDepend, OfAlternativesOneIsEnough) {
   const auto first = submit();
   const auto second = submit();
