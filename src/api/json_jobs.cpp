@@ -63,6 +63,8 @@ std::string dependencies_text(const std::vector<Dependency>& dependencies) {
     text += each.from_start ? "after" : each.same_task ? "aftercorr" : kinds[static_cast<std::size_t>(each.kind)];
     if (each.kind != DependencyKind::singleton) text += ":" + std::to_string(each.job.number);
     if (each.job.task != JobId::no_task) text += "_" + std::to_string(each.job.task);
+    if (each.delay > Duration{0})
+      text += "+" + std::to_string(std::chrono::ceil<std::chrono::minutes>(each.delay).count());
   }
   return text;
 }

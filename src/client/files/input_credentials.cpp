@@ -15,8 +15,9 @@
 
 namespace hansa::client {
 
+// In sbatch, --input is Slurm's option for standard input, and so can name no file to send.
 InputCredentials::InputCredentials(const SubmitForm& form, const std::string& base, bool withholds)
-    : withholds_(withholds), is_strict_(form.strict), can_name_files_(true) {
+    : withholds_(withholds), is_strict_(form.strict), can_name_files_(!form.manner.numbers) {
   const auto& typed = form.only_typed();
   std::error_code error;
   const auto here = std::filesystem::current_path(error);

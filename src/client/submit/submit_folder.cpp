@@ -170,7 +170,8 @@ void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, co
   if (manner.quiet || manner.json) return;
   for (const auto& note : list_of(answer, "notes"))
     remark(to_local_text(recognised(note.get<std::string>(), notes_messages)));
-  if (const auto text = text_of(answer, "secrets"); !text.empty() && !manner.parsable) remark(text);
+  const bool tells_secrets = !manner.parsable || flag_of(answer, "may_lack_secret");
+  if (const auto text = text_of(answer, "secrets"); !text.empty() && tells_secrets) remark(text);
   const auto folder = object_of(answer, "folder");
   const auto met = text_of(answer, "needs_met");
   const gateway::FolderVerdict verdict{.travels = folder.empty() || flag_of(folder, "travels"),

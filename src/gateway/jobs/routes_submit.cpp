@@ -268,6 +268,7 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
   if (!notes.empty()) answer["notes"] = notes;
   if (home.is_remote) answer["remote"] = true;
   if (!secrets.empty()) answer["secrets"] = secrets;
+  if (!home.options->secret_named.empty() && !verdict.home_only) answer["may_lack_secret"] = true;
   if (verdict.needs_met) answer["needs_met"] = verdict.home_only ? "at_home" : "everywhere";
   if (home.has_folder()) {
     answer["folder"] = {

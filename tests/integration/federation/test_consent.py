@@ -220,6 +220,7 @@ class AtANewSite(WithCredentials):
         found, said = self.arrives("hansa submit job.sh")
         self.assertEqual(found, set())
         self.assertIn("--input '.aws/credentials'", said)
+        self.assertRegex(self.arrives("hansa-sbatch job.sh")[1], "stay here: '.aws/credentials'.*copy it to another name")
         self.script("#HANSA --workdir .aws")
         self.assertIn("--workdir .aws", self.advice_of("hansa submit job.sh"))
 

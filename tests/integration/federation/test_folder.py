@@ -94,7 +94,7 @@ class Folder(AtHome):
         job = self.me.sbatch("echo $HANSA_SITE", f"-H {options}")
         self.me.shell(f"echo > half.tmp; chmod 0 half.tmp; hansa release {job}")
         wait_until(lambda: "half.tmp" in self.me.run(f"hansa why {job}{task}").stdout, "hansa why names the file")
-        self.assertNotIn("sites that the job names", self.me.shell(f"hansa why {job}{task}"))
+        self.assertNotIn("sites to which the job is limited", self.me.shell(f"hansa why {job}{task}"))
         return job
 
     def fill_home(self):

@@ -88,6 +88,12 @@ class Sbatch(unittest.TestCase):
         with open(os.path.join(self.fetch(job), f"3/slurm-{job}_3.out"), encoding="utf-8") as file:
             self.assertEqual(file.read(), "3 of 3\n")
 
+    def test_a_dependency_is_shown_with_its_delay(self):
+        first = self.sbatch("-t", "5", "--hold", "--wrap", "true")
+        job = self.sbatch("-t", "5", "--dependency", f"after:{first}+30", "--wrap", "true")
+        self.addCleanup(self.site.hansa, "cancel", job, first)
+        self.assertIn(f"depends on: after:{first}+30\n", self.site.hansa("why", job).stdout)
+
     def test_a_job_waits_for_a_task_that_still_waits_in_its_array(self):
         array = self.sbatch("-t", "5", "--hold", "-a", "1-3%1", "--wrap", "exit $((SLURM_ARRAY_TASK_ID != 3))")
         job = self.sbatch("-t", "5", "--dependency", f"afterok:{array}_3", "--wrap", "true")

@@ -98,9 +98,10 @@ class ANewSite(WithSecrets):
         self.assertEqual(self.me.log(job), "home marker-HF_TOKEN")
 
     def test_a_user_who_sends_such_a_script_away_is_warned(self):
-        for command in ("hansa-sbatch", "hansa submit --time 1m"):
+        for command in ("hansa-sbatch", "hansa-sbatch --parsable", "hansa submit --time 1m"):
             done = self.me.run(f"{command} --sites away --wrap 'echo $PGPASSWORD'")
             self.assertIn("PGPASSWORD, which no other site gets", done.stderr)
+        self.assertEqual(self.me.run("hansa-sbatch --parsable --wrap 'echo $PGPASSWORD'").stderr, "", "this job stays, and misses nothing")
 
     def test_the_host_forgets_the_environment(self):
         self.me.environment["LONG"] = "soon-forgotten " * 3000
