@@ -1,10 +1,10 @@
-// Arrays and dependencies among the jobs of one origin.
-#include "tests/support/handoff_kit.hpp"
+// Dependencies among the jobs of one origin.
+#include "tests/unit/handoff/origin_array_kit.hpp"
 
 namespace hansa::test {
 namespace {
 
-struct OriginDepend : testing::Test, OriginKit {
+struct OriginDepend : testing::Test, OriginArrayKit {
   JobId submit_after(DependencyKind kind, const JobId& job) {
     auto dependent = request;
     dependent.dependencies = {{.kind = kind, .job = job}};
@@ -16,38 +16,9 @@ struct OriginDepend : testing::Test, OriginKit {
     single.dependencies = {{.kind = DependencyKind::singleton, .job = {}}};
     return submit({.request = single});
   }
-  JobId submit_array(std::int32_t tasks, std::uint32_t parallel_max = 0, bool held = false) {
-    ArraySpec array{.parallel_max = parallel_max};
-    for (std::int32_t task = 1; task <= tasks; ++task) array.tasks.push_back(task);
-    return submit({.request = request, .array = array, .held = held});
-  }
-  JobId task(const JobId& array, std::int32_t index) const {
-    return {.store = array.store, .number = array.number, .task = index};
-  }
-  void end(const JobId& id, FinalState how = FinalState::completed) {
-    award(id);
-    hear(taihu, Accepted{.run = run(id), .number = number(1)});
-    hear(taihu, Finished{.run = run(id), .outcome = {.state = how}});
-  }
-  // Until no further task is split off.
-  void start_tasks(const JobId& array) {
-    for (std::int32_t index = 1; origin.find(task(array, index)) != nullptr; ++index) {
-      const auto id = task(array, index);
-      award(id);
-      hear(taihu, Accepted{.run = run(id), .number = number(1)});
-      hear(taihu, Progress{.run = run(id), .phase = RunPhase::running});
-      pass(Duration(0));
-      ASSERT_LE(split_count(array) - origin.running_count(), options.array_window);
-    }
-  }
   bool is_reported_changed(const JobId& id) {
     const auto changed = origin.take_changed();
     return std::find(changed.begin(), changed.end(), id) != changed.end();
-  }
-  std::size_t split_count(const JobId& array) const {
-    return static_cast<std::size_t>(std::count_if(origin.jobs().begin(), origin.jobs().end(), [&](const auto& job) {
-      return job.first.number == array.number && job.first.task != JobId::no_task;
-    }));
   }
 };
 
@@ -104,6 +75,19 @@ TEST_F(OriginDepend, ADelayCountsFromTheStartOfAJobThatRunsAlready) {
   dependent.dependencies = {
       {.kind = DependencyKind::after_any, .job = first, .from_start = true, .delay = minutes(10)}};
   const auto later = submit({.request = dependent});
+  pass(minutes(3));
+  EXPECT_FALSE(origin.is_placeable(later));
+  pass(minutes(2));
+  EXPECT_TRUE(origin.is_placeable(later));
+}
+
+TEST_F(OriginDepend, ARestartNeitherEndsADelayNorBeginsItAgain) {
+  const auto first = delegated();
+  request.dependencies = {{.kind = DependencyKind::after_any, .job = first, .from_start = true, .delay = minutes(10)}};
+  const auto later = submit();
+  hear(taihu, Progress{.run = run(first), .phase = RunPhase::running});
+  pass(minutes(6));
+  restart();
   pass(minutes(3));
   EXPECT_FALSE(origin.is_placeable(later));
   pass(minutes(2));
@@ -246,61 +230,7 @@ TEST_F(OriginDepend, AHundredThousandSingletonsAreNoBurden) {
   }
 }
 
-// --- arrays ---------------------------------------------------------------------------------------------------------
-
-TEST_F(OriginDepend, AWaitingArrayIsOneRecordWhoseTasksAreSplitOffStored) {
-  const auto array = submit_array(3);
-  EXPECT_EQ(split_count(array), 3u);
-  for (std::int32_t index = 1; index <= 3; ++index) {
-    EXPECT_TRUE(written(out, task(array, index)).has_value());
-    EXPECT_TRUE(origin.is_placeable(task(array, index)));
-  }
-  EXPECT_FALSE(origin.is_placeable(array)) << "the array itself runs nowhere";
-}
-
-TEST_F(OriginDepend, NoMoreTasksAtOnceThanTheLimit) {
-  const auto array = submit_array(5, 2);
-  EXPECT_EQ(split_count(array), 2u);
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 2u);
-  end(task(array, 1));
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 3u);
-  restart();
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 3u) << "the limit holds after a restart";
-  cancel(task(array, 2));
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 4u);
-}
-
-TEST_F(OriginDepend, TasksAreSplitOffNoFurtherAheadThanTheWindow) {
-  const auto array = submit_array(1'000);
-  EXPECT_EQ(split_count(array), options.array_window);
-  EXPECT_EQ(record(array).array->tasks.size(), 1'000 - options.array_window);
-}
-
-TEST_F(OriginDepend, TasksThatRunDoNotCountAgainstTheWindow) {
-  start_tasks(submit_array(1'000));
-  EXPECT_EQ(origin.running_count(), 1'000U);
-}
-
-TEST_F(OriginDepend, AnArrayRunsExactlyAsManyTasksAsItAllowsAlsoAboveTheWindow) {
-  const auto array = submit_array(1'000, 601);
-  start_tasks(array);
-  EXPECT_EQ(origin.running_count(), 601U);
-  hear(taihu, Finished{.run = run(task(array, 1))});
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 602U);
-}
-
-TEST_F(OriginDepend, HeldTasksDoNotKeepTheRestOfTheirArrayOut) {
-  const auto array = submit_array(300);
-  for (std::int32_t index = 1; index <= 256; ++index)
-    did([&] { EXPECT_TRUE(origin.hold(now, task(array, index), out).ok()); });
-  pass(Duration(0));
-  EXPECT_TRUE(origin.is_placeable(task(array, 300)));
-}
+// --- dependencies of arrays and on arrays ----------------------------------------------------------------------------
 
 TEST_F(OriginDepend, ALaptopsTaskThatFollowsByAftercorrGetsTheFilesOfItsOwnForerunnerOnly) {
   request.home.edit().is_remote = true;
@@ -312,50 +242,6 @@ TEST_F(OriginDepend, ALaptopsTaskThatFollowsByAftercorrGetsTheFilesOfItsOwnForer
   const auto& earlier = std::get<ReadFolder>(out.staging.at(0)).earlier;
   ASSERT_EQ(earlier.size(), 1U);
   EXPECT_EQ(earlier[0].first, task(first, 2));
-}
-
-TEST_F(OriginDepend, AHeldArrayIsNotSplit) {
-  const auto array = submit_array(3, 0, true);
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 0u);
-  did([&] { EXPECT_TRUE(origin.release(now, array, out).ok()); });
-  EXPECT_EQ(split_count(array), 3u);
-}
-
-TEST_F(OriginDepend, HoldOfAnArrayHoldsItsTasksThatHaveNotStarted) {
-  const auto array = submit_array(3, 2);
-  award(task(array, 1));
-  hear(taihu, Accepted{.run = run(task(array, 1)), .number = number(1)});
-  hear(taihu, Progress{.run = run(task(array, 1)), .phase = RunPhase::running});
-  did([&] { EXPECT_TRUE(origin.hold(now, array, out).ok()); });
-  EXPECT_FALSE(record(task(array, 1)).held);
-  EXPECT_TRUE(record(task(array, 2)).held);
-  EXPECT_TRUE(record(array).held);
-  hear(taihu, Finished{.run = run(task(array, 1))});
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 2u) << "and no more are split off";
-  did([&] { EXPECT_TRUE(origin.release(now, array, out).ok()); });
-  EXPECT_TRUE(origin.is_placeable(task(array, 2)));
-  EXPECT_EQ(split_count(array), 3u);
-}
-
-TEST_F(OriginDepend, HoldOfAnArrayThatIsWhollySplitHoldsItsTasks) {
-  const auto array = submit_array(2);
-  did([&] { EXPECT_TRUE(origin.hold(now, array, out).ok()); });
-  EXPECT_FALSE(origin.is_placeable(task(array, 1)));
-  did([&] { EXPECT_TRUE(origin.release(now, array, out).ok()); });
-  EXPECT_TRUE(origin.is_placeable(task(array, 1)));
-}
-
-TEST_F(OriginDepend, CancelOfAnArrayEndsItsTasksAndSplitsNoMore) {
-  const auto array = submit_array(5, 2);
-  cancel(array);
-  pass(Duration(0));
-  EXPECT_EQ(split_count(array), 2u);
-  EXPECT_EQ(final_state(task(array, 1)), FinalState::cancelled);
-  EXPECT_EQ(final_state(task(array, 2)), FinalState::cancelled);
-  EXPECT_EQ(final_state(array), FinalState::cancelled);
-  EXPECT_EQ(origin.cancel(now, array, out).error().kind, ErrorKind::refused) << "nothing is left to cancel";
 }
 
 TEST_F(OriginDepend, AfterAnArrayMeansAfterAllItsTasks) {
@@ -428,16 +314,6 @@ TEST_F(OriginDepend, AnArrayThatWaitsIsSplitWhenItsDependencyIsMet) {
   end(first);
   pass(Duration(0));
   EXPECT_EQ(split_count(array), 2u);
-}
-
-TEST_F(OriginDepend, AnArrayStaysInHistoryAsLongAsItsTasksAndDoesNotSpinMeanwhile) {
-  const auto array = submit_array(2);
-  pass(minutes(60));
-  EXPECT_NE(origin.find(array), nullptr);
-  end(task(array, 1));
-  end(task(array, 2));
-  pass(minutes(30));
-  EXPECT_TRUE(origin.jobs().empty());
 }
 
 }  // namespace
