@@ -65,6 +65,20 @@ TEST_F(MaxCost, TheCostOfAnArrayCountsItsRunningTasksHereAndElsewhere) {
   }
 }
 
+TEST_F(MaxCost, TheCostSoFarIsShownAfterARestartBeforeTheHostReportsAgain) {
+  plan.duration = 90s;
+  start();
+  const std::vector ids{put(job(at_away)), put(job(at_away), "1")};
+  pass(50s);
+  on_the_way = [](Message& message) { return !std::holds_alternative<Progress>(message); };
+  federation.fall(home(), &sim::SimSite::crash);
+  pass(10s);
+  for (const auto& id : ids) {
+    EXPECT_GT(view(id).cost->running, yuan(55));
+    EXPECT_LT(view(id).cost->running, yuan(65));
+  }
+}
+
 TEST_F(MaxCost, EveryRunCounts) {
   plan.duration = 90s;
   start();
