@@ -101,6 +101,7 @@ void Dialler::greet() {
   (void)socket_.get(zmq::sockopt::events);
   zmq::message_t hello(make_greeting(EnvelopeKind::hello, lane_, reactor_.run));
   greeting_due_ = !socket_.send(hello, zmq::send_flags::dontwait);
+  has_greeted_ = !greeting_due_;
 }
 
 void Dialler::fail() {

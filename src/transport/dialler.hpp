@@ -29,6 +29,8 @@ class Dialler : public Pollable {
   ~Dialler() override;
 
   bool up() const { return up_; }
+  // Our greeting has left, so the peer may already use this connection.
+  bool awaits_welcome() const { return has_greeted_ && !up_; }
   Clock::time_point greeted_by() const { return greeted_by_; }
 
   SendResult send(zmq::message_t& message);
@@ -55,6 +57,7 @@ class Dialler : public Pollable {
   int fd_, monitor_fd_;
   Clock::time_point greeted_by_;
   bool greeting_due_ = false;
+  bool has_greeted_ = false;
   bool broken_ = false;  // what came in before still counts
   bool up_ = false;
   bool closed_ = false;

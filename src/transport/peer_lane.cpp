@@ -72,6 +72,9 @@ void PeerLane::expire() {
 // --- Connections ----------------------------------------------------------------------------------------------------
 
 bool PeerLane::on_accepted(const std::string& routing_id, Run run) {
+  // Streams must not begin on a connection that ours is about to replace.
+  if (lane_ == Lane::stream && link_.preferred() == Via::dialled && dialler_ && dialler_->awaits_welcome())
+    return false;
   if (link_.up(Via::accepted)) close(Via::accepted);
   if (link_.contradicts(Via::accepted, run)) {
     if (link_.up(Via::dialled)) close(Via::dialled);
@@ -167,8 +170,10 @@ void PeerLane::tell_down() {
 
 // --- Dialling -------------------------------------------------------------------------------------------------------
 
+// A change of connections can lose frames, and streams repeat none. So their lane keeps the connection that it has.
 bool PeerLane::wants_to_dial() const {
-  return is_wanted_ && !plan_.empty() && (link_.preferred() == Via::dialled || !link_.up(Via::accepted));
+  const bool replaces_accepted = link_.preferred() == Via::dialled && lane_ != Lane::stream;
+  return is_wanted_ && !plan_.empty() && (replaces_accepted || !link_.up(Via::accepted));
 }
 
 void PeerLane::dial_in(DialPlan::Pause pause) {

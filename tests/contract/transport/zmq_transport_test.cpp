@@ -42,6 +42,27 @@ TEST_F(ZmqTransportTest, KeysThatDoNotBelongTogetherAreRefused) {
   EXPECT_FALSE(ZmqTransport::start(options, heard_).ok());
 }
 
+TEST_F(ZmqTransportTest, StreamsLoseNoFrameWhenThePreferredSideCanDialOnlyLater) {
+  if (b_keys_.public_key < site_keys_.public_key) std::swap(site_keys_, b_keys_);
+  start_site();
+  Recorder heard_by_b;
+  const auto b = start(quick(b_keys_), heard_by_b);
+  b->set_peers({site_address()});
+  site_->keep_stream_lane({"b"}, 1h);
+  b->keep_stream_lane({"a"}, 1h);
+  ASSERT_TRUE(until([&] { return heard_by_b.is_up({"a"}, Lane::stream); }));
+  constexpr std::size_t count = 3'000;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (i == 300) set_peers({{.site = {"b"}, .key = b_keys_.public_key, .bulk_endpoints = b->endpoints(Lane::bulk)}});
+    const auto frame = i + 1 < count ? std::string(8'000, 'x') : "last";
+    ASSERT_TRUE(until([&] { return b->send({"a"}, Lane::stream, frame); }));
+    ASSERT_TRUE(until([&] { return site_->send({"b"}, Lane::stream, frame); }));
+  }
+  ASSERT_TRUE(until([&] { return heard_.has("last") && heard_by_b.has("last"); }));
+  EXPECT_EQ(heard_.frames({"b"}, Lane::stream).size(), count);
+  EXPECT_EQ(heard_by_b.frames({"a"}, Lane::stream).size(), count);
+}
+
 TEST_F(ZmqTransportTest, EndpointsAreTriedInOrderUntilOneAnswers) {
   start_site();
   std::uint16_t closed_port = 0, mute_port = 0;
