@@ -63,7 +63,8 @@ void SlurmSupervisor::report_load() {
      : question.second == 1 ? pool.middle
                             : pool.large) = outlook.start > outlook.asked ? outlook.start + age : outlook.start;
   }
-  if (load_told_ && report == load_) return;
+  // That a run still waits is news: the planner frees its units only when it has waited for a while.
+  if (load_told_ && report == load_ && report.waits.empty()) return;
   load_ = report;
   load_told_ = true;
   ShimBackend::tell(std::move(report));

@@ -23,6 +23,14 @@ QueueEntry at_its_fewest(QueueEntry entry) {
   return entry;
 }
 
+// Slurm accepts a job that breaks a rule of its partition, account or QOS, and lets it wait until the rule changes.
+bool is_barred_by_rule(std::string_view reason) {
+  constexpr std::string_view parts[] = {
+      "PartitionTimeLimit", "PartitionNodeLimit", "PartitionConfig", "PerJob",        "PerNode", "QOSMin",
+      "NotAllowed",         "InvalidAccount",     "InvalidQOS",      "BadConstraints"};
+  return std::ranges::any_of(parts, [&](auto part) { return reason.find(part) != reason.npos; });
+}
+
 std::uint32_t wait_in_seconds(Instant at, Instant now) {
   if (at <= now) return 0;
   const auto wait = std::chrono::ceil<std::chrono::seconds>(at - now).count();
@@ -100,7 +108,7 @@ void BatchPlanner::replace_pools(const std::vector<Pool>& offered, Instant now) 
   for (auto& [run, handed] : handed_) {
     if (handed.stand == Stand::in_line) {
       stand_in_line(run, handed);
-    } else {
+    } else if (handed.stand != Stand::blocked) {
       timetable_.occupy(run, until(handed.end, now), handed.allocation, now);
     }
   }
@@ -135,7 +143,13 @@ void BatchPlanner::learn_waiting(const LoadReported& load, Instant now) {
     auto& run = handed->second;
     run.expected = wait.start;
     run.is_held = wait.reason.starts_with("JobHeld");
-    if (run.stand != Stand::in_line && now - run.at >= options_.patience) stand_in_line(wait.run, run);
+    if (now - run.at < options_.patience) continue;
+    if (run.is_held || is_barred_by_rule(wait.reason)) {
+      run.stand = Stand::blocked;
+      timetable_.remove(wait.run);
+    } else if (run.stand != Stand::in_line) {
+      stand_in_line(wait.run, run);
+    }
   }
 }
 
@@ -211,6 +225,7 @@ bool BatchPlanner::others_wait_everywhere(const QueueEntry& entry) const {
 std::size_t BatchPlanner::room_ahead(bool others_wait, Instant now) const {
   std::size_t in_line = 0, ending = 0;
   for (const auto& [run, handed] : handed_) {
+    if (handed.stand == Stand::blocked) continue;
     if (others_wait ? handed.stand != Stand::on_nodes : handed.stand == Stand::in_line) {
       ++in_line;
     } else if (handed.is_brief && now - handed.at < options_.patience) {
@@ -303,6 +318,7 @@ std::optional<Estimate> BatchPlanner::estimate(const JobRequest& request, Instan
 std::optional<Instant> BatchPlanner::expected_start(const RunKey& run, Instant now) {
   const auto handed = handed_.find(run);
   if (handed != handed_.end() && handed->second.is_held) return std::nullopt;  // so it is not moved either
+  if (handed != handed_.end() && handed->second.stand == Stand::blocked) return end_of_time;
   if (handed != handed_.end() && handed->second.expected < end_of_time) return std::max(now, handed->second.expected);
   const auto start = timetable_.expected_start(run, now);
   return start && *start < end_of_time ? start : std::nullopt;

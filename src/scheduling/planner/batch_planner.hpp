@@ -14,7 +14,8 @@
 // The timetable and the batch system's reports count a pool's overhead with each run. Callers never see it.
 //
 // Invariants: (1) a run that was handed over is not handed over again until it is removed; (2) a run in the batch
-// system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate.
+// system's line keeps its place in the timetable and takes no units; (3) what can never start here has no estimate;
+// (4) a run that the batch system holds, or bars by a rule, is blocked: it has no place, and so delays no other run.
 #pragma once
 
 #include <map>
@@ -67,7 +68,7 @@ class BatchPlanner final : public Planner {
   std::unique_ptr<Planner> clone() const override { return std::make_unique<BatchPlanner>(*this); }
 
  private:
-  enum class Stand : std::uint8_t { starting, in_line, on_nodes };
+  enum class Stand : std::uint8_t { starting, in_line, blocked, on_nodes };
   // A run that the batch system has.
   struct Handed {
     QueueEntry entry;

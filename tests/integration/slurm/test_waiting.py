@@ -8,6 +8,12 @@ from cluster import ClusterTest, sites
 
 
 class Waiting(ClusterTest):
+    def setUp(self):
+        self.slurm_has_no_jobs()  # those of the previous test may still be ending, and Slurm reserves no busy node
+
+    def slurm_has_no_jobs(self):
+        sites.wait_until(lambda: not self.shell("squeue -h"), "Slurm has no jobs")
+
     def control(self, change, undo):
         self.shell(f"scontrol {change}")
         self.addCleanup(self.shell, f"scontrol {undo}")
@@ -35,6 +41,18 @@ class Waiting(ClusterTest):
         for origin, job in jobs:
             origin.wait_for(job, "COMPLETED")
 
+    def test_jobs_above_the_partitions_time_limit_block_no_other_job_and_may_leave(self):
+        self.control("update partition=cpu maxtime=60", "update partition=cpu maxtime=infinite")
+        small, *large = [self.site.submit("--time", "5h", "--cpus", cores, *wishes, "--wrap", "echo $HANSA_SITE")
+                         for cores, *wishes in (["1"], ["31", "--sites", "alpha"], ["32", "--sites", "alpha"])]
+        self.addCleanup(self.slurm_has_no_jobs)  # before the limit is lifted, which would start any that is left
+        self.addCleanup(self.shell, "hansa cancel " + " ".join(large))
+        for job in (small, *large):
+            self.waits(self.site, job, "PartitionTimeLimit")
+        self.site.wait_for(self.site.submit("--wrap", "true"), "COMPLETED")
+        self.start_other()
+        self.assertEqual(self.output(small), "beta\n")
+
     def test_the_operator_cancels_guests_that_run_or_wait_in_slurm(self):
         self.start_other()
         running = self.other.submit("--sites", "alpha", "--wrap", "sleep 600")
@@ -46,7 +64,7 @@ class Waiting(ClusterTest):
         for job in (running, waiting):
             self.other.wait_for(job, "CANCELLED")
             self.assertEqual(self.other.job(job)["reason"], "cancelled by the operator of alpha: smoke")
-        sites.wait_until(lambda: not self.shell("squeue -h"), "Slurm has them no more")
+        self.slurm_has_no_jobs()
 
     def test_a_job_leaves_the_queue_of_slurm_for_a_site_with_room(self):
         others = [self.shell("sbatch --parsable -t 600 -n32 --wrap 'sleep 600'") for _ in range(3)]

@@ -123,6 +123,30 @@ TEST_F(BatchPlannerTest, ARunThatStandsInLineTakesNoUnits) {
   EXPECT_TRUE(planner.starts(at(21)).empty());
 }
 
+TEST_F(BatchPlannerTest, ARunThatARuleBarsTakesNoUnitsAndIsNotExpectedToStartUntilTheRuleIsLifted) {
+  for (const std::uint64_t i : {1, 2}) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  auto load = quiet();
+  for (const std::string reason : {"PartitionTimeLimit", "QOSMaxGRESPerJob", "Priority"}) {
+    load.waits = {{.run = run(1), .reason = reason}, {.run = run(2), .reason = reason}};
+    planner.learn(load, at(20));
+    const bool is_barred = reason != "Priority";
+    EXPECT_EQ(planner.estimate(*ask(node), at(20))->start, at(20)) << reason;
+    EXPECT_EQ(planner.expected_start(run(1), at(20)) == end_of_time, is_barred) << reason;
+  }
+}
+
+TEST_F(BatchPlannerTest, BarredAndHeldRunsLeaveTheirPlacesInTheBatchSystemsLineToOthers) {
+  auto load = quiet(true);
+  load.uses = {{foreign(1), true, whole_node(0), at(900)}, {foreign(2), true, whole_node(1), at(900)}};
+  planner.learn(load, at(0));
+  for (const std::uint64_t i : {1, 2, 3, 4, 5}) planner.put(ready(i, node));
+  ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
+  load.waits = {{.run = run(1), .reason = "PartitionTimeLimit"}, {.run = run(2), .reason = "JobHeldAdmin"}};
+  planner.learn(load, at(20));
+  EXPECT_EQ(numbers(planner.starts(at(20))), (Numbers{3, 4}));
+}
+
 TEST_F(BatchPlannerTest, ARunThatWaitsOnItsNodeKeepsItsUnits) {
   for (const std::uint64_t i : {1, 2, 3}) planner.put(ready(i, node));
   ASSERT_EQ(numbers(planner.starts(at(0))), (Numbers{1, 2}));
