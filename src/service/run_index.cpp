@@ -1,5 +1,6 @@
 #include "src/service/run_index.hpp"
 
+#include "hansa/types/job_number.hpp"
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/service.hpp"
 #include "hansa/types/sessions/workspace.hpp"
@@ -229,7 +230,11 @@ std::optional<JobId> RunIndex::resolve(const JobName& name) const {
     const bool adopted = known != adopted_names_.end() && adopted_origins_.contains(name.site);
     return adopted ? std::optional(known->second) : std::nullopt;
   }
-  const JobId id{.store = own_store_, .number = name.number, .task = name.task};
+  JobId id{.store = own_store_, .number = name.number, .task = name.task};
+  for (const auto& task : tasks_numbered(name.number)) {
+    if (name.task == JobId::no_task && entry_of(id) == nullptr && slurm_number(task) == name.number)
+      id = {.store = own_store_, .number = task.number, .task = task.task};
+  }
   const auto* entry = entry_of(id);
   if (entry == nullptr) return std::nullopt;
   const auto former = former_.find(id);

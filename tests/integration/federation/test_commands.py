@@ -29,7 +29,9 @@ class Commands(AtHome):
             job = self.me.sbatch("echo $SLURM_JOB_ID; squeue --me -h -j $SLURM_JOB_ID -o %i", f"--sites {site}")
             self.assertEqual(self.me.log(job).split(), [job, job])
             array = self.me.sbatch("squeue -h -j $SLURM_JOB_ID -o %i", f"-W -a 7 -o %j --sites {site}")
-            self.assertEqual(self.me.read(self.me.shell(f"sacct -nPX -j {array}_7 -o JobIDRaw")), f"{array}_7")
+            number = self.me.shell(f"sacct -nPX -j {array}_7 -o JobIDRaw")
+            self.assertEqual(self.me.read(number), f"{array}_7")
+            self.assertEqual(self.me.shell(f"hansa logs {number}"), f"{array}_7")
 
     def test_a_script_submits_itself_and_goes_on_from_its_results(self):
         for site in ("home", "away"):
