@@ -6,6 +6,7 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json_fields.hpp"
+#include "src/api/secret_variables.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -98,8 +99,9 @@ std::string secrets_warning(const JobRequest& request, const SiteName& origin) {
   const bool stays = is_home_only(request, origin);
   if (const auto& name = request.home->options->secret_named; !name.empty()) {
     if (stays)
-      return tr("the job stays at home, because it names the secret {}: --export=ALL,{} lets both travel", name, name);
-    return tr("the job names the secret {}, which no other site gets: --export=ALL,{} sends it", name, name);
+      return tr("the job stays at home, because it names the secret {}. To let both travel, {}", name,
+                how_to_send_secrets(name));
+    return tr("the job names the secret {}, which no other site gets. To send it, {}", name, how_to_send_secrets(name));
   }
   const auto& sent = request.home->options->secrets_sent;
   if (sent.empty() || stays) return {};

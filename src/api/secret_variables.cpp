@@ -4,6 +4,7 @@
 #include <set>
 
 #include "hansa/types/letter_case.hpp"
+#include "hansa/types/translation.hpp"
 #include "hansa/types/url_password.hpp"
 #include "src/api/job_remarks.hpp"
 
@@ -52,17 +53,26 @@ std::vector<std::string> unnamed_secrets(const JobPayload& payload, Withholding 
   return {names.begin(), names.end()};
 }
 
-std::string secret_named_by(const JobPayload& payload, const std::vector<std::string>& names) {
+std::string secrets_named_by(const JobPayload& payload, const std::vector<std::string>& names) {
   if (names.empty()) return {};
-  std::string found;
+  std::set<std::string_view> found;
   const auto is_of_name = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
   const auto note = [&](auto word) {
-    if (found.empty() && std::binary_search(names.begin(), names.end(), word)) found = word;
+    if (std::binary_search(names.begin(), names.end(), word)) found.insert(word);
   };
   for_each_word(payload.script, is_of_name, note);
   for (const auto& variant : payload.variants) for_each_word(variant.script, is_of_name, note);
   for (const auto& argument : payload.arguments) for_each_word(argument, is_of_name, note);
-  return found;
+  std::string list;
+  for (const auto name : found) list.append(list.empty() ? "" : ",").append(name);
+  return list;
+}
+
+// The option replaces the job's own --export. With ALL, it could send more than that does, or drop a NAME=VALUE.
+std::string how_to_send_secrets(const std::string& names) {
+  return tr(
+      "add --export=ALL,{} to the command line; if the job already has an --export, write its list in place of ALL",
+      names);
 }
 
 void settle_secrets(Withholding level, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs) {
@@ -72,7 +82,7 @@ void settle_secrets(Withholding level, const JobPayload& payload, JobRequest& re
   std::erase_if(sent, [&](const auto& name) { return std::ranges::binary_search(withheld, name); });
   if (!sent.empty()) remark_on_secrets_sent(sent, request);
   if (!withheld.empty()) request.home.edit().withheld = withheld;
-  if (const auto named = secret_named_by(payload, withheld); !named.empty()) {
+  if (const auto named = secrets_named_by(payload, withheld); !named.empty()) {
     needs.home = true;
     remark_on_secret_named(named, request);
   }

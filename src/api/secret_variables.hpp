@@ -13,8 +13,11 @@ bool is_secret_variable(std::string_view name);
 // The names of the variables that a site withholds at this level, unless --export names them; in order.
 std::vector<std::string> unnamed_secrets(const JobPayload& payload, Withholding level);
 
-// The first of these sorted names that the job's scripts or arguments mention, or an empty text.
-std::string secret_named_by(const JobPayload& payload, const std::vector<std::string>& names);
+// Those of these sorted names that the job's scripts or arguments mention, with commas as in --export. May be empty.
+std::string secrets_named_by(const JobPayload& payload, const std::vector<std::string>& names);
+
+// The advice in each message about withheld variables.
+std::string how_to_send_secrets(const std::string& names);
 
 // The site notes the names of those that it withholds in the job's JobHome, and keeps a script at home that names one.
 // For those that it sends, it leaves a remark.

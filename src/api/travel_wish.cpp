@@ -9,6 +9,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/secret_variables.hpp"
 #include "src/api/usual_programs.hpp"
 
 namespace hansa::gateway {
@@ -28,7 +29,7 @@ std::string finding_of(const JobForm& form) {
   if (form.request.home->has_folder() && form.request.home->folder_stays && !ties.obstacle.empty())
     return "has a folder that " + ties.obstacle;
   if (const auto secret = form.request.home->options->secret_named; !secret.empty())
-    return "names the secret " + secret + " (--export=ALL," + secret + " sends it)";
+    return tr("names the secret {} (to send it, {})", secret, how_to_send_secrets(secret));
   return ties.need.empty() ? "needs this site" : ties.need;
 }
 

@@ -133,8 +133,8 @@ class ProjectPlanner {
     payload.arguments = work_.arguments;
     payload.environment = variables_to_send(work_, form_);
     const auto secrets = gateway::unnamed_secrets(payload, Withholding::credentials);
-    if (const auto name = gateway::secret_named_by(payload, secrets); !name.empty())
-      plan_.obstacles.insert(tr("names the secret {} (--export=ALL,{} sends it)", name, name));
+    if (const auto name = gateway::secrets_named_by(payload, secrets); !name.empty())
+      plan_.obstacles.insert(tr("names the secret {} (to send it, {})", name, gateway::how_to_send_secrets(name)));
   }
 
   Status check_allowed(const std::string& path) const {

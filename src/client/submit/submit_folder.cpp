@@ -148,7 +148,7 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) 
   if (!withholds_remarks() && path_.empty() && need.empty()) return;
   auto lines = withheld_remarks();
   for (const auto& line : job["remarks"]["lines"]) lines.push_back(line.get<std::string>());
-  if (withholds_remarks() && !secrets_.empty()) lines.push_back(secret_remark());
+  if (!secrets_.empty()) lines.push_back(secret_remark());
   job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle())}};
 }
 
@@ -182,8 +182,7 @@ void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, co
   // A user who named the sites, or whose job has all that it needs at each, has nothing to learn.
   const bool is_expected = met == "everywhere" || (!form.sites.empty() && (has_files || folder.empty()));
   const auto text = gateway::folder_remark(verdict, {.need = is_expected ? "" : need, .obstacle = obstacle()});
-  if (verdict.travels && manner.parsable && (text.empty() || !form.sites.empty())) return;
-  if (!text.empty()) remark(text);
+  if (!text.empty() && (!manner.parsable || !verdict.travels || form.sites.empty())) remark(text);
   if (!secrets_.empty() && !has_files && verdict.travels) remark(secret_remark());
 }
 

@@ -18,15 +18,13 @@ static void tell_withheld(const std::vector<std::string>& names, const std::stri
                           const SubmitManner& manner) {
   if (names.empty() || manner.quiet || manner.json) return;
   if (!missed.empty())
-    remark(
-        tr("warning: the job names the secret {}, which stays on this machine: --export=ALL,{} on the command line "
-           "sends it",
-           missed, missed));
+    remark(tr("warning: the job names the secret {}, which stays on this machine. To send it, {}", missed,
+              gateway::how_to_send_secrets(missed)));
   if (manner.parsable || (names.size() == 1 && !missed.empty())) return;
   std::string list;
   for (const auto& name : names) list.append(list.empty() ? "" : ", ").append(name);
-  remark(harmless(tr("these variables may be secret, and stay on this machine: {}. To send one, name it: {}", list,
-                     "--export=ALL," + names.front())));
+  remark(harmless(tr("these variables may be secret, and stay on this machine: {}. To send one, {}", list,
+                     gateway::how_to_send_secrets(names.front()))));
 }
 
 // A site's own users keep their secrets for the jobs that run at home, so that site withholds them itself.
@@ -56,7 +54,7 @@ Status withhold_variables(Daemon& daemon, const Work& work, const SubmitForm& fo
   if (!level) return level.error();
   const auto names = gateway::unnamed_secrets(payload, *level);
   for (const auto& name : names) job["environment"].erase(name);
-  tell_withheld(names, gateway::secret_named_by(payload, names), form.manner);
+  tell_withheld(names, gateway::secrets_named_by(payload, names), form.manner);
   return success();
 }
 

@@ -6,6 +6,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
+#include "src/bundle/inputs/credentials.hpp"
 #include "src/bundle/inputs/submission_folder.hpp"
 #include "src/bundle/paths.hpp"
 #include "src/job_description/needs/need_collector.hpp"
@@ -38,6 +39,12 @@ bool came_after_listing(const std::string& file, const Surroundings& around) {
   return !was_listed(file) && !was_listed(std::filesystem::relative(around.folder + "/" + file, around.folder, error));
 }
 
+std::string names_unsent_file(const std::string& file) {
+  if (!staging::holds_secrets(file)) return tr("names the unsent file {}", staging::in_quotes(file));
+  return tr("names the unsent file {} (it may hold keys; to send them, let the job read a copy with another name)",
+            staging::in_quotes(file));
+}
+
 }  // namespace
 
 std::string NeedCollector::note_inside(const std::string& path, const TextScope& scope, PathUse use) {
@@ -59,7 +66,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   const auto behind_links = std::filesystem::relative(around_.folder + "/" + file, around_.folder, error);
   if (around_.sent_files.contains(behind_links)) return path;
   if (behind_links.native().starts_with("../")) return {};  // by a link, which SubmitFolder judges
-  add({.text = tr("names the unsent file {}", staging::in_quotes(file))}, scope);
+  add({.text = names_unsent_file(file)}, scope);
   return {};
 }
 

@@ -244,7 +244,7 @@ class AtANewSite(WithCredentials):
         self.script("#HANSA --export ALL,HF_TOKEN")
         found, said = self.arrives("hansa submit job.sh")
         self.assertEqual(found, {"mirror"})
-        option = re.search(r"(--export=\S+) on the command line", said)[1]
+        option = re.search(r"(--export=\S+) to the command line", said)[1]
         self.assertEqual(self.arrives(f"hansa submit {option} job.sh")[0], {"mirror", "token"})
 
     def test_fetch_names_the_results_that_run_by_themselves(self):

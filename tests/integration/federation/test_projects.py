@@ -123,7 +123,7 @@ class Projects(Leaving):
         self.assertIn("a folder that holds only", self.me.shell("cd; hansa why $(sbatch --parsable -H project/job.sh)"))
         self.assertEqual(self.result(), "away")
         self.me.environment["HF_TOKEN"] = "7"
-        option, = re.findall(r"(--export=\S+) lets both", self.why_it_stays())
+        option, = re.findall(r"To let both travel, add (--export=\S+)", self.why_it_stays())
         self.assertIn(option, self.me.shell("hansa prepare job.sh"))
         self.assertEqual(self.result(f"{option} job.sh"), "away 7")
 

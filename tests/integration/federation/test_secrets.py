@@ -1,4 +1,5 @@
 """Variables that hold keys stay at home, and a host forgets the others."""
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -93,7 +94,7 @@ class ANewSite(WithSecrets):
         self.home.wait_for(blocker, "RUNNING")
         job = self.me.sbatch("echo $HANSA_SITE ${HF_TOKEN}", "--gpus=4")
         self.assertEqual(self.me.output("echo $HANSA_SITE $HF_TOKENS", "--gpus=4"), "away")
-        self.assertIn("--export=ALL,HF_TOKEN lets both travel", self.me.shell(f"hansa job {job}"))
+        self.assertIn("To let both travel, add --export=ALL,HF_TOKEN ", self.me.shell(f"hansa job {job}"))
         self.me.shell(f"scancel {blocker}")
         self.assertEqual(self.me.log(job), "home marker-HF_TOKEN")
 
@@ -102,6 +103,28 @@ class ANewSite(WithSecrets):
             done = self.me.run(f"{command} --sites away --wrap 'echo $PGPASSWORD'")
             self.assertIn("PGPASSWORD, which no other site gets", done.stderr)
         self.assertEqual(self.me.run("hansa-sbatch --parsable --wrap 'echo $PGPASSWORD'").stderr, "", "this job stays, and misses nothing")
+
+    def test_the_advice_sends_all_secrets_that_a_script_names_and_keeps_its_own_export(self):
+        own = "RATE=0.1,PGPASSWORD,HF_TOKEN"
+        script = f"#SBATCH --export={own}\necho $RATE $PGPASSWORD $HF_TOKEN $KEYBOARD"
+        said = self.me.shell(f"hansa job {self.me.sbatch(script, '-W --sites away')}")
+        option, = re.findall(r"add (\S+) to the command line; .* write its list in place of ALL", said)
+        self.assertEqual(option, "--export=ALL,HF_TOKEN,PGPASSWORD")
+        self.assertEqual(self.me.output(script, f"--sites away {option.replace('ALL', own)}"), "0.1 marker-PGPASSWORD marker-HF_TOKEN")
+
+    def test_a_job_that_may_leave_without_its_file_of_keys_says_so_also_with_parsable(self):
+        self.me.shell("echo A=1 > .env")
+        for options in ("", "--sites away"):
+            done = self.me.run(f"hansa-sbatch --parsable -W {options} --wrap true")
+            self.assertIn("'.env'", done.stderr)
+            self.assertIn("'.env'", self.me.shell(f"hansa job {done.stdout}"))
+        self.assertEqual(self.me.run("hansa-sbatch --parsable -W --sites home --wrap true").stderr, "")
+
+    def test_a_job_that_names_a_file_of_keys_is_told_a_way_that_sends_them(self):
+        self.me.shell("echo A=1 > .env")
+        self.assertIn("a copy with another name", self.me.run("hansa-sbatch -W --wrap '. ./.env'").stderr)
+        self.me.shell("cp .env settings")
+        self.assertEqual(self.me.output(". ./settings; echo $A", "--sites away"), "1")
 
     def test_the_host_forgets_the_environment(self):
         self.me.environment["LONG"] = "soon-forgotten " * 3000
