@@ -19,14 +19,15 @@ from web_site import Client
 
 HOSTS, SOLD = "7391.76", "9239.70"  # of a core-hour, without and with the margin
 AN_HOUR = {"resources": {"time_limit_s": 3600}, "placement": {"sites": ["taihu"]}}
-# What a job can learn, and so its host too.
-LOOKS_AROUND = """env
+# What a job can learn, and so its host too. It sleeps so that its charge is large enough to be a marker on any machine.
+LOOKS_AROUND = """sleep 1; env
 for verb in "job $HANSA_JOB_ID" "why $HANSA_JOB_ID" queue sites "submit --test-only --time 60 --wrap true"; do hansa $verb --json; done"""
 
 
 def spellings(amount):
     """As text, and as messages and journals encode it."""
     millionths = int(Decimal(amount) * 10**6)
+    assert millionths >> 16, f"{amount} is no marker: msgpack writes it in so few bytes that they also occur by chance"
     return [amount.rstrip("0").encode(), struct.pack(">d", float(amount)),
             struct.pack(">BQ", 0xcf, millionths) if millionths >> 32 else struct.pack(">BI", 0xce, millionths)]
 
