@@ -79,6 +79,22 @@ export async function show(commands, fields = {}) {
   return job;
 }
 
+// A picture needs a new frame, which headless Chromium on rare occasions never delivers. Another window size forces one.
+async function photograph(name) {
+  const options = { path: `${world.build}/screenshots/${name}.png`, fullPage: true, caret: "initial" };
+  try {
+    await page.screenshot(options);
+  } catch (error) {
+    if (error.name !== "TimeoutError") throw error;
+    console.log(`${name}: Chromium gave no picture, and is asked once more`);
+    const size = page.viewportSize();
+    await page.bringToFront();
+    await page.setViewportSize({ ...size, height: size.height + 1 });
+    await page.setViewportSize(size);
+    await page.screenshot(options);
+  }
+}
+
 // Checks the screen as it is, and keeps a picture of it.
 export async function examine(name) {
   await page
@@ -95,7 +111,7 @@ export async function examine(name) {
   for (const link of await page.locator(".manual-link").evaluateAll((all) => all.map((each) => each.getAttribute("href"))))
     if (!existsSync(`${world.build}/bin/public/${link.split("#")[0]}`)) faults.push(`${name}: no page ${link}`);
   await page.evaluate(() => scrollTo(0, 0));
-  await page.screenshot({ path: `${world.build}/screenshots/${name}.png`, fullPage: true, caret: "initial" });
+  await photograph(name);
 }
 
 // Light on a desk, dark on a phone.
