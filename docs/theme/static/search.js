@@ -4,6 +4,7 @@ const root = new URL(".", document.currentScript.src);
 const isChinese = document.documentElement.lang === "zh";
 const [box, found, article] = ["input", ".found", "article"].map((each) => document.querySelector(each));
 const shownMax = 50;
+const questionWords = /怎么办|怎么样?|怎样|如何|为什么|是什么|[吗呢了?]$/g;
 let loading;
 
 function element(name, properties, ...children) {
@@ -23,10 +24,10 @@ function withPairs(words) {
 }
 
 // A heading counts most. Pages for contributors and the API's reference come after the others.
-function score({ url, page, heading, text }, words) {
+function score({ url, page, heading, text }, words, needsAll = true) {
   const count = (within, word) => Math.min(5, folded(within).split(word).length - 1);
   const points = (word) => 8 * count(heading, word) + 3 * count(page, word) + count(text, word);
-  if (!words.every(points)) return 0;
+  if (needsAll && !words.every(points)) return 0;
   const weight = (/^(contributors|source|api)\//.test(url) ? 1 : 5) * (url.startsWith("zh/") === isChinese ? 3 : 1);
   return weight * withPairs(words).reduce((sum, word) => sum + points(word), 0);
 }
@@ -66,14 +67,22 @@ function wordsOf(phrase) {
   return parts.filter((part) => part.isWordLike).map((part) => part.segment);
 }
 
+// The sections that hold all words, or else those that hold some.
+function scoredSections(words) {
+  const having = (needsAll) =>
+    window.sections.map((section) => [score(section, words, needsAll), section]).filter(([points]) => points > 0);
+  const withAll = having(true);
+  return withAll.length > 0 ? withAll : having(false);
+}
+
 function search() {
-  const phrases = folded(box.value).split(/\s+/).filter(Boolean);
+  const phrases = folded(box.value).replace(questionWords, " ").split(/\s+/).filter(Boolean);
   found.hidden = phrases.length === 0;
   article.hidden = !found.hidden;
   if (found.hidden) return;
   if (!window.sections) return loadSections();
   const words = phrases.flatMap(wordsOf);
-  const scored = window.sections.map((section) => [score(section, words), section]).filter(([points]) => points > 0);
+  const scored = scoredSections(words);
   const best = scored.sort((a, b) => b[0] - a[0]).slice(0, shownMax);
   const items = best.map(([, section]) => hit(section, words));
   show(isChinese ? `找到 ${scored.length} 处` : `${scored.length} found`, items);

@@ -63,6 +63,18 @@ await run({
       assert.equal((await page.locator(".found a").first().getAttribute("href")).split("#")[0], `${site}/manual/${name}.html`);
     }
   },
+  "a Chinese question finds its page, also if the manual lacks some of its words": async () => {
+    const questions = [
+      ["如何登录", "登录", "sign-in"],
+      ["怎么充值？", "充值", "balance"],
+      ["笔记本打不开", "笔记本", "machines"],
+    ];
+    for (const [question, marked, name] of questions) {
+      await page.goto(`${site}/manual/zh/`);
+      await find(question, marked);
+      assert.match(await page.locator(".found a").first().getAttribute("href"), new RegExp(`/zh/companies/${name}.html`));
+    }
+  },
   "the search also works from a disk": async () => {
     await open(`file://${world.programs}/public/manual/index.html`);
     await find("rclone");
