@@ -205,7 +205,8 @@ def configuration_page(configuration: str, policy: str) -> str:
     return page("Configuration reference", "the settings of hansad, as hansa init writes them", [
         "Every key of `hansad.toml` and `policy.toml`. [`hansad --check`](install.md#check-the-configuration) finds "
         "mistakes. A change needs a restart, except for what [a reload](maintenance.md#signals) reads. "
-        "For [the web page](access.md#the-web-page), `hansa init` writes stricter values than the defaults.",
+        "`hansa init` sets `show_jobs` and `http_hosts`, which protect [the web page](access.md#the-web-page), "
+        "more strictly than their defaults.",
         f"The example is the site that this command creates:\n\n```\nhansa init taihu {INIT}\n```",
         "## The top of `hansad.toml`", *setting_blocks(keys[:last_key]),
         "## Pools, data sets and peers", f"```toml\n{keys[last_key:].strip()}\n```",
