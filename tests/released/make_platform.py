@@ -11,7 +11,7 @@ from pathlib import Path
 from make_state import run, write_folders
 from play import World
 
-SETTINGS = ["billing.carbon_g_per_kwh = 580", "limits.run_files_free_percent = 0", "billing.tax_percent = 6",
+SETTINGS = ["billing.carbon_g_per_kwh = 580", "billing.tax_percent = 6",
             'billing.tax_number = "91320500"', 'billing.bank = "Lake Bank"', 'billing.bank_account = "6222 0001"']
 HOST_POLICY = """
 [[prices.rule]]

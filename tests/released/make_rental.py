@@ -39,8 +39,7 @@ host bill export $bill > bill.json
 
 
 def main(release):
-    with World(release, ["taicang", "wuxi"], settings=["limits.run_files_free_percent = 0"],
-               clock="2026-03-30T23:50Z") as world:
+    with World(release, ["taicang", "wuxi"], clock="2026-03-30T23:50Z") as world:
         world.sites["taicang"].set("platform", "applications = true")
         start_as_platform(world, "taicang")
         run(world, HELPERS + ACCEPT)

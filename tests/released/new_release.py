@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import golden
+import make_machines
 import make_platform
 import make_rental
 import make_state
@@ -60,6 +61,7 @@ def main(version):
     make_state.main(release)
     make_platform.main(release)
     make_rental.main(release)
+    make_machines.main(release)
     shutil.copy(Path(PROGRAMS).parent / "generated" / "openapi.json", release)
     (release / "order.txt").write_text(order.listing(ROOT), encoding="utf-8")
     (release / "golden.sha256").write_text(checksums(), encoding="utf-8")

@@ -35,6 +35,7 @@ SITES = {
                  "--legal-name", "Changshu Silk & Sons"],
     "taicang": ["--pool", "name=cpu,nodes=1,cpus=2,memory_gb=8,price=3", "--currency", "CNY"],
     "wuxi": ["--pool", "name=cpu,nodes=2,cpus=2,memory_gb=8,price=3", "--currency", "CNY"],
+    "wuzhong": ["--pool", "name=cpu,nodes=1,cpus=4,memory_gb=8,price=3", "--currency", "CNY"],
 }
 
 
