@@ -1,7 +1,7 @@
 # One target a box of docs/contributors/architecture.md: the link graph is the architecture. Arrows point one way:
 # bin -> actors -> adapters -> protocol -> include.
 cmake_minimum_required(VERSION 3.25)
-project(hansa VERSION 0.5.0 LANGUAGES CXX)
+project(hansa VERSION 0.6.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

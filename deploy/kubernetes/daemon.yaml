@@ -24,7 +24,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: hansad
-          image: hub.example/hansa/hansad:0.5.0  # change: where you pushed the image
+          image: hub.example/hansa/hansad:0.6.0  # change: where you pushed the image
           # The options of `hansa init`. They count only while the volume is empty.
           args: [--site, taihu, --advertise, "tcp://taihu.example:7700"]  # change
           ports:
