@@ -204,7 +204,7 @@ def configuration_page(configuration: str, policy: str) -> str:
     last_key = keys.index("\n# Pools of equal nodes")
     return page("Configuration reference", "the settings of hansad, as hansa init writes them", [
         "Every key of `hansad.toml` and `policy.toml`. [`hansad --check`](install.md#check-the-configuration) finds "
-        "mistakes. A change needs a restart, except for what [a reload](maintenance.md#signals) reads. "
+        "mistakes. A change needs a restart, except for what [a reload](maintenance.md#reload-the-configuration) reads. "
         "`hansa init` sets `show_jobs` and `http_hosts`, which protect [the web page](access.md#the-web-page), "
         "more strictly than their defaults.",
         f"The example is the site that this command creates:\n\n```\nhansa init taihu {INIT}\n```",

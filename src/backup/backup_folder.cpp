@@ -7,6 +7,7 @@
 #include "src/backup/backup_names.hpp"
 #include "src/backup/bulk_files.hpp"
 #include "src/bundle/files.hpp"
+#include "src/config/inventory.hpp"
 #include "src/os/sync_folder.hpp"
 
 namespace hansa {
@@ -35,6 +36,12 @@ Result<BackedUp> add_backup(const std::string& config_path, std::string folder, 
   if (!config) return config.error();
   if (folder.empty()) folder = config->backup.folder;
   if (folder.empty()) return usage_error(ReasonCode::backup_folder_unset);
+  // Checked before anything is written: without its disk, the folder is a place on the site's own.
+  const Inventory inventory(*config);
+  const auto files = shared_files_in(folder, config->site.value);
+  const std::vector<InventoryItem> backups{{"backups " + files, files}};
+  if (!inventory.missing_among(backups).empty())
+    return refusal({ReasonCode::backup_disk_gone, {{"folder", folder}, {"inventory", inventory.path()}}});
   auto bulk = BulkFiles::open(folder, config->site);
   if (!bulk) return bulk.error();
   const auto draft = folder + "/." + config->site.value + ".draft";
@@ -45,6 +52,7 @@ Result<BackedUp> add_backup(const std::string& config_path, std::string folder, 
     made->file = std::filesystem::path(folder) / backup_name(made->site, now);
     if (std::rename(draft.c_str(), made->file.c_str()) != 0 || !sync_folder_of(made->file))
       return staging::file_error(ReasonCode::path_not_written, made->file, errno);
+    inventory.note_present(backups);
   }
   thin_out(*config, folder, now, *bulk);  // also after a failure: the disk may be full
   const auto entries = made ? read_backup(made->file) : made.error();

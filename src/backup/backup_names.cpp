@@ -30,6 +30,10 @@ std::string backup_name(const std::string& site, WallTime made) {
   return site + ending.data();
 }
 
+std::string shared_files_in(const std::string& folder, const std::string& site) {
+  return std::filesystem::path(folder) / (site + ".files");
+}
+
 std::vector<DatedBackup> backups_in(const std::string& folder, const std::string& site) {
   std::vector<DatedBackup> found;
   std::error_code failed;

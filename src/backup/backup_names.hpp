@@ -19,6 +19,7 @@ struct DatedBackup {
 };
 
 std::string backup_name(const std::string& site, WallTime made);
+std::string shared_files_in(const std::string& folder, const std::string& site);
 // The oldest first. An empty `site` means all.
 std::vector<DatedBackup> backups_in(const std::string& folder, const std::string& site);
 // All but the newest six, the first of each hour of the last day, and the first of each of the last `keep_days`.

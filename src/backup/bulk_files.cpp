@@ -10,6 +10,7 @@
 
 #include "messages/site_files.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/backup/backup_names.hpp"
 #include "src/backup/template_files.hpp"
 #include "src/bundle/files.hpp"
 #include "src/os/replace_file.hpp"
@@ -76,13 +77,9 @@ std::vector<ContentHash> chunks_named_by(const std::vector<BackupEntry>& entries
   return {all.begin(), all.end()};
 }
 
-std::string BulkFiles::folder_in(const std::string& folder, const SiteName& site) {
-  return fs::path(folder) / (site.value + ".files");
-}
-
 Result<BulkFiles> BulkFiles::open(const std::string& folder, const SiteName& site) {
   BulkFiles files;
-  files.folder_ = folder_in(folder, site);
+  files.folder_ = shared_files_in(folder, site.value);
   if (const auto made = staging::make_folder(files.folder_); !made) return made.error();
   files.lock_ = Fd(::open((files.folder_ + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   ::flock(files.lock_.get(), LOCK_EX);  // a read-only folder needs none

@@ -26,7 +26,6 @@ class BulkFiles {
  public:
   using Entries = std::vector<BackupEntry>;
 
-  static std::string folder_in(const std::string& folder, const SiteName& site);
   // `folder` holds the backups. Waits while another process uses those of this site.
   static Result<BulkFiles> open(const std::string& folder, const SiteName& site);
 

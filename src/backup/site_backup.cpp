@@ -16,6 +16,8 @@
 #include "src/backup/backup_names.hpp"
 #include "src/backup/bulk_files.hpp"
 #include "src/backup/checksum.hpp"
+#include "src/config/inventory.hpp"
+#include "src/config/policy_verdict.hpp"
 #include "src/config/site_config.hpp"
 #include "src/history/history_store.hpp"
 #include "src/identity/secret_file.hpp"
@@ -161,7 +163,7 @@ Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   const auto chunks = chunks_named_by(opened.entries).size();
   if (chunks == 0) return opened;
   const auto beside = fs::canonical(file).parent_path();
-  if (const auto files = BulkFiles::folder_in(beside, opened.config.site); !is_taken(files)) {
+  if (const auto files = shared_files_in(beside, opened.config.site.value); !is_taken(files)) {
     opened.has_files =
         corrupt({ReasonCode::backup_lacks_chunks, {{"path", file}, {"count", chunks}, {"folder", files}}});
     return opened;
@@ -196,7 +198,11 @@ Result<BackedUp> back_up_site(const std::string& config_path, const std::string&
                               const EntriesFor& more) {
   const auto config = load_config(config_path);
   if (!config) return config.error();
-  auto files = files_of(*config);
+  // A backup without these would replace the good ones in time, and restore a site that is more open.
+  if (auto whole = Inventory(*config).check(own_files_of(*config)); !whole) return whole.error();
+  auto sources = *config;
+  if (!fs::exists(sources.policy)) sources.policy = last_policy_path(sources);
+  auto files = files_of(sources);
   files.front().path = config_path;
   std::vector<BackupEntry> entries;
   for (const auto& each : files) {
@@ -260,6 +266,7 @@ Result<Restored> restore_site(const std::string& file, const std::string& folder
     restored.complete = backup->bulk->check_complete(file, backup->entries);
   }
   restore.keep();
+  Inventory(config).clear();
   return restored;
 }
 

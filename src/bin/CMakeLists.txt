@@ -38,7 +38,8 @@ target_link_options(hansa-probe PRIVATE -fno-sanitize=all -Wl,--as-needed)
 set_target_properties(hansa-probe PROPERTIES INSTALL_RPATH "")
 
 add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
-  hansad/preflight.cpp hansad/daemon_link.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp hansad/image_saving.cpp
+  hansad/preflight.cpp hansad/verdict.cpp hansad/config_changes.cpp hansad/site_watch.cpp hansad/daemon_reload.cpp
+  hansad/daemon_link.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp hansad/image_saving.cpp
   hansad/card_report.cpp hansad/changed_prices.cpp hansad/daemon_sealed.cpp hansad/daemon_services.cpp hansad/platform_mail.cpp hansad/storage_meter.cpp hansad/backup_schedule.cpp hansad/site_modules.cpp)
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
 target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_backup_names hansa_job_description hansa_clock hansa_config hansa_dev_machines hansa_serving hansa_gateway hansa_history hansa_home hansa_identity hansa_images

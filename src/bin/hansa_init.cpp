@@ -1,9 +1,11 @@
 // hansa-init: what `hansa init`, `hansa backup` and others start. Apart from hansa, so that a submission doesn't pay
 // for reading configuration.
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <cstdio>
+#include <cstring>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
@@ -26,7 +28,10 @@
 #include "src/client/text/text_width.hpp"
 #include "src/config/advice.hpp"
 #include "src/config/init.hpp"
+#include "src/config/known_names.hpp"
+#include "src/config/policy_advice.hpp"
 #include "src/config/policy_file.hpp"
+#include "src/config/policy_verdict.hpp"
 #include "src/config/site_config.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/job_description/args.hpp"
@@ -34,6 +39,7 @@
 #include "src/job_description/needs/module_tree.hpp"
 #include "src/job_description/shell_words.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/helper_path.hpp"
 #include "src/os/standard_output.hpp"
 
 namespace {
@@ -86,29 +92,41 @@ InitOptions options_from(const client::Args& args) {
           .peers = all(args, "peer")};
 }
 
-// Rules alone, and whether they fit the site that the file lies beside.
-int check_policy_file(const std::string& path) {
-  const auto say = [](const Error& error) {
-    std::fprintf(stderr, "hansa: %s\n", error.text.c_str());
-    return client::exit_code_of(error.kind);
-  };
-  const auto rules = load_policy(path);
-  if (!rules) return say(rules.error());
+// The daemon runs as the owner of its journal, whoever checks its policy.
+uid_t user_of_daemon(const SiteConfig& config) {
+  struct stat journal {};
+  return ::stat((config.state + "/journal.db").c_str(), &journal) == 0 ? journal.st_uid : ::geteuid();
+}
+
+// Sets `whose` to the end of a sentence that says how far the policy was held against a site.
+Result<JudgedPolicy> judge_policy_file(const std::string& path, std::string& whose) {
+  auto text = read_policy_text(path);
+  auto rules = text ? parse_policy(*text, path) : text.error();
+  if (!rules) return rules.error();
   const auto beside = (std::filesystem::path(path).parent_path() / "hansad.toml").string();
-  std::string whose = tr("; its pool names were not checked, because there is no hansad.toml beside it");
-  if (std::filesystem::exists(beside)) {
-    const auto config = load_config(beside);
-    if (!config) return say(config.error());
-    const auto pools_from = config->backend.traits().pools_from;
-    whose = tr("; its pool names were not checked, because {} defines the pools", pools_from);
-    if (pools_from.empty() || !config->pools.empty()) {
-      if (auto fits = check_policy(*rules, config->pools, geteuid() == 0); !fits) return say(fits.error());
-      whose = tr(", and fits {}", config->site.value);
-    }
+  whose = tr("; its pool names were not checked, because there is no hansad.toml beside it");
+  if (!std::filesystem::exists(beside)) return JudgedPolicy{.rules = *rules, .warnings = misplaced_policy_keys(*rules)};
+  const auto config = load_config(beside);
+  if (!config) return config.error();
+  const auto pools_from = config->backend.traits().pools_from;
+  whose = pools_from.empty() || !known_names_of(*config).pools.empty()
+              ? tr(", and fits {}", config->site.value)
+              : tr("; its pool names were not checked, because {} defines the pools", pools_from);
+  return judge_policy(std::move(*text), path, *config, user_of_daemon(*config));
+}
+
+int check_policy_file(const std::string& path) {
+  std::string whose;
+  const auto policy = judge_policy_file(path, whose);
+  if (!policy) {
+    std::fprintf(stderr, "hansa: %s\n", policy.error().text.c_str());
+    return client::exit_code_of(policy.error().kind);
   }
-  std::puts(tr("{} is valid: {} rules for guests, {} for jobs that leave{}", path, std::to_string(rules->guests.size()),
-               std::to_string(rules->send.size()), whose)
-                .c_str());
+  for (const auto& warning : policy->warnings)
+    client::complain(tr("warning: {}", to_text(warning, client::language_of_terminal())));
+  client::print(tr("{} is valid: {} rules for guests, {} for jobs that leave{}", path,
+                   std::to_string(policy->rules.guests.size()), std::to_string(policy->rules.send.size()), whose) +
+                "\n");
   return 0;
 }
 
@@ -172,6 +190,18 @@ int act_as_city(std::span<const std::string> words) {
 // No folder: that of the hansad service.
 std::string config_in(const std::string& folder) {
   return (folder.empty() ? system_config_folder : folder) + "/hansad.toml";
+}
+
+// Becomes `hansa reload` again, now with the socket that the site's configuration names.
+int reload_site_in(const std::string& folder, const std::string& option) {
+  const auto config = load_config(config_in(folder));
+  if (!config) return fail(config.error());
+  ::setenv("HANSA_SOCKET", config->socket.c_str(), 1);
+  ::unsetenv("HANSA_URL");
+  const auto hansa = helper_path("hansa");
+  ::execl(hansa.c_str(), "hansa", "reload", option.c_str(), nullptr);
+  return fail(
+      internal_error(tr("can't start {} ({}): install it in the folder of hansa", hansa, std::strerror(errno))));
 }
 
 WallTime wall_now() {
@@ -302,6 +332,7 @@ int run(const std::vector<std::string>& arguments) {
     return tell_of_backup(add_backup(arguments[1], arguments[2], wall_now()));
   if (arguments.size() == 3 && arguments[0] == "--verify-backup") return try_backup(arguments[1], arguments[2]);
   if (arguments.size() == 3 && arguments[0] == "--restore") return restore(arguments[1], arguments[2]);
+  if (arguments.size() == 3 && arguments[0] == "--reload") return reload_site_in(arguments[1], arguments[2]);
   if (arguments.size() == 2 && arguments[0] == "--moved") return accept_moved(arguments[1]);
   if (arguments.size() == 2 && arguments[0] == "--take-over") return allow_takeover(arguments[1]);
   const auto args = client::parse_args(client::init_options, arguments, client::Words::anywhere);

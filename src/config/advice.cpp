@@ -2,10 +2,14 @@
 
 #include <algorithm>
 
+#include "messages/config.hpp"
+#include "messages/policy.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
+#include "src/config/known_names.hpp"
 #include "src/config/setting.hpp"
 #include "src/os/file_identity.hpp"
 #include "src/os/nearest_existing.hpp"
+#include "src/scheduling/policy/matching.hpp"
 
 namespace hansa {
 
@@ -64,15 +68,57 @@ std::vector<std::string> machine_warnings(const SiteConfig& config) {
   return warnings;
 }
 
+std::vector<Reason> likely_slips(const SiteConfig& config) {
+  std::vector<Reason> slips;
+  for (const auto& dataset : config.datasets) {
+    if (const auto place = place_of_setting(dataset.name); !place.empty())
+      slips.push_back(
+          {ReasonCode::setting_read_as_name, {{"key", dataset.name}, {"table", "[datasets]"}, {"right", place}}});
+  }
+  const auto known = known_names_of(config).sites;
+  for (const auto& host : config.trusted_hosts) {
+    if (std::ranges::none_of(known, [&](const std::string& site) { return is_meant(host, site); }))
+      slips.push_back({ReasonCode::rule_site_unknown, {{"table", "trusted_hosts"}, {"site", host}}});
+  }
+  return slips;
+}
+
+Reason place_of_setting(std::string_view key) {
+  std::string tables;
+  for (const auto& setting : all_settings()) {
+    if (setting.key != key) continue;
+    if (setting.table.empty()) return ReasonCode::above_tables;
+    tables += (tables.empty() ? "[" : ", [") + setting.table + "]";
+  }
+  return tables.empty() ? Reason() : Reason(ReasonCode::below_table, {{"tables", tables}});
+}
+
+bool is_turned_on(std::string_view name, const SiteConfig& config) {
+  return std::ranges::any_of(all_settings(), [&](const Setting& setting) {
+    return setting.name() == name && setting.write(config) == "true";
+  });
+}
+
+static bool is_reloaded(const Setting& setting, const SiteConfig& before, const SiteConfig& now) {
+  const auto name = setting.name();
+  const bool keeps_tls = !before.tls_certificate.empty() && !now.tls_certificate.empty();
+  return name == "log_level" || name == "log_format" || name == "policy" || name == "platform.templates" ||
+         setting.table == "backup" || (keeps_tls && name.starts_with("tls_"));
+}
+
+bool awaits_reload(const SiteConfig& in_force, const SiteConfig& now) {
+  const auto is_changed = [&](const Setting& setting) {
+    return is_reloaded(setting, in_force, now) && setting.write(in_force) != setting.write(now);
+  };
+  return in_force.peers != now.peers || (in_force.backend.traits().reloads_pools && in_force.pools != now.pools) ||
+         std::ranges::any_of(all_settings(), is_changed);
+}
+
 std::vector<std::string> keys_awaiting_restart(const SiteConfig& started_with, const SiteConfig& now) {
   std::vector<std::string> keys;
-  const bool keeps_tls = !started_with.tls_certificate.empty() && !now.tls_certificate.empty();
   for (const auto& setting : all_settings()) {
-    const auto name = setting.name();
-    const bool is_reloaded = name == "log_level" || name == "log_format" || name == "policy" ||
-                             name == "platform.templates" || setting.table == "backup" ||
-                             (keeps_tls && name.starts_with("tls_"));
-    if (!is_reloaded && setting.write(started_with) != setting.write(now)) keys.push_back(name);
+    if (!is_reloaded(setting, started_with, now) && setting.write(started_with) != setting.write(now))
+      keys.push_back(setting.name());
   }
   if (started_with.pools != now.pools && !started_with.backend.traits().reloads_pools) keys.emplace_back("pool");
   if (started_with.datasets != now.datasets) keys.emplace_back("datasets");

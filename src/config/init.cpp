@@ -16,6 +16,7 @@
 #include "src/backends/process/machine_pools.hpp"
 #include "src/config/check.hpp"
 #include "src/config/disk_limits.hpp"
+#include "src/config/inventory.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/config/setting.hpp"
 #include "src/identity/secret_file.hpp"
@@ -210,6 +211,7 @@ Status write_site(const SiteConfig& config) {
   if (auto status = write_config(config, undo); !status) return status;
   if (auto status = write_secrets(config, undo); !status) return status;
   undo.keep();
+  Inventory(config).clear();
   return success();
 }
 

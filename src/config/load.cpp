@@ -1,17 +1,18 @@
 // Reading hansad.toml, and saying where it is wrong.
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
 #include "messages/config.hpp"
 #include "messages/site_files.hpp"
+#include "src/config/advice.hpp"
 #include "src/config/check.hpp"
 #include "src/config/disk_limits.hpp"
 #include "src/config/setting.hpp"
 #include "src/config/tables.hpp"
 #include "src/config/toml/parse_toml.hpp"
+#include "src/os/file_start.hpp"
 
 namespace hansa {
 namespace {
@@ -57,6 +58,8 @@ class Reader {
     const auto known = std::find_if(settings.begin(), settings.end(), [&](const Setting& setting) {
       return setting.table == table && setting.key == word;
     });
+    if (known == settings.end() && !place_of_setting(word).empty() && !table.empty())
+      return misplaced(key, "[" + table + "]");
     if (known == settings.end()) return unknown(table, key);
     if (known->read(node, config_)) return success();
     return wrong(node.source().begin, {ReasonCode::setting_not_allowed,
@@ -67,7 +70,8 @@ class Reader {
     if (!node.is_table()) return wrong(node.source().begin, ReasonCode::datasets_must_be_table);
     for (const auto& [key, value] : *node.as_table()) {
       auto dataset = read_dataset(key.str(), value);
-      if (const auto* mistake = std::get_if<TableMistake>(&dataset)) return wrong(mistake->at, mistake->why);
+      if (const auto* mistake = std::get_if<TableMistake>(&dataset))
+        return place_of_setting(key.str()).empty() ? wrong(mistake->at, mistake->why) : misplaced(key, "[datasets]");
       config_.datasets.push_back(std::get<DatasetConfig>(std::move(dataset)));
     }
     return success();
@@ -82,10 +86,26 @@ class Reader {
     }
     for (const auto& item : *tables) {
       auto value = read_one(*item.as_table());
-      if (const auto* mistake = std::get_if<TableMistake>(&value)) return wrong(mistake->at, mistake->why);
+      if (const auto* mistake = std::get_if<TableMistake>(&value))
+        return wrong_in(*item.as_table(), "[[" + word + "]]", *mistake);
       values.push_back(std::get<Value>(std::move(value)));
     }
     return success();
+  }
+
+  // A line that is appended to the file lands in its last [[pool]] or [[peer]]. Those have a name of their own.
+  Status wrong_in(const toml::table& table, const std::string& heading, const TableMistake& mistake) const {
+    for (const auto& [key, node] : table) {
+      if (node.source().begin == mistake.at && key != "name" && !place_of_setting(key.str()).empty())
+        return misplaced(key, heading);
+    }
+    return wrong(mistake.at, mistake.why);
+  }
+
+  Status misplaced(const toml::key& key, const std::string& heading) const {
+    return wrong(key.source().begin,
+                 {ReasonCode::setting_in_wrong_table,
+                  {{"key", key.str()}, {"table", heading}, {"right", place_of_setting(key.str())}}});
   }
 
   static bool is_table(const std::string& word) {
@@ -156,11 +176,11 @@ Result<SiteConfig> load_config(const std::string& path) {
     return not_found({ReasonCode::config_missing, {{"path", path}}});
   }
   if (!fs::is_regular_file(whole, error)) return usage_error({ReasonCode::config_not_regular, {{"path", path}}});
-  std::ifstream file(whole, std::ios::binary);
-  std::ostringstream text;
-  text << file.rdbuf();
-  if (!file) return internal_error({ReasonCode::config_forbidden, {{"path", whole}}});
-  return parse_config(text_of_file(text.str()), whole);
+  constexpr std::size_t config_bytes_max = 4U << 20U;
+  auto bytes = read_file_start(whole, config_bytes_max);
+  if (!bytes) return internal_error({ReasonCode::config_forbidden, {{"path", whole}}});
+  if (bytes->size() > config_bytes_max) return usage_error({ReasonCode::config_too_large, {{"path", whole}}});
+  return parse_config(text_of_file(std::move(*bytes)), whole);
 }
 
 }  // namespace hansa

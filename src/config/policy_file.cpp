@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
 #include <set>
-#include <sstream>
 
 #include "hansa/types/utf8.hpp"
 #include "messages/allowed.hpp"
@@ -23,7 +21,7 @@
 #include "src/config/policy_volumes.hpp"
 #include "src/config/policy_weights.hpp"
 #include "src/config/toml/parse_toml.hpp"
-#include "src/scheduling/policy/matching.hpp"
+#include "src/os/file_start.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
 
 namespace hansa {
@@ -226,24 +224,13 @@ class PolicyReader {
   std::optional<Error> inner_;
 };
 
-Status check_pool(const std::string& pattern, const std::string& where, const std::vector<Pool>& pools) {
-  const bool any =
-      std::any_of(pools.begin(), pools.end(), [&](const Pool& pool) { return is_meant(pattern, pool.name); });
-  if (any) return success();
-  std::string known;
-  for (const auto& pool : pools) known += (known.empty() ? "" : ", ") + pool.name;
-  return usage_error(
-      {ReasonCode::policy_pool_unknown,
-       {{"table", where}, {"pool", pattern}, {"known", known.empty() ? Reason(ReasonCode::no_pools) : said(known)}}});
-}
-
-Status check_account(const std::string& name, bool started_as_root) {
+Status check_account(const std::string& name, uid_t daemon) {
   const auto* account = ::getpwnam(name.c_str());
   if (account == nullptr) {
     return usage_error({ReasonCode::guest_account_unknown, {{"account", name}}});
   }
   if (account->pw_uid == 0) return usage_error({ReasonCode::guest_account_is_root, {{"account", name}}});
-  if (!started_as_root && account->pw_uid != ::geteuid()) {
+  if (daemon != 0 && account->pw_uid != daemon) {
     return usage_error({ReasonCode::guest_account_needs_root, {{"account", name}}});
   }
   return success();
@@ -262,39 +249,24 @@ Result<PolicyRules> parse_policy(std::string_view text, const std::string& name,
   }
 }
 
+Result<std::string> read_policy_text(const std::string& path) {
+  constexpr auto saved_bytes_max = 2 * policy_bytes_max + 2;  // in UTF-16
+  auto bytes = read_file_start(path, saved_bytes_max);
+  if (!bytes) return not_found({ReasonCode::policy_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
+  if (bytes->size() > saved_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
+  return text_of_file(std::move(*bytes));
+}
+
 Result<PolicyRules> load_policy(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return not_found({ReasonCode::policy_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
-  std::ostringstream text;
-  text << file.rdbuf();
-  return parse_policy(text_of_file(text.str()), path);
+  const auto text = read_policy_text(path);
+  return text ? parse_policy(*text, path) : text.error();
 }
 
-Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bool started_as_root) {
-  std::vector<std::pair<std::string, std::string>> named;  // pattern, where
-  for (const auto& rule : rules.guests) {
-    for (const auto& pool : rule.pools) named.emplace_back(pool, "rule '" + rule.name + "'");
-  }
-  for (const auto& [pool, price] : rules.prices) named.emplace_back(pool, "[prices]");
-  for (const auto& [pool, price] : rules.own_prices) named.emplace_back(pool, "[prices.own]");
-  for (const auto& rule : rules.price_rules) {
-    for (const auto& pool : rule.pools) named.emplace_back(pool, "[[prices.rule]]");
-  }
-  for (const auto& rule : rules.lend) {
-    for (const auto& pool : rule.pools) named.emplace_back(pool, "[[lend]]");
-  }
-  for (const auto& [pool, share] : rules.kept_by_pool) named.emplace_back(pool, "kept_by_pool");
-  for (const auto& [pattern, where] : named) {
-    if (auto status = check_pool(pattern, where, pools); !status) return status;
-  }
-  return check_policy_accounts(rules, started_as_root);
-}
-
-Status check_policy_accounts(const PolicyRules& rules, bool started_as_root) {
+Status check_policy_accounts(const PolicyRules& rules, uid_t daemon) {
   for (const auto& rule : rules.accounts) {
-    if (auto status = check_account(rule.account, started_as_root); !status) return status;
+    if (auto status = check_account(rule.account, daemon); !status) return status;
   }
-  return rules.account_otherwise.empty() ? success() : check_account(rules.account_otherwise, started_as_root);
+  return rules.account_otherwise.empty() ? success() : check_account(rules.account_otherwise, daemon);
 }
 
 std::shared_ptr<const Policy> make_policy(PolicyRules rules) {

@@ -4,6 +4,8 @@
 // taken: a rule that was written wrong must never let in whom it was to keep out.
 #pragma once
 
+#include <sys/types.h>
+
 #include <memory>
 #include <string>
 #include <string_view>
@@ -17,12 +19,12 @@ namespace hansa {
 // Any text gives rules or one mistake. `name` is what messages call it. The site's offset holds unless the text
 // names another.
 Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes = 0);
+// As UTF-8. A file that is too large is refused before it is read whole.
+Result<std::string> read_policy_text(const std::string& path);
 Result<PolicyRules> load_policy(const std::string& path);
 
-// What is wrong with it at this site: pools that there are none of, accounts that don't exist or are root.
-Status check_policy(const PolicyRules& rules, const std::vector<Pool>& pools, bool started_as_root);
-// Only the accounts.
-Status check_policy_accounts(const PolicyRules& rules, bool started_as_root);
+// Refuses accounts that don't exist, that are root, or that the user `daemon` can't act as.
+Status check_policy_accounts(const PolicyRules& rules, uid_t daemon);
 
 // Ready to be asked; null for rules that take in everybody.
 std::shared_ptr<const Policy> make_policy(PolicyRules rules);

@@ -9,6 +9,8 @@
 #include "messages/allowed.hpp"
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
+#include "src/config/policy_advice.hpp"
+#include "src/config/policy_file.hpp"
 #include "src/scheduling/policy/matching.hpp"
 
 namespace hansa::policy_keys {
@@ -113,6 +115,10 @@ Status read_keys(const toml::table& table, const std::string& file, const std::s
     const auto name = std::string(word.str());
     const auto key = std::find_if(keys.begin(), keys.end(), [&](const Key& known) { return known.name == name; });
     if (key == keys.end()) {
+      const bool is_in_policy = sample_policy().find(where) != std::string_view::npos;
+      if (const auto place = is_in_policy ? place_of_policy_key(name) : Reason(); !place.empty())
+        return mistake(file, node,
+                       {ReasonCode::setting_in_wrong_table, {{"key", name}, {"table", where}, {"right", place}}});
       std::string known;
       for (const auto& one : keys) known += (known.empty() ? "" : ", ") + std::string(one.name);
       return mistake(file, node, {ReasonCode::table_key_unknown, {{"key", name}, {"table", where}, {"known", known}}});

@@ -6,8 +6,8 @@ std::string_view sample_policy() {
   return R"(# The policy of this site: which guests it accepts, and which of its own jobs may leave.
 # Remove the '#' before a line to put it in force. Without rules this site accepts every guest and lets every job leave.
 #
-# 'hansa policy check FILE' checks a file, and 'hansa policy test' shows which rule decides. After a change, reload the
-# policy with kill -HUP. If the file has a mistake, the old policy stays in force.
+# 'hansa policy check FILE' checks a file, and 'hansa policy test' shows which rule decides. After a change, run
+# 'hansa reload'. If the file has a mistake, the old policy stays in force.
 #
 # The first rule whose conditions all hold decides. A condition that is left out always holds. '*' in a name matches
 # any characters. A user without '@' means that user at every site. Shares are parts of a pool from 0 to 1; they count

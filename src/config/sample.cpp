@@ -12,7 +12,7 @@ constexpr std::size_t line_width = 110;
 constexpr std::string_view sample_head =
     "# The configuration of one Hansa site. Start its daemon with 'hansad --config' and the path of this file.\n"
     "# A key behind '#' has its default value. The daemon refuses to start on an unknown key or a bad value and names\n"
-    "# it. SIGHUP reloads the [[peer]] tables, the policy and some keys; 'hansa status' lists what needs a restart.\n";
+    "# it. 'hansa reload' takes up the [[peer]] tables, the policy and some keys, and lists what needs a restart.\n";
 
 constexpr std::string_view pool_words =
     "\n# Pools of equal nodes, one [[pool]] table each. Its keys:\n"
@@ -47,7 +47,7 @@ std::string table_words(const std::string& table) {
   }
   if (table == "images") return "\n# Container images. The policy says which of them this site takes.\n[images]\n";
   if (table == "volumes") return "\n# Volumes: the images, environments and data sets that jobs bring.\n[volumes]\n";
-  if (table == "backup") return "\n# Automatic backups. SIGHUP reloads these keys.\n[backup]\n";
+  if (table == "backup") return "\n# Automatic backups. hansa reload takes up these keys.\n[backup]\n";
   if (table == "gossip") return "\n# Gossip: how sites learn of each other and detect failures.\n[gossip]\n";
   if (table == "link") return "\n# Connections to other sites.\n[link]\n";
   if (table == "placement")

@@ -232,8 +232,8 @@ std::vector<Setting> file_settings() {
                    HANSA_AT(tokens)),
       path_setting({"", "audit", "The folder of the audit log, which 'hansa audit verify' checks."}, HANSA_AT(audit)),
       path_setting({"", "policy",
-                    "The policy file: rules for guests, prices, and which jobs may leave. SIGHUP reloads it. Without "
-                    "the file this site accepts every guest."},
+                    "The policy file: rules for guests, prices, and which jobs may leave. hansa reload takes it up. "
+                    "An empty file accepts every guest. If the file goes missing, the site keeps its last rules."},
                    HANSA_AT(policy)),
   };
 }
@@ -353,11 +353,11 @@ std::vector<Setting> site_settings() {
                    HANSA_AT(labels), ReasonCode::allows_labels, is_label),
   };
   const auto log_level =
-      word_setting({"", "log_level", "The log level; SIGHUP reloads it."}, HANSA_AT(log_level), log_levels());
+      word_setting({"", "log_level", "The log level; hansa reload takes it up."}, HANSA_AT(log_level), log_levels());
   const std::vector<std::pair<std::string, LogFormat>> formats{{"text", LogFormat::text}, {"json", LogFormat::json}};
   const auto log_format = word_setting({"", "log_format",
                                         "text: event=name key=value. json: an object a line, with the same names. "
-                                        "SIGHUP reloads it."},
+                                        "hansa reload takes it up."},
                                        HANSA_AT(log_format), formats);
   for (auto part : {address_settings(), file_settings(), std::vector{log_level, log_format}, backend_settings()}) {
     settings.insert(settings.end(), part.begin(), part.end());

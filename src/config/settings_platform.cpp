@@ -90,7 +90,7 @@ std::vector<Setting> platform_settings() {
       number_setting(
           {"platform", "members_max", "The most members of one organisation, and the most open links to it."},
           HANSA_AT(platform.members_max), 1, 1'000),
-      optional_path_setting({"platform", "templates", "The catalogue of job templates. SIGHUP reloads it."},
+      optional_path_setting({"platform", "templates", "The catalogue of job templates. hansa reload takes it up."},
                             HANSA_AT(platform.templates)),
       switch_setting(
           {"platform", "separate_networks_only",

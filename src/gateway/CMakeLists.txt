@@ -13,7 +13,7 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/openapi.cpp PROPERTIES S
 hansa_library(hansa_gateway
   SOURCES gateway.cpp server.cpp session.cpp event_ring.cpp event_file.cpp http/listen.cpp callers/callers.cpp http/http.cpp
     http/problem.cpp routing/routes.cpp jobs/mount_rules.cpp jobs/routes_submit.cpp jobs/submission_size.cpp jobs/routes_jobs.cpp
-    files/routes_files.cpp files/routes_run_files.cpp site/routes_cards.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp site/routes_manual.cpp
+    files/routes_files.cpp files/routes_run_files.cpp site/routes_cards.cpp site/routes_site.cpp site/routes_trust.cpp site/routes_policy.cpp site/routes_reload.cpp site/routes_manual.cpp
     routing/rights.cpp people/routes_tokens.cpp jobs/routes_shares.cpp jobs/routes_steps.cpp jobs/stream_socket.cpp http/tls_terminator.cpp
     callers/tokens.cpp site/figures_text.cpp money/routes_budgets.cpp money/routes_bills.cpp money/routes_finance.cpp money/routes_charges.cpp
     money/billing_figures.cpp money/routes_balance.cpp money/routes_rentals.cpp money/routes_selling.cpp money/routes_vouchers.cpp routing/platform_rights.cpp

@@ -3,15 +3,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <iterator>
 
-#include "hansa/types/utf8.hpp"
 #include "messages/billing.hpp"
+#include "messages/config.hpp"
 #include "messages/policy.hpp"
+#include "src/config/policy_advice.hpp"
 #include "src/config/policy_file.hpp"
-#include "src/telemetry/log.hpp"
 
 namespace hansa {
 
@@ -20,28 +17,13 @@ SiteConfig ActivePolicy::with_pools_of_now(SiteConfig config) const {
   return config;
 }
 
-Result<PolicyRules> ActivePolicy::read_for(const std::string& text, const std::string& name,
-                                           const SiteConfig& config) const {
-  auto rules = parse_policy(text, name, config.billing.utc_offset_minutes);
-  if (!rules) return rules.error();
-  auto pools = with_pools_of_now(config).pools;
-  for (const auto& declared : config.pools) {  // the same reload may bring it
-    if (!pools_come_and_go_ && std::ranges::count(pools, declared.name, &Pool::name) == 0) pools.push_back(declared);
-  }
-  const auto fits = check_policy(*rules, pools, geteuid() == 0);
-  const auto needed = pools_come_and_go_ ? check_policy_accounts(*rules, geteuid() == 0) : fits;
-  if (!needed) return make_error(needed.error().kind, concerning(name, needed.error()));
-  if (!fits) log_event(LogSeverity::warn, "policy", {{"path", name}, {"text", fits.error().text}});
-  return rules;
-}
-
-Status ActivePolicy::open(const SiteConfig& config) {
-  auto loaded = load(config);
-  if (!loaded) return loaded.error();
+Status ActivePolicy::open(const JudgedPolicy& policy, const SiteConfig& config, bool declines_guests) {
   auto prices = load_prices(config);
   if (!prices) return prices.error();
   prices_ = std::move(*prices);
-  take_up(std::move(*loaded));
+  started_with_ = config;
+  declines_guests_ = declines_guests;
+  take_up(policy, config);
   return success();
 }
 
@@ -50,34 +32,40 @@ void ActivePolicy::announce_to(Announce announce) {
   announce_ = std::move(announce);
 }
 
-Result<LoadedPolicy> ActivePolicy::load(const SiteConfig& config) const {
+Status ActivePolicy::allows(const JudgedPolicy& policy, const SiteConfig& written) const {
   const std::lock_guard lock(mutex_);
-  LoadedPolicy loaded{.rules = {.utc_offset_minutes = config.billing.utc_offset_minutes},
-                      .shown = {.path = config.policy, .text = ""}};
-  std::error_code error;
-  if (!std::filesystem::exists(config.policy, error)) {
-    if (!in_force_.has_file) return loaded;
-    return not_found({ReasonCode::policy_missing, {{"path", config.policy}}});
+  // On a full disk, nothing but this daemon may remember that there was a file.
+  if (policy.source == JudgedPolicy::Source::none && in_force_.source != JudgedPolicy::Source::none)
+    return not_found({ReasonCode::policy_missing, {{"path", written.policy}}});
+  if (policy.text == in_force_.text || !started_with_.backend.traits().pools_from.empty()) return success();
+  for (const auto& pool : started_with_.pools) {
+    if (std::ranges::count(written.pools, pool.name, &Pool::name) == 0)
+      return refusal({ReasonCode::reload_needs_restart, {{"pool", pool.name}}});
   }
-  std::ifstream file(config.policy, std::ios::binary);
-  loaded.has_file = true;
-  loaded.shown.text = text_of_file({std::istreambuf_iterator<char>(file), {}});
-  if (!file) return internal_error({ReasonCode::policy_forbidden, {{"path", config.policy}}});
-  auto rules = read_for(loaded.shown.text, config.policy, config);
-  if (!rules) return rules.error();
-  loaded.rules = std::move(*rules);
-  return loaded;
+  return success();
 }
 
-void ActivePolicy::take_up(LoadedPolicy loaded) {
+void ActivePolicy::take_up(const JudgedPolicy& policy, const SiteConfig& written) {
+  keep_last_policy(policy, started_with_);
+  // The site's offset changes only at a restart, as its months do.
+  auto rules = parse_policy(policy.text, written.policy, started_with_.billing.utc_offset_minutes);
   const std::lock_guard lock(mutex_);
-  in_force_ = std::move(loaded);
+  in_force_ = policy;
+  if (rules) in_force_.rules = std::move(*rules);
+  path_ = written.policy;
   renew();
 }
 
 void ActivePolicy::renew() {
-  policy_ = make_policy(with_prices(in_force_.rules, prices_));
+  auto rules = with_prices(in_force_.rules, prices_);
+  if (declines_guests_) rules.guests.insert(rules.guests.begin(), {.name = "protection-lost", .accept = false});
+  policy_ = make_policy(std::move(rules));
   if (announce_) announce_(policy_);
+}
+
+std::vector<Reason> ActivePolicy::unknown_pools(const std::set<std::string>& known) const {
+  const std::lock_guard lock(mutex_);
+  return unknown_pools_in(in_force_.rules, known);
 }
 
 std::shared_ptr<const Policy> ActivePolicy::policy() const {
@@ -87,10 +75,10 @@ std::shared_ptr<const Policy> ActivePolicy::policy() const {
 
 Result<std::shared_ptr<const Policy>> ActivePolicy::read_draft(const SiteConfig& config,
                                                                const std::string& text) const {
-  auto rules = read_for(text, "the draft", config);
-  if (!rules) return rules.error();
+  auto draft = judge_policy(text, "the draft", config, ::geteuid());
+  if (!draft) return draft.error();
   const std::lock_guard lock(mutex_);
-  return make_policy(with_prices(std::move(*rules), prices_));
+  return make_policy(with_prices(std::move(draft->rules), prices_));
 }
 
 Result<PriceList> ActivePolicy::change_price(const SiteConfig& config, const std::string& pool,
@@ -110,7 +98,7 @@ Result<PriceList> ActivePolicy::change_price(const SiteConfig& config, const std
 PolicyAccess ActivePolicy::access(const SiteConfig& config) {
   const auto show = [this] {
     const std::lock_guard lock(mutex_);
-    return ShownPolicy{in_force_.shown.path, in_force_.shown.text + remark_on(prices_)};
+    return ShownPolicy{path_, in_force_.text + remark_on(prices_)};
   };
   const auto prices = [this, config] {
     const std::lock_guard lock(mutex_);

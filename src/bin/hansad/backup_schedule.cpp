@@ -11,6 +11,7 @@
 #include "src/backup/backup_names.hpp"
 #include "src/os/helper_path.hpp"
 #include "src/os/subprocess.hpp"
+#include "src/staging/volumes/disk_space.hpp"
 #include "src/telemetry/log.hpp"
 #include "src/telemetry/metric_text.hpp"
 
@@ -32,9 +33,11 @@ struct BackupSchedule::Timer final : AdapterState {
   BackupSchedule& schedule;
 };
 
-BackupSchedule::BackupSchedule(SiteName site, std::string config_path, const Clock& clock, AdapterHost& host)
+BackupSchedule::BackupSchedule(SiteName site, std::string config_path, std::string state_folder, const Clock& clock,
+                               AdapterHost& host)
     : site_(std::move(site)),
       config_path_(std::move(config_path)),
+      state_folder_(std::move(state_folder)),
       clock_(clock),
       stopping_(host.stopping()),
       adapter_(host, {.name = "backup",
@@ -68,8 +71,11 @@ WallTime BackupSchedule::look_into(const std::string& folder) {
   for (const auto& backup : backups_in(folder, site_.value)) {
     if (backup.made <= clock_.now().wall) newest = backup.made;
   }
+  const bool is_on_own_disk = newest.known() && staging::on_one_disk(folder, state_folder_);
   const std::lock_guard lock(mutex_);
-  if (folder == known_.config.folder) known_.newest = newest;
+  if (folder != known_.config.folder) return newest;
+  known_.newest = newest;
+  known_.is_on_own_disk = is_on_own_disk;
   return newest;
 }
 
@@ -102,6 +108,11 @@ void BackupSchedule::report(DaemonHealth& health) const {
   if (plan.config.folder.empty()) return;
   health.last_backup = plan.newest;
   if (!plan.failure.what.empty()) health.problems.push_back(plan.failure);
+  if (plan.is_on_own_disk) {
+    health.problems.push_back({.what = {ReasonCode::backup_on_own_disk, {{"folder", plan.config.folder}}},
+                               .since = plan.since,
+                               .is_warning = true});
+  }
   const auto last = plan.newest.known() ? plan.newest : plan.since;
   const auto overdue = later(last, 2 * plan.config.interval);
   if (clock_.now().wall <= overdue) return;

@@ -15,7 +15,8 @@ namespace hansa {
 
 class BackupSchedule {
  public:
-  BackupSchedule(SiteName site, std::string config_path, const Clock& clock, AdapterHost& host);
+  BackupSchedule(SiteName site, std::string config_path, std::string state_folder, const Clock& clock,
+                 AdapterHost& host);
 
   // At the start, and at each reload.
   void follow(const BackupConfig& config);
@@ -30,6 +31,7 @@ class BackupSchedule {
     WallTime newest;
     Instant retry_at{};
     SiteProblem failure;
+    bool is_on_own_disk = false;
   };
 
   Known known() const;
@@ -39,6 +41,7 @@ class BackupSchedule {
 
   const SiteName site_;
   const std::string config_path_;
+  const std::string state_folder_;
   const Clock& clock_;
   const std::atomic<bool>& stopping_;
   mutable std::mutex mutex_;

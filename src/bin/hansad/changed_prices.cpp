@@ -7,16 +7,13 @@
 
 #include "hansa/types/money.hpp"
 #include "messages/billing.hpp"
+#include "src/config/inventory.hpp"
 #include "src/config/policy_file.hpp"
 #include "src/os/replace_file.hpp"
 #include "src/scheduling/policy/prices.hpp"
 
 namespace hansa {
 namespace {
-
-std::string prices_path(const SiteConfig& config) {
-  return config.state + "/prices.toml";
-}
 
 std::string price_tables(const ChangedPrices& prices, const std::string& margin) {
   std::ostringstream list;
@@ -35,6 +32,10 @@ PoolPrice price_by(const PolicyRules& rules, const Pool& pool) {
 
 }  // namespace
 
+std::string prices_path(const SiteConfig& config) {
+  return config.state + "/prices.toml";
+}
+
 Result<ChangedPrices> load_prices(const SiteConfig& config) {
   ChangedPrices prices;
   if (::access(prices_path(config).c_str(), F_OK) != 0) return prices;
@@ -48,8 +49,10 @@ Status save_prices(const ChangedPrices& prices, const SiteConfig& config) {
   const auto path = prices_path(config);
   const auto text = "# Written by hansad. These prices override those of policy.toml.\n" + price_tables(prices, "");
   if (const auto read = parse_policy(text, path); !read) return read.error();  // a pool called "own" may clash
-  if (replace_file(path, text, {.is_synced = true})) return success();
-  return internal_error({ReasonCode::price_not_written, {{"path", path}, {"error", std::strerror(errno)}}});
+  if (!replace_file(path, text, {.is_synced = true}))
+    return internal_error({ReasonCode::price_not_written, {{"path", path}, {"error", std::strerror(errno)}}});
+  Inventory(config).note_present(own_files_of(config));
+  return success();
 }
 
 std::string remark_on(const ChangedPrices& prices) {

@@ -13,6 +13,7 @@ namespace hansa {
 
 using ChangedPrices = std::map<std::string, PoolPrice>;  // by pool
 
+std::string prices_path(const SiteConfig& config);
 Result<ChangedPrices> load_prices(const SiteConfig& config);
 Status save_prices(const ChangedPrices& prices, const SiteConfig& config);
 // Comments to follow the text of the policy; empty if no price is changed.

@@ -1,40 +1,42 @@
-// ConfigChanges: what hansad.toml says by now that the daemon takes up only at a restart. Any thread.
+// ConfigChanges: how the site's files differ by now from what is in force, as problems for `hansa status`. Any thread.
+//
+// Users read the status too, so a problem names a file and quotes nothing from it.
 #pragma once
 
 #include <mutex>
 #include <string>
-#include <utility>
+#include <vector>
 
-#include "messages/health.hpp"
-#include "src/config/advice.hpp"
-#include "src/os/file_version.hpp"
-#include "src/service/api_service.hpp"
+#include "hansa/types/api.hpp"
+#include "src/bin/hansad/verdict.hpp"
 
 namespace hansa {
 
 class ConfigChanges {
  public:
-  void report(const std::string& path, const SiteConfig& started_with, WallTime now, DaemonHealth& health) {
-    const auto version = file_version(path);
-    const std::lock_guard lock(mutex_);
-    if (std::exchange(version_, version) != version)
-      found_ = {.what = compare(path, started_with), .since = now, .is_warning = true};
-    if (!found_.what.empty()) health.problems.push_back(found_);
-  }
+  // Before any other call.
+  void begin(const std::string& config_path, const SiteVerdict& at_start);
+  void note_reload(const SiteVerdict& in_force);
+
+  const SiteConfig& started_with() const { return started_with_; }
+  // Judges the files again when one of them has changed, and otherwise once a minute.
+  std::vector<Reason> differences(Instant now);
 
  private:
-  // Users read the status too, so it quotes no value.
-  static Reason compare(const std::string& path, const SiteConfig& started_with) {
-    const auto config = load_config(path);
-    if (!config) return {ReasonCode::config_broken, {{"path", path}}};
-    std::string keys;
-    for (const auto& key : keys_awaiting_restart(started_with, *config)) keys += (keys.empty() ? "" : ", ") + key;
-    return keys.empty() ? Reason() : Reason(ReasonCode::restart_needed, {{"keys", keys}});
-  }
+  std::string version_of_files() const;
+  std::vector<Reason> compare();
+  std::string files_awaiting_reload(const SiteVerdict& now) const;
 
+  std::string config_path_;
+  SiteConfig started_with_;  // before the backend added pools and labels
   std::mutex mutex_;
-  std::string version_;
-  SiteProblem found_;
+  SiteConfig config_in_force_;
+  std::string policy_in_force_;
+  std::string catalogue_in_force_;
+  std::vector<std::string> files_;
+  std::string judged_version_;
+  Instant judged_at_{};
+  std::vector<Reason> found_;
 };
 
 }  // namespace hansa

@@ -18,7 +18,6 @@
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/telemetry/log.hpp"
-#include "src/templates/catalogue_file.hpp"
 
 namespace hansa {
 namespace {
@@ -131,7 +130,7 @@ DaemonHealth Daemon::Parts::health() {
   card_report->add_problems(clock.now().wall, found.problems);
   backups->report(found);
   if (const auto damage = capacity_history->damage()) found.problems.push_back(*damage);
-  config_changes.report(config_path, as_written, clock.now().wall, found);
+  for (auto& problem : problems_of_files()) found.problems.push_back(std::move(problem));
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
   return found;
 }
@@ -215,6 +214,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);
+  site_watch->start();
   capacity_history->start();
   if (storage_meter) storage_meter->read_prices();
   sealed_changes->enforce_bans();
@@ -231,16 +231,20 @@ Result<std::unique_ptr<Daemon>> Daemon::start(const std::string& config_path, Si
                                               std::function<void()> on_restart) {
   const auto mark = mark_daemon_as_starting(config.socket);
   ensure_sodium();
+  auto verdict = judge_files(std::move(config));
+  if (!verdict.mistakes.empty()) return verdict.mistakes.front().error;
+  Parts::log_warnings(verdict);
   auto parts = std::make_unique<Parts>();
   parts->restart = std::move(on_restart);
   parts->config_path = config_path;
-  parts->as_written = config;
-  parts->config = std::move(config);
+  parts->config_changes.begin(config_path, verdict);
+  parts->config = verdict.config;
+  parts->catalogue.replace(std::move(verdict.catalogue));
   parts->open_files = open_files;
   StoredState stored;
   for (const auto& step : std::initializer_list<std::function<Status()>>{
            [&] { return parts->open(stored); }, [&] { return parts->open_backend(); },
-           [&] { return parts->policy.open(parts->config); }, [&] { return parts->open_transport(); },
+           [&] { return parts->open_policy(verdict.policy); }, [&] { return parts->open_transport(); },
            [&] { return parts->open_staging(stored); }, [&] { return parts->open_gateway(stored); }}) {
     if (auto done = step(); !done) return done.error();
   }
@@ -262,6 +266,7 @@ Daemon::Parts::~Parts() {
   load.reset();
   if (job_streams) job_streams->stop();
   runtime->stop_adapters();
+  if (system) site_watch->note_own_files();
   if (system) system->stop();  // says goodbye over the transport
   trust.reset();
   if (transport) transport->stop();
@@ -273,43 +278,8 @@ Daemon::Parts::~Parts() {
   backend.reset();
 }
 
-Status Daemon::reload(const std::string& config_path) {
-  auto done = take_up(config_path);
-  parts_->audit->note({.act = "reload",
-                       .actor = "operator by SIGHUP",
-                       .subject = config_path,
-                       .allowed = done.ok(),
-                       .text = done ? "peers, policy, templates and log level were reloaded" : done.error().text});
-  return done;
-}
-
-Status Daemon::take_up(const std::string& config_path) {
-  auto config = load_config(config_path);
-  if (!config) return config.error();
-  std::string waiting;
-  for (const auto& key : keys_awaiting_restart(parts_->as_written, *config))
-    waiting += (waiting.empty() ? "" : ",") + key;
-  if (!parts_->config.backend.traits().reloads_pools) config->pools = parts_->config.pools;  // what the rules are for
-  config->billing = parts_->config.billing;
-  auto policy = parts_->policy.load(*config);
-  if (!policy) return policy.error();
-  auto listed = templates::load_templates(config->platform.templates);
-  if (!listed) return listed.error();
-  parts_->catalogue.replace(std::move(*listed));
-  parts_->system->set_peers(known_sites(config->peers));
-  parts_->policy.take_up(std::move(*policy));
-  if (config->backend.kind == parts_->config.backend.kind) parts_->backend->declare_pools(config->pools);
-  parts_->backups->follow(config->backup);
-  if (!config->tls_certificate.empty()) parts_->gateway->use_tls_files(config->tls_certificate, config->tls_key);
-  set_log_level(to_word(config->log_level));
-  set_log_style(log_style_of(*config));
-  if (!waiting.empty()) {
-    log_event(LogSeverity::warn, "restart_needed",
-              {{"keys", waiting}, {"text", "these changed keys wait for a restart"}});
-  }
-  log_event(LogSeverity::info, "reloaded",
-            {{"peers", std::to_string(config->peers.size())}, {"policy", config->policy}});
-  return success();
+void Daemon::reload() {
+  (void)parts_->reload("operator by SIGHUP");  // the log has the verdict
 }
 
 void Daemon::warn_of_machine() const {

@@ -22,7 +22,7 @@ class Daemon {
   ~Daemon();
 
   // SIGHUP: peers, the policy and the log level as the files have them now; all of them, or none.
-  Status reload(const std::string& config_path);
+  void reload();
   // In the log. It may take seconds, while the site works.
   void warn_of_machine() const;
   // Whether the brain answers within this long.
@@ -30,7 +30,6 @@ class Daemon {
 
  private:
   struct Parts;
-  Status take_up(const std::string& config_path);
   explicit Daemon(std::unique_ptr<Parts> parts);
   std::unique_ptr<Parts> parts_;
 };

@@ -34,7 +34,6 @@
 #include "src/telemetry/log.hpp"
 #include "src/telemetry/process_metrics.hpp"
 #include "src/telemetry/transport_metrics.hpp"
-#include "src/templates/catalogue_file.hpp"
 #include "src/web/page_files.hpp"
 
 namespace hansa {
@@ -150,7 +149,7 @@ Status Daemon::Parts::open_backend() {
   auto abilities = backend->abilities();
   if (!abilities.pools.empty()) config.pools = abilities.pools;
   if (abilities.pools_come_and_go || config.backend.traits().reloads_pools)
-    policy.follow_pools([this] { return backend->abilities().pools; }, abilities.pools_come_and_go);
+    policy.follow_pools([this] { return backend->abilities().pools; });
   card_report = std::make_unique<CardReport>(*backend, config.pools, config.state);
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
   if (abilities.isolates_guests || !config.backend.traits().runs_programs)
@@ -170,6 +169,13 @@ Status Daemon::Parts::open_backend() {
     if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
       config.labels.push_back(label);
   }
+  return success();
+}
+
+Status Daemon::Parts::open_policy(const JudgedPolicy& judged) {
+  site_watch = std::make_unique<SiteWatch>(config, *backend, ControllerClient(addresses), *runtime);
+  if (auto opened = policy.open(judged, config, site_watch->has_lost_protection()); !opened) return opened;
+  for (const auto& absent : rules_without_pool()) log_event(LogSeverity::warn, "policy", {{"text", to_text(absent)}});
   return success();
 }
 
@@ -386,7 +392,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .restart = after_rotation,
                                                                        .proxies = proxies});
   trust->open_for(stored.documents);
-  backups = std::make_unique<BackupSchedule>(config.site, config_path, clock, *runtime);
+  backups = std::make_unique<BackupSchedule>(config.site, config_path, config.state, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };
   api = std::make_unique<ApiService>(
       ApiService::Parts{.controller = controller_with_room(),
@@ -420,12 +426,10 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                      .in_metrics = config.billing.in_metrics,
                      .signatures = signatures.get()};
   options.policy = policy.access(config);
+  options.policy.reload = std::bind_front(&Parts::reload, this);
   options.run_files = api.get();
   options.cards = {[this] { return backend->cards(); }, std::bind_front(&CardReport::note_check, card_report.get())};
   options.streams = job_streams.get();
-  auto listed = templates::load_templates(config.platform.templates);
-  if (!listed) return listed.error();
-  catalogue.replace(std::move(*listed));
   options.platform.templates = &catalogue;
   image_fetcher = std::make_unique<ImageFetcher>(config, policy, *api, *volume_service, catalogue, *runtime);
   options.images = image_fetcher.get();

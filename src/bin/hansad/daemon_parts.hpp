@@ -22,6 +22,7 @@
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/image_fetcher.hpp"
 #include "src/bin/hansad/platform_mail.hpp"
+#include "src/bin/hansad/site_watch.hpp"
 #include "src/bin/hansad/storage_meter.hpp"
 #include "src/clock/boot_clock.hpp"
 #include "src/dev_machines/dev_machines.hpp"
@@ -77,7 +78,9 @@ struct Daemon::Parts {
 
   std::string config_path;
   ConfigChanges config_changes;
-  SiteConfig as_written;  // at the start, before the backend added pools and labels
+  std::mutex reloading;
+  std::mutex file_problems_mutex;
+  std::vector<SiteProblem> file_problems;  // as last reported, for the time at which each began
   SiteConfig config;
   std::uint64_t open_files = 0;  // the soft limit of jobs
   SiteKeys keys;
@@ -100,6 +103,7 @@ struct Daemon::Parts {
   std::unique_ptr<FailedInvariants> failed_invariants;
   std::mutex volumes_mutex;  // held by the backend's threads while they use `volume_service`, which they outlive
   std::unique_ptr<Backend> backend;
+  std::unique_ptr<SiteWatch> site_watch;
   std::unique_ptr<CardReport> card_report;
   std::unique_ptr<staging::BackendFolders> folders;
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
@@ -138,6 +142,7 @@ struct Daemon::Parts {
   Status check_place(StoredState& stored);
   Status open_audit();
   Status open_backend();
+  Status open_policy(const JudgedPolicy& judged);
   void offer_object_stores(staging::VolumeOptions& options);
   void lend_cache_space(DiskRules& rules);
   Status open_volumes(const StoredState& stored);
@@ -161,6 +166,14 @@ struct Daemon::Parts {
   void note_revocation(const sealed::Change& change);
   AskController controller_noting_revocations();
   Status enforce(const sealed::Change& change);
+
+  // daemon_reload.cpp
+  Result<Reloaded> reload(const std::string& actor);
+  Result<SiteVerdict> judge_reload() const;
+  Reloaded take_up(SiteVerdict verdict);
+  static void log_warnings(const SiteVerdict& verdict);
+  std::vector<Reason> rules_without_pool() const;
+  std::vector<SiteProblem> problems_of_files();
 
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);

@@ -18,9 +18,11 @@
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/bin/hansad/preflight.hpp"
+#include "src/bin/hansad/verdict.hpp"
 #include "src/clock/heap.hpp"
 #include "src/clock/time_slice.hpp"
 #include "src/config/advice.hpp"
+#include "src/config/inventory.hpp"
 #include "src/home/folder_access.hpp"
 #include "src/os/standard_output.hpp"
 #include "src/telemetry/log.hpp"
@@ -37,6 +39,7 @@ constexpr std::string_view help =
     "hansad --peer FILE     print the [[peer]] table that other sites add to their hansad.toml\n"
     "hansad --version       print the version\n"
     "SIGHUP reloads the peers, the policy, the templates, [backup], the TLS files and the log level.\n"
+    "hansa reload does the same, and prints the verdict.\n"
     "SIGTERM returns waiting guests and stops the daemon; running jobs continue.\n";
 
 std::atomic<bool> failed{false};
@@ -106,15 +109,14 @@ void tell_systemd_of_reload() {
   sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%lld", now.tv_sec * 1'000'000LL + now.tv_nsec / 1'000);
 }
 
-void reload(hansa::Daemon& daemon, const std::string& config_path) {
+void reload(hansa::Daemon& daemon) {
   tell_systemd_of_reload();
-  const auto done = daemon.reload(config_path);
-  if (!done) hansa::log_event(hansa::LogSeverity::error, "reload_refused", {{"text", done.error().text}});
+  daemon.reload();
   sd_notify(0, "READY=1");
 }
 
 // Whether the daemon shall begin anew.
-bool watch(hansa::Daemon& daemon, const std::string& config_path) {
+bool watch(hansa::Daemon& daemon) {
   constexpr std::uint64_t beat_min_us = 10'000;  // a shorter watchdog would keep a core busy
   const auto signals = watched_signals();
   std::uint64_t watchdog_us = 0;
@@ -126,7 +128,7 @@ bool watch(hansa::Daemon& daemon, const std::string& config_path) {
     const int number = sigtimedwait(&signals, nullptr, &every);
     if (number == SIGTERM || number == SIGINT) return false;
     if (number == SIGUSR2) return true;
-    if (number == SIGHUP) reload(daemon, config_path);
+    if (number == SIGHUP) reload(daemon);
     if (watchdog_us > 0 && daemon.is_alive(std::chrono::seconds(10))) sd_notify(0, "WATCHDOG=1");
   }
 }
@@ -160,7 +162,7 @@ int run(const std::string& config_path) {
                      {{"site", site}, {"version", std::string(hansa::hansa_version)}});
     sd_notify(0, "READY=1");
     (*daemon)->warn_of_machine();
-    const bool again = watch(**daemon, config_path);
+    const bool again = watch(**daemon);
     if (again) {
       tell_systemd_of_reload();
     } else {
@@ -176,19 +178,34 @@ int run(const std::string& config_path) {
   }
 }
 
+// Asks the batch system, and runs a job, only if the files have no mistake.
+void try_backend(const hansa::SiteConfig& config, std::vector<std::string>& obstacles,
+                 std::vector<std::string>& warnings) {
+  obstacles = hansa::obstacles_in_batch_system(config);
+  const auto trial = obstacles.empty() ? hansa::verdict_of_trial(config) : hansa::Reason();
+  if (trial.code == hansa::ReasonCode::trial_failed) obstacles.push_back(to_text(trial));
+  if (!obstacles.empty()) return;
+  for (const auto& reason : hansa::warnings_of_batch_system(config)) warnings.push_back(to_text(reason));
+  if (trial.code == hansa::ReasonCode::trial_incomplete) warnings.push_back(to_text(trial));
+}
+
 int check(const std::string& config_path) {
   const auto config = hansa::load_config(config_path);
-  auto obstacles = config ? hansa::obstacles_to_start(*config) : std::vector{config.error().text};
-  const auto trial = obstacles.empty() ? hansa::verdict_of_trial(*config) : hansa::Reason();
-  if (trial.code == hansa::ReasonCode::trial_failed) obstacles.push_back(to_text(trial));
-  for (const auto& text : obstacles) std::fprintf(stderr, "hansad: %s\n", text.c_str());
-  if (!config) return exit_config;
-  auto warnings = hansa::unwise_settings(*config);
-  for (const auto& text : hansa::machine_warnings(*config)) warnings.push_back(text);
-  if (obstacles.empty()) {
-    for (const auto& reason : hansa::warnings_of_batch_system(*config)) warnings.push_back(to_text(reason));
+  if (!config) {
+    std::fprintf(stderr, "hansad: %s\n", config.error().text.c_str());
+    return exit_config;
   }
-  if (trial.code == hansa::ReasonCode::trial_incomplete) warnings.push_back(to_text(trial));
+  auto verdict = hansa::judge_files(*config);
+  hansa::judge_machine(verdict);
+  std::vector<std::string> obstacles;
+  for (const auto& mistake : verdict.mistakes) obstacles.push_back(mistake.error.text);
+  if (const auto missing = verdict.missing_policy(); !missing.empty()) obstacles.push_back(to_text(missing));
+  auto warnings = hansa::machine_warnings(*config);
+  for (const auto& warning : verdict.warnings) warnings.push_back(to_text(warning));
+  if (const auto whole = hansa::Inventory(*config).check(hansa::provided_files_of(*config)); !whole)
+    warnings.push_back(whole.error().text);
+  if (obstacles.empty()) try_backend(*config, obstacles, warnings);
+  for (const auto& text : obstacles) std::fprintf(stderr, "hansad: %s\n", text.c_str());
   for (const auto& text : warnings) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
   return obstacles.empty() && raise_file_limit() ? 0 : exit_config;
 }

@@ -1,4 +1,4 @@
-// hansad --check: what would stop the start on this machine, for this user.
+// hansad --check: what the batch system and a trial job say, beyond the verdict on the files.
 #pragma once
 
 #include <string>
@@ -8,10 +8,8 @@
 
 namespace hansa {
 
-// One sentence each. Changes nothing, and works beside a running daemon: it takes no port and opens no journal.
-std::vector<std::string> obstacles_to_start(const SiteConfig& config);
-
-// Asks the batch system.
+// Both ask the batch system.
+std::vector<std::string> obstacles_in_batch_system(const SiteConfig& config);
 std::vector<Reason> warnings_of_batch_system(const SiteConfig& config);
 // Of one trial job in a folder of its own, as in JobTried.
 Reason verdict_of_trial(const SiteConfig& config);

@@ -2,17 +2,17 @@
 #include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <fstream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "messages/policy.hpp"
 #include "src/client/command/helper.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/verbs/verbs.hpp"
 #include "src/job_description/submit_json.hpp"
+#include "src/os/file_start.hpp"
 
 namespace hansa::client {
 namespace {
@@ -20,9 +20,11 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return usage_error(tr("the policy '{}' can't be read: {}", path, std::strerror(errno)));
-  return text_of_file({std::istreambuf_iterator<char>(file), {}});
+  constexpr std::size_t saved_bytes_max = (2U << 20U) + 2;  // a policy of 1 MiB, in UTF-16
+  auto bytes = read_file_start(path, saved_bytes_max);
+  if (!bytes) return usage_error(tr("the policy '{}' can't be read: {}", path, std::strerror(errno)));
+  if (bytes->size() > saved_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
+  return text_of_file(std::move(*bytes));
 }
 
 // "2026-11-23T22:00", in UTC.

@@ -511,8 +511,11 @@ constexpr Verb site_verbs[] = {
      "  hansa policy test --from wujiang --user ana --gpus 8 --time 2h\n"
      "  hansa policy test --user ana --policy draft.toml\n",
      policy_options, run_policy, Words::anywhere,
-     N_("After a change, reload the policy with kill -HUP. If the file has a mistake, the old policy stays in "
-        "force.\n")},
+     N_("After a change, run hansa reload. If the file has a mistake, the old policy stays in force.\n")},
+    {"reload", N_("put the changed configuration and policy in force (operators)"), "[DIR]",
+     "  hansa reload\n  hansa reload /srv/taihu\n", json_options, run_reload, Words::anywhere,
+     N_("DIR is the site's folder (default: the daemon that other commands ask).\n"
+        "If a file has a mistake, hansa names it and fails, and nothing changes.\n")},
     {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--site NAME] [--key KEY]",
      "  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu --key 1f9c…\n", audit_options,
      run_audit, Words::anywhere,

@@ -60,6 +60,7 @@ Outcome run_org(Context&, const Args&);
 Outcome run_init(Context&, const Args&);
 Outcome run_backup(Context&, const Args&);
 Outcome run_restore(Context&, const Args&);
+Outcome run_reload(Context&, const Args&);
 
 // Seconds of --expires: "30d", or what --time takes.
 Result<std::uint64_t> parse_expiry(const std::string& text);

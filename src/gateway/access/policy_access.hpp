@@ -39,7 +39,16 @@ struct PriceList {
   std::vector<PricedPool> pools;
 };
 
+struct Reloaded {
+  std::vector<std::string> restart_needed;  // the changed keys that a reload does not take up
+  std::vector<Reason> warnings;
+};
+
 struct PolicyAccess {
+  // Puts the site's files in force: all of them, or none. Waits for the disk. `actor` is for the audit log.
+  std::function<Result<Reloaded>(const std::string& actor)> reload = [](const std::string&) -> Result<Reloaded> {
+    return refusal(ReasonCode::policies_unavailable);
+  };
   // Null for rules that take in everybody.
   std::function<Result<std::shared_ptr<const Policy>>(const std::string& text)> read =
       [](const std::string&) -> Result<std::shared_ptr<const Policy>> {

@@ -115,6 +115,9 @@ class ChaosSite(Site):
         self.disk_is_full = False
 
     def lose_journal(self, whole):
+        """The operator accepts the loss, as the daemon's refusal would advise."""
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(os.path.join(os.path.dirname(self.config), f"{self.name}.inventory"))
         for name in os.listdir(self.state):
             if name == "journal.db" or (whole and name.startswith("journal.db")):
                 os.unlink(os.path.join(self.state, name))

@@ -1,4 +1,5 @@
 """What an operator is told about a configuration, before a start and after a reload."""
+import json
 import os
 import signal
 import subprocess
@@ -82,6 +83,89 @@ class Configuration(unittest.TestCase):
         self.site.process.send_signal(signal.SIGHUP)
         wait_until(lambda: "event=reloaded" in self.site.log(), "the reload is logged")
         self.assertRegex(self.site.log(), r'event=restart_needed keys="?backend.nice,pool"? ')
+
+    def verdicts(self):
+        """Exit code and messages of each way to have the files judged. A start is tried last."""
+        policy = self.file.with_name("policy.toml")
+        done = [self.hansad("--check"), self.site.hansa("policy", "check", policy), self.site.hansa("reload", self.file.parent)]
+        self.site.stop()
+        logged = len(self.site.log())
+        self.site.launch()
+        wait_until(lambda: self.site.process.poll() is not None or "event=ready" in self.site.log()[logged:], "it starts or ends")
+        return [*((each.returncode, each.stderr) for each in done), (self.site.process.poll() or 0, self.site.log()[logged:])]
+
+    def test_both_checks_a_reload_and_a_start_come_to_one_verdict(self):
+        clean = self.file.read_text()
+        for is_refused, sentence, config, policy in (
+            (True, "unknown key 'otherwize'", "", '[guests]\notherwize = "decline"\n'),
+            (True, "unknown pool 'h800'", "", "[prices]\nh800 = 3\n"),
+            (True, "no user of this machine", "", '[accounts]\notherwise = "no-such-user"\n'),
+            (True, "'kept_for_own_users' stands below [reach], but belongs below [guests]", "",
+             '[reach]\nusers = ["*"]\nkept_for_own_users = 0.5\n'),
+            (True, "'interval_s' stands below [datasets], but belongs below [backup]", "interval_s = 600\n", ""),
+            (False, "rule 'rivals' names 'wujang', which matches no site", "",
+             '[[guests.rule]]\nname = "rivals"\ndecide = "decline"\nsites = ["wujang"]\n'),
+            (False, "'share_of_one_site_max' stands below [credit]", "", "[credit]\nshare_of_one_site_max = 0.5\n"),
+            (False, "", '[[pool]]\nname = "new"\nnodes = 1\ncpus = 1\nmemory_gb = 1\n', "[prices]\nnew = 3\ncpu = 1\n"),
+        ):
+            with self.subTest(sentence):
+                self.site.stop()
+                self.file.write_text(clean)
+                self.site.write_policy("")
+                self.site.start()
+                self.file.write_text(clean + config)
+                self.site.write_policy(policy)
+                for code, said in self.verdicts():
+                    self.assertEqual(code != 0, is_refused, said)
+                    self.assertIn(sentence, said)
+
+    def problems(self):
+        return {each["code"] for each in json.loads(self.site.hansa("status", "--json").stdout)["problems"]}
+
+    def test_status_says_while_the_files_differ_from_what_is_in_force(self):
+        self.site.start()
+        usual = self.problems()
+        self.site.write_policy('[guests]\notherwize = "decline"\n')
+        self.assertNotEqual(self.site.hansa("reload").returncode, 0)
+        self.assertEqual(self.problems() - usual, {"config_broken"})
+        self.site.write_policy('[guests]\notherwise = "decline"\n')
+        self.assertEqual(self.problems() - usual, {"reload_needed"})
+        self.assertEqual(self.site.hansa("reload").returncode, 0)
+        self.assertIn("decline", self.site.hansa("policy", "test", "--from", "huqiu").stdout)
+        self.assertEqual(self.problems() - usual, set())
+        self.site.set("backend", "nice = 3")
+        self.assertEqual(json.loads(self.site.hansa("reload", "--json").stdout)["restart_needed"], ["backend.nice"])
+        self.assertEqual(self.problems() - usual, {"restart_needed"})
+
+    def test_a_setting_that_was_appended_and_became_a_data_set_gets_a_warning(self):
+        self.site.start()
+        self.file.write_text(self.file.read_text() + 'folder = "/backups"\n')
+        for done in self.hansad("--check"), self.site.hansa("reload"):
+            self.assertEqual(done.returncode, 0)
+            self.assertRegex(done.stderr, r"'folder' stands below \[datasets\].* move the line below \[backup\]")
+
+    def test_a_reload_leaves_no_running_pool_without_its_rules(self):
+        self.site.write_policy("[prices]\ncpu = 3\n")
+        self.site.start()
+        self.file.write_text(self.file.read_text().replace('\nname = "cpu"', '\nname = "renamed"'))
+        self.site.write_policy("[prices]\nrenamed = 3\n")
+        self.assertIn("restart the daemon", self.site.hansa("reload").stderr)
+        self.assertIn("cpu = 3", self.site.hansa("policy", "show").stdout)
+
+    def test_a_huge_file_is_refused_without_being_read(self):
+        self.site.start()
+        huge = self.file.with_name("huge.toml")
+        with huge.open("wb") as file:
+            file.truncate(3 << 30)
+        little_memory = ["prlimit", f"--data={256 << 20}"] if "sanitize" not in PROGRAMS else []
+        for program, *words in (("hansad", "--peer", huge), ("hansad", "--check", huge), ("hansa", "policy", "check", huge),
+                                ("hansa", "policy", "check", "/dev/zero"), ("hansa", "policy", "test", "--policy", huge)):
+            with self.subTest(words):
+                done = subprocess.run([*little_memory, f"{PROGRAMS}/{program}", *words], text=True, capture_output=True,
+                                      env=dict(os.environ, HANSA_SOCKET=f"{self.site.folder}/hansa.sock"),
+                                      timeout=DEADLINE_S, check=False)
+                self.assertNotEqual(done.returncode, 0)
+                self.assertRegex(done.stderr, r"is larger than \d MiB")
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "src/config/policy_advice.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
 
 namespace hansa {
@@ -145,18 +146,19 @@ TEST(PolicyFile, NobodyIsMappedToRoot) {
   EXPECT_THAT(why("[accounts]\n'*' = 'root'\n"), HasSubstr("other than root"));
   const auto rules = parse_policy("[accounts]\notherwise = 'no-such-user-here'\n", "policy.toml");
   ASSERT_TRUE(rules.ok());
-  EXPECT_THAT(check_policy(*rules, {}, true).error().text,
+  EXPECT_THAT(check_policy_accounts(*rules, 0).error().text,
               HasSubstr("'no-such-user-here', which is no user of this machine"));
-  EXPECT_THAT(check_policy({.account_otherwise = "nobody"}, {}, false).error().text, HasSubstr("start it as root"));
-  EXPECT_TRUE(check_policy({.account_otherwise = "nobody"}, {}, true).ok());
+  EXPECT_THAT(check_policy_accounts({.account_otherwise = "nobody"}, 1).error().text, HasSubstr("start it as root"));
+  EXPECT_TRUE(check_policy_accounts({.account_otherwise = "nobody"}, 0).ok());
 }
 
 TEST(PolicyFile, PoolsThatAreNotThereAreNamed) {
-  const std::vector<Pool> pools{{.name = "a100"}, {.name = "cpu"}};
-  EXPECT_TRUE(check_policy({.guests = {{.name = "r", .pools = {"a*"}}}}, pools, false).ok());
-  const auto wrong = check_policy({.guests = {{.name = "r", .pools = {"h800"}}}}, pools, false);
-  EXPECT_THAT(wrong.error().text, HasSubstr("rule 'r' names the unknown pool 'h800'; this site has a100, cpu"));
-  EXPECT_FALSE(check_policy({.prices = {{"h800", 1}}}, pools, false).ok());
+  const std::set<std::string> pools{"a100", "cpu"};
+  EXPECT_TRUE(unknown_pools_in({.guests = {{.name = "r", .pools = {"a*"}}}}, pools).empty());
+  const auto wrong = unknown_pools_in({.guests = {{.name = "r", .pools = {"h800"}}}}, pools);
+  ASSERT_EQ(wrong.size(), 1U);
+  EXPECT_THAT(to_text(wrong.front()), HasSubstr("rule 'r' names the unknown pool 'h800'; this site has a100, cpu"));
+  EXPECT_FALSE(unknown_pools_in({.prices = {{"h800", 1}}}, pools).empty());
 }
 
 }  // namespace

@@ -190,6 +190,7 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("PUT", "/v1/chunks/{hash}", probe().ask("PUT", hex, "bytes"), 204);
   expect("POST", "/v1/policy/test", post("/v1/policy/test", R"({"from":"taihu","job":{"user":"ana"}})"), 200);
   expect("POST", "/v1/policy/test", post("/v1/policy/test", R"({"form":"taihu"})"), 400);
+  expect("POST", "/v1/site/reload", post("/v1/site/reload"), 409);
   expect("GET", "/v1/policy", get("/v1/policy"), 200);
   const auto token = post("/v1/tokens", R"({"user":"ana","role":"reader","expires_s":60})");
   expect("POST", "/v1/tokens", token, 201);

@@ -1,0 +1,105 @@
+// A reload, and what `hansa status` says of the site's files.
+#include <algorithm>
+
+#include "messages/config.hpp"
+#include "messages/health.hpp"
+#include "messages/policy.hpp"
+#include "src/bin/hansad/daemon_parts.hpp"
+#include "src/bin/hansad/options.hpp"
+#include "src/config/advice.hpp"
+#include "src/config/known_names.hpp"
+#include "src/config/policy_advice.hpp"
+#include "src/config/tuning.hpp"
+
+namespace hansa {
+
+Result<Reloaded> Daemon::Parts::reload(const std::string& actor) {
+  const std::lock_guard one_at_a_time(reloading);
+  site_watch->note_names();
+  auto verdict = judge_reload();
+  auto done = verdict ? Result<Reloaded>(take_up(std::move(*verdict))) : verdict.error();
+  if (!done) log_event(LogSeverity::error, "reload_refused", {{"text", done.error().text}});
+  audit->note({.act = "reload",
+               .actor = actor,
+               .subject = config_path,
+               .allowed = done.ok(),
+               .text = done ? "peers, policy, templates and log level were reloaded" : done.error().text});
+  return done;
+}
+
+// Refuses what the next start would refuse, and what would leave a running pool without its rules.
+Result<SiteVerdict> Daemon::Parts::judge_reload() const {
+  auto written = load_config(config_path);
+  if (!written) return written.error();
+  auto verdict = judge_files(std::move(*written));
+  judge_machine(verdict);
+  if (auto allowed = verdict.allows_change(); !allowed) return allowed.error();
+  if (auto keeps_rules = policy.allows(verdict.policy, verdict.config); !keeps_rules) return keeps_rules.error();
+  return verdict;
+}
+
+Reloaded Daemon::Parts::take_up(SiteVerdict verdict) {
+  const auto& now = verdict.config;
+  const Reloaded done{.restart_needed = keys_awaiting_restart(config_changes.started_with(), now),
+                      .warnings = verdict.warnings};
+  catalogue.replace(std::move(verdict.catalogue));
+  system->set_peers(known_sites(now.peers));
+  policy.take_up(verdict.policy, now);
+  if (now.backend.kind == config.backend.kind)
+    backend->declare_pools(config.backend.traits().reloads_pools ? now.pools : config.pools);
+  backups->follow(now.backup);
+  if (!now.tls_certificate.empty()) gateway->use_tls_files(now.tls_certificate, now.tls_key);
+  set_log_level(to_word(now.log_level));
+  set_log_style(log_style_of(now));
+  config_changes.note_reload(verdict);
+  log_warnings(verdict);
+  std::string waiting;
+  for (const auto& key : done.restart_needed) waiting += (waiting.empty() ? "" : ",") + key;
+  if (!waiting.empty()) {
+    log_event(LogSeverity::warn, "restart_needed",
+              {{"keys", waiting}, {"text", "these changed keys wait for a restart"}});
+  }
+  log_event(LogSeverity::info, "reloaded", {{"peers", std::to_string(now.peers.size())}, {"policy", now.policy}});
+  return done;
+}
+
+void Daemon::Parts::log_warnings(const SiteVerdict& verdict) {
+  const auto& path = verdict.config.policy;
+  if (const auto missing = verdict.missing_policy(); !missing.empty())
+    log_event(LogSeverity::error, "policy", {{"path", path}, {"text", to_text(missing)}});
+  for (const auto& warning : verdict.policy.warnings)
+    log_event(LogSeverity::warn, "policy", {{"path", path}, {"text", to_text(warning)}});
+  for (const auto& slip : likely_slips(verdict.config))
+    log_event(LogSeverity::warn, "configuration", {{"text", to_text(slip)}});
+}
+
+// Where nodes come and go with the load, a pool may be away for good reasons.
+std::vector<Reason> Daemon::Parts::rules_without_pool() const {
+  const auto source = config.backend.traits().pools_from;
+  const auto abilities = backend->abilities();
+  if (source.empty() || abilities.pools.empty() || abilities.pools_come_and_go) return {};
+  auto found = policy.unknown_pools(names_of(abilities.pools));
+  for (auto& why : found) why = Reason(ReasonCode::policy_awaits_pool, {{"source", source}, {"why", why}});
+  return found;
+}
+
+std::vector<SiteProblem> Daemon::Parts::problems_of_files() {
+  const auto now = clock.now();
+  auto reasons = site_watch->losses();
+  for (const auto& more : {config_changes.differences(now.instant), rules_without_pool()})
+    reasons.insert(reasons.end(), more.begin(), more.end());
+  std::vector<SiteProblem> problems;
+  const std::lock_guard lock(file_problems_mutex);
+  for (auto& reason : reasons) {
+    const auto earlier = std::ranges::find(file_problems, reason, &SiteProblem::what);
+    const bool is_warning = reason.code == ReasonCode::reload_needed || reason.code == ReasonCode::restart_needed ||
+                            reason.code == ReasonCode::policy_awaits_pool;
+    problems.push_back({.what = std::move(reason),
+                        .since = earlier == file_problems.end() ? now.wall : earlier->since,
+                        .is_warning = is_warning});
+  }
+  file_problems = problems;
+  return problems;
+}
+
+}  // namespace hansa

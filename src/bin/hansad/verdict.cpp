@@ -1,0 +1,155 @@
+#include "src/bin/hansad/verdict.hpp"
+
+#include <net/if.h>
+#include <netdb.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "messages/policy.hpp"
+#include "src/backends/shared/environment/site_software.hpp"
+#include "src/backends/shared/run_layout.hpp"
+#include "src/bin/hansad/changed_prices.hpp"
+#include "src/bin/hansad/options.hpp"
+#include "src/bin/hansad/site_modules.hpp"
+#include "src/config/addresses.hpp"
+#include "src/config/advice.hpp"
+#include "src/config/client_secret.hpp"
+#include "src/config/inventory.hpp"
+#include "src/gateway/callers/sign_outs.hpp"
+#include "src/gateway/callers/tokens.hpp"
+#include "src/gateway/http/tls_terminator.hpp"
+#include "src/identity/secret_file.hpp"
+#include "src/os/fd.hpp"
+#include "src/os/nearest_existing.hpp"
+#include "src/scheduling/placement/registry.hpp"
+#include "src/sealed/revocations.hpp"
+
+namespace hansa {
+namespace {
+
+Status check_own_address(const std::string& key, const std::string& text) {
+  const auto endpoint = parse_endpoint(text);
+  if (!endpoint || endpoint->is_wildcard() || ::if_nametoindex(endpoint->host.c_str()) != 0) return success();
+  auto host = endpoint->host;
+  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(host.c_str(), "0", nullptr, &found) != 0)
+    return refusal(key + ": the name " + host + " has no address: correct it, or write an address");
+  bool is_own = false;
+  for (const auto* each = found; each != nullptr && !is_own; each = each->ai_next) {
+    const Fd probe(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    is_own = ::bind(probe.get(), each->ai_addr, each->ai_addrlen) == 0;
+  }
+  ::freeaddrinfo(found);
+  if (is_own) return success();
+  return refusal(key + ": this machine does not have the address " + host + ": use one of its own");
+}
+
+// The folder may be created yet.
+Status check_writable(const std::string& key, std::filesystem::path folder) {
+  std::error_code error;
+  folder = nearest_existing(folder);
+  if (std::filesystem::is_directory(folder, error) && ::access(folder.c_str(), W_OK | X_OK) == 0) return success();
+  const bool is_squashed = errno == EACCES && ::geteuid() == 0;
+  return refusal(key + ": " + folder.string() + " is not a folder that this user can write to" +
+                 (is_squashed ? ", as on NFS with root_squash: use a local disk" : ""));
+}
+
+template <class Outcome>
+bool note_reading(SiteVerdict& verdict, const std::string& file, const Outcome& outcome) {
+  verdict.files.push_back(file);
+  if (!outcome) verdict.mistakes.push_back({file, outcome.error()});
+  return outcome.ok();
+}
+
+void judge_rules(SiteVerdict& verdict) {
+  const auto& config = verdict.config;
+  if (auto policy = judge_site_policy(config, ::geteuid()); note_reading(verdict, config.policy, policy))
+    verdict.policy = std::move(*policy);
+  verdict.warnings.insert(verdict.warnings.end(), verdict.policy.warnings.begin(), verdict.policy.warnings.end());
+  const auto& catalogue = config.platform.templates;
+  if (auto listed = templates::load_templates(catalogue); note_reading(verdict, catalogue, listed))
+    verdict.catalogue = std::move(*listed);
+}
+
+// These are the small files that the daemon writes itself.
+void judge_state(SiteVerdict& verdict) {
+  const auto& config = verdict.config;
+  const auto no_clock = [] { return WallTime{}; };
+  const Inventory inventory(config);
+  const auto own_files = own_files_of(config);
+  if (auto whole = inventory.check(own_files); !whole) verdict.mistakes.push_back({inventory.path(), whole.error()});
+  note_reading(verdict, prices_path(config), load_prices(config));
+  for (const auto& book : {config.tokens, config.state + "/service_keys"})
+    note_reading(verdict, book, TokenBook::open(book, no_clock));
+  const auto sign_outs = config.state + "/sign_outs";
+  note_reading(verdict, sign_outs, gateway::SignOuts().load(sign_outs));
+  const auto revocations = config.state + "/revocations";
+  note_reading(verdict, revocations, sealed::Revocations::open({.path = revocations, .clock = no_clock}, {}));
+}
+
+void judge_secrets(SiteVerdict& verdict) {
+  const auto& config = verdict.config;
+  const auto& oidc = config.platform.oidc;
+  note_reading(verdict, oidc.client_secret_file, read_client_secret(oidc.client_secret_file));
+  note_reading(verdict, oidc.device_client_secret_file, read_device_client_secret(oidc.device_client_secret_file));
+  if (config.http.empty()) return;
+  note_reading(verdict, config.api_token, read_secret_file(config.api_token));
+  if (config.tls_certificate.empty()) return;
+  boost::asio::io_context loop;
+  verdict.files.insert(verdict.files.end(), {config.tls_certificate, config.tls_key});
+  note_reading(verdict, config.tls_certificate + " or " + config.tls_key,
+               gateway::TlsTerminator::make(loop, config.tls_certificate, config.tls_key));
+}
+
+}  // namespace
+
+Reason SiteVerdict::missing_policy() const {
+  if (policy.source != JudgedPolicy::Source::last_copy) return {};
+  return {ReasonCode::policy_missing_rules_kept, {{"path", config.policy}}};
+}
+
+Status SiteVerdict::allows_change() const {
+  if (!mistakes.empty()) return mistakes.front().error;
+  const auto missing = missing_policy();
+  return missing.empty() ? success() : Status(not_found(missing));
+}
+
+SiteVerdict judge_files(SiteConfig config) {
+  SiteVerdict verdict{.config = std::move(config)};
+  const auto& site = verdict.config;
+  verdict.warnings = likely_slips(site);
+  for (const auto& text : unwise_settings(site)) verdict.warnings.push_back(said(text));
+  note_reading(verdict, "hansad.toml", find_score(site.placement.score));
+  verdict.files = {site.keys.identity, site.keys.transport};
+  note_reading(verdict, site.keys.identity + " or " + site.keys.transport, load_keys(site.keys));
+  judge_state(verdict);
+  judge_rules(verdict);
+  note_reading(verdict, site.backend.environment, read_preparation(site.backend.environment));
+  if (site.backend.traits().runs_programs) {
+    const auto shim = find_shim(site.backend.shim);
+    note_reading(verdict, shim ? *shim : "hansa-shim", shim);
+  }
+  judge_secrets(verdict);
+  return verdict;
+}
+
+void judge_machine(SiteVerdict& verdict) {
+  const auto& config = verdict.config;
+  const auto note = [&](const auto& outcome) {
+    if (!outcome) verdict.mistakes.push_back({"hansad.toml", outcome.error()});
+  };
+  note(check_writable("state", config.state));
+  note(check_writable("audit", config.audit));
+  note(check_writable("socket", std::filesystem::path(config.socket).parent_path()));
+  note(check_own_address("listen", config.listen));
+  note(check_own_address("bulk_listen", config.bulk_listen));
+  if (!config.http.empty()) note(check_own_address("http", "tcp://" + config.http));
+  if (config.backend.traits().runs_programs) note(resolve_account(config.backend.run_as, config.backend.guest_user));
+  auto with_modules = backend_settings(config, 0, nullptr);
+  note(survey_modules(config, with_modules));
+}
+
+}  // namespace hansa

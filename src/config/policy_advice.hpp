@@ -1,0 +1,24 @@
+// What is probably a slip in a policy that reads well: names that match nothing, and keys under the wrong table.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "hansa/types/reason.hpp"
+#include "src/scheduling/policy/rules.hpp"
+
+namespace hansa {
+
+// One reason for each name or pattern that matches none of the known ones.
+std::vector<Reason> unknown_pools_in(const PolicyRules& rules, const std::set<std::string>& pools);
+std::vector<Reason> unknown_sites_in(const PolicyRules& rules, const std::set<std::string>& sites);
+
+// Tables such as [credit] take any name as a key. So a setting that was appended to one of them reads well, and has no
+// effect.
+std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules);
+
+// Where a setting of this name belongs, as in "below [guests], [send]". Empty if the policy has no such setting.
+Reason place_of_policy_key(const std::string& key);
+
+}  // namespace hansa
