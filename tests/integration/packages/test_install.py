@@ -37,7 +37,9 @@ class Install(unittest.TestCase):
 
     def test_the_systems_unit_is_the_packages_with_the_archives_program(self):
         start = f'"{self.folder}/sbin/hansad" --config "/etc/hansa/hansad.toml"'
-        self.assertEqual(self.unit("--system"), settings((SOURCE / "hansad.service").read_text()) | {"ExecStart": start})
+        reload = f'"{self.folder}/bin/hansa" reload "/etc/hansa"'
+        self.assertEqual(self.unit("--system"),
+                         settings((SOURCE / "hansad.service").read_text()) | {"ExecStart": start, "ExecReload": reload})
 
     def test_the_systems_unit_waits_for_network_file_systems_and_the_directory_of_users(self):
         self.assertLessEqual({"remote-fs.target", "nss-user-lookup.target"}, set(self.unit("--system")["After"].split()))

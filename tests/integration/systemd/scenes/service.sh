@@ -26,6 +26,9 @@ say "a reload"
 [ ! -e /bin/kill ] || fail "this system is not minimal"
 systemctl reload hansad
 until_true logged event=reloaded
+echo '[mistake' >>/etc/hansa/policy.toml
+! systemctl reload hansad || fail "a refused reload counts as done"
+sed -i '$d' /etc/hansa/policy.toml
 until_true systemctl is-active hansad
 
 say "a crash"
