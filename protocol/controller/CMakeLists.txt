@@ -1,9 +1,12 @@
+# The backends count the failures of cards with it too.
+hansa_library(hansa_early_failures SOURCES api/early_failures.cpp LINKS hansa_types)
+
 hansa_library(hansa_controller
   SOURCES closed_pools.cpp controller.cpp
     controller_events.cpp controller_marks.cpp files_links.cpp
     controller_billing.cpp controller_calls.cpp controller_read_only.cpp store_book.cpp tally.cpp
     api/array_views.cpp api/confinement.cpp api/copy_views.cpp api/dependency_cycles.cpp api/job_actions.cpp api/job_lookup.cpp api/job_outlook.cpp api/job_queries.cpp api/job_selection.cpp api/job_submission.cpp api/job_views.cpp api/job_waits.cpp api/site_actions.cpp api/site_health.cpp api/site_queries.cpp
-    api/guest_runs.cpp api/early_failures.cpp api/site_nodes.cpp
+    api/guest_runs.cpp api/site_nodes.cpp
     custody/adopted_reruns.cpp custody/custody_service.cpp custody/daemon_watch.cpp custody/journal_guard.cpp
     custody/takeover_guard.cpp
     custody/journal_marks.cpp custody/restored_jobs.cpp custody/restored_lost_jobs.cpp custody/restored_runs.cpp controller_restore.cpp
@@ -17,4 +20,4 @@ hansa_library(hansa_controller
     policy/guest_use.cpp policy/pool_access.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
     shares/fair_shares.cpp shares/journal_shares.cpp shares/share_records.cpp shares/usage_meter.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp
-  LINKS hansa_admission hansa_billing hansa_copies hansa_handoff hansa_market hansa_membership)
+  LINKS hansa_admission hansa_billing hansa_copies hansa_early_failures hansa_handoff hansa_market hansa_membership)

@@ -1,5 +1,7 @@
 #include "src/api/json_use.hpp"
 
+#include "src/api/json_common.hpp"
+
 namespace hansa::gateway {
 namespace {
 
@@ -58,6 +60,9 @@ nlohmann::ordered_json card_json(const CardState& card) {
                              {"number", card.number},   {"id", card.id},
                              {"product", card.product}, {"memory_total_bytes", card.memory_total_mib << 20},
                              {"has_job", card.has_job}, {"fault", card.fault.empty() ? "" : to_text(card.fault)}};
+  if (!card.fault.empty())
+    out["fault_reason"] = {
+        {"text", to_text(card.fault)}, {"code", to_word(card.fault.code)}, {"values", reason_values_json(card.fault)}};
   out.update(card_sample_json(card.use));
   return out;
 }

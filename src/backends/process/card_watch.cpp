@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hansa/types/mount_path.hpp"
+#include "messages/cards.hpp"
 #include "src/backends/process/known_cards.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/shared/accelerators/card_access.hpp"
@@ -54,7 +55,10 @@ Cards cards_at_start(const AcceleratorVendor& vendor, const Cards& earlier) {
 }  // namespace
 
 CardWatch::CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder)
-    : devices_(std::move(devices)), skips_busy_(settings.own.of<CardSettings>().skips_busy), pools_(settings.pools) {
+    : devices_(std::move(devices)),
+      skips_busy_(settings.own.of<CardSettings>().skips_busy),
+      pools_(settings.pools),
+      failing_(folder, {wall_ms()}) {
   auto earlier = read_known_cards(folder);
   for (const auto& pool : pools_) {
     if (!pool.has_accelerators() || settings.own.of<ProcessSettings>().pretend) continue;
@@ -117,7 +121,11 @@ void CardWatch::stop() {
 Instant CardWatch::tick(const std::function<void()>& changed) {
   constexpr std::chrono::seconds pause(5);
   constexpr int usual_pauses = 6;
-  if (++pauses_ >= usual_pauses || !faulty_cards().empty()) {
+  const auto before = faulty_cards();
+  count_survivors();
+  for (const auto& [vendor, reader] : readers_) probe_failing_cards(vendor);
+  if (faulty_cards() != before) changed();
+  if (++pauses_ >= usual_pauses || !before.empty()) {
     pauses_ = 0;
     for (const auto& [vendor, reader] : readers_) {
       if (look_at(vendor)) changed();
@@ -154,17 +162,22 @@ bool CardWatch::look_at(Vendor vendor) {
 
 bool CardWatch::has_job(Vendor vendor, std::uint32_t number) const {
   return std::ranges::any_of(jobs_, [&](const auto& job) {
-    return job.second.first == vendor && std::ranges::count(job.second.second, number) > 0;
+    return job.second.vendor == vendor && std::ranges::count(job.second.numbers, number) > 0;
   });
 }
 
 // While the vendor's tool hangs, each start would only wait for it.
-void CardWatch::describe(RunCards& cards) const {
+void CardWatch::describe(RunCards& cards, const Allocation& on_machine) const {
   const std::lock_guard lock(mutex_);
   const auto watched = vendors_.find(find_vendor(cards.vendor));
   cards.are_checked = watched != vendors_.end() && !watched->second.has_hung;
   if (watched == vendors_.end()) return;
   for (const auto& card : watched->second.cards) cards.ids.push_back(card.id);
+  for (const auto& share : on_machine.nodes) {
+    for (const auto number : share.accelerators) {
+      if (number < cards.ids.size() && !cards.ids[number].empty()) cards.own_ids.push_back(cards.ids[number]);
+    }
+  }
 }
 
 void CardWatch::job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers) {
@@ -175,16 +188,16 @@ void CardWatch::job_takes(const RunKey& run, const std::string& vendor, std::vec
   for (auto& card : watched->second.cards) {
     if (card.fault == CardFault::filled && std::ranges::count(numbers, card.number) > 0) card.fault = CardFault::none;
   }
-  jobs_[run] = {watched->first, std::move(numbers)};
+  jobs_[run] = {watched->first, std::move(numbers), {wall_ms()}};
 }
 
 bool CardWatch::job_ended(const RunKey& run, const UseReport& report) {
   const std::lock_guard lock(mutex_);
   const auto job = jobs_.extract(run);
   if (!job) return false;
-  auto& watched = vendors_.at(job.mapped().first);
+  auto& watched = vendors_.at(job.mapped().vendor);
   bool has_fault = false;
-  for (const auto number : job.mapped().second) {
+  for (const auto number : job.mapped().numbers) {
     if (number >= watched.cards.size()) continue;
     auto& card = watched.cards[number];
     const auto seen = std::ranges::find(report.cards, number, &Card::number);
@@ -211,9 +224,11 @@ std::vector<CardState> CardWatch::cards() const {
   for_each_card([&](const Pool& pool, std::size_t place, const Card& card) {
     states.push_back(state_of(card, pool.name, machine_name()));
     auto& state = states.back();
+    if (state.fault.empty() && is_withdrawn(&vendor_of(pool.model), card))
+      state.fault = {ReasonCode::card_fails_jobs, {{"card", name_of(card)}, {"node", state.node}}};
     state.node_number = place / pool.per_node.accelerators;
     for (const auto& [run, taken] : jobs_) {
-      if (taken.first == &vendor_of(pool.model) && std::ranges::count(taken.second, card.number) > 0)
+      if (taken.vendor == &vendor_of(pool.model) && std::ranges::count(taken.numbers, card.number) > 0)
         state.runs.push_back(run);
     }
     state.has_job = !state.runs.empty();
@@ -225,7 +240,7 @@ std::vector<CardState> CardWatch::cards() const {
 std::vector<LoadReported::Use> CardWatch::faulty_cards() const {
   std::vector<LoadReported::Use> uses;
   for_each_card([&](const Pool& pool, std::size_t place, const Card& card) {
-    if (card.fault == CardFault::none) return;
+    if (card.fault == CardFault::none && !is_withdrawn(&vendor_of(pool.model), card)) return;
     const auto per_node = pool.per_node.accelerators;
     const NodeShare share{static_cast<std::uint32_t>(place / per_node), {static_cast<std::uint32_t>(place % per_node)}};
     uses.push_back(

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
+#include "src/backends/process/failing_cards.hpp"
 #include "src/backends/process/machine_devices.hpp"
 #include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/accelerators/use_file.hpp"
@@ -35,11 +36,13 @@ class CardWatch {
   void stop();
 
   // Completes what a run's wrapper is told.
-  void describe(RunCards& cards) const;
+  void describe(RunCards& cards, const Allocation& on_machine) const;
   // What a job's own processes hold does not count as foreign.
   void job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers);
   // Takes over the faults that the run's wrapper has seen. Returns whether any of its cards is faulty.
   bool job_ended(const RunKey& run, const UseReport& report);
+  // Counts how a run has ended. A card on which jobs keep failing then leaves the offer.
+  void count(const RunKey& run, const RunCards& cards, const Outcome& outcome);
 
   std::vector<CardState> cards() const;
   std::vector<LoadReported::Use> faulty_cards() const;
@@ -51,6 +54,11 @@ class CardWatch {
     std::set<std::uint32_t> jobs_ended_on = {};  // since the reading began, which may still show their memory
   };
   using Vendor = const AcceleratorVendor*;
+  struct Job {
+    Vendor vendor = nullptr;
+    std::vector<std::uint32_t> numbers;
+    WallTime since;
+  };
 
   void measure(const BackendSettings& settings, Pool& pool) const;
   void remember_cards(const std::string& folder) const;
@@ -59,13 +67,22 @@ class CardWatch {
   bool has_job(Vendor vendor, std::uint32_t number) const;
   void for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const;
 
+  // card_watch_failures.cpp
+  bool is_withdrawn(Vendor vendor, const Card& card) const;  // under the lock
+  void count_survivors();
+  Cards idle_cards(Vendor vendor) const;
+  void probe_failing_cards(Vendor vendor);
+  void probe_neighbour_of(Vendor vendor, const Card& suspect);
+
   const MachineDevices devices_;
   const bool skips_busy_;
   std::vector<Pool> pools_;
   std::map<Vendor, CardReader> readers_;
   mutable std::mutex mutex_;
   std::map<Vendor, Watched> vendors_;
-  std::map<RunKey, std::pair<Vendor, std::vector<std::uint32_t>>> jobs_;
+  std::map<RunKey, Job> jobs_;
+  FailingCards failing_;
+  CardProbe probe_{[this] { return !is_stopping_; }};
   int pauses_ = 0;  // since the last reading
   std::atomic<bool> is_stopping_{false};
   std::optional<EventLoop> loop_;

@@ -39,14 +39,16 @@ void add_to_pools(const AcceleratorVendor& vendor, const CardPlace& place, std::
   if (cards.size() > 1) CardReader(vendor, place).read(cards);
   const auto sizes = distinct_sizes(devices, cards);
   std::map<std::string, std::vector<std::uint32_t>> numbers;
-  bool alternate = false;
+  bool needs_numbers = false, has_gap = false;
   for (std::uint32_t number = 0; number < devices.size(); ++number) {
+    has_gap = has_gap || devices[number].is_built_in;
+    if (devices[number].is_built_in) continue;
     auto& pool = pool_for_device(devices[number], sizes[number], pools);
     ++pool.per_node.accelerators;
     numbers[pool.name].push_back(number);
-    alternate = alternate || &pool != &pools.back();
+    needs_numbers = needs_numbers || has_gap || &pool != &pools.back();
   }
-  if (!alternate) return;
+  if (!needs_numbers) return;
   for (const auto& [pool, its] : numbers) own.devices.push_back(pool + "=" + format_indices(its));
 }
 

@@ -85,7 +85,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
         limits_among(spec->launch.limits.value_or(""), "AS,CORE,CPU,DATA,FSIZE,NOFILE,NPROC,RSS,STACK");
   isolation_.apply(settings_, command, *spec);
   hide_devices(command.allocation, *spec);
-  cards_->describe(spec->cards);
+  cards_->describe(spec->cards, command.allocation);
   play_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
   bound_guest(command, *spec);

@@ -74,6 +74,12 @@ void RunSupervisor::hear_of_cards(const RunKey& run, const UseReport& report) {
   if (cards_->job_ended(run, report)) report_cards();
 }
 
+void RunSupervisor::count_for_cards(const RunKey& run, const RunCards& cards, const UseReport&,
+                                    const Outcome& outcome) {
+  cards_->count(run, cards, outcome);
+  report_cards();
+}
+
 void RunSupervisor::note_cards_of(const RunKey& run, const RunSpec& spec) {
   if (spec.cards.vendor.empty()) return;
   std::vector<std::uint32_t> numbers;

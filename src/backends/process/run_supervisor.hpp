@@ -88,6 +88,7 @@ class RunSupervisor final : public ShimBackend {
   // run_supervisor.cpp: what lives
   void site_listens() override { report_cards(); }
   void hear_of_cards(const RunKey& run, const UseReport& report) override;
+  void count_for_cards(const RunKey& run, const RunCards& cards, const UseReport&, const Outcome& outcome) override;
   void report_cards();
   void note_cards_of(const RunKey& run, const RunSpec& spec);
   void keep(const RunKey& run, LiveRun live);

@@ -9,7 +9,7 @@ hansa_library(hansa_run_files
 
 # What the backends share.
 hansa_library(hansa_runs LIGHT
-  SOURCES cards/card_settings.cpp cards/node_cards.cpp job_trials.cpp environment/accelerators.cpp account.cpp sandbox.cpp
+  SOURCES cards/card_settings.cpp cards/card_streaks.cpp cards/node_cards.cpp job_trials.cpp environment/accelerators.cpp account.cpp sandbox.cpp
     guest_ids.cpp environment/user_mounts.cpp
     environment/allocation_text.cpp hidden_runs.cpp environment/job_mounts.cpp mount_settings.cpp
     environment/image_entrypoint.cpp
@@ -17,7 +17,7 @@ hansa_library(hansa_runs LIGHT
     environment/option_variables.cpp disk/other_files.cpp disk/run_disk.cpp disk/run_folders.cpp run_layout.cpp
     run_sight.cpp shim_backend.cpp environment/site_software.cpp environment/slurm_environment.cpp disk/sweeper.cpp
     guests/guest_room.cpp guests/guest_shares.cpp guests/guest_trial.cpp guests/sandboxed_command.cpp
-  LINKS hansa_types hansa_accelerators hansa_event_loop hansa_run_files hansa_step_log
+  LINKS hansa_types hansa_accelerators hansa_early_failures hansa_event_loop hansa_run_files hansa_step_log
   PRIVATE_LINKS hansa_bundle hansa_wire Threads::Threads)
 
 # Encrypted connections between the daemon and its pods or nodes.

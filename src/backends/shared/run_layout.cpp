@@ -229,6 +229,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   const bool has_own_home = is_personal(command) && !account->home.empty() && account->name != account_.name;
   if (reachable) spec.socket = spec.tmp_folder + "/.socket";
   if (pool != nullptr && command.allocation.per_node.accelerators > 0) spec.cards = run_cards_in(*pool, settings_);
+  spec.cards.user = account_holder(command.origin, command.request->user);
   spec.calls_folder = folders_.calls();
   spec.secret = random_name();
   if (!payload.script.empty()) spec.script = script_path(command, spec, reachable);

@@ -171,6 +171,7 @@ RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
   }
   const auto report = UseReport::read(control_of(run).get());
   if (report.use.summary.exists()) outcome.use = report.use.summary;
+  if (!spec.cards.vendor.empty()) count_for_cards(run, spec.cards, report, outcome);
   hear_of_cards(run, report);
   add_steps(std::move(steps), spec, outcome);
   return {.run = run, .outcome = std::move(outcome), .by_lease = by_lease(status)};

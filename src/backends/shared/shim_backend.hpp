@@ -118,6 +118,11 @@ class ShimBackend : public Backend {
   virtual void try_job() = 0;
   // The last report of a run that has ended or did not start. It comes before that event is told.
   virtual void hear_of_cards(const RunKey& run, const UseReport& report) { node_cards_.hear_ended(run, report); }
+  // How a run with accelerators has ended. It comes before that event is told, and may come again.
+  virtual void count_for_cards(const RunKey& run, const RunCards& cards, const UseReport& report,
+                               const Outcome& outcome) {
+    node_cards_.count(run, cards.user, report, outcome);
+  }
   // The site hears events from now on. What it was told before, it may have missed.
   virtual void site_listens() {}
 

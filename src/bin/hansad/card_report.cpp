@@ -20,7 +20,8 @@ static void add_state_of(const Pool& pool, const std::vector<CardState>& cards, 
     return std::ranges::all_of(cards, [&](const auto& card) { return card.pool != pool.name || holds(card); });
   };
   const auto is_broken = [](const CardState& card) {
-    return card.fault.code == ReasonCode::card_lost || card.fault.code == ReasonCode::card_has_errors;
+    return card.fault.code == ReasonCode::card_lost || card.fault.code == ReasonCode::card_has_errors ||
+           card.fault.code == ReasonCode::card_fails_jobs;
   };
   if (holds_for_all(is_broken)) {
     found.push_back({ReasonCode::pool_has_no_healthy_card, {{"pool", pool.name}}});
@@ -58,7 +59,10 @@ void CardReport::add_problems(WallTime now, std::vector<SiteProblem>& problems) 
   const bool has_own_queue = backend_.abilities().has_own_queue;
   std::vector<Reason> found;
   for (const auto& card : cards) {
-    if (!card.fault.empty()) found.push_back(quoting(ReasonCode::card_takes_no_jobs, "why", card.fault));
+    const bool names_next_step =
+        card.fault.code == ReasonCode::card_fails_jobs || card.fault.code == ReasonCode::card_fails_jobs_in_cluster;
+    if (!card.fault.empty())
+      found.push_back(names_next_step ? card.fault : quoting(ReasonCode::card_takes_no_jobs, "why", card.fault));
   }
   const std::lock_guard lock(mutex_);
   for (const auto& pool : pools()) {

@@ -1,6 +1,10 @@
 #include "src/client/check/pool_check.hpp"
 
+#include <algorithm>
+#include <thread>
+
 #include "hansa/types/translation.hpp"
+#include "messages/cards.hpp"
 #include "src/backends/shared/accelerators/vendors.hpp"
 #include "src/client/check/remedies.hpp"
 #include "src/client/files/image.hpp"
@@ -14,20 +18,13 @@ ProbeResult skipped(std::string why) {
   return {.verdict = ProbeResult::skipped, .text = std::move(why)};
 }
 
-const char* runtime_of(const std::string& model) {
-  switch (model.empty() ? CardInterface::none : vendor_of(model).interface) {
-    case CardInterface::nvidia:
-      return "cuda";
-    case CardInterface::kfd:
-      return "hip";
-    case CardInterface::ascend:
-      return "acl";
-    case CardInterface::cambricon:
-      return "cnrt";
-    case CardInterface::none:
-      break;
-  }
-  return "none";
+bool has_fault_code(const nlohmann::json& card, ReasonId code) {
+  return text_of(object_of(card, "fault_reason"), "code") == to_word(code);
+}
+
+// A cluster still gives out a card on which jobs keep failing, and a probe that passes on it ends the warning.
+bool takes_no_jobs(const nlohmann::json& card) {
+  return !text_of(card, "fault").empty() && !has_fault_code(card, ReasonCode::card_fails_jobs_in_cluster);
 }
 
 }  // namespace
@@ -42,7 +39,8 @@ PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles
       name_(text_of(pool, "pool")),
       cards_per_node_(static_cast<std::uint32_t>(number_of(pool, "accelerators_per_node"))),
       one_(std::min(1u, cards_per_node_)),
-      runtime_(runtime_of(text_of(pool, "model"))) {}
+      runtime_(text_of(pool, "model").empty() ? "none" : probe_runtime_of(vendor_of(text_of(pool, "model")))),
+      cards_(settings.cards) {}
 
 // As a model, a pool's name means that pool alone.
 ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& image) const {
@@ -55,8 +53,8 @@ ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& imag
 // Such a job would only wait.
 std::optional<ProbeResult> PoolCheck::lack_of_healthy(std::uint32_t cards) const {
   std::vector<std::string> faults;
-  for (const auto& card : settings_.cards) {
-    if (text_of(card, "pool") == name_ && !text_of(card, "fault").empty()) faults.push_back(text_of(card, "fault"));
+  for (const auto& card : cards_) {
+    if (text_of(card, "pool") == name_ && takes_no_jobs(card)) faults.push_back(text_of(card, "fault"));
   }
   if (faults.empty() || static_cast<double>(faults.size() + cards) <= number_of(pool_, "units")) return std::nullopt;
   return ProbeResult{.text = faults.front(), .call = "start"};
@@ -70,20 +68,47 @@ ProbeResult PoolCheck::run_guest(std::uint32_t cards, const std::string& image) 
   return ProbeJob(context_, options, {runtime_}).result(settings_.patience, interruptions_);
 }
 
+ProbeResult PoolCheck::probe_here(const nlohmann::json& card) const {
+  return run_probe_here(runtime_, probe_environment(vendor_of(text_of(pool_, "model")), text_of(card, "number"), ""));
+}
+
+std::optional<nlohmann::json> PoolCheck::withdrawn_card() const {
+  for (const auto& card : cards_) {
+    if (text_of(card, "pool") == name_ && text_of(card, "node") == machine_name() &&
+        has_fault_code(card, ReasonCode::card_fails_jobs))
+      return std::optional<nlohmann::json>(std::in_place, card);
+  }
+  return std::nullopt;
+}
+
+// The daemon runs the same probe twice a minute, and only its own verdict brings a card back. The later steps need the
+// card, so this one waits for that.
+ProbeResult PoolCheck::on_withdrawn_cards() {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  std::string passed_id;
+  for (auto card = withdrawn_card(); card; card = withdrawn_card()) {
+    if (std::exchange(passed_id, text_of(*card, "id")) != text_of(*card, "id")) {
+      auto result = probe_here(*card);
+      result.text = tr("accelerator {}: {}", text_of(*card, "number"), result.text);
+      if (result.verdict != ProbeResult::passed) return result;
+    }
+    const auto listed = read_json(context_.daemon, "/v1/accelerators");
+    if (!listed || interruptions_.has_come() || std::chrono::steady_clock::now() > deadline)
+      return {.text = text_of(*card, "fault"), .call = "start"};
+    cards_ = list_of(*listed, "accelerators");
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+  return {.verdict = ProbeResult::passed};
+}
+
 // On the daemon's own machine the probe runs without Hansa, on a card that has no job. If all are faulty, the driver's
 // error may say why. Elsewhere it is an own user's job.
 ProbeResult PoolCheck::outside_the_sandbox() {
-  for (const auto& card : settings_.cards) {
+  for (const auto& card : cards_) {
     if (text_of(card, "pool") != name_ || text_of(card, "node") != machine_name() || flag_of(card, "has_job") ||
-        (!text_of(card, "fault").empty() && !lack_of_healthy(1)))
+        (takes_no_jobs(card) && !lack_of_healthy(1)))
       continue;
-    std::vector<std::string> variables{"HANSA_GPUS=1", "HANSA_GPU_IDS="};
-    for (const auto& [name, with, without] : vendor_of(text_of(pool_, "model")).variables) {
-      if (!name.empty() && with != not_set)
-        variables.push_back(std::string(name) + "=" +
-                            (with == device_numbers ? text_of(card, "number") : std::string(with)));
-    }
-    return run_probe_here(runtime_, std::move(variables));
+    return probe_here(card);
   }
   return ProbeJob(context_, options_for(one_, ""), {runtime_}).result(settings_.patience, interruptions_);
 }
@@ -115,9 +140,8 @@ ProbeResult PoolCheck::two_at_once(const std::string& image) {
 }
 
 ProbeResult PoolCheck::with_all_cards(const std::string& image) {
-  for (const auto& card : settings_.cards) {
-    if (text_of(card, "pool") == name_ && !text_of(card, "fault").empty())
-      return {.text = text_of(card, "fault"), .call = "start"};
+  for (const auto& card : cards_) {
+    if (text_of(card, "pool") == name_ && takes_no_jobs(card)) return {.text = text_of(card, "fault"), .call = "start"};
   }
   return run_guest(cards_per_node_, image);
 }
@@ -141,6 +165,7 @@ void PoolCheck::run(const std::function<void(const CheckStep&)>& tell) {
     if (!interruptions_.has_come()) tell({name, title, result, remedy});
     return result.verdict == ProbeResult::passed;
   };
+  if (withdrawn_card()) step("withdrawn", N_("cards on which jobs kept failing"), on_withdrawn_cards(), false);
   if (one_ > 0) works_outside = step("outside", N_("outside the sandbox"), outside_the_sandbox(), false);
   const auto image = step("plain", N_("as a guest"), run_guest(one_, ""), false) ? "" : settings_.image;
   step("image", N_("in an image"), in_an_image(), true);

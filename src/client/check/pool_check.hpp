@@ -37,6 +37,9 @@ class PoolCheck {
   ProbeOptions options_for(std::uint32_t cards, const std::string& image) const;
   std::optional<ProbeResult> lack_of_healthy(std::uint32_t cards) const;
   ProbeResult run_guest(std::uint32_t cards, const std::string& image);
+  ProbeResult probe_here(const nlohmann::json& card) const;
+  std::optional<nlohmann::json> withdrawn_card() const;
+  ProbeResult on_withdrawn_cards();
   ProbeResult outside_the_sandbox();
   ProbeResult in_an_image();
   ProbeResult two_at_once(const std::string& image);
@@ -52,6 +55,7 @@ class PoolCheck {
   const std::uint32_t cards_per_node_;
   const std::uint32_t one_;  // 0 in a pool without cards
   std::string runtime_;      // the probe's first argument
+  nlohmann::json cards_;     // those of the settings, read anew when a card returns
 };
 
 }  // namespace hansa::client

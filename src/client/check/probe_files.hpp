@@ -6,10 +6,9 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
+#include "src/backends/shared/accelerators/card_probe.hpp"
 
 namespace hansa::client {
-
-inline constexpr const char* probe_name = "hansa-probe";
 
 class ProbeFiles {
  public:

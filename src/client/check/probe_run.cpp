@@ -96,14 +96,10 @@ ProbeResult ProbeJob::result(std::chrono::seconds patience, const Interruptions&
   }
 }
 
-ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> variables) {
-  for (char** each = ::environ; *each != nullptr; ++each) {
-    if (std::strstr(*each, "_VISIBLE_DEVICES=") == nullptr)
-      variables.emplace_back(*each);  // the first of a name counts
-  }
+ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> environment) {
   const auto deadline = Steady::now() + std::chrono::minutes(2);
   const auto end =
-      run_without_waiting({.words = {std::string("./") + probe_name, runtime}, .environment = std::move(variables)},
+      run_without_waiting({.words = {std::string("./") + probe_name, runtime}, .environment = std::move(environment)},
                           [&](pid_t) { return Steady::now() < deadline; });
   const std::string why = end.was_stopped ? tr("the probe did not end within two minutes")
                           : end.start_error != 0

@@ -43,7 +43,7 @@ class ProbeJob {
   bool must_be_cancelled_ = false;
 };
 
-// Without Hansa in between. `variables` are added to this process's.
-ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> variables);
+// Without Hansa in between.
+ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> environment);
 
 }  // namespace hansa::client

@@ -40,7 +40,6 @@ CardsByNode cards_by_node(const std::vector<CardState>& cards, const NodeList& l
     for (const auto& run : card.runs) {
       if (names.contains(run)) view["jobs"].push_back(names.at(run));
     }
-    if (!card.fault.empty()) view["fault_reason"] = node_reason_json(card.fault);
   }
   return found;
 }

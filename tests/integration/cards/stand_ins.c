@@ -49,6 +49,9 @@ static int has(int device) {
 #ifndef INIT_ERROR
 #define INIT_ERROR 0
 #endif
+#ifndef BROKEN_CARD
+#define BROKEN_CARD -1
+#endif
 #ifndef SUM_ERROR
 #define SUM_ERROR 0
 #endif
@@ -89,6 +92,7 @@ int cuDeviceGetUuid(unsigned char* bytes, int device) {
 
 int cuDevicePrimaryCtxRetain(void** handle, int device) {
   if (!has(device)) return 101;
+  if (seen[device] == BROKEN_CARD) return 719;
   *handle = &seen[device];
   return 0;
 }

@@ -114,6 +114,28 @@ class Nvidia(OfAnyVendor, OnANode):
         code, steps = self.check("a100")
         self.assertEqual((code, steps["outside"]["code"], steps["plain"]["result"]), (1, 803, "failed"))
 
+    def test_a_card_with_an_error_for_its_name_gets_no_job(self):
+        self.addCleanup(self.node.set, 0, product=self.node.product)
+        self.node.set(0, product="[Unknown Error]")
+        self.assertNotEqual(self.numbers_in(self.output(self.guest, self.probe)), [0])
+        self.assertRegex(self.status(), r"accelerator 0 \S+ of \S+ does not answer")
+
+    def test_a_card_on_which_two_users_fail_is_out_across_a_restart_until_the_probe_passes(self):
+        self.addCleanup(self.node.build_driver)
+        self.node.build_driver("BROKEN_CARD=0")
+        for who in (self.guest, self.owner) * 3:
+            self.assertEqual(self.state_at_end(who, self.start(who, self.probe)), "FAILED")
+        self.wait_for_faults([0])
+        self.restart_host()
+        self.assertIn(f"kept failing on the accelerator 0 ({self.node.cards[0]['id']})", self.status())
+        self.assertEqual(self.numbers_in(self.output(self.guest, self.probe)), [1])
+        code, steps = self.check("a100")
+        self.assertEqual((code, steps["withdrawn"]["code"], steps["plain"]["result"]), (1, 719, "passed"))
+        self.node.build_driver()
+        code, steps = self.check("a100")
+        self.assertEqual((code, steps["all"]["result"]), (0, "passed"), steps)
+        self.assertNotIn("kept failing", self.status())
+
     def test_owners_see_the_use_of_each_card_in_the_metrics(self):
         self.node.set(5, load=40, used=1024)
         wait_until(lambda: re.search(r'_load_ratio\{[^}]*number="5"[^}]*\} 0.4', self.get("/metrics")), "it is there")

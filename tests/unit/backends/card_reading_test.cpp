@@ -48,6 +48,27 @@ TEST_F(NvidiaSmi, EachKnownFormOfAFaultIsTold) {
   }
 }
 
+TEST_F(NvidiaSmi, ACardThatTellsItsMemoryButAnErrorElsewhereDoesNotAnswer) {
+  cards[1].product = "H100";
+  for (const std::string cells : {"[Unknown Error], [Unknown Error], [Unknown Error], [Unknown Error], [Unknown Error]",
+                                  "0, Disabled, 0, P0, ERR!", "0, Disabled, 0, [An error of the future], H100",
+                                  "0, Disabled, [Timeout], P0, H100", "[N/A], [N/A], [N/A], [N/A], [N/A]"}) {
+    EXPECT_TRUE(read(first + "00000000:3B:00.0, 81559, 0, " + cells));
+    EXPECT_THAT(faults_of(cards), ElementsAre(none, lost)) << cells;
+    EXPECT_EQ(cards[1].product, "H100");
+  }
+}
+
+TEST_F(NvidiaSmi, WhatAHealthyCardLacksIsNoError) {
+  for (const std::string cells :
+       {"2048, 9, [Not Supported], [Not Supported], [Not Supported], P0, GeForce GTX 770",
+        "[Insufficient Permissions], [Insufficient Permissions], [N/A], Disabled, 0, P0, NVIDIA A100",
+        "[N/A], [N/A], N/A, N/A, N/A, [N/A], NVIDIA GB10", "8192, 9, [Unknown Error], [N/A], [N/A], P8, RTX 3070"}) {
+    EXPECT_TRUE(read(first + "00000000:3B:00.0, " + cells));
+    EXPECT_THAT(faults_of(cards), ElementsAre(none, none)) << cells;
+  }
+}
+
 TEST_F(NvidiaSmi, AToolThatStopsAtALostCardCondemnsNoOther) {
   EXPECT_TRUE(read("Unable to determine the device handle for GPU 0000:3B:00.0: GPU is lost.  Reboot the system\n"));
   EXPECT_TRUE(is_cut_short);
@@ -74,6 +95,31 @@ TEST(NpuSmi, TwoChipsOfOneCardAreTwoDevicesAndAWarningIsNoFault) {
   EXPECT_EQ(cards[0].use, (CardSample{12, 60'465}));
   EXPECT_TRUE(cards[0].is_filled());
   EXPECT_FALSE(cards[1].is_filled());
+}
+
+TEST(NpuSmi, OnlyAKnownWordOfHealthIsEvidence) {
+  const std::pair<std::string, CardFault> forms[] = {
+      {"910B3 | OK", none}, {"910B3 | NA", none}, {"910B3 | Offline", lost}, {"ERR! | OK", lost}, {"NA | NA", lost}};
+  for (const auto& [cells, fault] : forms) {
+    Cards cards{{.id = "davinci0"}};
+    EXPECT_TRUE(read_npu_smi("| 0  " + cells + " | 97 41 0 / 0 |\n| 0 | 0000:C1:00.0 | 0 0 / 0 3379 / 65536 |", cards));
+    EXPECT_EQ(cards[0].fault, fault) << cells;
+  }
+}
+
+TEST(Cnmon, ACardNeedsItsNameOrItsHealthAndNoErrorForEither) {
+  const std::tuple<std::string, std::string, CardFault> forms[] = {{"MLU370", "Good", none},
+                                                                   {"MLU370", "N/A", none},
+                                                                   {"MLU370", "Fault", errors},
+                                                                   {"Unknown Error", "Good", lost},
+                                                                   {"N/A", "N/A", lost}};
+  for (const auto& [name, health, fault] : forms) {
+    Cards cards{{.id = "cambricon_dev0"}};
+    auto text = "Card 0\n  Product Name : " + name;
+    text += "\n  Health State :\n    Device : " + health;
+    EXPECT_TRUE(read_cnmon(text, cards));
+    EXPECT_EQ(cards[0].fault, fault) << text;
+  }
 }
 
 TEST(UseRecorder, AMeanWeighsEachSampleByItsTimeAndSkipsWhatWasNotMeasured) {

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "src/backends/process/machine_devices.hpp"
+#include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/os/subprocess.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -26,6 +27,15 @@ class MachinePools : public ::testing::Test {
     write(tool + ".out", printed);
     write(tool, "#!/bin/sh\nexec cat \"$0.out\"\n");
     std::filesystem::permissions(root / tool, std::filesystem::perms::owner_all);
+  }
+  // Returns the folder of the driver's files.
+  std::string add_amd(int number, const std::string& properties, const std::string& product = "") const {
+    const auto minor = std::to_string(128 + number), folder = "sys/class/drm/renderD" + minor + "/device/";
+    write("dev/dri/renderD" + minor);
+    write("sys/class/kfd/kfd/topology/nodes/" + std::to_string(number) + "/properties",
+          "vendor_id 4098\ndrm_render_minor " + minor + "\nlocation_id " + minor + "\n" + properties);
+    write(folder + "product_name", product);
+    return folder;
   }
   std::vector<Pool> pools() {
     return divide_machine(*parse_pool("name=cpu,nodes=1,cpus=66,memory_gb=402"), own, place);
@@ -83,6 +93,62 @@ TEST_F(MachinePools, ShareTheMachineAndNameDevicesOfAlternatingModels) {
                           *parse_pool("name=t4,model=nvidia-t4,nodes=1,accelerators=2,cpus=32,memory_gb=200"),
                           *parse_pool("name=l40s,model=nvidia-l40s,nodes=1,accelerators=1,cpus=16,memory_gb=100")));
   EXPECT_THAT(own.devices, ElementsAre("l40s=1", "t4=0,2"));
+}
+
+TEST_F(MachinePools, LeaveOutTheGraphicsOfAnAmdProcessorAndKeepTheCardsNumber) {
+  for (const auto* properties : {"gfx_target_version 100306", "gfx_target_version 110501", "cpu_cores_count 8"}) {
+    add_amd(0, properties);
+    EXPECT_THAT(found(), ElementsAre()) << properties;
+  }
+  write(add_amd(0, "gfx_target_version 130001") + "gpu_metrics", "\x08\x01\x03");
+  add_amd(1, "gfx_target_version 110000");
+  install("rocm-smi", "GPU[0] : Card Series: Radeon RX 7900 XTX\nGPU[1] : Card Series: AMD Radeon Graphics\n");
+  EXPECT_THAT(found(), ElementsAre("1 amd-rx7900xtx"));
+  EXPECT_THAT(own.devices, ElementsAre("rx7900xtx=1"));
+}
+
+TEST_F(MachinePools, KeepAnMi300aAndACardThatItsToolCannotName) {
+  add_amd(0, "gfx_target_version 90402\ncpu_cores_count 24");
+  add_amd(1, "gfx_target_version 120001");
+  install("rocm-smi", "GPU[0] : Card Series: AMD Instinct MI300A\nGPU[1] : Card Series: AMD Radeon Graphics\n");
+  EXPECT_THAT(found(), ElementsAre("1 amd-mi300a", "1 amd-radeon-graphics"));
+}
+
+TEST_F(MachinePools, LeaveOutBuiltInGraphicsByTheirNamesWhereTheDriverDoesNotTell) {
+  install("rocm-smi", "GPU[0] : Card Series: AMD Radeon 780M\nGPU[1] : Card Series: Raphael\n");
+  install("xpu-smi",
+          "| 0 | Device Name: Intel(R) UHD Graphics 770 |\n| 1 | Device Name: Intel(R) Arc(TM) Graphics |\n"
+          "| 2 | Device Name: Intel(R) Arc(TM) A770 Graphics |\n");
+  EXPECT_THAT(found(), ElementsAre("1 intel-arc-tm-a770-graphics"));
+}
+
+TEST_F(MachinePools, GiveAnIntelCardItsNumberBehindGraphicsThatTheToolDoesNotList) {
+  for (const auto& [node, bus] : {std::pair("renderD128", "0000:00:02.0"), std::pair("renderD129", "0000:03:00.0")}) {
+    write(std::string("dev/dri/") + node);
+    write(std::string("sys/class/drm/") + node + "/device/vendor", "0x8086");
+    write(std::string("sys/class/drm/") + node + "/device/uevent", std::string("PCI_SLOT_NAME=") + bus);
+  }
+  install("xpu-smi", "| 0 | Device Name: Intel(R) Data Center GPU Flex 170 |\n");
+  EXPECT_THAT(found(), ElementsAre("1 intel-flex170"));
+  EXPECT_THAT(own.devices, ElementsAre("flex170=1"));
+}
+
+TEST_F(MachinePools, CountACardThatPrintsAnErrorForItsNameAmongItsNeighbours) {
+  install("nvidia-smi", "GPU 0: [Unknown Error] (UUID: GPU-1)\nGPU 1: Tesla T4 (UUID: GPU-2)\n");
+  EXPECT_THAT(found(), ElementsAre("2 nvidia-t4"));
+}
+
+TEST_F(MachinePools, HaveAFaultyAmdCardIfItIsAwakeAndTellsNeitherLoadNorErrors) {
+  const auto folder = add_amd(0, "gfx_target_version 90402");
+  write(folder + "gpu_busy_percent");
+  write(folder + "ras/umc_err_count", "Query currently inaccessible\n");
+  for (const auto& [power, fault] : {std::pair("active", CardFault::lost), std::pair("suspended", CardFault::none),
+                                     std::pair("error", CardFault::lost)}) {
+    write(folder + "power/runtime_status", power);
+    auto cards = find_cards(vendor_of("amd"), place);
+    CardReader(vendor_of("amd"), place).read(cards);
+    EXPECT_EQ(cards.at(0).fault, fault) << power;
+  }
 }
 
 TEST_F(MachinePools, AreValidWhateverAToolPrints) {

@@ -55,7 +55,16 @@ bool CardReader::ask_nvidia_smi(Cards& cards, bool singly) {
   return true;
 }
 
-// A sleeping card refuses these files, so only their absence means that a card is lost.
+// A sleeping card refuses the driver's files. A card that is awake must tell its load or its count of errors.
+static bool is_silent_in_sysfs(const std::string& folder) {
+  const auto power = value_after("", driver_file_text(folder + "power/runtime_status"));
+  const auto refuses = [&](const char* file, const char* name) {
+    return ::access((folder + file).c_str(), R_OK) == 0 && value_after(name, driver_file_text(folder + file)).empty();
+  };
+  return power == "error" ||
+         (power == "active" && refuses("gpu_busy_percent", "") && refuses("ras/umc_err_count", "ue:"));
+}
+
 bool CardReader::read_sysfs(Cards& cards) const {
   const auto present = find_cards(vendor_, place_);
   for (auto& card : cards) {
@@ -71,9 +80,9 @@ bool CardReader::read_sysfs(Cards& cards) const {
       card.memory_mib = static_cast<std::uint64_t>(total);
     if (auto product = value_after("", driver_file_text(folder + "product_name")); !product.empty())
       card.product = std::move(product);
-    card.fault = std::ranges::count(present, card.id, &Card::id) == 0                         ? CardFault::lost
-                 : figure("ras/umc_err_count", "ue:") > 0 || figure("ras/aca_umc", "ue:") > 0 ? CardFault::errors
-                                                                                              : CardFault::none;
+    card.fault = std::ranges::count(present, card.id, &Card::id) == 0 || is_silent_in_sysfs(folder) ? CardFault::lost
+                 : figure("ras/umc_err_count", "ue:") > 0 || figure("ras/aca_umc", "ue:") > 0       ? CardFault::errors
+                                                                                                    : CardFault::none;
   }
   return true;
 }

@@ -118,12 +118,15 @@ std::string nvidia_driver_version(const CardPlace& place) {
   return {};
 }
 
+std::string name_of(const Card& card) {
+  return std::to_string(card.number) + (card.id.empty() ? "" : " (" + card.id + ")");
+}
+
 Reason why_faulty(const Card& card, const std::string& node) {
   const ReasonId codes[] = {ReasonCode::none, ReasonCode::card_lost, ReasonCode::card_has_errors,
                             ReasonCode::card_is_divided, ReasonCode::card_is_filled};
   if (card.fault == CardFault::none) return {};
-  const auto name = std::to_string(card.number) + (card.id.empty() ? "" : " (" + card.id + ")");
-  return {codes[static_cast<std::size_t>(card.fault)], {{"card", name}, {"node", node}}};
+  return {codes[static_cast<std::size_t>(card.fault)], {{"card", name_of(card)}, {"node", node}}};
 }
 
 std::vector<std::string> entries_of(std::string_view list) {

@@ -52,6 +52,8 @@ void make_missing_devices(const AcceleratorVendor& vendor, const CardPlace& plac
 // "535.183.01"; empty if no driver of NVIDIA is loaded.
 std::string nvidia_driver_version(const CardPlace& place);
 
+// For people: "3 (GPU-5f1c…)".
+std::string name_of(const Card& card);
 // Empty for a card that takes jobs.
 Reason why_faulty(const Card& card, const std::string& node);
 

@@ -1,7 +1,11 @@
 #include "src/backends/shared/accelerators/survey.hpp"
 
+#include <algorithm>
+
 #include "hansa/types/letter_case.hpp"
+#include "src/backends/shared/accelerators/built_in.hpp"
 #include "src/backends/shared/accelerators/card_reader.hpp"
+#include "src/backends/shared/accelerators/tool_output.hpp"
 #include "src/os/find_program.hpp"
 #include "src/os/pattern.hpp"
 #include "src/os/subprocess.hpp"
@@ -41,12 +45,43 @@ std::string chip_of_product(const std::string& product, const AcceleratorVendor&
   return name == "n-a" ? "" : name;
 }
 
+// A broken card may print an error for its name. Then the driver's files name it, or else another card does.
+void replace_errors(std::vector<std::string>& products, const std::vector<std::string>& by_driver) {
+  const auto sound = std::ranges::find_if_not(products, is_error_of_tool);
+  const auto of_other = sound == products.end() ? "" : *sound;
+  for (std::size_t i = 0; i < products.size(); ++i) {
+    if (is_error_of_tool(products[i]))
+      products[i] = by_driver.size() == products.size() && !by_driver[i].empty() ? by_driver[i] : of_other;
+  }
+}
+
+// A tool may list the processor's graphics elsewhere than the driver does, or not at all. Jobs get their devices by
+// the driver's order, so the graphics move to their places in that order.
+void mark_built_in(const AcceleratorVendor& vendor, const CardPlace& place, std::vector<FoundAccelerator>& found) {
+  const auto cards = find_cards(vendor, place);
+  std::vector<std::size_t> places;
+  bool driver_tells = !cards.empty();
+  for (const auto& card : cards) {
+    const auto answer = is_built_in(vendor, card, place);
+    driver_tells = driver_tells && answer.has_value();
+    if (answer.value_or(false)) places.push_back(card.number);
+  }
+  if (places.empty() && !driver_tells) return;
+  const auto named = static_cast<std::size_t>(std::ranges::count(found, true, &FoundAccelerator::is_built_in));
+  for (std::size_t i = 0; i < found.size() && named != places.size(); ++i)
+    found[i].is_built_in = found.size() == cards.size() && std::ranges::count(places, i) > 0;
+  std::erase_if(found, [](const FoundAccelerator& each) { return each.is_built_in; });
+  for (const auto at : places)
+    found.insert(found.begin() + static_cast<std::ptrdiff_t>(std::min(at, found.size())), {"", "", true});
+}
+
 }  // namespace
 
 // The tool leaves out a card that is lost. That card keeps its number, and gets jobs again when it is back.
 std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor, const CardPlace& place) {
   auto products = products_by_tool(vendor, place);
   auto by_driver = products_by_driver(vendor, place);
+  replace_errors(products, by_driver);
   if (products.empty() || (by_driver.size() > products.size() && !by_driver.back().empty())) products = by_driver;
   if (vendor.interface != CardInterface::none && by_driver.size() > products.size())
     products.resize(by_driver.size(), std::string(products.back()));
@@ -55,8 +90,9 @@ std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor,
     const auto chip = chip_of_product(product, vendor);
     auto model = std::string(vendor.naming.model_prefix) + chip;
     if (model.ends_with('-')) model.pop_back();
-    found.push_back({model, chip});
+    found.push_back({model, chip, names_built_in(vendor, product)});
   }
+  mark_built_in(vendor, place, found);
   return found;
 }
 

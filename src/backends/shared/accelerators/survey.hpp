@@ -10,8 +10,9 @@
 namespace hansa {
 
 struct FoundAccelerator {
-  std::string model;  // "nvidia-a100"; the vendor alone where nothing names the chip
-  std::string chip;   // "a100"; may be empty
+  std::string model;         // "nvidia-a100"; the vendor alone where nothing names the chip
+  std::string chip;          // "a100"; may be empty
+  bool is_built_in = false;  // into the processor; it still takes one of the vendor's numbers
 };
 
 // In the order of the vendor's numbers. Its tool has ten seconds.

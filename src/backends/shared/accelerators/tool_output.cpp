@@ -45,15 +45,36 @@ void take_for_lost(Cards& cards) {
   }
 }
 
+// What a healthy card prints for a field that it lacks, or that the caller may not read.
+bool is_left_blank(const std::string& cell) {
+  const auto text = in_lower_case(cell);
+  const auto has = [&](std::string_view words) { return text.find(words) != std::string::npos; };
+  return text.empty() || text == "na" || text == "-" || has("n/a") || has("not supported") || has("not available") ||
+         has("permission") || has("deprecated") || has("function not found");
+}
+
+bool is_value(const std::string& cell) {
+  return !is_left_blank(cell) && !is_error_of_tool(cell);
+}
+
+// An error for the load alone is no fault: that figure is a statistic, and tells nothing of the card's state.
+bool nvidia_card_answers(const Cells& row) {
+  constexpr std::size_t total = 1, load = 3, state = 6, name = 7;
+  for (std::size_t column = total; column <= name; ++column) {
+    if (column != load && is_error_of_tool(row[column])) return false;
+  }
+  return is_value(row[name]) || is_value(row[state]);
+}
+
 void read_nvidia_row(const Cells& row, Card& card) {
   const auto says = [&](std::string_view words) {
     return std::ranges::any_of(row, [&](const auto& cell) { return cell.find(words) != std::string::npos; });
   };
   set_memory(card, row[2], row[1]);
   card.use.load_percent = figure_in(row[3]);
-  card.product = row[7];
-  card.fault = says("GPU is lost") || row[1] == "[Unknown Error]" ? CardFault::lost
-               : figure_in(row[5]) > 0 || says("requires reset")  ? CardFault::errors
+  if (is_value(row[7])) card.product = row[7];
+  card.fault = figure_in(row[5]) > 0 || says("requires reset")    ? CardFault::errors
+               : says("GPU is lost") || !nvidia_card_answers(row) ? CardFault::lost
                : row[4] == "Enabled"                              ? CardFault::divided
                                                                   : CardFault::none;
 }
@@ -67,13 +88,15 @@ bool read_npu_rows(const Cells& first, const Cells& second, Cards& cards) {
   if (names.size() < 2 || chip.empty() || figures.size() < 3) return false;
   const auto card = std::ranges::find(cards, "davinci" + (chip.size() > 1 ? chip[1] : names[0]), &Card::id);
   if (card == cards.end()) return true;
-  card->product = names[1];
+  if (is_value(names[1])) card->product = names[1];
   card->use.load_percent = figure_in(figures[0]);
   set_memory(*card, figures[figures.size() - 2], figures.back());
   const auto health = in_lower_case(first[2]);
+  const bool answers = !is_error_of_tool(names[1]) &&
+                       (health == "ok" || health == "warning" || (is_left_blank(health) && is_value(names[1])));
   card->fault = health == "alarm" || health == "critical" ? CardFault::errors
-                : health == "unknown"                     ? CardFault::lost
-                                                          : CardFault::none;
+                : answers                                 ? CardFault::none
+                                                          : CardFault::lost;
   return true;
 }
 
@@ -143,13 +166,26 @@ bool read_cnmon(const std::string& text, Cards& cards) {
   for (auto& card : cards) {
     const auto section = "Card " + card.id.substr(card.id.find_last_not_of("0123456789") + 1) + "/";
     if (!values.contains(section + "Product Name")) continue;
-    card.product = values[section + "Product Name"];
+    const auto& name = values[section + "Product Name"];
+    if (is_value(name)) card.product = name;
     card.use.load_percent = figure_in(values[section + "Utilization/MLU Average"]);
     set_memory(card, values[section + "Physical Memory Usage/Used"], values[section + "Physical Memory Usage/Total"]);
     const auto& health = values[section + "Health State/Device"];
-    card.fault = health.empty() || health == "Good" || health == "N/A" ? CardFault::none : CardFault::errors;
+    const bool answers = !is_error_of_tool(name) && !is_error_of_tool(values[section + "Health State/Driver"]) &&
+                         (is_value(name) || is_value(health));
+    card.fault = !answers                                    ? CardFault::lost
+                 : health == "Good" || is_left_blank(health) ? CardFault::none
+                                                             : CardFault::errors;
   }
   return true;
+}
+
+// nvidia-smi puts each error into brackets, so an error that nobody has seen yet counts too.
+bool is_error_of_tool(const std::string& cell) {
+  const auto text = in_lower_case(cell);
+  const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };
+  return !is_left_blank(cell) &&
+         (text.starts_with('[') || text.starts_with("err") || has("error") || has("unknown") || has("fail"));
 }
 
 std::string value_after(std::string_view name, const std::string& text) {

@@ -19,6 +19,8 @@ bool read_nvidia_smi(const std::string& text, Cards& cards, bool& is_cut_short);
 bool read_npu_smi(const std::string& text, Cards& cards);
 bool read_cnmon(const std::string& text, Cards& cards);
 
+// Whether a tool printed an error in the place of a value. "[N/A]" and "[Not Supported]" are no errors.
+bool is_error_of_tool(const std::string& cell);
 // The rest of the first line that begins with `name`, without the spaces around it.
 std::string value_after(std::string_view name, const std::string& text);
 // "0000:3b:00.0" for "GPU 00000000:3B:00.0: lost"; empty if the text has no address.

@@ -7,6 +7,8 @@ void RunCards::add_to(FieldText& out) const {
   out.add("vendor", vendor);
   out.add("cards.pool", pool);
   for (const auto& id : ids) out.add("cards.id", id);
+  for (const auto& id : own_ids) out.add("cards.own", id);
+  out.add("cards.user", user);
   out.add("cards.scontrol", scontrol);
   for (const auto& folder : cdi.folders) out.add("cdi.folder", folder);
   out.add("cdi.kind", cdi.kind);
@@ -22,6 +24,8 @@ RunCards RunCards::from(const FieldText& in) {
       .vendor = std::string(in.find("vendor")),
       .pool = std::string(in.find("cards.pool")),
       .ids = in.all("cards.id"),
+      .own_ids = in.all("cards.own"),
+      .user = std::string(in.find("cards.user")),
       .scontrol = std::string(in.find("cards.scontrol")),
       .cdi = {.folders = in.all("cdi.folder"), .kind = std::string(in.find("cdi.kind")), .words = in.all("cdi.word")},
       .cuda = static_cast<CudaVersion>(in.number("cards.cuda")),

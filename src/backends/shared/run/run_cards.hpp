@@ -21,7 +21,9 @@ struct RunCards {
   std::string vendor = {};  // empty: the run has no accelerators
   std::string pool = {};
   std::vector<std::string> ids = {};  // of this machine's cards, by their numbers; empty: the node's own order counts
-  std::string scontrol = {};          // the program that tells Slurm's choice, where Slurm's variables don't
+  std::vector<std::string> own_ids = {};  // of the run's cards, where the daemon chooses them
+  std::string user = {};                  // for the daemon, which counts the failures on a card by their users
+  std::string scontrol = {};              // the program that tells Slurm's choice, where Slurm's variables don't
   CdiChoice cdi = {};
   CudaVersion cuda = 0;         // by the operator's label; 0: the driver says it
   bool are_given = false;       // by Kubernetes: the run has all that it sees

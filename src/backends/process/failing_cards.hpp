@@ -1,0 +1,59 @@
+// FailingCards: the cards of this machine that are out of the offer because jobs kept failing on them.
+//
+// It decides which card leaves, which card the probe tries, and which card returns. Time is an argument, and the caller
+// runs the probe. A file keeps the cards that are out, so that a restart does not put them back.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/backends/shared/accelerators/card_probe.hpp"
+#include "src/backends/shared/cards/card_streaks.hpp"
+
+namespace hansa {
+
+class FailingCards {
+ public:
+  // A card's neighbours are the other cards of its vendor, so the vendor's name stands for the node in CardStreaks.
+  struct Key {
+    std::string vendor;
+    std::string id;
+
+    auto operator<=>(const Key&) const = default;
+  };
+  static constexpr std::chrono::milliseconds probe_pause = std::chrono::seconds(30);
+  // A card that the probe can't test returns after this time, because nothing else would bring it back.
+  static constexpr std::chrono::milliseconds untested_pause = std::chrono::hours(1);
+
+  FailingCards(std::string folder, WallTime now);
+
+  void ended(const RunOnCards& run, WallTime now);
+  void worked(const Key& card, WallTime started, WallTime now);
+  bool is_out(const Key& card) const { return out_.contains(card); }
+
+  // A card that is out, after each pause. Also a suspect, once after each failure: that is a card with a streak whose
+  // neighbours have had no job, as on a quiet machine, where every job gets the first card.
+  bool wants_probe(const Key& card, WallTime now) const;
+  // Returns whether a suspect has failed. The caller then probes a neighbour, and tells worked() if that one passes.
+  bool probed(const Key& card, ProbeVerdict verdict, WallTime now);
+  // Writes the file if it is out of date, as it is after a full disk has refused it.
+  void save();
+
+ private:
+  struct Out {
+    WallTime since;
+    WallTime probed;
+  };
+
+  void withdraw_blamed(WallTime now);
+
+  const std::string folder_;
+  CardStreaks streaks_;
+  std::map<Key, Out> out_;
+  std::set<Key> suspects_;
+  bool is_saved_ = true;
+};
+
+}  // namespace hansa
