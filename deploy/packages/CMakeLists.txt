@@ -70,6 +70,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_COMPONENT_HANSA_DESCRIPTION "Submit jobs to a federation of data centres and follow them")
 set(CPACK_DEBIAN_HANSA_PACKAGE_NAME hansa)
 set(CPACK_DEBIAN_HANSA_PACKAGE_SECTION utils)
+set(CPACK_DEBIAN_HANSA_PACKAGE_DEPENDS tzdata)  # for a policy's time_zone; hansad gets it through this package
 set(CPACK_DEBIAN_HANSA_PACKAGE_RECOMMENDS "skopeo, squashfs-tools, strace")
 set(CPACK_DEBIAN_HANSA_PACKAGE_SUGGESTS rclone)
 set(CPACK_COMPONENT_HANSAD_DESCRIPTION "The daemon of one site in a federation of data centres")

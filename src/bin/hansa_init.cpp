@@ -33,6 +33,7 @@
 #include "src/config/policy_file.hpp"
 #include "src/config/policy_verdict.hpp"
 #include "src/config/site_config.hpp"
+#include "src/config/time_zone.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/job_description/args.hpp"
 #include "src/job_description/needs/job_needs.hpp"
@@ -275,33 +276,38 @@ void tell_of_machine(const InitOptions& options) {
     std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
 }
 
-// Returns it as "+0800".
+bool clocks_change_within_a_year(std::time_t now, long offset_s) {
+  constexpr std::time_t day_s = 86'400;
+  for (auto at = now; at < now + 366 * day_s; at += day_s) {
+    std::tm local{};
+    localtime_r(&at, &local);
+    if (local.tm_gmtoff != offset_s) return true;
+  }
+  return false;
+}
+
+// Months keep one offset, so that no month's end moves. Returns what to tell the operator.
 std::string take_time_zone(InitOptions& options) {
   const auto now = std::time(nullptr);
   std::tm local{};
   localtime_r(&now, &local);
   options.utc_offset_minutes = static_cast<std::int32_t>(local.tm_gmtoff / 60);
   char text[16];
-  return {text, std::strftime(text, sizeof text, "%z", &local)};
-}
-
-// A site keeps one offset, so that no month's end moves.
-void tell_of_daylight_saving(const InitOptions& options) {
-  constexpr std::time_t hour_s = 3'600, year_s = hour_s * 24 * 366;
-  const auto now = std::time(nullptr);
-  for (auto at = now; at < now + year_s; at += hour_s) {
-    std::tm local{};
-    localtime_r(&at, &local);
-    if (local.tm_gmtoff / 60 == options.utc_offset_minutes) continue;
-    char day[16], offset[16];
-    std::strftime(day, sizeof day, "%F", &local);
-    std::strftime(offset, sizeof offset, "%z", &local);
-    client::print(
-        tr("this machine's clocks change on {}, and prices by hour do not follow: then set utc_offset = \"{}\" under "
-           "[guests] in policy.toml\n",
-           std::string(day), std::string(offset).insert(3, ":")));
-    return;
-  }
+  const std::string offset(text, std::strftime(text, sizeof text, "%z", &local));
+  const bool clocks_change = clocks_change_within_a_year(now, local.tm_gmtoff);
+  if (clocks_change) options.time_zone = time_zone_of_machine();
+  if (!options.time_zone.empty())
+    return tr(
+        "the policy's hours follow {}, and months keep UTC{}: see time_zone in policy.toml and utc_offset in "
+        "hansad.toml\n",
+        options.time_zone, offset);
+  std::string told;
+  if (options.utc_offset_minutes != 0 || !options.currency.empty())
+    told =
+        tr("prices by hour and months follow this machine's time zone, UTC{}: see utc_offset in hansad.toml\n", offset);
+  if (clocks_change)
+    told += tr("this machine has summer time, but its zone has no known name: set time_zone in policy.toml\n");
+  return told;
 }
 
 // Returns how many there are.
@@ -344,13 +350,10 @@ int run(const std::vector<std::string>& arguments) {
   }
   auto options = options_from(*args);
   const auto modules = find_modules_of_shell(options);
-  const auto zone = take_time_zone(options);
+  const auto about_time = take_time_zone(options);
   if (auto made = init_site(options); !made) return fail(made.error());
   tell_of_machine(options);
-  if (options.utc_offset_minutes != 0 || !options.currency.empty())
-    client::print(
-        tr("prices by hour and months follow this machine's time zone, UTC{}: see utc_offset in hansad.toml\n", zone));
-  tell_of_daylight_saving(options);
+  client::print(about_time);
   if (modules > 0) {
     client::print(
         tr("modules found in MODULEPATH: {}; to offer them to guests, set offer_modules = true in hansad.toml\n",

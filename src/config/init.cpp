@@ -187,10 +187,17 @@ Status write_text(const std::string& path, std::string_view text, Undo& undo) {
                     {ReasonCode::site_file_not_written, {{"path", path}, {"error", std::strerror(errno)}}}));
 }
 
-Status write_config(SiteConfig config, Undo& undo) {
+std::string first_policy(const std::string& time_zone) {
+  constexpr std::string_view example = "#time_zone = \"Europe/Berlin\"";
+  std::string text(sample_policy());
+  if (!time_zone.empty()) text.replace(text.find(example), example.size(), "time_zone = \"" + time_zone + '"');
+  return text;
+}
+
+Status write_config(SiteConfig config, const std::string& time_zone, Undo& undo) {
   const auto path = config.folder + "/hansad.toml";
   if (auto status = write_text(path, sample_config(config), undo); !status) return status;
-  if (auto status = write_text(config.policy, sample_policy(), undo); !status) return status;
+  if (auto status = write_text(config.policy, first_policy(time_zone), undo); !status) return status;
   fit_limits_to(disks_of(config), config, [](std::string_view) { return false; });
   const auto loaded = load_config(path);
   if (!loaded) return loaded.error();
@@ -204,11 +211,11 @@ Status write_secrets(const SiteConfig& config, Undo& undo) {
   return write_secret_file(config.api_token, random_token() + '\n');
 }
 
-Status write_site(const SiteConfig& config) {
+Status write_site(const SiteConfig& config, const std::string& time_zone) {
   if (auto status = refuse_existing(config); !status) return status;
   Undo undo;
   if (auto status = make_folders(config, undo); !status) return status;
-  if (auto status = write_config(config, undo); !status) return status;
+  if (auto status = write_config(config, time_zone, undo); !status) return status;
   if (auto status = write_secrets(config, undo); !status) return status;
   undo.keep();
   Inventory(config).clear();
@@ -222,7 +229,7 @@ Status init_site(const InitOptions& options) {
   try {
     const auto config = config_of(options);
     if (!config) return config.error();
-    return write_site(*config);
+    return write_site(*config, options.time_zone);
   } catch (const std::exception& problem) {
     return internal_error({ReasonCode::site_not_created, {{"folder", options.folder}, {"error", problem.what()}}});
   }

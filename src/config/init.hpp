@@ -36,6 +36,7 @@ struct InitOptions {
   bool pretends = false;           // to have those
   std::vector<std::string> peers;  // in short form
   std::int32_t utc_offset_minutes = 0;
+  std::string time_zone;  // of the policy's hours; empty: they follow that offset
 };
 
 inline constexpr const char* system_config_folder = "/etc/hansa";

@@ -20,6 +20,7 @@
 #include "src/config/policy_sandbox.hpp"
 #include "src/config/policy_volumes.hpp"
 #include "src/config/policy_weights.hpp"
+#include "src/config/time_zone.hpp"
 #include "src/config/toml/parse_toml.hpp"
 #include "src/os/file_start.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
@@ -41,6 +42,7 @@ class PolicyReader {
     for (const auto& [word, node] : root) {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
+      if (name == "time_zone") continue;
       if (name == "lend") {
         if (auto status = keys::read_lend_rules(node, file_, rules_.lend); !status) return status.error();
         continue;
@@ -51,6 +53,7 @@ class PolicyReader {
       if (table == nullptr) return keys::mistake(file_, node, {ReasonCode::key_must_be_table, {{"key", name}}});
       if (auto status = read_table(name, *table); !status) return status.error();
     }
+    if (auto status = read_zone(root); !status) return status.error();
     return std::move(rules_);
   }
 
@@ -59,6 +62,21 @@ class PolicyReader {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
            name == "weights" || name == "sandbox" || name == "bandwidth" || name == "reach";
+  }
+
+  // The zone stands above the first table, or in [guests], where it takes the place of utc_offset.
+  Status read_zone(const toml::table& root) {
+    const auto* on_top = root.get("time_zone");
+    const auto* in_guests = root["guests"]["time_zone"].node();
+    const auto* node = in_guests != nullptr ? in_guests : on_top;
+    if (node == nullptr) return success();
+    if (root["guests"]["utc_offset"] || (on_top != nullptr && in_guests != nullptr))
+      return keys::mistake(file_, *node, ReasonCode::time_zone_twice);
+    if (!node->is_string()) return keys::mistake(file_, *node, ReasonCode::time_zone_not_named);
+    auto zone = read_time_zone(node->value_or(std::string()));
+    if (!zone) return keys::mistake(file_, *node, reason_of(zone.error()));
+    rules_.time_zone = std::move(*zone);
+    return success();
   }
 
   Status read_table(const std::string& name, const toml::table& table) {
@@ -123,6 +141,7 @@ class PolicyReader {
              {ReasonCode::allows_table_example, {{"kind", ReasonCode::allows_shares}, {"example", "{ a100 = 0.5 }"}}},
              take_by_pool},
          keys::share_key("share_of_one_site_max", [this](double share) { rules_.share_of_one_site_max = share; }),
+         keys::Key{"time_zone", {}, [](const toml::node&) { return true; }},  // read_zone() judges it
          keys::offset_key(rules_.utc_offset_minutes), rules_key(rules_.guests, &PolicyReader::read_guest_rule)});
   }
 
@@ -270,7 +289,8 @@ Status check_policy_accounts(const PolicyRules& rules, uid_t daemon) {
 }
 
 std::shared_ptr<const Policy> make_policy(PolicyRules rules) {
-  if (rules == PolicyRules{.utc_offset_minutes = rules.utc_offset_minutes}) return nullptr;
+  if (rules == PolicyRules{.utc_offset_minutes = rules.utc_offset_minutes, .time_zone = rules.time_zone})
+    return nullptr;
   return std::make_shared<const RulePolicy>(std::move(rules));
 }
 

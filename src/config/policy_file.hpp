@@ -17,7 +17,7 @@
 namespace hansa {
 
 // Any text gives rules or one mistake. `name` is what messages call it. The site's offset holds unless the text
-// names another.
+// names another, or a time zone, which is then read from this machine's database.
 Result<PolicyRules> parse_policy(std::string_view text, const std::string& name, std::int32_t utc_offset_minutes = 0);
 // As UTF-8. A file that is too large is refused before it is read whole.
 Result<std::string> read_policy_text(const std::string& path);

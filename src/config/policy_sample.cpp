@@ -13,12 +13,15 @@ std::string_view sample_policy() {
 # any characters. A user without '@' means that user at every site. Shares are parts of a pool from 0 to 1; they count
 # what guests run and what they were promised.
 
+# The time zone of all hours and days in this file, with its summer time. Without it they follow billing.utc_offset of
+# hansad.toml, or a fixed offset under [guests], such as utc_offset = "+08:00". This line must stand above all tables.
+#time_zone = "Europe/Berlin"
+
 #[guests]
 #otherwise = "accept"           # or "decline": for guests that match no rule
 #kept_for_own_users = 0.25      # the share of each pool that guests never get
 #kept_by_pool = { cpu = 0.5 }   # the same share for single pools
 #share_of_one_site_max = 0.5    # the most of each pool for the guests of one site
-#utc_offset = "+08:00"          # the time zone of hours and days below, if not that of hansad.toml
 
 #[[guests.rule]]
 #name = "neighbours-at-night"
@@ -44,7 +47,7 @@ std::string_view sample_policy() {
 #[prices.own]
 #a100 = 3.0
 
-# Prices by hour and origin. A run pays for the hours in which it runs, by billing.utc_offset.
+# Prices by hour and origin. A run pays for the hours in which it runs.
 #[[prices.rule]]
 #pools = ["a100"]
 #sites = ["wujiang"]

@@ -98,7 +98,8 @@ std::vector<Setting> billing_settings() {
       {.table = "billing",
        .key = "utc_offset",
        .allowed = ReasonCode::allows_utc_offset,
-       .meaning = "The time zone of the months of budgets and bills, and of the policy's hours.",
+       .meaning =
+           "The time zone of the months of budgets and bills, and of the policy's hours unless it names a time_zone.",
        .read = read_utc_offset,
        .write = utc_offset_text},
       {.table = "billing",

@@ -12,6 +12,7 @@
 #include "src/job_description/formats.hpp"
 #include "src/replay/assumptions.hpp"
 #include "src/replay/readers.hpp"
+#include "src/scheduling/policy/matching.hpp"
 
 namespace hansa::replay {
 namespace {
@@ -170,11 +171,22 @@ void add_speeds(Trace& trace, const client::Args& args) {
   }
 }
 
+// In seconds, when the site's clock shows `local_s`.
+double offset_of_clock(const TraceSite& site, double local_s) {
+  if (site.rules.time_zone.empty()) return 60.0 * site.config.billing.utc_offset_minutes;
+  const auto local_ms = static_cast<std::int64_t>(local_s * 1'000);
+  return 60.0 * offset_at(site.rules, {local_ms - offset_at(site.rules, {local_ms}) * std::int64_t{60'000}});
+}
+
 // A date without a zone is by the clock of its job's site. Seconds from 0 begin at the first site's midnight.
 void count_from_first(Trace& trace) {
-  const auto offset_s = [&](std::size_t site) { return 60.0 * trace.sites[site].config.billing.utc_offset_minutes; };
-  for (auto& job : trace.jobs)
-    job.submit_s -= job.is_local_time ? offset_s(job.home) : job.submit_s < trace_seconds_max ? offset_s(0) : 0;
+  for (auto& job : trace.jobs) {
+    if (job.is_local_time) {
+      job.submit_s -= offset_of_clock(trace.sites[job.home], job.submit_s);
+    } else if (job.submit_s < trace_seconds_max) {
+      job.submit_s -= offset_of_clock(trace.sites.front(), 0);
+    }
+  }
   trace.first_s = std::ranges::min_element(trace.jobs, {}, &TraceJob::submit_s)->submit_s;
   for (auto& job : trace.jobs) {
     job.submit_s -= trace.first_s;

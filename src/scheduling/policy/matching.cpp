@@ -62,6 +62,17 @@ LocalTime local_time(WallTime at, std::int32_t utc_offset_minutes) {
           .day = static_cast<std::uint32_t>((day + 3) % 7)};  // 1970-01-01 was a Thursday
 }
 
+std::int32_t offset_at(const PolicyRules& rules, WallTime at) {
+  if (rules.time_zone.empty()) return rules.utc_offset_minutes;
+  const auto next = std::ranges::upper_bound(rules.time_zone, at, {}, &OffsetChange::from);
+  return (next == rules.time_zone.begin() ? next : next - 1)->minutes;
+}
+
+std::optional<WallTime> next_offset_change(const PolicyRules& rules, WallTime at) {
+  const auto next = std::ranges::upper_bound(rules.time_zone, at, {}, &OffsetChange::from);
+  return next == rules.time_zone.end() ? std::nullopt : std::optional(next->from);
+}
+
 bool is_open(const std::vector<HoursOfDay>& hours, const std::vector<std::uint32_t>& days, LocalTime at) {
   if (hours.empty()) return has(days, at.day);
   const auto yesterday = (at.day + 6) % 7;

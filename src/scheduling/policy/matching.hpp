@@ -21,6 +21,10 @@ struct LocalTime {
   std::uint32_t day = 0;     // 0: Monday
 };
 LocalTime local_time(WallTime at, std::int32_t utc_offset_minutes);
+// The offset of the rules' hours and days at this moment.
+std::int32_t offset_at(const PolicyRules& rules, WallTime at);
+// The first moment after `at` from which another offset holds.
+std::optional<WallTime> next_offset_change(const PolicyRules& rules, WallTime at);
 
 // "20:00-06:00" begins at its first minute and ends before its last; on a day that is named, the hours that begin on
 // it.

@@ -46,6 +46,18 @@ std::int64_t next_change(const PriceRules& rules, std::int64_t local_ms) {
   return next;
 }
 
+// The same in UTC, where a price may also change because the clocks do.
+std::int64_t next_change_in_utc(const PolicyRules& rules, const PriceRules& about, std::int64_t at_ms) {
+  const auto offset_ms = offset_at(rules, {at_ms}) * minute_ms;
+  const auto next = next_change(about, at_ms + offset_ms) - offset_ms;
+  return std::min(next, next_offset_change(rules, {at_ms}).value_or(WallTime{next}).unix_ms);
+}
+
+// Local time is never before 1970.
+std::int64_t from_local_1970(const PolicyRules& rules, WallTime at) {
+  return std::max(at.unix_ms, -offset_at(rules, {}) * minute_ms);
+}
+
 }  // namespace
 
 std::optional<double> price_in(const std::map<std::string, double>& prices, const std::string& pool) {
@@ -64,11 +76,11 @@ double average_price(const PolicyRules& rules, const PricedRun& run) {
   const auto about = rules_about(rules, run);
   if (about.empty()) return run.list_price;
   const auto length_ms = std::clamp<std::int64_t>(run.length.count() / 1000, 1, 366 * day_ms);  // a peer names it
-  const auto start = std::max<std::int64_t>(0, run.start.unix_ms + rules.utc_offset_minutes * minute_ms);
+  const auto start = from_local_1970(rules, run.start);
   double sum = 0;
   for (auto at = start; at < start + length_ms;) {
-    const auto next = std::min(next_change(about, at), start + length_ms);
-    sum += price_at(about, run.list_price, at) * static_cast<double>(next - at);
+    const auto next = std::min(next_change_in_utc(rules, about, at), start + length_ms);
+    sum += price_at(about, run.list_price, at + offset_at(rules, {at}) * minute_ms) * static_cast<double>(next - at);
     at = next;
   }
   return std::round(sum / static_cast<double>(length_ms) * 1e6) / 1e6;
@@ -79,10 +91,9 @@ std::vector<WallTime> edges_of_prices(const PolicyRules& rules, WallTime from, W
   if (rules.price_rules.empty()) return edges;
   PriceRules all;
   for (const auto& rule : rules.price_rules) all.push_back(&rule);
-  const auto offset_ms = rules.utc_offset_minutes * minute_ms;
-  for (auto at = next_change(all, std::max<std::int64_t>(0, from.unix_ms + offset_ms)); at - offset_ms < until.unix_ms;
-       at = next_change(all, at))
-    edges.push_back({at - offset_ms});
+  for (auto at = next_change_in_utc(rules, all, from_local_1970(rules, from)); at < until.unix_ms;
+       at = next_change_in_utc(rules, all, at))
+    edges.push_back({at});
   return edges;
 }
 

@@ -82,7 +82,7 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
   if (!ask.request.wishes.rental.empty()) {
     const auto about_user = std::ranges::find_if(rules_.guests, [&](const GuestRule& rule) {
       return !rule.users.empty() && is_about(rule, ask) &&
-             (rule.accept || what_fails(rule, ask, rules_.utc_offset_minutes).empty());
+             (rule.accept || what_fails(rule, ask, offset_at(rules_, ask.at)).empty());
     });
     return about_user == rules_.guests.end() || about_user->accept ? GuestRuling{.rule = "rental"}
                                                                    : ruling_of(*about_user, ask);
@@ -91,7 +91,7 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
   Reason failed;
   for (const auto& rule : rules_.guests) {
     if (!is_about(rule, ask)) continue;
-    auto fails = what_fails(rule, ask, rules_.utc_offset_minutes);
+    auto fails = what_fails(rule, ask, offset_at(rules_, ask.at));
     if (fails.empty()) return ruling_of(rule, ask);
     if (closest == nullptr && rule.accept) {
       closest = &rule;
@@ -183,7 +183,7 @@ std::optional<Reason> RulePolicy::against_own_image(const JobRequest& request) c
 std::uint64_t RulePolicy::bandwidth_max(const SiteName& peer, WallTime at) const {
   for (const auto& rule : rules_.bandwidth) {
     if (rule.sites.empty() != peer.empty() || !is_meant(rule.sites, peer.value)) continue;
-    if (is_open(rule.hours, rule.days, local_time(at, rules_.utc_offset_minutes))) return rule.bytes_per_second;
+    if (is_open(rule.hours, rule.days, local_time(at, offset_at(rules_, at)))) return rule.bytes_per_second;
   }
   return peer.empty() ? rules_.bandwidth_otherwise : 0;
 }
@@ -209,6 +209,7 @@ bool RulePolicy::may_reach(const SiteName& origin, std::string_view user) const 
 
 bool RulePolicy::rules_only_reach() const {
   return rules_ == PolicyRules{.utc_offset_minutes = rules_.utc_offset_minutes,
+                               .time_zone = rules_.time_zone,
                                .reach_users = rules_.reach_users,
                                .reach_except = rules_.reach_except};
 }

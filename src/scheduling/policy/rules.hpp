@@ -23,6 +23,14 @@ struct HoursOfDay {
   bool operator==(const HoursOfDay&) const = default;
 };
 
+// From this moment on, local time is so many minutes ahead of UTC.
+struct OffsetChange {
+  WallTime from;
+  std::int32_t minutes = 0;
+
+  bool operator==(const OffsetChange&) const = default;
+};
+
 // The first rule of which every condition holds decides. An empty condition always holds.
 struct GuestRule {
   std::string name;
@@ -146,6 +154,7 @@ struct PolicyRules {
   std::map<std::string, double> kept_by_pool;  // instead, for some pools
   double share_of_one_site_max = 1;
   std::int32_t utc_offset_minutes = 0;  // of the hours and days
+  std::vector<OffsetChange> time_zone;  // ascending; unless it is empty, it replaces that offset
   std::vector<GuestRule> guests;
   std::vector<SendRule> send;
   VolumeRule datasets;

@@ -1,6 +1,5 @@
 """A month ends while jobs run; a site without a currency meets two."""
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -134,12 +133,13 @@ class NewSite(unittest.TestCase):
                 billing = tomllib.loads(Path(folder, "hansad.toml").read_text(encoding="utf-8"))["billing"]
                 self.assertEqual((billing["utc_offset"], billing["currency"]), (offset, "CNY"))
 
-    def test_it_is_told_of_daylight_saving_and_given_the_other_offset(self):
-        for zone, offsets in (("GMT0BST,M3.5.0/1,M10.5.0", ["+00:00", "+01:00"]), ("CST-8", ["+08:00"])):
+    def test_its_policy_follows_the_zone_of_a_machine_with_summer_time(self):
+        for zone, written, is_told in (("Europe/Berlin", "Europe/Berlin", True), (":/usr/share/zoneinfo/Europe/Oslo", "Europe/Oslo", True),
+                                       ("GMT0BST,M3.5.0/1,M10.5.0", None, True), ("Asia/Shanghai", None, False)):
             with tempfile.TemporaryDirectory() as folder:
                 said = subprocess.check_output([f"{PROGRAMS}/hansa", "init", folder, "--site", "new"], text=True, env=dict(os.environ, TZ=zone))
-                billing = tomllib.loads(Path(folder, "hansad.toml").read_text(encoding="utf-8"))["billing"]
-                self.assertCountEqual([billing.get("utc_offset", "+00:00"), *re.findall('utc_offset = "(.*)"', said)], offsets)
+                policy = tomllib.loads(Path(folder, "policy.toml").read_text(encoding="utf-8"))
+                self.assertEqual((policy.get("time_zone"), "time_zone in policy.toml" in said), (written, is_told))
 
 
 if __name__ == "__main__":

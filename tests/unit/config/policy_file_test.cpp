@@ -50,7 +50,7 @@ TEST(PolicyFile, TheSampleShowsEveryKeyAsItIsRead) {
   EXPECT_EQ(rule.hours, (std::vector<HoursOfDay>{{20 * 60, 6 * 60}}));
   EXPECT_EQ(rule.days.size(), 5u);
   EXPECT_EQ(rule.price_factor, 0.5);
-  EXPECT_EQ(rules->utc_offset_minutes, 480);
+  EXPECT_EQ(rules->time_zone.at(0).minutes, 60);
   EXPECT_EQ(rules->kept_by_pool.at("cpu"), 0.5);
   EXPECT_EQ(rules->prices.at("a100"), 6.8);
   ASSERT_EQ(rules->accounts.size(), 2u);
