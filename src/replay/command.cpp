@@ -104,7 +104,7 @@ void simulate(const client::Args& args) {
   const auto trace = scenario_of(args, seed, method);
   if (explain && std::none_of(trace.jobs.begin(), trace.jobs.end(), [&](const auto& job) { return job.id == explain; }))
     throw BadInput(tr("--explain: the trace has no job '{}'", *explain));
-  const auto other = args.has("compare") ? read_text_file(*args.last("compare")) : TextFile{};
+  const auto other = args.has("compare") ? read_text_file(*args.last("compare"), FileOf::jobs) : TextFile{};
   for (const auto& path : {csv, report}) {
     if (path) write_output(*path, "", std::ios::app);  // fails before the long work
   }

@@ -67,4 +67,9 @@ double Records::number(Column column, double most) const {
   return *found;
 }
 
+double Records::stated_number(Column column, double most) const {
+  if (text(column).empty()) fail(column, tr("a number: an empty cell does not count as 0"));
+  return number(column, most);
+}
+
 }  // namespace hansa::replay

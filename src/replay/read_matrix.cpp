@@ -43,7 +43,7 @@ Matrix named_matrix(Records& table, const std::vector<TraceSite>& sites, double 
     if (from == sites.size()) continue;
     rows[from].clear();
     for (std::size_t to = 0; to < sites.size(); ++to)
-      rows[from].push_back(to == from ? 0 : table.number(columns[to], most));
+      rows[from].push_back(to == from ? 0 : table.stated_number(columns[to], most));
   }
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (rows[i].empty()) throw BadInput(tr("{} has no row for the site {}", table.name(), sites[i].name));
@@ -65,7 +65,9 @@ Matrix read_matrix(const TextFile& file, const std::vector<TraceSite>& sites, do
   for (auto& row : rows) {
     if ((&row != rows.data() && !table.next()) || table.size() < sites.size())
       table.fail(tr("{}, with all their names above or with no header", needed));
-    while (row.size() < sites.size()) row.push_back(table.number(row.size(), most));
+    const auto from = static_cast<std::size_t>(&row - rows.data());
+    for (std::size_t to = 0; to < sites.size(); ++to)
+      row.push_back(to == from ? table.number(to, most) : table.stated_number(to, most));
   }
   if (table.size() > sites.size() && !table.text(sites.size()).empty() && table.separator() == ',' && !table.next())
     table.fail(

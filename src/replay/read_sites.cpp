@@ -37,6 +37,12 @@ class SiteColumns {
  private:
   bool has(Records::Column column) const { return !table_.text(column).empty(); }
 
+  // A pool that is free by mistake would draw every job that looks at prices. A column without any price is unused.
+  double read_price() const {
+    const auto is_filled = [](const std::string& cell) { return cell.empty() ? '\0' : 'y'; };
+    return price_ && table_.habit_of(*price_, is_filled) != 0 ? table_.stated_number(price_, 1e9) : 0;
+  }
+
   // Cores and memory are those of the whole line.
   Pool read_pool() const {
     const auto all_gpus = table_.number(gpus_, trace_count_max);
@@ -54,7 +60,7 @@ class SiteColumns {
             .model = node.accelerators > 0 ? table_.text(model_) : "",
             .nodes = whole(nodes, pool_nodes_max),
             .per_node = node,
-            .price_per_unit_hour = table_.number(price_, 1e9),
+            .price_per_unit_hour = read_price(),
             .watts_per_unit = table_.number(watts_, 1e6)};
   }
 

@@ -2,41 +2,14 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <zlib.h>
 #include <algorithm>
 #include <cctype>
-#include <cstring>
-#include <memory>
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/csv_reader.hpp"
 
 namespace hansa::replay {
-
-static std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
-char TextFile::first_mark() const {
-  return text[std::min(text.find_first_not_of(" \t\r\n"), text.size())];
-}
-
-TextFile read_text_file(const std::string& path) {
-  const std::unique_ptr<gzFile_s, int (*)(gzFile)> file(gzopen(path.c_str(), "rb"), gzclose);
-  if (!file) throw BadInput(tr("{} can't be read: {}", path, std::strerror(errno)));
-  std::string text;
-  char bytes[65'536];
-  for (int count = 0; (count = gzread(file.get(), bytes, sizeof bytes)) > 0;) {
-    if (text.size() + count > 1u << 30) throw BadInput(tr("{} has more than 1 GiB: take a shorter time", path));
-    text.append(bytes, count);
-  }
-  int error = Z_OK;
-  if (const auto* why = gzerror(file.get(), &error); error != Z_OK) throw BadInput(why);
-  if (text.starts_with("PK\3\4") || text.starts_with("\xd0\xcf\x11\xe0"))
-    throw BadInput(tr("{} is a workbook or a ZIP archive: save its table as CSV", path));
-  return {path, text_of_file(std::move(text))};
-}
 
 std::string plain_word(std::string_view text) {
   std::string word;
@@ -49,26 +22,12 @@ std::string plain_word(std::string_view text) {
 
 // Up to the end of the line. Slurm quotes nothing, so its quotes are text.
 void Records::read_cells() {
-  cells_.assign(1, {});
-  const bool takes_quotes = separator_ != '|' || header_.empty() || is_header_quoted_;
-  bool is_quoted = false;
-  for (; !rest_.empty() && (is_quoted || (rest_[0] != '\n' && rest_[0] != '\r')); rest_.remove_prefix(1)) {
-    const char c = rest_[0];
-    if (is_quoted && rest_.starts_with("\"\"")) {
-      cells_.back() += c;
-      rest_.remove_prefix(1);
-    } else if (c == '"' && takes_quotes && (is_quoted || without_blanks(cells_.back()).empty())) {
-      is_quoted = !is_quoted;
-    } else if (!is_quoted && (c == separator_ || (separator_ == ' ' && c == '\t'))) {
-      cells_.emplace_back();
-    } else {
-      cells_.back() += c;
-      line_ += c == '\n';
-    }
-  }
-  if (is_quoted) fail(tr("a closing quote is missing"));
-  for (auto& cell : cells_) cell = std::string(without_blanks(cell));
-  if (separator_ == ' ') std::erase(cells_, "");
+  const auto before = rest_;
+  auto record = take_csv_record(rest_, separator_, separator_ != '|' || header_.empty() || is_header_quoted_);
+  if (record.mistake == CsvRecord::open_quote) fail(tr("a closing quote is missing"));
+  if (record.mistake == CsvRecord::too_many_cells) fail(tr("a line may have at most 10,000 cells"));
+  line_ += static_cast<std::size_t>(std::count(before.data(), rest_.data(), '\n'));
+  cells_ = std::move(record.cells);
 }
 
 void Records::cut_cells(std::string_view line) {
@@ -78,13 +37,6 @@ void Records::cut_cells(std::string_view line) {
     cells_.emplace_back(without_blanks(line.substr(std::min(at, line.size()), next - at)));
     at = next;
   }
-}
-
-static char separator_of(std::string_view line) {
-  for (const char mark : {'|', '\t', ';', ','}) {
-    if (line.find(mark) != std::string_view::npos) return mark;
-  }
-  return ' ';
 }
 
 // SWF has comments behind a semicolon, but ";a;b" is a header whose first cell is empty.
@@ -102,7 +54,7 @@ bool Records::next_line() {
                             is_swf_comment(line, separator_);
     const bool is_record = !is_comment && line.find_first_not_of(",;|\"- \t\x1a") != std::string_view::npos;
     if (separator_ == ' ' && !header_.empty() && !is_record && line.starts_with("--")) ruler_ = whole;
-    if (is_record && separator_ == 0) separator_ = separator_of(line);
+    if (is_record && separator_ == 0) separator_ = csv_separator_of(line);
     if (is_record && header_.empty()) is_header_quoted_ = line.starts_with('"');
     if (is_record && !ruler_.empty()) cut_cells(whole);
     if (is_record && ruler_.empty()) {

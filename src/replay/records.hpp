@@ -6,29 +6,16 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace hansa::replay {
+#include "src/replay/text_file.hpp"
 
-// One sentence that names the file and the line, or the option.
-struct BadInput : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
+namespace hansa::replay {
 
 // Sentences on what a reader left out or had to assume.
 using Notes = std::vector<std::string>;
-
-struct TextFile {
-  std::string name;
-  std::string text;
-
-  char first_mark() const;  // that is no white space
-};
-// Also gzipped, or in UTF-16; at most 1 GiB.
-TextFile read_text_file(const std::string& path);
 
 class Records {
  public:
@@ -57,6 +44,8 @@ class Records {
   std::string text(Column column) const { return column && *column < size() ? cells_[*column] : ""; }
   // From 0 to `most`; an empty cell is 0. Whether 3.600 has decimals or thousands follows from its column.
   double number(Column column, double most) const;
+  // The same where 0 means something, so that an empty cell is refused.
+  double stated_number(Column column, double most) const;
   // The first answer other than 0 that `tells` gives for a cell of this column, in any line. It is remembered.
   char habit_of(std::size_t column, char (*tells)(const std::string& cell)) const;
   [[noreturn]] void fail(const std::string& why) const;

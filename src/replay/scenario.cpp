@@ -73,7 +73,7 @@ void configure(const client::Args& args, TraceSite& site) {
   if (!site.config.region.empty()) site.region = site.config.region;
   TextFile policy{"the policy of " + site.name, site.policy_text};
   for (const auto& [name, path] : by_site(args, "policy")) {
-    if (name.empty() || name == site.name) policy = read_text_file(path);
+    if (name.empty() || name == site.name) policy = read_text_file(path, FileOf::policy);
   }
   site.rules = or_throw(parse_policy(policy.text, policy.name, site.config.billing.utc_offset_minutes));
   site.policy = make_policy(site.rules);
@@ -82,7 +82,7 @@ void configure(const client::Args& args, TraceSite& site) {
 void add_jobs(Trace& trace, const std::string& site, const std::string& path, std::string& method) {
   const auto before = trace.jobs.size();
   std::vector<std::string> strangers;
-  for (auto& job : read_jobs(read_text_file(path), trace.notes)) {
+  for (auto& job : read_jobs(read_text_file(path, FileOf::jobs), trace.notes)) {
     job.home = site_called(trace.sites, site.empty() ? job.site : site);
     if (job.home == trace.sites.size()) job.home = site_called(trace.sites, nameless_site);
     if (job.home == trace.sites.size() && job.site.empty()) job.home = 0;
@@ -107,7 +107,7 @@ std::string sites_text(const Trace& trace) {
 // A scenario that it extends comes first.
 void add_scenario(Trace& trace, const std::filesystem::path& path, int depth = 0) {
   if (depth > 8) throw BadInput(tr("{}: scenarios extend each other more than 8 times", path.string()));
-  const auto file = read_text_file(path);
+  const auto file = read_text_file(path, FileOf::sites);
   Trace alone;
   if (const auto base = read_scenario(file, alone); !base.empty())
     add_scenario(trace, path.parent_path() / base, depth + 1);
@@ -120,7 +120,8 @@ void add_sites(Trace& trace, const client::Args& args) {
     if (in_lower_case(path).ends_with(".toml")) {
       add_scenario(trace, path);
     } else {
-      read_sites(path == "live" ? live_sites() : read_text_file(path), site.empty() ? nameless_site : site, trace);
+      read_sites(path == "live" ? live_sites() : read_text_file(path, FileOf::sites),
+                 site.empty() ? nameless_site : site, trace);
     }
   }
 }
@@ -139,12 +140,12 @@ Matrix matrix_of(const Trace& trace, OfPair figure) {
 void add_links(Trace& trace, const client::Args& args) {
   const auto rtt = args.last("rtt"), bandwidth = args.last("bandwidth");
   trace.rtt_ms =
-      rtt ? read_matrix(read_text_file(*rtt), trace.sites, rtt_ms_max)
+      rtt ? read_matrix(read_text_file(*rtt, FileOf::sites), trace.sites, rtt_ms_max)
           : matrix_of(trace, [](auto& from, auto& to) { return from.rtt_ms.value_or(2) + to.rtt_ms.value_or(2); });
   const auto for_all = number_in(bandwidth.value_or(""));
   const auto link = [&](const TraceSite& site) { return for_all.value_or(site.mbit_s > 0 ? site.mbit_s : 1'000); };
   trace.mbit_s = bandwidth && !for_all
-                     ? read_matrix(read_text_file(*bandwidth), trace.sites, mbit_s_max)
+                     ? read_matrix(read_text_file(*bandwidth, FileOf::sites), trace.sites, mbit_s_max)
                      : matrix_of(trace, [&](auto& from, auto& to) { return std::min(link(from), link(to)); });
   for (std::size_t from = 0; from < trace.sites.size(); ++from) {
     for (std::size_t to = 0; to < trace.sites.size(); ++to) {

@@ -1,5 +1,8 @@
 """hansa simulate reads files as Slurm prints them and as people save them, or names what it can't read."""
 import csv
+import gzip
+import json
+import os
 import unittest
 
 import test_simulate
@@ -89,6 +92,43 @@ class Reading(test_simulate.Simulation):
         self.refused("could mean 3.6 or 3600", jobs="submit_s;run_s;gpus\n0;3.600;1\n")
         self.refused("has 4 cells", jobs="submit_s,run_s,gpus\n0,3,600,1\n")
         self.refused("totals", jobs="job,submit_s,run_s,gpus\n1,0,60,1\nTotal,0,60,1\n")
+
+    def test_an_empty_price_or_round_trip_is_refused_and_a_zero_is_taken(self):
+        sites = 'site,region,nodes,gpus_per_node,price\na,,1,8,{}\n"b, east",,1,8,{}\n'
+        self.refused("line 2: price is ''", jobs=GPU_JOBS, sites=sites.format("", 4))
+        for prices, cost in (((60, 0), 1), (("", ""), None)):
+            self.assertEqual(self.figures("--mode", "isolated", jobs=GPU_JOBS, sites=sites.format(*prices))["cost"], cost)
+        for rtt in ("0,5\n,0\n", ",a,b\na,,5\nb,,\n"):
+            (self.folder / "rtt").write_text(rtt, encoding="utf-8")
+            self.refused("an empty cell does not count as 0", "--rtt", "rtt")
+
+    def test_every_file_is_refused_once_it_passes_a_limit(self):
+        for name in ("huge", "huge.toml"):
+            (self.folder / name).touch()
+            os.truncate(self.folder / name, 3 << 30)
+        for option, limit in (("--jobs", "1 GiB"), ("--compare", "1 GiB"), ("--capacity", "64 MiB"), ("--rtt", "64 MiB"),
+                              ("--bandwidth", "64 MiB"), ("--policy", "1 MiB")):
+            self.refused(f"huge has more than {limit}", option, "huge")
+            self.refused("1 MiB", option, "/dev/zero")
+        self.refused("64 MiB", "--capacity", "huge.toml")
+        self.refused("jobs, line 3: a line may have at most 1 MiB", jobs=gzip.compress(GPU_JOBS.encode() + b"x" * 2 ** 21))
+        self.refused("64 MiB", sites=gzip.compress(b"{" + b" " * 2 ** 20) * 3000)
+        self.refused("20 million lines", jobs=gzip.compress(b"\n" * 2 ** 20) * 3000)
+        self.refused("10,000 cells", jobs="," * 20000 + GPU_JOBS)
+
+    def test_json_may_be_one_long_line_and_a_table_may_be_longer_than_a_line(self):
+        pool = {"pool": "gpu", "nodes": 1, "accelerators_per_node": 8}
+        sites = json.dumps({"sites": [{"site": "a", "pools": [pool]}], "note": "x" * 2 ** 21})
+        for end in ("\n", "\r"):
+            jobs = (("#" * 1000 + "\n") * 2000 + GPU_JOBS).replace("\n", end)
+            self.assertEqual(self.figures("--mode", "isolated", jobs=jobs, sites=sites.encode("utf-16"))["jobs"], 1)
+
+    def test_a_date_follows_the_summer_time_of_its_sites_policy(self):
+        (self.folder / "policy").write_text('time_zone = "Europe/Berlin"\n[[prices.rule]]\nhours = "22:00-23:00"\nprice = 1\n', encoding="utf-8")
+        for day in ("2027-01-15", "2027-07-15"):
+            jobs = f"submit,run_s,limit_s,gpus\n{day} 22:10,1800,1800,2\n"
+            sites = "site,nodes,gpus_per_node,price\na,1,8,10\n"
+            self.assertEqual(self.figures("--mode", "isolated", "--policy", "policy", jobs=jobs, sites=sites)["cost"], 1)
 
     def test_dates_in_other_spellings_are_the_same_moments(self):
         for first, second in (("2026-01-02 15:00", "2026-01-13 00:30:00"), ("2026/1/2 15:00", "2026年1月13日 00:30"),
