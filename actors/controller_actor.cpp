@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/run_log.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {
@@ -44,6 +43,7 @@ caf::behavior ControllerActor::make_behavior() {
       },
       [this](const BackendSaid& message) {
         log_run(controller_->host(), message.event);
+        cluster_log_.hear(message.event);
         dispatch([&](Now now, Effects& out) { controller_->step(now, message.event, out); });
         flush();
       },

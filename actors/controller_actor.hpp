@@ -12,6 +12,7 @@
 #include "actors/caf.hpp"
 #include "actors/messages.hpp"
 #include "actors/outbox.hpp"
+#include "actors/run_log.hpp"
 #include "actors/site.hpp"
 #include "hansa/invariant.hpp"
 #include "protocol/controller/controller.hpp"
@@ -37,6 +38,7 @@ class ControllerActor : public Actor {
   std::shared_ptr<Addresses> addresses_;
   std::shared_ptr<Committer> committer_;
   std::shared_ptr<Outbox> outbox_;
+  ClusterLog cluster_log_;
   Instant armed_ = end_of_time;
   std::uint64_t alarm_ = 0;  // the one that is set for then; earlier ones are not called off, but not heard either
   bool greeted_ = false;

@@ -1,6 +1,8 @@
 #include "actors/run_log.hpp"
 
+#include <algorithm>
 #include <cstdio>
+#include <utility>
 
 #include "hansa/types/job.hpp"
 #include "messages/health.hpp"
@@ -75,6 +77,23 @@ void log_run(const Host& host, const BackendEvent& event) {
         }
       },
       event);
+}
+
+void ClusterLog::hear(const BackendEvent& event) {
+  const auto* load = std::get_if<LoadReported>(&event);
+  if (load == nullptr) return;
+  auto problem = load->problem;
+  std::erase_if(problem, [](char c) { return c >= '0' && c <= '9'; });
+  if (std::exchange(problem_, problem) != problem) {
+    problem.empty() ? log_event(LogSeverity::info, "cluster_available", {})
+                    : log_event(LogSeverity::warn, "cluster_unavailable", {{"text", load->problem}});
+  }
+  if (!problem_.empty()) return;
+  for (const auto& warning : load->warnings) {
+    if (std::ranges::count(warnings_, warning) == 0)
+      log_event(LogSeverity::warn, "cluster_warning", {{"text", to_text(warning)}});
+  }
+  warnings_ = load->warnings;
 }
 
 }  // namespace hansa

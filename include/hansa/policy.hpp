@@ -96,12 +96,16 @@ class Policy {
   virtual bool rules_only_reach() const { return false; }
   // What a unit of this pool costs per hour when no rule says otherwise.
   virtual double price_of(const Pool& pool) const { return pool.price_per_unit_hour; }
+  // Whether the operator has given the pool a price, which may be 0.
+  virtual bool has_price(const Pool& pool) const { return pool.price_per_unit_hour > 0 || pool.is_free; }
+  // Whether the rules have a list price above 0, also for a pool that the site no longer has.
+  virtual bool names_prices() const { return false; }
   // What a platform's organisations pay here for a unit and hour, averaged over a run's start and length.
   virtual double public_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
   // The same for this site's other users.
   virtual double own_price(const Pool& pool, WallTime, Duration) const { return price_of(pool); }
   // The terms on which a job with this wish borrows units of a pool. Its prices from on_guest() include their factor.
-  virtual std::optional<LendTerms> lending_in(const std::string&, const LoanWish&) const { return std::nullopt; }
+  virtual std::optional<LendTerms> lending_in(const Pool&, const LoanWish&) const { return std::nullopt; }
   virtual bool lends() const { return false; }
   // The moments between these two at which a price may change, ascending.
   virtual std::vector<WallTime> price_changes(WallTime, WallTime) const { return {}; }

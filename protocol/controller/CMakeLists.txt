@@ -17,7 +17,7 @@ hansa_library(hansa_controller
     placement/placer.cpp placement/promise_tracker.cpp placement/quotes.cpp placement/transfer_speeds.cpp
     controller_leave.cpp hosting/rental_planner.cpp hosting/rental_service.cpp placement/placer_rentals.cpp
     placement/rental_choice.cpp placement/waiting_work.cpp
-    policy/guest_use.cpp policy/pool_access.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
+    policy/guest_use.cpp policy/pool_access.cpp policy/unpriced_pools.cpp policy/site_policy.cpp policy/user_quotas.cpp policy/user_use.cpp
     shares/fair_shares.cpp shares/journal_shares.cpp shares/share_records.cpp shares/usage_meter.cpp
     trust/peer_directory.cpp trust/site_checks.cpp trust/trust_service.cpp
   LINKS hansa_admission hansa_billing hansa_copies hansa_early_failures hansa_handoff hansa_market hansa_membership)

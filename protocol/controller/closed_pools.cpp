@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/pools.hpp"
+
 namespace hansa {
 
 ClosedPools::ClosedPools(const LoadReported& load) {
@@ -25,7 +27,11 @@ std::optional<ClosedPools::Obstacle> ClosedPools::obstacle_to(const ResourceRequ
   std::optional<Obstacle> first;
   for (const auto& pool : pools) {
     const bool may_use = kept_to.empty() || std::ranges::find(kept_to, pool.name) != kept_to.end();
-    const auto shape = may_use ? shape_in(pool, request) : std::nullopt;
+    if (!may_use) continue;
+    if (const auto limit = limit_passed_in(pool, request); !first && !limit.empty())
+      first =
+          Obstacle{pool.name, limit.code == ReasonCode::above_pool_time ? "PartitionTimeLimit" : "PartitionNodeLimit"};
+    const auto shape = shape_in(pool, request);
     if (!shape) continue;
     const auto* ceiling = passed_by(*shape, pool.name);
     if (ceiling == nullptr) return std::nullopt;

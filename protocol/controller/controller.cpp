@@ -65,6 +65,8 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
   if (options_.fair_shares) planner_.follow_shares(policy_.shares());
   policy_.shares().set_enabled(options_.fair_shares);
+  policy_.require_prices(options_.billing.prices_required);
+  condition_.unpriced_pools = policy_.unpriced_pools();
   settle_sandbox_label();
 }
 
@@ -116,7 +118,11 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
 
 SiteRecord Controller::own_record() const {
   auto pools = parts_.planner->pools();
-  for (auto& pool : pools) pool.price_per_unit_hour = policy_.price_of(pool);
+  for (auto& pool : pools) {
+    pool.price_per_unit_hour = policy_.price_of(pool);
+    pool.is_free = false;  // the record must equal what its bytes decode to
+    pool.derived_from.clear();
+  }
   return {.site = options_.site,
           .store = store_,
           .region = options_.region,
@@ -216,6 +222,7 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   count_under_policy(now);
   if (policy_.lending().has_begun) queue_.put_waiting(now);
   reclaimer_.follow_all(now, out);
+  condition_.unpriced_pools = policy_.unpriced_pools();
   settle_sandbox_label();
   membership_.set_own_record(own_record());
   placement_.placer.look_again_at_all();

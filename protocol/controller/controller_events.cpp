@@ -288,6 +288,7 @@ void Controller::hear_backend(Now now, const LoadReported& load, Effects& out) {
 void Controller::follow_offer(Now now, const LoadReported::Offer& offer) {
   for (const auto& label : std::exchange(parts_.abilities.labels, offer.labels)) std::erase(options_.labels, label);
   options_.labels.insert(options_.labels.end(), offer.labels.begin(), offer.labels.end());
+  condition_.unpriced_pools = policy_.unpriced_pools();
   settle_sandbox_label();
   publisher_ = DigestPublisher(planner_.pools(), options_.publisher);
   host_.bidder().expire(end_of_time);

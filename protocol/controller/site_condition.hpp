@@ -27,7 +27,8 @@ struct SiteCondition {
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
   std::vector<Reason> backend_warnings;
-  bool organisations_meet = false;  // under one account outside the sandbox
+  std::vector<std::string> unpriced_pools;  // beside pools that have a price
+  bool organisations_meet = false;          // under one account outside the sandbox
   Instant started_at{};
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }

@@ -69,6 +69,7 @@ std::optional<Reason> against_cards(const std::vector<Pool>& pools, const Resour
 
 // A job without accelerators enters a pool that has them only by name: whoever did not know that can still name it.
 Reason no_pool(const std::vector<Pool>& pools, const ResourceRequest& resources) {
+  if (const auto reason = against_limits(pools, resources)) return *reason;
   if (const auto reason = against_cards(pools, resources)) return *reason;
   auto anywhere = resources;
   anywhere.architectures.clear();
@@ -94,6 +95,13 @@ bool lacks_memory_of_home(const ResourceRequest& resources, const SiteFacts& fac
 }
 
 }  // namespace
+
+std::optional<Reason> against_limits(const std::vector<Pool>& pools, const ResourceRequest& resources) {
+  for (const auto& pool : pools) {
+    if (auto passed = limit_passed_in(pool, resources); !passed.empty()) return passed;
+  }
+  return std::nullopt;
+}
 
 std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts) {
   const auto& wishes = request.wishes;

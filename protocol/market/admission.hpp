@@ -26,4 +26,7 @@ struct SiteFacts {
 // Nothing when the site may have the job; else the first reason against it.
 std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts);
 
+// Why the first of these pools that could hold the job does not take it, if that is for a limit on single jobs.
+std::optional<Reason> against_limits(const std::vector<Pool>& pools, const ResourceRequest& resources);
+
 }  // namespace hansa

@@ -180,6 +180,8 @@ Json capacity_json(const SiteList& list) {
                {"features", features_json(site.record.value.labels, pool)},
                {"time_limit_usual_s", seconds(pool.time_limit_usual)}};
       if (site.lacks_link) row["no_link"] = true;
+      if (pool.time_limit_max > Duration{0}) row["time_limit_max_s"] = seconds(pool.time_limit_max);
+      if (pool.nodes_max > 0) row["nodes_max"] = pool.nodes_max;
       row.update(pool_json(pool, digest_of(site, pool.name)));
       pools.push_back(std::move(row));
     }

@@ -115,6 +115,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   // Stricter than the defaults, which sites of release 0.1.0 rely on.
   config.withhold_secrets = true;
   config.withhold_credentials = true;
+  config.billing.require_prices = true;
   config.travel_needs_evidence = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";

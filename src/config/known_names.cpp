@@ -25,7 +25,10 @@ KnownNames read_known_names(const std::string& state_folder) {
 
 std::set<std::string> names_of(const std::vector<Pool>& pools) {
   std::set<std::string> names;
-  for (const auto& pool : pools) names.insert(pool.name);
+  for (const auto& pool : pools) {
+    names.insert(pool.name);
+    names.insert(pool.derived_from.begin(), pool.derived_from.end());
+  }
   return names;
 }
 

@@ -18,6 +18,7 @@ struct KnownNames {
   bool operator==(const KnownNames&) const = default;
 };
 
+// The names by which rules reach these pools: their own, and those of the pools that they were derived from.
 std::set<std::string> names_of(const std::vector<Pool>& pools);
 
 // The names in `config`, and those that the daemon wrote last.

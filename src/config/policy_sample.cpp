@@ -39,6 +39,7 @@ std::string_view sample_policy() {
 #price_factor = 0.5             # times the pool's price; or price = 3.4 per unit and hour
 
 # The price per unit and hour of each pool. It overrides the price in hansad.toml.
+# Once one pool has a price, give each of the others one too. Write 0 for a pool that is free.
 #[prices]
 #a100 = 6.8
 

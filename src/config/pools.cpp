@@ -50,7 +50,7 @@ std::string write_pool(const Pool& pool) {
   text += "memory_gb = " + std::to_string(pool.per_node.memory_mib / 1024) + '\n';
   if (pool.card.memory_mib > 0) text += "gpu_memory_gb = " + std::to_string(nominal_gib(pool.card.memory_mib)) + '\n';
   if (pool.tflops_per_unit > 0) text += "tflops = " + format_real(pool.tflops_per_unit) + '\n';
-  if (pool.price_per_unit_hour > 0) text += "price = " + format_real(pool.price_per_unit_hour) + '\n';
+  if (pool.price_per_unit_hour > 0 || pool.is_free) text += "price = " + format_real(pool.price_per_unit_hour) + '\n';
   if (pool.watts_per_unit > 0) text += "watts = " + format_real(pool.watts_per_unit) + '\n';
   return text;
 }

@@ -111,6 +111,10 @@ std::vector<Setting> billing_settings() {
        .write = carbon_text},
       switch_setting({"billing", "require_budget", "Refuse every job that no budget pays for."},
                      HANSA_AT(billing.require_budget)),
+      switch_setting({"billing", "require_prices",
+                      "Once any pool has a price, take no guests in the pools that have none. A price of 0 keeps a "
+                      "pool open and free."},
+                     HANSA_AT(billing.require_prices)),
       number_setting({"billing", "warn_percent", "Warn a budget's members when less than this share of it is left."},
                      HANSA_AT(billing.warn_percent), 0, 100),
       switch_setting({"billing", "in_metrics",

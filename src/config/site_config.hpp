@@ -100,6 +100,7 @@ struct BillingConfig {
   std::string legal_name;
   std::int32_t utc_offset_minutes = 0;
   bool require_budget = false;
+  bool require_prices = false;
   std::uint32_t warn_percent = 10;
   bool in_metrics = true;
   std::vector<double> carbon_by_hour;  // as in BillingOptions

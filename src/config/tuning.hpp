@@ -31,6 +31,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
                      .utc_offset_minutes = config.billing.utc_offset_minutes,
                      .legal_name = config.billing.legal_name,
                      .budget_required = config.billing.require_budget,
+                     .prices_required = config.billing.require_prices,
                      .warn_percent = config.billing.warn_percent,
                      .carbon_by_hour = config.billing.carbon_by_hour,
                      .payment = config.billing.payment};

@@ -8,6 +8,7 @@
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/letter_case.hpp"
+#include "messages/pools.hpp"
 #include "messages/values.hpp"
 
 namespace hansa {
@@ -273,12 +274,12 @@ const Variant* variant_for(const Pool& pool, const ResourceRequest& request) {
   return nullptr;
 }
 
-std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) {
+static std::optional<Shape> shape_without_limits(const Pool& pool, const ResourceRequest& request) {
   if (!runs_on(pool, request.architectures)) return std::nullopt;
   if (!request.variants.empty()) {
     if (variant_for(pool, request) == nullptr) return std::nullopt;
     if (!pool.has_accelerators() && request.per_node.accelerators > 0)
-      return shape_in(pool, without_accelerators(request));
+      return shape_without_limits(pool, without_accelerators(request));
   }
   const bool model_named = place_among_models(pool, request) < request.models.size();
   if (!request.models.empty() && !model_named) return std::nullopt;
@@ -295,6 +296,31 @@ std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) 
     return std::nullopt;
   const auto whole = with_what_is_whole(*shape, pool, request);
   return pool.per_node.covers(whole.per_node) ? std::optional(with_sizing(whole, pool, request)) : std::nullopt;
+}
+
+static bool is_too_long_for(const Pool& pool, const ResourceRequest& request) {
+  return pool.time_limit_max > Duration{0} && request.time_limit > pool.time_limit_max;
+}
+
+static bool is_too_wide_for(const Pool& pool, const Shape& shape) {
+  return pool.nodes_max > 0 && shape.nodes > pool.nodes_max;
+}
+
+std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request) {
+  if (is_too_long_for(pool, request)) return std::nullopt;
+  const auto shape = shape_without_limits(pool, request);
+  return shape && is_too_wide_for(pool, *shape) ? std::nullopt : shape;
+}
+
+Reason limit_passed_in(const Pool& pool, const ResourceRequest& request) {
+  const auto shape = pool.has_job_limits() ? shape_without_limits(pool, request) : std::nullopt;
+  if (!shape) return {};
+  if (is_too_long_for(pool, request)) {
+    return {ReasonCode::above_pool_time,
+            {{"pool", pool.name}, {"most_s", pool.time_limit_max}, {"asked_s", request.time_limit}}};
+  }
+  if (!is_too_wide_for(pool, *shape)) return {};
+  return {ReasonCode::above_pool_nodes, {{"pool", pool.name}, {"most", pool.nodes_max}, {"asked", shape->nodes}}};
 }
 
 std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken) {
@@ -374,6 +400,7 @@ Result<Pool> parse_pool(std::string_view text) {
       good = parse_number(value, pool.tflops_per_unit) && pool.tflops_per_unit >= 0;
     } else if (key == "price") {
       good = parse_number(value, pool.price_per_unit_hour) && pool.price_per_unit_hour >= 0;
+      pool.is_free = pool.price_per_unit_hour == 0;
     } else if (key == "watts") {
       good = parse_number(value, pool.watts_per_unit) && pool.watts_per_unit >= 0 && pool.watts_per_unit <= 1e6;
     } else {

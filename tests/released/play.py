@@ -147,6 +147,7 @@ class World:
         options = SITES[name] + (["--http", f"127.0.0.1:{self.http_port}"] if is_asked else [])
         site = RecordedSite(self.folder, name, [], options, programs=PROGRAMS if is_asked else RELEASED_PROGRAMS)
         site.show_all_jobs()
+        site.drop_keys("require_prices")  # a site that a release made takes guests in a pool without a price
         site.enrol_port = free_port_pair()
         site.set("datasets", f'imagenet = "{self.folder}"')
         with open(site.config, encoding="utf-8") as file:

@@ -11,7 +11,7 @@ class LendingPolicy final : public Policy {
   explicit LendingPolicy(LendTerms terms, std::shared_ptr<const Policy> other = nullptr)
       : terms_(terms), other_(std::move(other)) {}
   bool lends() const override { return true; }
-  std::optional<LendTerms> lending_in(const std::string&, const LoanWish& wish) const override {
+  std::optional<LendTerms> lending_in(const Pool&, const LoanWish& wish) const override {
     return wish.takes(terms_.loan) ? std::optional(terms_) : std::nullopt;
   }
   std::optional<std::int64_t> credit_limit(const SiteName& origin) const override {

@@ -109,6 +109,13 @@ class Filler {
     const void* later = std::is_same_v<Source, CountingSource> ? &value.run_cost_max : nullptr;
     value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });
   }
+  // Likewise, they lack the limits on a single job that came after release 0.5.0.
+  void fill(Pool& value) {
+    const auto is_later = [&](const void* field) {
+      return std::is_same_v<Source, CountingSource> && (field == &value.time_limit_max || field == &value.nodes_max);
+    };
+    value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
+  }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));
     value = Duration(size);

@@ -72,15 +72,23 @@ struct Pool {
   double watts_per_unit = 0;            // under load, with its share of the node and of cooling; 0: unknown
   JobSizing sizing = {};
   CardFacts card = {};
+  Duration time_limit_max{0};   // of one job, as the batch system demands; 0: none
+  std::uint32_t nodes_max = 0;  // likewise
+  // Only the pool's own site knows these two. They are neither sent nor stored.
+  bool is_free = false;  // its price is 0 because the operator said so
+  // The pools from which Hansa split this one off, the nearest first. Their prices and rules hold for it too.
+  std::vector<std::string> derived_from = {};
 
   bool has_accelerators() const { return per_node.accelerators > 0; }
   std::uint32_t units_per_node() const { return has_accelerators() ? per_node.accelerators : per_node.cores; }
   std::uint64_t units() const { return std::uint64_t{nodes} * units_per_node(); }
   bool is_called(std::string_view word) const { return word == name || (!partition.empty() && word == partition); }
+  bool is_derived_from(std::string_view pool) const { return std::ranges::count(derived_from, pool) > 0; }
+  bool has_job_limits() const { return time_limit_max > Duration{0} || nodes_max > 0; }
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
                appended_group, architecture, appended_group, watts_per_unit, appended_group, sizing, appended_group,
-               card)
+               card, appended_group, time_limit_max, nodes_max)
   bool operator==(const Pool&) const = default;
 };
 
@@ -149,6 +157,8 @@ struct Shape {
 // How `request` would look in `pool`, or nothing if the pool could never hold it, even when empty.
 // A job without accelerators takes a CPU pool; it enters an accelerator pool only if it names that pool or its model.
 std::optional<Shape> shape_in(const Pool& pool, const ResourceRequest& request);
+// Which limit on a single job keeps the request out of a pool that could hold it otherwise; empty: none does.
+Reason limit_passed_in(const Pool& pool, const ResourceRequest& request);
 
 // The part of a node's memory that goes with the cores or the accelerators taken, and so costs nothing more.
 std::uint64_t memory_share(const NodeResources& node, const NodeResources& taken);

@@ -19,6 +19,7 @@ struct BillingOptions {
   std::int32_t utc_offset_minutes = 0;  // decides where a month ends
   std::string legal_name;               // of the site's owner, for bills
   bool budget_required = false;         // a job without a budget is refused
+  bool prices_required = false;         // where some pools have a price, the others take no guests
   std::uint32_t warn_percent = 10;      // members are warned when less of a budget is left
   // Grams of CO2 for a kWh: one value, or one for each hour of the local day. Empty: unknown.
   std::vector<double> carbon_by_hour = {};

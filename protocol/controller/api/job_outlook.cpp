@@ -113,7 +113,8 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
   const auto* own = condition_.draining && view.host.empty() ? membership_.own_record() : nullptr;
   if (own != nullptr && waits_for_this_site(view) && could_run(own->value, *view.request, self_))
     view.next.add({ReasonCode::next_resumed, {{"site", self_.value}}});
-  if (condition_.closed_pools.empty() || !waits_for_this_site(view)) return;
+  const bool all_are_open = condition_.closed_pools.empty() && std::ranges::none_of(pools, &Pool::has_job_limits);
+  if (all_are_open || !waits_for_this_site(view)) return;
   const auto& resources = view.request->resources;
   const auto closed = condition_.closed_pools.obstacle_to(resources, pools, home_pools(pools, resources));
   if (!closed) return;

@@ -27,6 +27,14 @@ static Submission completed(Submission submission, Duration limit, const Eligibi
   return submission;
 }
 
+// Whether a job fits a pool depends on the time limit that it will have.
+static Shared<JobRequest> with_usual_time_limit(const Submission& submission, const Eligibility& eligibility) {
+  auto request = submission.request;
+  const auto limit = submission.names_time_limit ? Duration{0} : eligibility.usual_time_limit(*request);
+  if (limit > Duration{0} && request->resources.time_limit != limit) request.edit().resources.time_limit = limit;
+  return request;
+}
+
 ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& call, Effects& out) {
   return take_in(now, caller, call, Source::user, out);
 }
@@ -48,7 +56,8 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     // Asked again because the answer got lost: the job is there, whatever would be said of a new one.
     if (origin_.submitted_before(submission)) continue;
     const auto& request = *submission.request;
-    auto error = is_new ? refuse(now, caller, request, submission.needs) : refuse_for_site(now, request, {});
+    const auto timed = with_usual_time_limit(submission, eligibility_);
+    auto error = is_new ? refuse(now, caller, *timed, submission.needs) : refuse_for_site(now, *timed, {});
     if (!error && request.wishes.deadline.known())
       error = refuse_deadline(
           now, request,

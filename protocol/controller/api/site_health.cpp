@@ -7,6 +7,7 @@
 #include "messages/health.hpp"
 #include "messages/limits.hpp"
 #include "messages/nodes.hpp"
+#include "messages/pools.hpp"
 
 namespace hansa {
 namespace {
@@ -46,6 +47,12 @@ void add_failure_streaks(const std::vector<FailureStreak>& streaks, std::vector<
     found.push_back({.what = reason_of_streak(streaks[i]), .since = streaks[i].since});
   if (named < streaks.size())
     found.push_back({.what = {ReasonCode::jobs_fail_elsewhere, {{"count", streaks.size() - named}}}});
+}
+
+Reason reason_of_unpriced(const std::vector<std::string>& pools, bool are_closed) {
+  std::string names;
+  for (const auto& pool : pools) names.append(names.empty() ? "" : ", ").append(pool);
+  return {are_closed ? ReasonCode::unpriced_pools_are_closed : ReasonCode::unpriced_pools_are_free, {{"pools", names}}};
 }
 
 Reason reason_of_lost(const SiteRecord& record) {
@@ -96,6 +103,8 @@ void SiteHealth::look_at_site(Problems& found) const {
   if (!condition_.backend_problem.empty()) found.push_back({.what = said(condition_.backend_problem)});
   if (condition_.organisations_meet)
     found.push_back({.what = ReasonCode::organisations_share_account, .is_warning = true});
+  if (const auto& pools = condition_.unpriced_pools; !pools.empty())
+    found.push_back({.what = reason_of_unpriced(pools, options_.billing.prices_required), .is_warning = true});
   for (const auto& warning : condition_.backend_warnings) found.push_back({.what = warning, .is_warning = true});
   if (condition_.has_failed_trial() || condition_.awaits_trial()) found.push_back({.what = condition_.trial});
   if (condition_.trial.code == ReasonCode::trial_incomplete && condition_.backend_problem.empty())

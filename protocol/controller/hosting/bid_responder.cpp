@@ -8,6 +8,7 @@
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/books/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
+#include "protocol/market/admission.hpp"
 #include "protocol/market/usual_memory.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
@@ -44,6 +45,9 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   }
   auto closed = condition.closed_to(now.wall, m.request->resources.time_limit);
   if (!closed) closed = why_no_bid(from, m);
+  if (closed == DeclineReason::never_fits) {
+    if (const auto why = against_limits(planner_.pools(), m.request->resources)) return decline(*closed, *why);
+  }
   if (closed) return decline(*closed, code_of(*closed));
   for (const auto& name : m.request->wishes.programs) {
     if (!options_.programs.empty() && !options_.programs.contains(name))

@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "protocol/market/admission.hpp"
+
 namespace hansa {
 
 void return_waiting_guests(Now now, const SiteName& self, Host& host, Effects& out) {
@@ -23,8 +25,11 @@ void return_stuck_guests(Now now, const SiteName& self, const std::string& probl
     if (problem.empty() && (!request.wishes.rental.empty() || planner.estimate(request, now.instant))) continue;
     stuck.push_back(key);
   }
-  const auto why = problem.empty() ? Reason(ReasonCode::no_pool_fits) : said(problem);
-  for (const auto& key : stuck) host.give_back(now, key, ReturnReason::drained, why, out);
+  for (const auto& key : stuck) {
+    const auto limit = against_limits(planner.pools(), host.find(key)->record.request->resources);
+    const auto why = problem.empty() ? limit.value_or(ReasonCode::no_pool_fits) : said(problem);
+    host.give_back(now, key, ReturnReason::drained, why, out);
+  }
 }
 
 }  // namespace hansa

@@ -120,7 +120,21 @@ std::optional<Instant> Reclaimer::deadline() const {
 void Reclaimer::learn(Now now, const LoadReported& load, Effects& out) {
   std::set<std::string> wanted;
   for (const auto& waits : load.owners_wait) wanted.insert(waits.pool);
-  if (std::exchange(wanted_, wanted) != wanted) update_pauses(now, out);
+  const bool has_new_orders = extend_orders_to_new_pools();
+  if (std::exchange(wanted_, wanted) != wanted || has_new_orders) update_pauses(now, out);
+}
+
+// A pool that is split off during a pause takes the pause along.
+bool Reclaimer::extend_orders_to_new_pools() {
+  const auto seen = std::exchange(seen_, {});
+  const auto before = ordered_.size();
+  for (const auto& pool : planner_.pools()) {
+    seen_.insert(pool.name);
+    for (const auto& earlier : pool.derived_from) {
+      if (!seen.contains(pool.name) && ordered_.contains(earlier)) ordered_.emplace(pool.name, ordered_.at(earlier));
+    }
+  }
+  return ordered_.size() > before;
 }
 
 Reclaimed Reclaimer::leaving(Now now, const std::string& pool) const {
@@ -141,7 +155,7 @@ ApiReply Reclaimer::order(Now now, const std::string& pool_name, Duration pause,
   std::string names;
   for (const auto& pool : planner_.pools()) {
     names += (names.empty() ? "" : ", ") + pool.name;
-    if (!pool.is_called(pool_name)) continue;
+    if (!pool.is_called(pool_name) && !pool.is_derived_from(pool_name)) continue;
     const auto here = pause > Duration{0} ? leaving(now, pool.name) : all;
     const auto until = ordered_[pool.name] = instant_of(now, here.free_at) + pause;
     if (pause <= Duration{0}) ordered_.erase(pool.name);

@@ -49,6 +49,7 @@ class Reclaimer {
   LentRun loan_of(Now now, const Host::Run& run, const Tenant& tenant) const;
   void arm(const Host::Run& run, const Tenant& tenant);
   Reclaimed leaving(Now now, const std::string& pool) const;
+  bool extend_orders_to_new_pools();
   void update_pauses(Now now, Effects& out);
 
   Planner& planner_;
@@ -58,6 +59,7 @@ class Reclaimer {
   Timers<RunKey> notices_;
   std::map<std::string, Instant> ordered_;  // pools, until when
   std::set<std::string> wanted_;            // pools for which the batch system's own users wait
+  std::set<std::string> seen_;              // all pools at the last report
   bool has_resumed_ = false;
 };
 

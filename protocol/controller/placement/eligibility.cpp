@@ -5,6 +5,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
+#include "messages/pools.hpp"
 #include "protocol/market/admission.hpp"
 #include "protocol/market/usual_memory.hpp"
 
@@ -40,10 +41,12 @@ void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::s
   }
 }
 
+// It is no longer than the pool allows, since the user has not asked for it.
 Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   const auto& resources = request.resources;
   const auto limit_in = [&](const Pool& pool) {
-    return pool.time_limit_usual > Duration{0} ? pool.time_limit_usual : resources.time_limit;
+    const auto usual = pool.time_limit_usual > Duration{0} ? pool.time_limit_usual : resources.time_limit;
+    return pool.time_limit_max > Duration{0} ? std::min(usual, pool.time_limit_max) : usual;
   };
   for (const auto& name : resources.pools) {
     for (const auto& pool : planner_.pools()) {
@@ -51,7 +54,8 @@ Duration Eligibility::usual_time_limit(const JobRequest& request) const {
     }
   }
   for (const auto& pool : planner_.pools()) {
-    if (shape_in(pool, resources)) return limit_in(pool);
+    if (shape_in(pool, resources) || limit_passed_in(pool, resources).code == ReasonCode::above_pool_time)
+      return limit_in(pool);
   }
   return resources.time_limit;
 }
@@ -115,7 +119,7 @@ Reason Eligibility::reason_against(const JobRequest& request, const SiteName& si
 }
 
 // Of the sites that the job names; of this one, for all, when it names none, and of one that lacks only an ability, a
-// driver or larger accelerators.
+// driver, larger accelerators or a longer time limit.
 std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) const {
   const auto& named = request.wishes.sites;
   if (named.empty()) {
@@ -127,6 +131,7 @@ std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) cons
     auto plain = request;
     plain.wishes.host_labels.clear();
     plain.resources.card = {};
+    plain.resources.time_limit = {};
     if (plain.resources.per_node.accelerators > 0) std::erase(plain.resources.labels, mounts_images_label);
     for (const auto& [site, other] : capacity_.sites()) {
       if (reasons.size() == 2 && !why_not_there(plain, site, other.record))

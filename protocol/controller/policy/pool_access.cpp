@@ -5,6 +5,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "messages/datasets.hpp"
 #include "messages/images.hpp"
+#include "messages/pools.hpp"
 #include "protocol/controller/policy/site_policy.hpp"
 
 namespace hansa {
@@ -54,7 +55,9 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
     return ReasonCode::organisation_accounts_taken;
   const auto* closed = closed_to(origin, request);
   const bool lacks_cluster = denies_cluster(origin, request);
-  if (closed == nullptr && !lacks_cluster) return std::nullopt;
+  // The ruling of a policy has seen to the prices for other sites.
+  const bool needs_price = requires_prices_ && (origin == self_ ? is_platform_user(request.user) : !policy_);
+  if (closed == nullptr && !lacks_cluster && !needs_price) return std::nullopt;
   PoolNames open;
   std::optional<Reason> why;
   for (const auto& pool : planner_.pools()) {
@@ -63,6 +66,8 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
     if (lacks_cluster && needs_cluster(request.resources, shape->nodes)) {
       const bool lacks_account = is_platform_user(request.user) && abilities_.organisation_accounts.empty();
       why = lacks_account ? ReasonCode::cluster_needs_accounts : ReasonCode::cluster_not_allowed;
+    } else if (needs_price && is_closed_for_lack_of_price(rules(), pool, request)) {
+      why = Reason(ReasonCode::pool_has_no_price, {{"pool", pool.name}});
     } else if (closed == nullptr || !closed->contains(pool.name)) {
       open.push_back(pool.name);
     } else if (!why) {
@@ -81,6 +86,11 @@ bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest&
   return network == GuestNetwork::none || (network != GuestNetwork::host && !abilities_.offers(GuestNetwork::outbound));
 }
 
+static const char* rule_that_says(const Reason& why) {
+  if (why.code == ReasonCode::reach_not_allowed) return "reach";
+  return why.code == ReasonCode::pool_has_no_price ? "prices" : "slurm";
+}
+
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
   auto terms = terms_of_policy(now, origin, request);
   if (terms.accepted && std::ranges::count(request.wishes.host_labels, apptainer_label) > 0 &&
@@ -89,10 +99,7 @@ GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobReque
   if (terms.accepted && cuts_off_object_store(origin, request))
     return {.accepted = false, .pools = {}, .rule = "network", .why = ReasonCode::object_store_cut_off};
   if (auto why = terms.accepted ? keep_open(terms.pools, origin, request) : std::nullopt)
-    return {.accepted = false,
-            .pools = {},
-            .rule = why->code == ReasonCode::reach_not_allowed ? "reach" : "slurm",
-            .why = std::move(*why)};
+    return {.accepted = false, .pools = {}, .rule = rule_that_says(*why), .why = std::move(*why)};
   if (auto why = terms.accepted ? without_paused(terms.pools, request) : std::nullopt)
     return {.accepted = false, .pools = {}, .rule = "lend", .why = std::move(*why)};
   return terms;

@@ -4,8 +4,11 @@
 namespace hansa {
 
 std::optional<LendTerms> SitePolicy::lending_for(const JobRequest& request, const std::string& pool) const {
-  if (!request.wishes.rental.empty()) return std::nullopt;
-  return request.reclaimable.holds() ? rules().lending_in(pool, request.reclaimable) : std::nullopt;
+  if (!request.wishes.rental.empty() || !request.reclaimable.holds()) return std::nullopt;
+  const auto& pools = planner_.pools();
+  if (const auto known = std::ranges::find(pools, pool, &Pool::name); known != pools.end())
+    return rules().lending_in(*known, request.reclaimable);
+  return rules().lending_in({.name = pool}, request.reclaimable);  // a run may outlast its pool
 }
 
 // Tenure splits equal requests in a line, so a site that never lends gives all the same.

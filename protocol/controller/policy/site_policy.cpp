@@ -5,6 +5,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
 #include "messages/datasets.hpp"
+#include "messages/pools.hpp"
 #include "protocol/billing/books/pricing.hpp"
 
 namespace hansa {
@@ -80,6 +81,12 @@ std::string SitePolicy::region_of(const SiteName& site) const {
 // A guest never gets more of the network than policy gives it.
 GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) const {
   auto ruling = policy.on_guest(ask);
+  if (ruling.accepted && is_free_by_accident(policy, ask)) {
+    return {.accepted = false,
+            .rule = "prices",
+            .why = {ReasonCode::pool_has_no_price, {{"pool", ask.pool.name}}},
+            .price_per_unit_hour = ruling.price_per_unit_hour};
+  }
   if (!ruling.accepted ||
       abilities_.offers(policy.network_of(ask.origin, ask.request.user).value_or(GuestNetwork::host)))
     return ruling;
@@ -279,7 +286,8 @@ std::vector<PolicyLine> SitePolicy::guest_lines(const Policy& policy, Now at, co
   for (const auto& pool : planner_.pools()) {
     const auto shape = shape_in(pool, call.request->resources);
     if (!shape) {
-      lines.push_back({.place = pool.name, .why = ReasonCode::pool_does_not_fit});
+      const auto limit = limit_passed_in(pool, call.request->resources);
+      lines.push_back({.place = pool.name, .why = limit.empty() ? Reason(ReasonCode::pool_does_not_fit) : limit});
       continue;
     }
     const auto units = shape->units(pool);

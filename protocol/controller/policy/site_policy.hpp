@@ -43,6 +43,10 @@ class SitePolicy {
   double own_price(Now now, const JobRequest& request, const Pool& pool, Duration starts_in,
                    std::optional<Duration> length = {}) const;
 
+  // --- Pools without a price at a site that has prices. They are free, unless prices are required.
+  void require_prices(bool are_required) { requires_prices_ = are_required; }
+  PoolNames unpriced_pools() const;
+
   // Bytes a second that the caps leave to this peer at most; 0: there is none.
   std::uint64_t bandwidth_to(const SiteName& peer, WallTime at) const {
     return policy_ ? lower_cap(policy_->bandwidth_max({}, at), policy_->bandwidth_max(peer, at)) : 0;
@@ -105,6 +109,9 @@ class SitePolicy {
   const PoolAccess::Closed* closed_to(const SiteName& origin, const JobRequest& request) const;
   // Takes the closed pools out of `names`. If none that fits would be left, it changes nothing and says why.
   std::optional<Reason> keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const;
+  bool lacks_price(const Policy& policy, const Pool& pool) const;
+  bool is_closed_for_lack_of_price(const Policy& policy, const Pool& pool, const JobRequest& request) const;
+  bool is_free_by_accident(const Policy& policy, const GuestAsk& ask) const;
   const Policy& rules() const;  // the defaults, for a site without rules
   GuestRights rights_of(const SiteName& origin, const std::string& user) const;
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
@@ -126,6 +133,7 @@ class SitePolicy {
   std::shared_ptr<const Policy> whole_policy_;
   std::shared_ptr<const Policy> policy_;  // the same, or null if it has only [reach]
   mutable FairShares shares_{self_, policy_};
+  bool requires_prices_ = false;
   PoolAccess access_;
   Lending lending_{.has_begun = rules().lends(), .paused = {}};
   GuestUse guests_;  // kept while there is a policy

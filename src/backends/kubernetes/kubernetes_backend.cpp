@@ -3,7 +3,6 @@
 
 #include <cstring>
 #include <sstream>
-#include <thread>
 
 #include "hansa/types/architecture.hpp"
 #include "hansa/types/mount_path.hpp"
@@ -57,23 +56,6 @@ void learn_admission(Cluster& cluster, const SiteName& site) {
     is_news |= cluster.finder.learn_admitted(pool.pool.name, try_pod(cluster, pool, site).body);
   if (!is_news) return;
   if (auto found = cluster.finder.ask(*cluster.client, site)) cluster.take_pools(std::move(*found));
-}
-
-// A site with a new state folder must not announce itself while jobs of its old one run: their origins would start
-// them again.
-Status end_earlier_pods(ApiClient& client, const BackendSettings& settings) {
-  const auto target = client.path_of("pods") + "?labelSelector=" + site_label + "%3D" + settings.site.value;
-  const auto until = std::chrono::steady_clock::now() + settings.grace + 2 * results_grace;
-  for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
-    auto listed = client.call("GET", target);
-    if (!listed.ok()) return unreachable("the first start of a site needs its cluster: " + listed.problem);
-    const auto& pods = listed.body["items"];
-    if (pods.empty()) return success();
-    for (const auto& pod : pods) client.call("DELETE", client.path_of("pods") + "/" + pod_name(pod));
-    if (std::chrono::steady_clock::now() < until) continue;
-    return refusal("the pod " + pod_name(pods.front()) + " of this site's earlier state folder does not end: make " +
-                   "sure that it is dead, and delete it by force");
-  }
 }
 
 // On the port of last time if it can, so that pods need not be told.
@@ -140,18 +122,19 @@ Status open_site(const BackendSettings& settings, const RunFolders& folders, Clu
   const auto& own = settings.own.of<KubernetesSettings>();
   if (auto made = folders.make_root(); !made) return made;
   auto site = SiteFile::read(folders.root());
-  if (site.key.empty()) {
-    if (auto ended = end_earlier_pods(*cluster.client, settings); !ended) return ended;
-    site.key = random_name() + random_name();
-  }
+  cluster.is_new_folder = site.key.empty();
+  if (cluster.is_new_folder) site.key = random_name() + random_name();
   auto listener = listen_for_pods(own, site);
   if (!listener) return listener.error();
   auto address = address_for_pods(own, *cluster.client, site.port);
-  if (!address) return address.error();
+  // The name of an API server that is away may not resolve, so that the way to it is not known.
+  if (!address && (cluster.finder.was_answered() || site.address.empty())) return address.error();
+  if (address) site.address = std::move(*address);
   cluster.listener = std::move(*listener);
-  cluster.daemon_address = std::move(*address);
+  cluster.daemon_address = site.address;
   cluster.key = site.key;
-  return site.write(folders.root());
+  cluster.site_file = site;
+  return cluster.is_new_folder ? success() : site.write(folders.root());
 }
 
 Result<std::unique_ptr<Backend>> make_kubernetes_backend(const BackendSettings& settings) {

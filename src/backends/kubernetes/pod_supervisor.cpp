@@ -183,6 +183,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
 
 // A pod that was created after the list was made is not gone.
 void PodSupervisor::on_pods(const std::map<std::string, Json>& pods) {
+  has_listed_pods_ = true;
   std::erase_if(seen_, [&](const auto& each) { return !pods.contains(each.first); });
   for (auto& [key, run] : runs_) {
     for (auto& pod : run.pods) pod.is_gone = !pods.contains(pod.name) && (pod.state || run.granted);
@@ -213,6 +214,7 @@ void PodSupervisor::tick() {
   for (const auto& [key, run] : runs_) keys.push_back(key);
   for (const auto& key : keys) look_at(key);
   for (auto& [name, pod] : seen_) tend(name, pod);
+  await_earlier_pods();
   report_load();
   if (load_ && load_->problem.empty()) policies_.sweep(std::bind_front(&PodSupervisor::has_pods_of, this));
 }
@@ -232,10 +234,11 @@ void PodSupervisor::tend(const std::string& name, SeenPod& pod) {
     if (pod.state.daemon_address == cluster_.daemon_address) return;
     calls_.tell_address(name, cluster_.daemon_address);
   } else {
+    if (may_have_other_daemon(pod)) return;
     pod.unwanted_since = std::min(pod.unwanted_since, now());
     const bool is_stuck = now() - pod.unwanted_since > settings_.grace + 2 * results_grace;
     if (pod.state.is_deleted && !is_stuck) return;
-    calls_.remove(name, is_stuck);
+    calls_.remove(name, is_stuck && in_charge());  // an earlier pod must be known to be dead
   }
   pod.change_at = now() + std::chrono::seconds(5);
 }

@@ -8,7 +8,7 @@
 // Invariants: (1) all of this happens in the loop's one thread, which never waits for the network; (2) the claim is on
 // disk before an agent hears of it; (3) a run without a claim may lose its pods at any time, and a restart drops them;
 // (4) RunEnded is told only on proof that all pods are dead (pod_run.hpp), and after the results are on disk; (5) a pod
-// of this site that belongs to no run is deleted.
+// of this site that belongs to no run is deleted, unless another daemon of the site looks after it.
 #pragma once
 
 #include <atomic>
@@ -27,6 +27,7 @@
 #include "src/backends/kubernetes/pod_server.hpp"
 #include "src/backends/kubernetes/pod_steering.hpp"
 #include "src/backends/kubernetes/pod_tenancy.hpp"
+#include "src/backends/kubernetes/site_file.hpp"
 #include "src/backends/shared/shim_backend.hpp"
 #include "src/backends/shared/workspace_mirror.hpp"
 
@@ -41,6 +42,8 @@ struct Cluster {
   Fd listener = {};
   std::string daemon_address = {};
   std::string key = {};
+  SiteFile site_file = {};
+  bool is_new_folder = false;  // pods of an earlier one may live; the site's file is written once they are gone
 
   // Those that it has programs for.
   void take_pools(FoundPools found);
@@ -76,6 +79,11 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
     PodState state;
     Instant unwanted_since = end_of_time;
     Instant change_at = {};  // when it may be deleted or patched again
+  };
+
+  struct OtherDaemon {
+    std::optional<bool> answers;  // nothing: it was not tried yet
+    Instant try_at = {};
   };
 
   // pod_starts.cpp
@@ -126,6 +134,11 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   void blame_nodes(const RunKey& key, const PodRun& run);
   bool has_pods_of(const std::string& group) const;
 
+  // earlier_pods.cpp
+  bool in_charge() override { return !cluster_.is_new_folder; }
+  void await_earlier_pods();
+  bool may_have_other_daemon(const SeenPod& pod);
+
   // pod_trial.cpp
   void try_job() override;
   void ask_admission(const PodPool& pool);
@@ -155,7 +168,10 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   std::map<RunKey, PodRun> runs_;
   std::map<std::string, KnownPod> known_;  // the pods of those
   std::map<std::string, SeenPod> seen_;    // all that the API server has of this site
-  std::optional<LoadReported> load_;       // as last told; nothing: the site does not listen yet
+  bool has_listed_pods_ = false;
+  std::map<std::string, OtherDaemon> other_daemons_;  // by the address that their pods dial
+  std::optional<BackendEvent> told_while_waiting_;    // for the earlier pods
+  std::optional<LoadReported> load_;                  // as last told; nothing: the site does not listen yet
   std::atomic<bool> load_has_changed_ = true;
   ClusterLoad cluster_load_;
   FailingNodes failing_;

@@ -11,17 +11,20 @@ static constexpr const char* site_file_name = ".kubernetes";
 SiteFile SiteFile::read(const std::string& runs_folder) {
   const auto text = read_file_at(open_folder(runs_folder).get(), site_file_name);
   const auto in = FieldText::parse(text.value_or("")).value_or(FieldText());
-  return {std::string(in.find("key")), static_cast<std::uint16_t>(in.number("port"))};
+  return {std::string(in.find("key")), static_cast<std::uint16_t>(in.number("port")), std::string(in.find("address"))};
 }
 
 // A site whose disk is full starts all the same.
 Status SiteFile::write(const std::string& runs_folder) const {
-  if (const auto before = read(runs_folder); before.key == key && before.port == port) return success();
+  const auto before = read(runs_folder);
+  const bool is_needed = before.key != key || before.port != port;
+  if (!is_needed && before.address == address) return success();
   FieldText out;
+  out.add("address", address);
   out.add("key", key);
   out.add("port", port);
   const auto path = runs_folder + "/" + site_file_name;
-  if (replace_file(path, out.text(), {.is_synced = true})) return success();
+  if (replace_file(path, out.text(), {.is_synced = true}) || !is_needed) return success();
   return staging::file_error(ReasonCode::path_not_written, path, errno);
 }
 

@@ -141,7 +141,12 @@ void RunSupervisor::pass_notice_on(const RunKey& run) {
   live_.at(run).wrapper.signal(wake_signal);
 }
 
+std::vector<RunKey> RunSupervisor::find_runs_without_folder() {
+  return lost_.find([this](const RunKey& run) { return live_.contains(run); });
+}
+
 bool RunSupervisor::stop_stray(const RunKey& run) {
+  if (lost_.has(run)) return lost_.stop(run);
   if (!live_.contains(run)) {
     auto sight = look(run);
     if (sight.standing == Standing::running) adopt(run, std::move(sight));

@@ -95,7 +95,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!laid_out) return fail_start(command.run, reason_of(laid_out.error()));
   watch_disk_of(command.run, *spec);
   if (has_busy_device(*spec)) return start_later(ordered);
-  auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr);
+  auto wrapper = start_wrapper(settings_.shim_path, folders_.control_of(command.run), scopes_ != nullptr, lost_.mark());
   if (!wrapper) return fail_start(command.run, reason_of(wrapper.error()));
   note_cards_of(command.run, *spec);
   if (scopes_) {

@@ -20,6 +20,7 @@
 #include "src/backends/process/card_watch.hpp"
 #include "src/backends/process/cgroup_probe.hpp"
 #include "src/backends/process/job_isolation.hpp"
+#include "src/backends/process/lost_wrappers.hpp"
 #include "src/backends/process/machine_devices.hpp"
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/process/scope_queue.hpp"
@@ -64,6 +65,7 @@ class RunSupervisor final : public ShimBackend {
   void on(const ClaimRun& command) override;
   void on(const LookForRun& command) override;
   void on(const ForgetRun& command) override;
+  std::vector<RunKey> find_runs_without_folder() override;
   bool stop_stray(const RunKey& run) override;
   void pass_notice_on(const RunKey& run) override;
   void end_run(const RunKey& run, StopRequest why) override;
@@ -115,6 +117,7 @@ class RunSupervisor final : public ShimBackend {
   std::string disk_formatter_;  // empty: guests get no disks of their own
   std::optional<std::promise<GuestTrial>> looking_;
   LiveRuns live_;
+  LostWrappers lost_{settings_, folders_, loop_, [this](const RunKey& run) { stray_is_over(run); }};
   std::set<RunKey> recoveries_;  // those of them whose process recovers the disk of a dead wrapper
   std::unordered_map<std::uint64_t, RunKey> by_token_;
   std::uint64_t next_token_ = 2;        // even: the wrapper's handle; odd: its notify socket

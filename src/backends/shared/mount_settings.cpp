@@ -108,6 +108,20 @@ std::vector<std::string> values_for_pool(const std::vector<std::string>& list, c
   return values;
 }
 
+std::string name_in_list(const std::vector<std::string>& list, const Pool& pool) {
+  const auto is_named = [&](const std::string& name) {
+    return std::ranges::any_of(list, [&](const std::string& each) { return each.starts_with(name + "="); });
+  };
+  const auto earlier = std::ranges::find_if(pool.derived_from, is_named);
+  return is_named(pool.name) || earlier == pool.derived_from.end() ? pool.name : *earlier;
+}
+
+std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool,
+                                         const std::vector<Pool>& pools) {
+  const auto known = std::ranges::find(pools, pool, &Pool::name);
+  return values_for_pool(list, known == pools.end() ? pool : name_in_list(list, *known));
+}
+
 std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account) {
   std::vector<std::string> words{settings.shim_path, "--try-mounts", std::to_string(account.uid),
                                  std::to_string(account.gid)};

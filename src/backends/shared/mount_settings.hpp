@@ -32,6 +32,11 @@ std::vector<BackendKey> mount_keys();
 
 // Of a list of "pool=value", where "*" is every pool.
 std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool);
+// The name by which such a list speaks of a pool: its own, or else that of a pool from which it was derived.
+std::string name_in_list(const std::vector<std::string>& list, const Pool& pool);
+// The values for one of the site's pools, by that name.
+std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool,
+                                         const std::vector<Pool>& pools);
 
 // The command line of the wrapper's trial (wrapper/root/mount_trial.hpp).
 std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account);

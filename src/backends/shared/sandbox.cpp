@@ -25,7 +25,7 @@ void give_declared_folders(const BackendSettings& settings, const StartRun& comm
   auto& read_only = spec.isolation.read_only;
   read_only.push_back(settings.commands_folder);
   add_paths(read_only, settings.module_paths);
-  add_paths(read_only, values_for_pool(mounts.image_paths, command.allocation.pool));
+  add_paths(read_only, values_for_pool(mounts.image_paths, command.allocation.pool, settings.pools));
   for (const auto& [name, path] : settings.datasets) read_only.push_back(path);
   for (const auto& staged : command.volumes) read_only.push_back(staged.folder);
 }

@@ -244,8 +244,14 @@ void ShimBackend::on(const ExtendLease& command) {
 
 void ShimBackend::on(const StopStrayRuns& command) {
   if (!site_listens_.exchange(true)) site_listens();
+  auto order = command;
+  auto runs = folders_.all();
+  for (const auto& run : find_runs_without_folder()) {
+    std::erase(order.known, run);
+    if (std::ranges::count(runs, run) == 0) runs.push_back(run);
+  }
   strays_.stop(
-      command, folders_.all(), [this](const RunKey& run) { return stop_stray(run); },
+      order, runs, [this](const RunKey& run) { return stop_stray(run); },
       [this](const RunKey& run) { return spare_stray(run); });
 }
 

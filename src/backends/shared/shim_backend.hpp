@@ -107,6 +107,8 @@ class ShimBackend : public Backend {
   void reclaim(const StopRun& command);
   // The notice is in the run's folder: the job shall hear it at once, and its end be told.
   virtual void pass_notice_on(const RunKey& run) = 0;
+  // Runs of this site that are alive, although this daemon lacks their folders. They are strays even if it knows them.
+  virtual std::vector<RunKey> find_runs_without_folder() { return {}; }
   // Keeps the run from starting. Where it runs, asks it to stop and returns true.
   virtual bool stop_stray(const RunKey& run) = 0;
   virtual std::optional<SparedRun> spare_stray(const RunKey&) { return std::nullopt; }

@@ -83,7 +83,11 @@ Preemption parse_preemption(std::string_view configuration) {
   return found;
 }
 
-std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool) {
+std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool,
+                                      const std::vector<std::string>& derived_from) {
+  const auto names_it = [&](const std::string& line) { return line.starts_with(pool + " "); };
+  if (!derived_from.empty() && std::ranges::none_of(lend_arguments, names_it))
+    return lend_options(lend_arguments, derived_from.front(), {derived_from.begin() + 1, derived_from.end()});
   std::vector<std::string> options;
   for (const auto& line : lend_arguments) {
     auto words = split(line, ' ');

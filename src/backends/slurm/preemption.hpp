@@ -25,7 +25,8 @@ struct Preemption {
 Preemption parse_preemption(std::string_view configuration);
 
 // What slurm.lend_arguments adds to sbatch for this pool.
-std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool);
+std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool,
+                                      const std::vector<std::string>& derived_from = {});
 // Whether it names this partition. Firm jobs must stay out of it.
 bool is_for_lent_jobs(const std::vector<std::string>& lend_arguments, const std::string& partition);
 

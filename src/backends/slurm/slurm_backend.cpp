@@ -18,6 +18,7 @@
 #include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/sandbox.hpp"
+#include "src/backends/slurm/known_cluster.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/slurm/slurm_trial.hpp"
@@ -65,6 +66,22 @@ void find_commands(SlurmSettings& slurm) {
     const auto found = find_program(name, slurm.bin.empty() ? from_environment("PATH") : slurm.bin);
     slurm.programs[name] = found.empty() ? "/nonexistent/" + name : found;
   }
+}
+
+// While Slurm does not answer: the declared pools, or those of last time, or none. The supervisor corrects them later.
+SlurmPools pools_at_start(const CommandResult& listed, const SlurmCommands& commands, const BackendSettings& settings,
+                          const RunFolders& folders) {
+  const auto& own = settings.own.of<SlurmSettings>();
+  auto former = recall_pools(folders.root());
+  if (!listed.ok()) return settings.pools.empty() ? former : see_pools(settings.pools, {}, own);
+  auto nodes = slurm::parse_nodes(listed.out);
+  const auto layout = layout_of(nodes);
+  slurm::subtract_specialized(run_now(commands.node_details()).out, nodes);
+  const auto flags =
+      std::ranges::any_of(nodes, &slurm::Node::has_job_limits) ? run_now(commands.flags_of_qos()).out : "";
+  auto pools = named_as_before(see_pools(settings.pools, nodes, own, slurm::parse_waived_limits(flags)), former);
+  pools.layout = layout;
+  return pools;
 }
 
 BackendAbilities abilities_of(const SlurmPools& pools, const DiskRules& disk, const std::string& problem) {
@@ -165,14 +182,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   // A hidden partition is offered only if the operator declares a pool for it.
   const auto nodes = run_now(commands.nodes(!settings.pools.empty()));
   const auto problem = nodes.ok() ? std::string() : nodes.problem();
-  auto known = slurm::parse_nodes(nodes.ok() ? nodes.out : "");
-  const auto layout = layout_of(known);
-  if (nodes.ok()) slurm::subtract_specialized(run_now(commands.node_details()).out, known);
-  auto pools = MeasuredCards(folders.root()).added_to(see_pools(settings.pools, known, own), settings);
-  pools.layout = layout;
-  if (pools.pools.empty())
-    return unreachable("no pools are declared, and sinfo lists no nodes" + (problem.empty() ? "" : ": " + problem) +
-                       "; declare [[pool]] tables, or make sinfo work here");
+  const auto pools =
+      MeasuredCards(folders.root()).added_to(pools_at_start(nodes, commands, resolved, folders), settings);
   resolved.pools = pools.pools;
   auto abilities = abilities_of(pools, settings.disk, problem);
   abilities.spares_runs = settings.signatures != nullptr;
@@ -180,8 +191,9 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   abilities.organisation_accounts = own.organisation_accounts;
   for (const auto& name : own.organisation_accounts) abilities.reserves_for += "," + name;
   abilities.bounds_guests = settings.own.of<SandboxSettings>().enabled;
-  const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : "";
-  if (nodes.ok()) own.propagated = propagated_limits(configuration);
+  const auto configuration = nodes.ok() ? run_now(commands.configuration()).out : recall_configuration(folders.root());
+  remember_configuration(folders.root(), configuration);
+  if (nodes.ok() || !configuration.empty()) own.propagated = propagated_limits(configuration);
   own.preemption = slurm::parse_preemption(configuration);
   abilities.holds_leases = !own.preemption.suspends;  // a suspended wrapper ends no job
   auto trial = mount_trial_words(resolved, *account);
@@ -201,7 +213,7 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
     announce_no_sandbox(abilities);
   }
   return std::unique_ptr<Backend>(
-      std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools, *of_organisations));
+      std::make_unique<SlurmSupervisor>(resolved, abilities, *account, folders, pools, *of_organisations, problem));
 }
 
 static Reason try_slurm_job(const BackendSettings& settings) {
@@ -242,7 +254,7 @@ static std::vector<Reason> warnings_of_lending(const BackendSettings& settings) 
   for (const auto& pool : pools.partitions) {
     const auto loan = settings.loan_in(pool.pool);
     if (!loan.exists()) continue;
-    const auto added = slurm::lend_options(own.lend_arguments, pool.pool);
+    const auto added = slurm::lend_options(own.lend_arguments, pool.pool, pool.derived_from);
     auto options = commands.policy({PoolAccess::any_guest});
     options.insert(options.begin(), "--partition=" + pool.partition);
     options.insert(options.end(), added.begin(), added.end());

@@ -195,6 +195,10 @@ Command SlurmCommands::preemption_of_qos() const {
       {"sacctmgr", "--noheader", "--parsable2", "show", "qos", "format=name,gracetime,preemptexempttime,preempt"});
 }
 
+Command SlurmCommands::flags_of_qos() const {
+  return command({"sacctmgr", "--noheader", "--parsable2", "show", "qos", "format=flags"});
+}
+
 Command SlurmCommands::squeue_version() const {
   return command({"squeue", "--version"});
 }
@@ -318,7 +322,8 @@ Command SlurmCommands::submit(const StartRun& run, const SlurmPool& pool, const 
   if (const auto& rental = run.request->wishes.rental; !rental.empty()) {
     words.push_back("--reservation=" + rental);
   } else if (run.loan.exists()) {
-    for (auto& word : slurm::lend_options(settings_.lend_arguments, pool.pool)) words.push_back(std::move(word));
+    for (auto& word : slurm::lend_options(settings_.lend_arguments, pool.pool, pool.derived_from))
+      words.push_back(std::move(word));
   }
   auto made = command(std::move(words));
   if (by) {

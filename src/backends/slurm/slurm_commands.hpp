@@ -19,10 +19,11 @@ namespace hansa {
 struct SlurmPool {
   std::string pool;
   std::string partition;
-  std::string gres;                     // "gpu:a100"; empty: no accelerators
-  std::vector<std::string> nodes;       // in the order of the pool's node numbers
-  bool mixed = false;                   // the partition has nodes of other kinds too
-  std::set<std::string> features = {};  // of its nodes, all or some
+  std::string gres;                            // "gpu:a100"; empty: no accelerators
+  std::vector<std::string> nodes;              // in the order of the pool's node numbers
+  bool mixed = false;                          // the partition has nodes of other kinds too
+  std::set<std::string> features = {};         // of its nodes, all or some
+  std::vector<std::string> derived_from = {};  // as in Pool
 };
 
 // A user who runs sbatch in the daemon's place.
@@ -50,6 +51,7 @@ class SlurmCommands {
   Command associations(const std::string& users) const;
   Command default_qos(const std::string& cluster, const std::string& users) const;
   Command preemption_of_qos() const;
+  Command flags_of_qos() const;
   Command accounted(const std::vector<std::uint64_t>& ids) const;
   // `script_folder`: the run's control folder.
   Command submit(const StartRun& run, const SlurmPool& pool, const PassedOptions& passed, const std::string& shim,

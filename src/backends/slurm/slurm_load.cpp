@@ -4,6 +4,9 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "messages/pools.hpp"
+#include "src/backends/slurm/partition_rules.hpp"
+
 namespace hansa {
 namespace {
 
@@ -54,6 +57,15 @@ std::map<std::string, NodeResources> listed_use_of(const SlurmState& state) {
     for (const auto& name : job.nodes) use[name] += share_of(job);
   }
   return use;
+}
+
+// Then the jobs of a pool need not go to the partition of its name.
+bool options_choose_partition(const SlurmSettings& settings) {
+  auto words = settings.arguments;
+  for (const auto& line : settings.origin_arguments) {
+    for (const auto word : slurm::split(line, ' ')) words.emplace_back(word);
+  }
+  return !slurm::option_among(words, "--partition", "-p").empty();
 }
 
 // Builds one report. Which accelerators a job has Slurm does not say in squeue; they are dealt out in the jobs' order.
@@ -116,6 +128,21 @@ class Builder {
       }
     }
     for (const auto pool : open) report.pools[pool].closed.clear();
+  }
+
+  // After the nodes. A declared pool has only the operator's word for its nodes if Slurm has none in its partition.
+  void add_missing_partitions(const SlurmState& state) {
+    std::set<std::string_view> partitions;
+    for (const auto& node : state.nodes) partitions.insert(node.partition);
+    for (std::size_t pool = 0; pool < pools_.pools.size(); ++pool) {
+      const auto& known = pools_.partitions[pool];
+      if (partitions.contains(known.partition)) continue;
+      report.warnings.push_back(
+          {ReasonCode::partition_is_gone, {{"partition", known.partition}, {"pool", known.pool}}});
+      for (std::size_t node = known.nodes.size(); node < pools_.pools[pool].nodes; ++node)
+        report.pools[pool].closed = close(pool, node);
+    }
+    if (pools_.pools.empty()) report.warnings.emplace_back(ReasonCode::slurm_lists_no_nodes);
   }
 
   void add(const slurm::Job& job) {
@@ -304,6 +331,7 @@ LoadReported load_of(const SlurmPools& pools, const SlurmState& state, const Slu
   }
   for (const auto& job : state.jobs) builder.add(job);
   builder.add_nodes(state);
+  if (!options_choose_partition(settings)) builder.add_missing_partitions(state);
   return std::move(builder.report);
 }
 

@@ -55,9 +55,12 @@ void add_pool(SlurmPools& out, Pool pool, const std::string& partition, const No
     pool.nodes = static_cast<std::uint32_t>(nodes.size());
     pool.per_node = {.accelerators = first.accelerators, .cores = first.cpus, .memory_mib = first.memory_mib};
     pool.time_limit_usual = std::chrono::seconds(first.time_limit_usual_s);
+    pool.time_limit_max = std::chrono::seconds(out.waived.time ? 0 : first.time_limit_max_s);
+    pool.nodes_max = out.waived.nodes ? 0 : first.nodes_max;
     known.gres = first.gres;
   }
   if (partition != pool.name) pool.partition = partition;
+  known.derived_from = pool.derived_from;
   for (const auto* node : nodes) {
     known.nodes.push_back(node->name);
     known.features.insert(node->features.begin(), node->features.end());
@@ -82,19 +85,31 @@ const Nodes* nodes_for(const Pool& pool, const std::map<Kind, Nodes>& kinds) {
   return best;
 }
 
+std::string numbered_name(const std::string& plain, const std::set<std::string>& taken) {
+  auto name = plain;
+  for (int number = 2; taken.contains(name); ++number) name = plain + "-" + std::to_string(number);
+  return name;
+}
+
 void discover(SlurmPools& out, const std::vector<slurm::Node>& nodes, const SlurmSettings& settings) {
   std::vector<std::string> partitions;
   for (const auto& node : nodes) {
     if (std::find(partitions.begin(), partitions.end(), node.partition) == partitions.end())
       partitions.insert(node.partition_is_default ? partitions.begin() : partitions.end(), node.partition);
   }
+  std::set<std::string> taken;  // a partition may be called "a100-2"
+  for (const auto& partition : partitions) taken.insert(pool_for(partition, settings));
   for (const auto& partition : partitions) {
     if (slurm::is_for_lent_jobs(settings.lend_arguments, partition)) continue;
     const auto kinds = kinds_in(partition, nodes);
     std::size_t number = 0;
     for (const auto& [kind, members] : kinds) {
       Pool pool{.name = pool_for(partition, settings), .model = model_of(*members.front())};
-      if (++number > 1) pool.name += "-" + std::to_string(number);
+      if (++number > 1) {
+        pool.derived_from = {pool.name};
+        pool.name = numbered_name(pool.name, taken);
+        taken.insert(pool.name);
+      }
       add_pool(out, std::move(pool), partition, members, kinds.size() > 1);
     }
   }
@@ -119,21 +134,67 @@ std::size_t common_nodes(const SlurmPool& one, const SlurmPool& other) {
       std::ranges::count_if(other.nodes, [&](const auto& name) { return names.contains(name); }));
 }
 
+// A fresh pool and a former one that have nodes in common, by their positions.
+struct Kinship {
+  std::size_t fresh = 0, former = 0;
+  std::tuple<bool, std::size_t, bool> closeness;  // the same kind of node; common nodes; the former has the plain name
+};
+
+// The closest first.
+std::vector<Kinship> kinships_of(const SlurmPools& fresh, const SlurmPools& former) {
+  std::vector<Kinship> all;
+  for (std::size_t i = 0; i < fresh.pools.size(); ++i) {
+    for (std::size_t k = 0; k < former.pools.size(); ++k) {
+      const auto common = common_nodes(fresh.partitions[i], former.partitions[k]);
+      const bool is_alike =
+          fresh.pools[i].per_node == former.pools[k].per_node && fresh.partitions[i].gres == former.partitions[k].gres;
+      if (common > 0) all.push_back({i, k, {is_alike, common, former.pools[k].derived_from.empty()}});
+    }
+  }
+  std::ranges::stable_sort(all, std::greater{}, &Kinship::closeness);
+  return all;
+}
+
+void name_pool(SlurmPools& pools, std::size_t i, const std::string& name, std::vector<std::string> derived_from) {
+  std::erase(derived_from, name);
+  auto& known = pools.partitions[i];
+  known.pool = pools.pools[i].name = name;
+  known.derived_from = pools.pools[i].derived_from = std::move(derived_from);
+  pools.pools[i].partition = known.partition == name ? "" : known.partition;
+}
+
+// That of its partition, while the pool has the name that see_pools() gave it.
+std::string plain_name(const Pool& pool) {
+  return pool.derived_from.empty() ? pool.name : pool.derived_from.back();
+}
+
 void keep_names(SlurmPools& fresh, const SlurmPools& former) {
-  for (auto& pool : fresh.partitions) pool.pool.clear();
-  for (const auto& old : former.partitions) {
-    const auto likeness = [&](const SlurmPool& pool) { return pool.pool.empty() ? common_nodes(pool, old) : 0; };
-    const auto heir = std::ranges::max_element(fresh.partitions, {}, likeness);
-    if (heir != fresh.partitions.end() && likeness(*heir) > 0) heir->pool = old.pool;
+  const auto kinships = kinships_of(fresh, former);
+  std::set<std::string> taken, plain_names;
+  for (const auto& pool : fresh.pools) plain_names.insert(plain_name(pool));
+  std::set<std::size_t> named;
+  for (const auto& each : kinships) {
+    const auto& old = former.pools[each.former];
+    const auto plain = plain_name(fresh.pools[each.fresh]);
+    const bool is_still_its_name = plain_name(old) == plain && (old.name == plain || !plain_names.contains(old.name));
+    if (!is_still_its_name || named.contains(each.fresh) || !taken.insert(old.name).second) continue;
+    named.insert(each.fresh);
+    name_pool(fresh, each.fresh, old.name, old.derived_from);
   }
   for (std::size_t i = 0; i < fresh.pools.size(); ++i) {
-    auto& known = fresh.partitions[i];
-    auto name = fresh.pools[i].name;
-    for (int number = 2; fresh.find(name) != nullptr; ++number)
-      name = fresh.pools[i].name + "-" + std::to_string(number);
-    if (known.pool.empty()) known.pool = name;
-    fresh.pools[i].name = known.pool;
-    fresh.pools[i].partition = known.partition == known.pool ? "" : known.partition;
+    if (named.contains(i)) continue;
+    const auto plain = plain_name(fresh.pools[i]);
+    std::vector<std::string> derived_from{plain};
+    if (const auto closest = std::ranges::find(kinships, i, &Kinship::fresh);
+        closest != kinships.end() && plain_name(former.pools[closest->former]) == plain) {
+      derived_from = former.pools[closest->former].derived_from;
+      derived_from.insert(derived_from.begin(), former.pools[closest->former].name);
+    }
+    auto in_use = taken;
+    std::ranges::copy_if(plain_names, std::inserter(in_use, in_use.end()), [&](auto& name) { return name != plain; });
+    if (derived_from.size() > 1) in_use.insert(plain);  // the plain name would bring the price of other nodes
+    name_pool(fresh, i, numbered_name(plain, in_use), std::move(derived_from));
+    taken.insert(fresh.pools[i].name);
   }
 }
 
@@ -146,9 +207,10 @@ const SlurmPool* SlurmPools::find(const std::string& pool) const {
 }
 
 SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm::Node>& nodes,
-                     const SlurmSettings& settings) {
+                     const SlurmSettings& settings, slurm::WaivedLimits waived) {
   SlurmPools out;
   out.declared = declared;
+  out.waived = waived;
   for (const auto& pool : declared) {
     const auto partition = partition_of(pool.name, settings);
     const auto kinds = kinds_in(partition, nodes);
@@ -165,16 +227,22 @@ std::size_t layout_of(const std::vector<slurm::Node>& nodes) {
   for (const auto& node : nodes) {
     std::ostringstream facts;
     facts << node.name << ' ' << node.partition << ' ' << node.partition_is_default << ' ' << node.time_limit_usual_s
-          << ' ' << node.cpus << ' ' << node.memory_mib << ' ' << node.gres << ' ' << node.accelerators;
+          << ' ' << node.cpus << ' ' << node.memory_mib << ' ' << node.gres << ' ' << node.accelerators << ' '
+          << node.time_limit_max_s << ' ' << node.nodes_max;
     for (const auto& feature : node.features) facts << ' ' << feature;
     sum += std::hash<std::string>{}(facts.str());
   }
   return sum;
 }
 
+SlurmPools named_as_before(SlurmPools fresh, const SlurmPools& former) {
+  if (fresh.declared.empty() && former.declared.empty()) keep_names(fresh, former);
+  return fresh;
+}
+
 SlurmPools continued(SlurmPools fresh, const SlurmPools& former) {
   const bool are_discovered = fresh.declared.empty() && former.declared.empty();
-  if (are_discovered) keep_names(fresh, former);
+  fresh = named_as_before(std::move(fresh), former);
   for (std::size_t i = 0; i < former.pools.size(); ++i) {
     const auto& old = former.partitions[i];
     const auto same = std::ranges::find(fresh.partitions, old.pool, &SlurmPool::pool);

@@ -3,10 +3,17 @@
 
 #include <algorithm>
 
+#include "src/backends/slurm/known_cluster.hpp"
+
 namespace hansa {
 
+static std::string silence_of_slurm(const std::string& what) {
+  return "Slurm does not answer (" + what + ")";
+}
+
 SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account,
-                                 RunFolders folders, SlurmPools pools, const std::vector<Account>& of_organisations)
+                                 RunFolders folders, SlurmPools pools, const std::vector<Account>& of_organisations,
+                                 const std::string& problem)
     : ShimBackend(std::move(settings), std::move(abilities), std::move(account), std::move(folders)),
       commands_(own_, settings_.state_folder, settings_.site),
       pools_(std::move(pools)),
@@ -14,6 +21,11 @@ SlurmSupervisor::SlurmSupervisor(BackendSettings settings, BackendAbilities abil
       interval_(own_.poll_min) {
   access_.add(user_of("", layout_.account(), false));
   if (!of_organisations.empty()) access_.add(user_of(of_organisations.front().name, of_organisations.front(), false));
+  remember_pools(folders_.root(), pools_);
+  if (!problem.empty()) {
+    trouble_since_ = now();
+    load_.problem = silence_of_slurm("sinfo: " + problem);
+  }
   loop_.start([this](std::uint64_t token) {
     if (token == Alarms::token) return alarms_.on_ready();
     runner_.on_ready(token);
@@ -26,9 +38,11 @@ SlurmSupervisor::~SlurmSupervisor() {
   loop_.stop();
 }
 
+// The next question to a silent Slurm takes many seconds to fail, and the site must not bid meanwhile.
 void SlurmSupervisor::site_listens() {
-  load_told_ = false;
-  if (cluster_read_at_ && !round_.under_way && in_charge()) report_load();
+  load_told_ = trouble_since_.has_value();
+  if (trouble_since_) settings_.handler->on_event(load_);
+  if (!trouble_since_ && cluster_read_at_ && !round_.under_way && in_charge()) report_load();
   poll_soon();
 }
 
@@ -83,7 +97,7 @@ void SlurmSupervisor::polled() {
 // Slurm does not answer: nothing is concluded, and nobody is promised anything.
 void SlurmSupervisor::note_trouble(const std::string& what) {
   if (!trouble_since_) trouble_since_ = now();
-  LoadReported report{.problem = "Slurm does not answer (" + what + ")"};
+  LoadReported report{.problem = silence_of_slurm(what)};
   report.given_up = now() - *trouble_since_ >= own_.give_up;
   if (load_told_ && !load_.problem.empty() && load_.given_up == report.given_up) return;
   load_ = report;

@@ -36,8 +36,9 @@ namespace hansa {
 
 class SlurmSupervisor final : public ShimBackend {
  public:
+  // `problem`: why sinfo has failed just now; empty if it has answered.
   SlurmSupervisor(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders,
-                  SlurmPools pools, const std::vector<Account>& of_organisations);
+                  SlurmPools pools, const std::vector<Account>& of_organisations, const std::string& problem);
   ~SlurmSupervisor() override;  // what Slurm has goes on
 
   void declare_pools(const std::vector<Pool>& declared) override;
@@ -111,6 +112,7 @@ class SlurmSupervisor final : public ShimBackend {
 
   // slurm_survey.cpp
   void survey_if_changed();
+  void ask_waived_limits();
   void offer_pools(SlurmPools pools);
 
   // slurm_cards.cpp
@@ -169,6 +171,8 @@ class SlurmSupervisor final : public ShimBackend {
   Fence fence_{folders_.root(), layout_.boot()};
   Fence::State fence_told_ = Fence::State::watching;
   std::vector<Pool> declared_ = pools_.declared;
+  slurm::WaivedLimits waived_ = pools_.waived;
+  Instant waived_due_{};
   MeasuredCards measured_cards_{folders_.root()};
   std::optional<LoadReported::Offer> offer_;  // once it differs from that of the start
   std::map<RunKey, SlurmRun> runs_;

@@ -300,7 +300,7 @@ bool read_accounted_steps(std::string_view text, RunSteps& steps) {
 
 std::string node_columns() {
   return "NodeList:0|,Partition:0|,StateLong:0|,CPUs:0|,Memory:0|,Gres:0|,Features:0|,DefaultTime:0|,Available:0|,"
-         "CPUsState:0|,AllocMem:0|,GresUsed:0";
+         "CPUsState:0|,AllocMem:0|,GresUsed:0|,Time:0|,Size:0";
 }
 
 // Marks behind a state: * does not answer; ~ # ! % powered down or up; $ reserved for maintenance; @ ^ reboots; a last
@@ -333,6 +333,14 @@ static void add_each_of_line(Node node, std::vector<Node>& nodes) {
   }
 }
 
+// Of the sizes of jobs: "1-infinite", "1-4", "1-2K" for 2,048, or "2" where the least is the most.
+static std::uint32_t most_nodes_in(std::string_view sizes) {
+  const auto most = sizes.substr(sizes.find('-') + 1);
+  const auto count = number<std::uint32_t>(most);
+  if (most == std::to_string(count) + "K") return count * 1'024;
+  return most == std::to_string(count) ? count : 0;
+}
+
 std::vector<Node> parse_nodes(std::string_view text) {
   std::vector<Node> nodes;
   for (const auto line : lines_of(text)) {
@@ -351,6 +359,10 @@ std::vector<Node> parse_nodes(std::string_view text) {
       node.cpus_used = number<std::uint32_t>(in[9]);  // "3/61/0/64"
       node.memory_used_mib = number<std::uint64_t>(in[10]);
       node.accelerators_used = count_accelerators(in[11]);
+    }
+    if (in.size() > 13) {
+      node.time_limit_max_s = parse_span_s(in[12]);
+      node.nodes_max = most_nodes_in(in[13]);
     }
     add_each_of_line(std::move(node), nodes);
   }
@@ -402,6 +414,11 @@ std::vector<Reservation> parse_reservations(std::string_view text) {
 }
 
 // --- sacct ----------------------------------------------------------------------------------------------------------
+
+WaivedLimits parse_waived_limits(std::string_view flags) {
+  return {.time = flags.find("PartitionTimeLimit") != flags.npos,
+          .nodes = flags.find("PartitionMaxNodes") != flags.npos};
+}
 
 std::vector<Accounted> parse_accounted(std::string_view text) {
   std::vector<Accounted> jobs;

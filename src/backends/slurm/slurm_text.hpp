@@ -73,6 +73,11 @@ struct Node {
   std::uint64_t memory_used_mib = 0;
   bool cpus_used_are_mean = false;  // of several nodes, for which sinfo gave one sum
 
+  // The partition's MaxTime and MaxNodes; 0: it has none.
+  std::int64_t time_limit_max_s = 0;
+  std::uint32_t nodes_max = 0;
+
+  bool has_job_limits() const { return time_limit_max_s > 0 || nodes_max > 0; }
   // `is_reservation_known`: the caller knows who has reserved it, and until when.
   bool usable(bool is_reservation_known = false) const;
 };
@@ -83,6 +88,14 @@ std::vector<Node> parse_nodes(std::string_view text);
 // Takes off what Slurm keeps of each node for itself (CoreSpecCount, CpuSpecList, MemSpecLimit), by the answer of
 // "scontrol --oneliner show node".
 void subtract_specialized(std::string_view text, std::vector<Node>& nodes);
+
+// The limits of partitions that some QOS may exceed, by the flags that sacctmgr lists.
+struct WaivedLimits {
+  bool time = false, nodes = false;
+
+  bool operator==(const WaivedLimits&) const = default;
+};
+WaivedLimits parse_waived_limits(std::string_view flags);
 
 // In "scontrol --oneliner show reservation".
 struct Reservation {

@@ -78,7 +78,8 @@ std::vector<std::size_t> pools_to_vacate(const SlurmPools& pools, const SlurmSet
                                          const LoadReported& report) {
   std::vector<std::size_t> numbers;
   for (std::size_t pool = 0; pool < pools.pools.size(); ++pool) {
-    if (!slurm_preempts || slurm::lend_options(settings.lend_arguments, pools.pools[pool].name).empty())
+    const auto& facts = pools.pools[pool];
+    if (!slurm_preempts || slurm::lend_options(settings.lend_arguments, facts.name, facts.derived_from).empty())
       numbers.push_back(pool);
   }
   std::stable_partition(numbers.begin(), numbers.end(), [&](std::size_t pool) {

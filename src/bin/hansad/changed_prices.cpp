@@ -26,8 +26,8 @@ std::string price_tables(const ChangedPrices& prices, const std::string& margin)
 }
 
 PoolPrice price_by(const PolicyRules& rules, const Pool& pool) {
-  return {.list = price_in(rules.prices, pool.name).value_or(pool.price_per_unit_hour),
-          .own = price_in(rules.own_prices, pool.name)};
+  return {.list = price_in(rules.prices, pool).value_or(pool.price_per_unit_hour),
+          .own = price_in(rules.own_prices, pool)};
 }
 
 }  // namespace

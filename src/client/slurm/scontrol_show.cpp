@@ -1,6 +1,7 @@
 #include "src/client/slurm/scontrol_show.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "hansa/types/host_list.hpp"
 #include "src/client/jobs/job_list.hpp"
@@ -122,12 +123,18 @@ Outcome show_nodes(const nlohmann::json& pools, const std::string& list, bool on
   return wanted->empty() ? Outcome(0) : not_found("Node " + wanted->front() + " not found");
 }
 
+double limit_of(const nlohmann::json& pool, const char* field) {
+  const auto limit = number_of(pool, field);
+  return limit > 0 ? limit : HUGE_VAL;
+}
+
 // Pools of one name are one partition, across all sites.
 Outcome show_partitions(const nlohmann::json& pools, const std::string& wanted, bool one_line) {
   struct Partition {
     std::vector<std::string> nodes;
     std::uint64_t cores = 0;
     bool is_up = false;
+    double time_limit_max_s = 0, nodes_max = 0;  // the most that any of its pools allows
   };
   std::map<std::string, Partition> partitions;
   for (const auto& pool : pools) {
@@ -136,11 +143,15 @@ Outcome show_partitions(const nlohmann::json& pools, const std::string& wanted, 
     for (auto& name : node_names(pool)) partition.nodes.push_back(std::move(name));
     partition.cores += static_cast<std::uint64_t>(number_of(pool, "nodes") * number_of(pool, "cores_per_node"));
     partition.is_up = partition.is_up || (text_of(pool, "state") == "alive" && !flag_of(pool, "draining"));
+    partition.time_limit_max_s = std::max(partition.time_limit_max_s, limit_of(pool, "time_limit_max_s"));
+    partition.nodes_max = std::max(partition.nodes_max, limit_of(pool, "nodes_max"));
   }
   for (const auto& [name, each] : partitions) {
+    const auto nodes_max = std::isinf(each.nodes_max) ? "UNLIMITED" : std::to_string(std::llround(each.nodes_max));
+    const auto time_max = std::isinf(each.time_limit_max_s) ? "UNLIMITED" : clock_time(each.time_limit_max_s);
     print_record({{{"PartitionName", name}},
                   {{"AllowGroups", "ALL"}, {"AllowAccounts", "ALL"}, {"AllowQos", "ALL"}},
-                  {{"Default", "NO"}, {"MaxNodes", "UNLIMITED"}, {"MaxTime", "UNLIMITED"}},
+                  {{"Default", "NO"}, {"MaxNodes", nodes_max}, {"MaxTime", time_max}},
                   {{"Nodes", compact_host_list(each.nodes)}},
                   {{"State", each.is_up ? "UP" : "DOWN"},
                    {"TotalCPUs", std::to_string(each.cores)},

@@ -113,7 +113,19 @@ std::string cores_in(Line line) {
 
 std::string usual_time_in(Line line) {
   const auto limit = number_of(pool_in(line), "time_limit_usual_s");
-  return format_elapsed(limit > 0 ? limit : 3'600);
+  const auto most = number_of(pool_in(line), "time_limit_max_s");
+  return format_elapsed(limit > 0 ? limit : most > 0 ? std::min(most, 3'600.0) : 3'600);
+}
+
+std::string longest_time_in(Line line) {
+  const auto most = number_of(pool_in(line), "time_limit_max_s");
+  return most > 0 ? format_elapsed(most) : "infinite";
+}
+
+std::string job_sizes_in(Line line) {
+  const auto most = count_in(pool_in(line), "nodes_max");
+  if (most == 1) return "1";
+  return "1-" + (most > 0 ? std::to_string(most) : "infinite");
 }
 
 constexpr Column<SinfoLine> columns_of_pools[] = {
@@ -125,14 +137,14 @@ constexpr Column<SinfoLine> columns_of_pools[] = {
     {'f', "Features", "AVAIL_FEATURES", features_in, "(null)"},
     {'g', "Groups", "GROUPS", nullptr, "all"},
     {'h', "OverSubscribe", "OVERSUBSCRIBE", nullptr, "NO"},
-    {'l', "Time", "TIMELIMIT", nullptr, "infinite"},
+    {'l', "Time", "TIMELIMIT", longest_time_in},
     {'m', "Memory", "MEMORY",
      [](Line line) { return std::to_string(count_in(pool_in(line), "memory_bytes_per_node") >> 20); }},
     {'n', "NodeHost", "HOSTNAMES", nodes_in},
     {'o', "NodeAddr", "NODE_ADDR", nodes_in},
     {'p', "PriorityTier", "PRIO_TIER", nullptr, "1"},
     {'r', "Root", "ROOT", nullptr, "no"},
-    {'s', "Size", "JOB_SIZE", nullptr, "1-infinite"},
+    {'s', "Size", "JOB_SIZE", job_sizes_in},
     {'t', "StateCompact", "STATE", [](Line line) { return std::string(compact_node_state(state_in(line))); }},
     {'u', "User", "USER", nullptr, "Unknown"},
     {'v', "Version", "VERSION", nullptr, slurm_version},

@@ -17,19 +17,42 @@ PriceRules rules_about(const PolicyRules& rules, const PricedRun& run) {
   PriceRules about;
   for (const auto& rule : rules.price_rules) {
     const bool names_origin = run.origin.empty() ? rule.sites.empty() : is_meant(rule.sites, run.origin);
-    if (names_origin && is_meant(rule.pools, run.pool)) about.push_back(&rule);
+    if (names_origin && run.pool.is_meant_by(rule.pools)) about.push_back(&rule);
   }
   return about;
 }
 
-double price_at(const PriceRules& rules, double list_price, std::int64_t local_ms) {
+bool holds_at(const PriceRule& rule, std::int64_t local_ms) {
   const auto day = local_ms / day_ms;
+  return day >= rule.first_day.value_or(day) && day <= rule.last_day.value_or(day) &&
+         is_open(rule.hours, rule.days, local_time({local_ms}, 0));
+}
+
+double price_at(const PriceRules& rules, const PricedRun& run, std::int64_t local_ms) {
+  auto pool = run.pool;
   for (const auto* rule : rules) {
-    if (day < rule->first_day.value_or(day) || day > rule->last_day.value_or(day)) continue;
-    if (is_open(rule->hours, rule->days, local_time({local_ms}, 0)))
-      return rule->price.value_or(list_price * rule->price_factor.value_or(1));
+    if (pool.size() > 1 && holds_at(*rule, local_ms)) pool.yield_to(rule->pools);
   }
-  return list_price;
+  for (const auto* rule : rules) {
+    if (holds_at(*rule, local_ms) && pool.is_meant_by(rule->pools))
+      return rule->price.value_or(run.list_price * rule->price_factor.value_or(1));
+  }
+  return run.list_price;
+}
+
+// `parent` is empty for a pool that is derived from none.
+std::optional<double> price_by_name(const std::map<std::string, double>& prices, std::string_view pool,
+                                    std::string_view parent) {
+  std::optional<double> found;
+  std::size_t longest = 0;
+  for (const auto& [pattern, price] : prices) {
+    if (pattern == pool) return price;
+    if (pattern.size() <= longest || !is_meant(pattern, pool)) continue;
+    if (!parent.empty() && is_meant(pattern, parent) && !pattern.starts_with(parent)) continue;
+    longest = pattern.size();
+    found = price;
+  }
+  return found;
 }
 
 // A price changes only at midnight, and where the hours of a rule begin or end.
@@ -61,15 +84,17 @@ std::int64_t from_local_1970(const PolicyRules& rules, WallTime at) {
 }  // namespace
 
 std::optional<double> price_in(const std::map<std::string, double>& prices, const std::string& pool) {
-  std::optional<double> found;
-  std::size_t longest = 0;
-  for (const auto& [pattern, price] : prices) {
-    if (pattern == pool) return price;
-    if (pattern.size() <= longest || !is_meant(pattern, pool)) continue;
-    longest = pattern.size();
-    found = price;
+  return price_by_name(prices, pool, {});
+}
+
+std::optional<double> price_in(const std::map<std::string, double>& prices, const Pool& pool) {
+  const Lineage names(pool);
+  auto price = price_by_name(prices, names[names.size() - 1], {});
+  for (auto i = names.size() - 1; i-- > 0;) {
+    const auto own = price_by_name(prices, names[i], names[i + 1]);
+    price = own ? own : std::max(price, price_by_name(prices, names[i], {}));
   }
-  return found;
+  return price;
 }
 
 double average_price(const PolicyRules& rules, const PricedRun& run) {
@@ -80,7 +105,7 @@ double average_price(const PolicyRules& rules, const PricedRun& run) {
   double sum = 0;
   for (auto at = start; at < start + length_ms;) {
     const auto next = std::min(next_change_in_utc(rules, about, at), start + length_ms);
-    sum += price_at(about, run.list_price, at + offset_at(rules, {at}) * minute_ms) * static_cast<double>(next - at);
+    sum += price_at(about, run, at + offset_at(rules, {at}) * minute_ms) * static_cast<double>(next - at);
     at = next;
   }
   return std::round(sum / static_cast<double>(length_ms) * 1e6) / 1e6;

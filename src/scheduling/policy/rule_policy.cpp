@@ -28,9 +28,9 @@ std::uint64_t nodes_of(const GuestAsk& ask) {
 }
 
 // Whether the rule speaks of this guest at all.
-bool is_about(const GuestRule& rule, const GuestAsk& ask) {
+bool is_about(const GuestRule& rule, const GuestAsk& ask, const Lineage& pool) {
   return is_meant(rule.sites, ask.origin.value) && lies_in(rule.regions, ask.region) &&
-         is_user_meant(rule.users, ask.request.user, ask.origin.value) && is_meant(rule.pools, ask.pool.name);
+         is_user_meant(rule.users, ask.request.user, ask.origin.value) && pool.is_meant_by(rule.pools);
 }
 
 // The first of its other conditions that does not hold; empty when all do.
@@ -53,6 +53,25 @@ Reason what_fails(const GuestRule& rule, const GuestAsk& ask, std::int32_t utc_o
             {{"hours", format_hours(rule.hours, rule.days)}, {"time", time}, {"day", day_word(at.day)}}};
   }
   return {};
+}
+
+// A rule that accepts counts also if the job exceeds its bounds. Else an inherited rule would lift those bounds.
+Lineage lineage_for(const GuestAsk& ask, const PolicyRules& rules) {
+  Lineage pool(ask.pool);
+  for (const auto& rule : rules.guests) {
+    if (pool.size() > 1 && is_about(rule, ask, pool) &&
+        (rule.accept || what_fails(rule, ask, rules.utc_offset_minutes).empty()))
+      pool.yield_to(rule.pools);
+  }
+  return pool;
+}
+
+double kept_in(const Lineage& pool, const PolicyRules& rules) {
+  for (std::size_t i = 0; i < pool.size(); ++i) {
+    if (const auto own = rules.kept_by_pool.find(std::string(pool[i])); own != rules.kept_by_pool.end())
+      return own->second;
+  }
+  return rules.kept_for_own_users;
 }
 
 Reason against_volume(const PolicyRules& rules, const Volume& volume, const SiteName& origin) {
@@ -78,10 +97,11 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
     if (auto why = against_volume(rules_, volume, ask.origin); !why.empty())
       return {.accepted = false, .rule = std::string(to_word(volume.kind)) + "s", .why = std::move(why)};
   }
+  const auto pool = lineage_for(ask, rules_);
   // A rental's contract takes the place of prices, shares and limits. A rule against named users still holds.
   if (!ask.request.wishes.rental.empty()) {
     const auto about_user = std::ranges::find_if(rules_.guests, [&](const GuestRule& rule) {
-      return !rule.users.empty() && is_about(rule, ask) &&
+      return !rule.users.empty() && is_about(rule, ask, pool) &&
              (rule.accept || what_fails(rule, ask, offset_at(rules_, ask.at)).empty());
     });
     return about_user == rules_.guests.end() || about_user->accept ? GuestRuling{.rule = "rental"}
@@ -90,7 +110,7 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
   const GuestRule* closest = nullptr;
   Reason failed;
   for (const auto& rule : rules_.guests) {
-    if (!is_about(rule, ask)) continue;
+    if (!is_about(rule, ask, pool)) continue;
     auto fails = what_fails(rule, ask, offset_at(rules_, ask.at));
     if (fails.empty()) return ruling_of(rule, ask);
     if (closest == nullptr && rule.accept) {
@@ -127,8 +147,7 @@ GuestRuling RulePolicy::without_rule(const GuestAsk& ask) const {
 
 // Both bounds count what guests were promised, not only what runs.
 void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, GuestRuling& ruling) const {
-  const auto own = rules_.kept_by_pool.find(ask.pool.name);
-  const auto kept = own == rules_.kept_by_pool.end() ? rules_.kept_for_own_users : own->second;
+  const auto kept = kept_in(Lineage(ask.pool), rules_);
   const auto decline = [&](const char* name, ReasonId code, double part, std::uint64_t room, std::uint64_t has) {
     ruling.accepted = false;
     ruling.rule = name;
@@ -136,7 +155,7 @@ void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, Gues
                   {{"share", part}, {"promised", has}, {"room", room}, {"pool", ask.pool.name}, {"asked", ask.units}}};
   };
   const auto room = part_of(ask.pool.units(), 1 - kept);
-  if (kept > 0 && ask.units_of_guests + ask.units > room && !lending_in(ask.pool.name, ask.request.reclaimable)) {
+  if (kept > 0 && ask.units_of_guests + ask.units > room && !lending_in(ask.pool, ask.request.reclaimable)) {
     return decline("kept-for-own-users", ReasonCode::share_of_guests, 1 - kept, room, ask.units_of_guests);
   }
   const auto share =
@@ -147,15 +166,17 @@ void RulePolicy::hold_to_shares(const GuestAsk& ask, const GuestRule* rule, Gues
   }
 }
 
-std::optional<LendTerms> RulePolicy::lending_in(const std::string& pool, const LoanWish& wish) const {
+std::optional<LendTerms> RulePolicy::lending_in(const Pool& pool, const LoanWish& wish) const {
+  Lineage names(pool);
+  for (const auto& rule : rules_.lend) names.yield_to(rule.pools);
   for (const auto& rule : rules_.lend) {
-    if (wish.takes(rule.terms.loan) && is_meant(rule.pools, pool)) return rule.terms;
+    if (wish.takes(rule.terms.loan) && names.is_meant_by(rule.pools)) return rule.terms;
   }
   return std::nullopt;
 }
 
 double RulePolicy::loan_factor(const GuestAsk& ask) const {
-  return lending_in(ask.pool.name, ask.request.reclaimable).value_or(LendTerms{}).price_factor;
+  return lending_in(ask.pool, ask.request.reclaimable).value_or(LendTerms{}).price_factor;
 }
 
 SendRuling RulePolicy::on_send(const SendAsk& ask) const {
@@ -266,21 +287,36 @@ std::optional<GuestNetwork> RulePolicy::network_of(const SiteName& origin, std::
 }
 
 double RulePolicy::price_of(const Pool& pool) const {
-  return price_in(rules_.prices, pool.name).value_or(pool.price_per_unit_hour);
+  return price_in(rules_.prices, pool).value_or(pool.price_per_unit_hour);
+}
+
+// A rule that names a price for all origins and hours is as good as a list price.
+bool RulePolicy::has_price(const Pool& pool) const {
+  const auto always_prices_it = [&](const PriceRule& rule) {
+    return rule.price && rule == PriceRule{.pools = rule.pools, .price = rule.price} &&
+           Lineage(pool).is_meant_by(rule.pools);
+  };
+  return Policy::has_price(pool) || price_in(rules_.prices, pool) ||
+         std::ranges::any_of(rules_.price_rules, always_prices_it);
+}
+
+bool RulePolicy::names_prices() const {
+  return std::ranges::any_of(rules_.prices, [](const auto& each) { return each.second > 0; }) ||
+         std::ranges::any_of(rules_.price_rules, [](const PriceRule& rule) { return rule.price.value_or(0) > 0; });
 }
 
 double RulePolicy::usual_price(const GuestAsk& ask) const {
   const WallTime start{ask.at.unix_ms + ask.starts_in.count() / 1000};
-  return average_price(rules_, {ask.pool.name, ask.origin.value, price_of(ask.pool), start,
+  return average_price(rules_, {Lineage(ask.pool), ask.origin.value, price_of(ask.pool), start,
                                 ask.length.value_or(ask.request.resources.time_limit)});
 }
 
 double RulePolicy::public_price(const Pool& pool, WallTime start, Duration length) const {
-  return average_price(rules_, {pool.name, "", price_of(pool), start, length});
+  return average_price(rules_, {Lineage(pool), "", price_of(pool), start, length});
 }
 
 double RulePolicy::own_price(const Pool& pool, WallTime start, Duration length) const {
-  if (const auto own = price_in(rules_.own_prices, pool.name)) return *own;
+  if (const auto own = price_in(rules_.own_prices, pool)) return *own;
   return public_price(pool, start, length);
 }
 

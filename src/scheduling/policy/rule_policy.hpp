@@ -28,13 +28,15 @@ class RulePolicy final : public Policy {
   GuestRights rights_of(const SiteName& origin, std::string_view user) const override;
   std::optional<GuestNetwork> network_of(const SiteName& origin, std::string_view user) const override;
   double price_of(const Pool& pool) const override;
+  bool has_price(const Pool& pool) const override;
+  bool names_prices() const override;
   double public_price(const Pool& pool, WallTime start, Duration length) const override;
   double own_price(const Pool& pool, WallTime start, Duration length) const override;
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const override;
   std::uint64_t bandwidth_max(const SiteName& peer, WallTime at) const override;
   std::optional<std::int64_t> credit_limit(const SiteName& origin) const override;
   std::optional<std::int64_t> descendants_cost_max() const override { return rules_.descendants_cost_max; }
-  std::optional<LendTerms> lending_in(const std::string& pool, const LoanWish& wish) const override;
+  std::optional<LendTerms> lending_in(const Pool& pool, const LoanWish& wish) const override;
   bool lends() const override { return !rules_.lend.empty(); }
 
   const PolicyRules& rules() const { return rules_; }

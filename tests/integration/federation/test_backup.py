@@ -1,4 +1,7 @@
 """A site is backed up under load and restored elsewhere: after its loss, and by mistake while it still runs."""
+import contextlib
+import glob
+import json
 import os
 import shutil
 import threading
@@ -87,6 +90,40 @@ class Backup(unittest.TestCase):
         self.assertEqual(self.federation.starts_of("since"), 1)
         self.assertEqual(self.federation.starts_of("never"), 1)
         self.assertNotIn("event=site_runs_twice", self.away.log() + self.restored.log())
+
+    def restored_is_ready(self):
+        return json.loads(self.restored.hansa("status", "--json").stdout)["ready"]
+
+    def start_endless_job(self, site):
+        """Returns a function that says whether a process of the job is alive."""
+        job = self.away.submit("--sites", site.name, "--wrap", "sleep 600")
+        self.away.wait_for(job, "RUNNING")
+        run, = (name for name in os.listdir(f"{site.folder}/state/runs") if not name.startswith("."))
+
+        def is_alive():
+            for environment in glob.glob("/proc/[0-9]*/environ"):
+                with contextlib.suppress(OSError), open(environment, "rb") as file:
+                    if f"HANSA_RUN={run}\0".encode() in file.read():
+                        return True
+            return False
+        wait_until(is_alive, "the job has a process")
+        return is_alive
+
+    def test_a_restored_daemon_ends_its_sites_lost_processes_but_not_those_of_a_living_daemon(self):
+        backup = os.path.join(self.federation.folder, "backup")
+        self.home.hansa("backup", backup, check=True)
+        of_home, of_away = self.start_endless_job(self.home), self.start_endless_job(self.away)
+        self.restore(backup)
+        wait_until(self.restored_is_ready, "the copy has looked for strays")
+        self.assertTrue(of_home(), "its own daemon lives")
+        for site in (self.restored, self.home, self.away):
+            site.kill()
+        for folder in (self.restored.folder, self.home.folder):
+            shutil.rmtree(folder)
+        self.restore(backup)
+        wait_until(self.restored_is_ready, "the restored daemon has looked for strays")
+        self.assertFalse(of_home())
+        self.assertTrue(of_away(), "it is a job at another site")
 
     def test_beside_the_running_original_it_does_nothing_and_stops_until_its_operator_lets_it_take_over(self):
         job = self.submit_held("once")

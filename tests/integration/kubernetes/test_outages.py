@@ -1,9 +1,24 @@
 """A job starts once, and its results come home, while the daemon, the API server or a node is away."""
+import copy as copying
+import shutil
 import time
 import unittest
+from pathlib import Path
 
 from kube import api_server_down, cut_off, sites
 from kube_sites import FINAL, WithKubernetes
+
+
+def copy_of(site):
+    """With the same keys and settings, but with other ports and without the state folder."""
+    copy = copying.copy(site)
+    copy.folder, copy.port, copy.process = f"{site.folder}-copy", sites.free_port_pair(), None
+    shutil.copytree(site.folder, copy.folder, ignore=shutil.ignore_patterns("state", "audit", "log", "*.sock"))
+    text = Path(site.config).read_text(encoding="utf-8")
+    for lane in (0, 1):
+        text = text.replace(f":{site.port + lane}", f":{copy.port + lane}")
+    Path(copy.config).write_text(text.partition("\n[[peer]]\n")[0], encoding="utf-8")
+    return copy
 
 
 class Outages(WithKubernetes):
@@ -39,6 +54,25 @@ class Outages(WithKubernetes):
             self.let_end("early")
             self.assert_whole(early, "early")
         self.assertEqual(self.output(late), "late")
+
+    def test_a_daemon_with_a_new_folder_spares_the_pods_of_its_living_original_and_ends_those_of_a_dead_one(self):
+        job = self.running("orphan")
+        orphan, _ = self.namespace.only_pod()
+        copy = copy_of(self.kube)
+        self.addCleanup(copy.kill)
+        copy.start()
+        sites.wait_until(lambda: "event=site_runs_twice" in copy.log(), "the copy has found its original")
+        self.assertNotIn("deletionTimestamp", self.namespace.pods()[0]["metadata"])
+        copy.kill()
+        self.kube.kill()
+        shutil.rmtree(Path(self.kube.folder, "state"))
+        with api_server_down():
+            self.kube.start()
+            sites.wait_until(lambda: "API server" in self.kube.hansa("status").stdout, "the status names the trouble")
+        sites.wait_until(lambda: self.kube.hansa("status").returncode == 0, "the site is well again")
+        self.assertNotIn(orphan, [pod["metadata"]["name"] for pod in self.namespace.pods()])
+        self.home.hansa("cancel", job)
+        self.namespace.wait_until_empty()
 
     def test_a_pod_that_is_deleted_by_force_on_a_cut_off_node_is_not_taken_for_dead(self):
         job = self.running("cut", "--requeue")

@@ -1,9 +1,10 @@
-"""A site follows its Slurm's nodes and partitions while it runs."""
+"""A site follows its Slurm's nodes and partitions while it runs, and starts whatever has happened to them."""
 import json
 import signal
 import unittest
+from pathlib import Path
 
-from cluster import ClusterTest, sites
+from cluster import TESTBED, ClusterTest, sites
 
 
 class Growth(ClusterTest):
@@ -33,6 +34,48 @@ class Growth(ClusterTest):
         self.assertEqual(self.site.state(running), "RUNNING")
         self.shell(f"hansa cancel {running}")
         self.site.wait_for(running, "CANCELLED")
+
+
+class Outage(ClusterTest):
+    @classmethod
+    def configure(cls):
+        with open(cls.conf, "a", encoding="utf-8") as conf:
+            conf.write("MessageTimeout=2\n")  # for so long Slurm's commands try to reach their controller
+        cls.site.write_policy("[prices]\ncpu = 0\na100 = 9.5\n")
+
+    def prices(self):
+        return {pool["pool"]: (pool["price_per_unit_hour"], pool["memory_bytes_per_node"] >> 20)
+                for pool in json.loads(self.shell("hansa capacity --json"))["pools"] if pool["site"] == "alpha"}
+
+    def test_a_site_starts_while_slurm_is_down_and_a_node_that_comes_back_smaller_keeps_its_price(self):
+        self.start_other()
+        here, there = (self.site.submit("--sites", name, "--wrap", "sleep 600") for name in ("alpha", "beta"))
+        for job in (here, there):
+            self.site.wait_for(job, "RUNNING")
+        self.site.stop()
+        self.shell(f"{TESTBED}/daemon slurm kill alpha.slurmctld")
+        self.site.start().sees(self.other)
+        self.assertIn("Slurm does not answer", self.site.hansa("status").stdout)
+        self.assertRegex(self.site.log(), "event=cluster_unavailable .*Slurm does not answer")
+        self.shell(f"hansa cancel {there}")
+        self.site.wait_for(there, "CANCELLED")
+        waiting = self.other.submit("--sites", "alpha", "--wrap", "true")
+        self.assertEqual(self.other.state(waiting), "PENDING")
+
+        conf = Path(self.conf)
+        conf.write_text("".join(line.replace("=128000", "=96000") if line.startswith("NodeName=alpha-g2") else line
+                                for line in conf.read_text(encoding="utf-8").splitlines(True)), encoding="utf-8")
+        self.shell(f"{TESTBED}/daemon slurm start alpha.slurmctld")
+        self.other.wait_for(waiting, "COMPLETED")
+        self.assertEqual(self.site.state(here), "RUNNING")
+        split = {"a100": (9.5, 128000), "a100-2": (9.5, 96000)}
+        sites.wait_until(lambda: split.items() <= self.prices().items(), f"the pools are {split}")
+        self.assertIn("take no guests: 910b;", self.site.hansa("status").stdout)
+        self.site.stop()
+        self.site.start()
+        self.assertLessEqual(split.items(), self.prices().items())
+        self.shell(f"hansa cancel {here}")
+        self.site.wait_for(here, "CANCELLED")
 
 
 if __name__ == "__main__":

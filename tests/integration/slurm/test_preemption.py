@@ -30,7 +30,7 @@ class Lender(ClusterTest):
         for site in (cls.site, cls.other):
             site.set("billing", 'currency = "CNY"')
         with open(Path(cls.site.folder, "policy.toml"), "a", encoding="utf-8") as policy:
-            policy.write(f'\n[prices]\ncpu = 36\n{cls.POLICY}')
+            policy.write(f'\n[prices]\ncpu = 36\na100 = 0\n{cls.POLICY}')
 
     def setUp(self):
         self.start_other()

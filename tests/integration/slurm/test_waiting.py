@@ -31,35 +31,62 @@ class Waiting(ClusterTest):
             print(origin.hansa("why", job), self.shell("squeue"), self.site.log()[-2000:], sep="\n")
             raise
 
+    def limits_are(self, words):
+        sites.wait_until(lambda: self.shell("hansa-sinfo -h -M alpha -p cpu -o '%l %s'").endswith(words), f"sinfo shows {words}")
+
+    def hold_back_new_jobs(self):
+        """By a limit that Hansa does not read."""
+        self.control("update partition=cpu minnodes=2", "update partition=cpu minnodes=0")
+
     def test_a_job_in_the_queue_of_slurm_is_pending_with_its_reason_also_at_its_origin(self):
         self.start_other()
-        self.control("update partition=cpu maxtime=1", "update partition=cpu maxtime=infinite")
+        self.hold_back_new_jobs()
         jobs = [(origin, origin.submit("--sites", "alpha", "--wrap", "true")) for origin in (self.site, self.other)]
         for origin, job in jobs:
-            self.waits(origin, job, "PartitionTimeLimit")
-        self.shell("scontrol update partition=cpu maxtime=infinite")
+            self.waits(origin, job, "PartitionNodeLimit")
+        self.shell("scontrol update partition=cpu minnodes=0")
         for origin, job in jobs:
             origin.wait_for(job, "COMPLETED")
 
-    def test_jobs_above_the_partitions_time_limit_block_no_other_job_and_may_leave(self):
-        self.control("update partition=cpu maxtime=60", "update partition=cpu maxtime=infinite")
-        small, *large = [self.site.submit("--time", "5h", "--cpus", cores, *wishes, "--wrap", "echo $HANSA_SITE")
+    def test_jobs_that_slurm_bars_block_no_other_job_and_may_leave(self):
+        self.hold_back_new_jobs()
+        small, *large = [self.site.submit("--cpus", cores, *wishes, "--wrap", "echo $HANSA_SITE")
                          for cores, *wishes in (["1"], ["31", "--sites", "alpha"], ["32", "--sites", "alpha"])]
         self.addCleanup(self.slurm_has_no_jobs)  # before the limit is lifted, which would start any that is left
         self.addCleanup(self.shell, "hansa cancel " + " ".join(large))
         for job in (small, *large):
-            self.waits(self.site, job, "PartitionTimeLimit")
-        self.site.wait_for(self.site.submit("--wrap", "true"), "COMPLETED")
+            self.waits(self.site, job, "PartitionNodeLimit")
+        self.site.wait_for(self.site.submit("--nodes", "2", "--wrap", "true"), "COMPLETED")
         self.start_other()
         self.assertEqual(self.output(small), "beta\n")
+
+    def test_a_job_above_the_partitions_limits_is_refused_and_a_guest_that_waits_is_returned(self):
+        self.start_other()
+        self.hold_back_new_jobs()
+        own, guest = (origin.submit("--sites", "alpha", "--wrap", "true") for origin in (self.site, self.other))
+        self.waits(self.other, guest, "PartitionNodeLimit")
+        self.addCleanup(self.limits_are, "infinite 1-infinite")
+        self.control("update partition=910b maxtime=2 maxnodes=1", "update partition=910b maxtime=infinite maxnodes=unlimited")
+        self.control("update partition=cpu maxtime=2 minnodes=0 maxnodes=1",
+                     "update partition=cpu maxtime=infinite maxnodes=unlimited")
+        self.limits_are("2:00 1")
+        self.assertIn("MaxNodes=1 MaxTime=00:02:00", self.shell("hansa-scontrol -o show partition 910b"))
+        sites.wait_until(lambda: "MaxTime" in self.other.hansa("why", guest).stdout, "the guest's user is told the limit")
+        self.waits(self.site, own, "PartitionTimeLimit")
+        for limit, *words in (["MaxTime", "--time", "3m"], ["MaxNodes", "--time", "1m", "--nodes", "2"]):
+            self.assertIn(limit, self.site.hansa("submit", "--sites", "alpha", *words, "--wrap", "true").stderr)
+        self.assertEqual(self.output(self.shell("hansa-sbatch --parsable -M alpha --wrap 'echo $HANSA_SITE'")), "alpha\n")
+        self.shell("scontrol update partition=cpu maxtime=infinite")
+        self.site.wait_for(own, "COMPLETED")
+        self.other.wait_for(guest, "COMPLETED")
 
     def test_the_operator_cancels_guests_that_run_or_wait_in_slurm(self):
         self.start_other()
         running = self.other.submit("--sites", "alpha", "--wrap", "sleep 600")
         self.other.wait_for(running, "RUNNING")
-        self.control("update partition=cpu maxtime=1", "update partition=cpu maxtime=infinite")
+        self.hold_back_new_jobs()
         waiting = self.other.submit("--sites", "alpha", "--wrap", "true")
-        self.waits(self.other, waiting, "PartitionTimeLimit")
+        self.waits(self.other, waiting, "PartitionNodeLimit")
         self.shell("hansa cancel --guests --reason smoke")
         for job in (running, waiting):
             self.other.wait_for(job, "CANCELLED")

@@ -10,7 +10,7 @@ namespace {
 
 struct LendsAll final : Policy {
   bool lends() const override { return true; }
-  std::optional<LendTerms> lending_in(const std::string&, const LoanWish& wish) const override {
+  std::optional<LendTerms> lending_in(const Pool&, const LoanWish& wish) const override {
     return wish.holds() ? std::optional(LendTerms{.loan = {.by_time = true, .notice = 20s}}) : std::nullopt;
   }
 };

@@ -100,6 +100,45 @@ TEST_F(PoolsOfCluster, APoolKeepsItsNameBesideNewcomersAndWhileItsNodesAreTainte
   EXPECT_THAT(found(), ElementsAre("cpu-2 2×0/4/8", HasSubstr("the pool cpu, which has no usable node")));
 }
 
+TEST_F(PoolsOfCluster, NodesThatChangeFormAPoolThatIsDerivedFromTheirFormerOneAndKeepsItsSettings) {
+  const std::string large = "cpu: 64, memory: 256Gi";
+  settings.default_images = {"cpu=base:1", "cpu-2=large:1"};
+  nodes = {mock_node("a", small), mock_node("b", small), mock_node("c", small), mock_node("x", large),
+           mock_node("y", large)};
+  EXPECT_THAT(found(), ElementsAre("cpu 3×0/8/32", "cpu-2 2×0/64/256"));
+  nodes.back() = mock_node("y", "cpu: 64, memory: 192Gi");
+  for (int start = 0; start < 2; ++start) {
+    const auto pools = find().value();
+    const auto changed = std::ranges::find(pools, "cpu-3", [](const PodPool& each) { return each.pool.name; });
+    ASSERT_NE(changed, pools.end());
+    EXPECT_THAT(changed->pool.derived_from, ElementsAre("cpu-2", "cpu"));
+    EXPECT_EQ(changed->default_image, "large:1");
+  }
+}
+
+TEST_F(PoolsOfCluster, SlicesAndNodesThatLoseTheirProductLabelAreDerivedFromTheWholeAccelerator) {
+  const std::string a100 = "nvidia.com/gpu.product: NVIDIA-A100-SXM4-40GB";
+  settings.selectors = {"a100=nvidia.com/gpu.product=NVIDIA-A100-SXM4-40GB"};
+  nodes = {mock_node("g", with_gpus, a100 + "-MIG-1g.5gb")};
+  EXPECT_THAT(find().value().at(0).pool.derived_from, ElementsAre("a100"));
+  settings.selectors.clear();
+  nodes = {mock_node("h", with_gpus, a100)};
+  EXPECT_EQ(find().value().at(0).pool.name, "a100");
+  nodes = {mock_node("h", with_gpus)};
+  const auto unlabelled = find().value().at(0).pool;
+  EXPECT_EQ(unlabelled.name, "gpu");
+  EXPECT_THAT(unlabelled.derived_from, ElementsAre("a100"));
+}
+
+TEST_F(PoolsOfCluster, ATolerationFollowsANodeThatChangesButOpensNoOtherKindOfNode) {
+  const std::string taint = "taints: [{key: team, value: ai, effect: NoSchedule}]";
+  settings.tolerations = {"cpu=team=ai:NoSchedule"};
+  nodes = {mock_node("a", small), mock_node("b", small, "", taint), mock_node("x", "cpu: 2, memory: 4Gi", "", taint)};
+  EXPECT_THAT(found(), ElementsAre("cpu 2×0/8/32"));
+  nodes[1] = mock_node("b", "cpu: 8, memory: 16Gi", "", taint);
+  EXPECT_THAT(found(), ElementsAre("cpu 1×0/8/32", "cpu-2 1×0/8/16"));
+}
+
 TEST_F(PoolsOfCluster, AfterAnUpgradePoolsKeepTheNamesThatTheirPricesGoBy) {
   nodes = {mock_node("c", small),
            mock_node("n", small + ", huawei.com/Ascend910: 8", "accelerator-type: module-910b-8"),
@@ -149,7 +188,7 @@ TEST_F(PoolsOfCluster, ATenantsPoolsComeFromItsQuota) {
 TEST_F(PoolsOfCluster, WhileTheServerIsDownThePoolsOfLastTimeStay) {
   nodes = {mock_node("c", small)};
   is_down = true;
-  EXPECT_THAT(found(), ElementsAre("the site's pools can't be found: starting"));
+  EXPECT_THAT(found(), ::testing::IsEmpty()) << "the site starts without pools";
   for (const bool down : {false, true}) {
     is_down = down;
     EXPECT_THAT(found(), ElementsAre("cpu 1×0/8/32"));

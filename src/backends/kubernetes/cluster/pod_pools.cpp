@@ -77,6 +77,15 @@ Json json_of_file(const std::string& path) {
   return Json::parse(file, nullptr, false);
 }
 
+PoolOrigins origins_in(const Json& kept) {
+  PoolOrigins origins;
+  for (const auto& [node, pool] : object_at(kept, {"nodes"})) origins.pool_of_node[node] = string_at(pool, {});
+  for (const auto& [pool, names] : object_at(kept, {"former_pools"})) {
+    for (const auto& name : array_at(names, {})) origins.former_pools[pool].push_back(string_at(name, {}));
+  }
+  return origins;
+}
+
 Result<FoundPools> complete_pools(const std::vector<Pool>& declared, const KubernetesSettings& settings) {
   std::vector<PodPool> pools;
   for (const auto& pool : declared) {
@@ -109,6 +118,7 @@ PoolFinder::PoolFinder(KubernetesSettings settings, std::vector<Pool> declared, 
   const auto apply = [this](PodPool& pool) { return apply_pool_settings(settings_, pool); };
   if (!kept.is_object())
     names_ = earlier_names(facts_of_survey(json_of_file(state_folder_ + survey_file)), settings_.resources, apply);
+  origins_ = origins_in(json_of_file(origins_file()));
   if (use == to_check) state_folder_.clear();
 }
 
@@ -120,6 +130,7 @@ Result<FoundPools> PoolFinder::ask(ApiClient& client, const SiteName& site) {
   if (!survey) {
     const auto before = state_folder_.empty() ? Json() : json_of_file(file);
     if (before.is_object() || !declared_.empty()) return find_in(facts_of_survey(before));
+    if (!state_folder_.empty()) return FoundPools{};
     return unreachable("the site's pools can't be found: " + survey.error().text);
   }
   if (!state_folder_.empty()) replace_file(file, dumped(*survey), {});
@@ -131,7 +142,8 @@ Result<FoundPools> PoolFinder::ask(ApiClient& client, const SiteName& site) {
 Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
   const auto apply = [&](PodPool& pool) { return apply_pool_settings(settings_, pool); };
   const auto names_before = names_;
-  auto pools = facts.nodes ? pools_of_nodes(facts, settings_.resources, apply, names_)
+  auto origins = origins_;
+  auto pools = facts.nodes ? pools_of_nodes(facts, settings_.resources, apply, names_, origins)
                            : pools_of_quota(facts, settings_.resources, apply);
   if (!pools) {
     names_ = names_before;
@@ -139,6 +151,8 @@ Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
   }
   if (!state_folder_.empty() && (names_ != names_before || ::access(names_file().c_str(), F_OK) != 0))
     replace_file(names_file(), dumped(names_), {});
+  if (std::exchange(origins_, origins) != origins && !state_folder_.empty())
+    replace_file(origins_file(), dumped({{"nodes", origins.pool_of_node}, {"former_pools", origins.former_pools}}), {});
   FoundPools found{std::move(*pools)};
   if (found.pools.empty())
     found.warnings.emplace_back(facts.nodes ? ReasonCode::no_node_takes_pods : ReasonCode::no_nodes_and_no_quota);

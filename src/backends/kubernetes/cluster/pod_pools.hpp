@@ -26,10 +26,19 @@ struct PodPool {
   RangeFacts range = {};
   double scratch = usual_scratch;
   std::optional<Demand> admitted_sidecars = {};  // nothing: the cluster has not admitted a pod of it yet
+  std::vector<std::string> former_pools = {};    // that its nodes were in before they changed, the nearest first
 };
 
 // Prices and settings go by a pool's name, so a kind of node keeps its name while the cluster has any of it.
 using NamesOfKinds = std::map<std::string, std::string>;
+
+// With these, nodes that change their kind form a pool that is derived from the one that they were in.
+struct PoolOrigins {
+  std::map<std::string, std::string> pool_of_node;               // by the node's name, with "+" for its accelerators
+  std::map<std::string, std::vector<std::string>> former_pools;  // by pool, as in PodPool
+
+  bool operator==(const PoolOrigins&) const = default;
+};
 
 struct FoundPools {
   std::vector<PodPool> pools;
@@ -42,7 +51,7 @@ class PoolFinder {
   enum Use : std::uint8_t { to_run, to_check };  // a check writes nothing
   PoolFinder(KubernetesSettings settings, std::vector<Pool> declared, std::string state_folder, Use use = to_run);
 
-  // While the API server does not answer: the declared pools, or those of the last start.
+  // While the API server does not answer: the declared pools, or those of the last start, or none.
   Result<FoundPools> ask(ApiClient& client, const SiteName& site);
   Result<FoundPools> find_in(const ClusterFacts& facts);
   bool was_answered() const { return was_answered_; }
@@ -52,12 +61,14 @@ class PoolFinder {
  private:
   Result<FoundPools> discover(const ClusterFacts& facts);
   std::string names_file() const { return state_folder_ + "/kubernetes-pool-names.json"; }
+  std::string origins_file() const { return state_folder_ + "/kubernetes-pool-origins.json"; }
 
   KubernetesSettings settings_;
   std::vector<Pool> declared_;
   std::string state_folder_;   // empty: nothing is kept
   bool was_answered_ = false;  // the last ask()
   NamesOfKinds names_;
+  PoolOrigins origins_;
   std::map<std::string, Demand> sidecars_;  // by pool
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "hansa/types/architecture.hpp"
 #include "src/backends/kubernetes/cluster/node_match.hpp"
@@ -51,6 +52,28 @@ std::string earlier_name(const PodPool& made, const NodeFacts& node, const std::
   return has_own_resource ? name : name.substr(0, name.size() - slice_of_node(node, made.resource).size());
 }
 
+// While `made` has the plain name of its kind. A slice comes from the whole accelerator.
+std::vector<std::string> plain_names_of(const PodPool& made) {
+  std::vector<std::string> names{made.pool.name};
+  const auto slice = std::min(names[0].find("-mig-"), names[0].find("-shared"));
+  if (slice != std::string::npos) names.push_back(made.pool.name.substr(0, slice));
+  return names;
+}
+
+void derive_pool(PodPool& made, const std::vector<std::string>& plain_names) {
+  auto& pool = made.pool;
+  for (const auto* names : {&std::as_const(made).former_pools, &plain_names}) {
+    for (const auto& name : *names) {
+      if (name != pool.name && !pool.is_derived_from(name)) pool.derived_from.push_back(name);
+    }
+  }
+}
+
+// A node may be in a pool of accelerators and in one of cores. Their prices are for different things.
+std::string key_of_node(const std::string& node, const PodPool& made) {
+  return node + (made.resource.empty() ? "" : "+");
+}
+
 // Kubernetes sets these itself, and takes them away again.
 bool is_passing(const Taint& taint) {
   return taint.key.starts_with("node.kubernetes.io/");
@@ -59,8 +82,16 @@ bool is_passing(const Taint& taint) {
 class NodeSurvey {
  public:
   NodeSurvey(const ClusterFacts& facts, const std::vector<std::string>& named, const ApplySettings& apply,
-             NamesOfKinds& names)
-      : nodes_(facts.nodes.value_or(std::map<std::string, NodeFacts>())), named_(named), apply_(apply), names_(names) {
+             NamesOfKinds& names, const PoolOrigins& before)
+      : nodes_(facts.nodes.value_or(std::map<std::string, NodeFacts>())),
+        named_(named),
+        apply_(apply),
+        names_(names),
+        before_(before) {
+    // A node that is tainted or has lost its accelerators for now may come back as another kind.
+    origins = before;
+    std::erase_if(origins.pool_of_node,
+                  [this](const auto& each) { return !nodes_.contains(each.first.substr(0, each.first.find('+'))); });
     for (const auto& [name, pod] : facts.pods) {
       if (pod.own) busy_.emplace(pod.own->pool, pod.node);
       if (pod.is_resident && nodes_.contains(pod.node)) add_amounts(nodes_[pod.node].allocatable, pod.requests, -1);
@@ -78,7 +109,9 @@ class NodeSurvey {
     }
     for (auto& made : all) {
       const auto kind = kind_of_pool(made);
-      made.pool.name = names_.contains(kind) ? names_.at(kind) : unique_name(made.pool.name, taken_);
+      const auto plain_names = plain_names_of(made);
+      name_pool(kind, made);
+      derive_pool(made, plain_names);
       if (auto applied = apply_(made); !applied) return applied;
       if (selected_architecture(made) != architecture_of(made.pool)) continue;
       count_nodes(made);
@@ -90,9 +123,49 @@ class NodeSurvey {
   bool gives_earlier_names = false;
   bool has_cpu_nodes = false;  // also such as are tainted since
   std::vector<PodPool> pools;
+  PoolOrigins origins;
 
  private:
+  std::vector<std::string> former_pools_of(const std::string& pool) const {
+    const auto known = before_.former_pools.find(pool);
+    return known == before_.former_pools.end() ? std::vector<std::string>() : known->second;
+  }
+
+  // The pool that the nodes of a new kind were in; empty if they are new too.
+  std::string former_pool_of(const PodPool& made) const {
+    for (const auto& [name, node] : nodes_) {
+      const auto known = before_.pool_of_node.find(key_of_node(name, made));
+      if (known != before_.pool_of_node.end() && is_node_of(made, node)) return known->second;
+    }
+    return {};
+  }
+
+  // A pool such as "a100-2" keeps its name when all of its nodes change.
+  void name_pool(const std::string& kind, PodPool& made) const {
+    auto& name = made.pool.name;
+    const auto former = names_.contains(kind) ? names_.at(kind) : former_pool_of(made);
+    const bool is_numbered =
+        former.starts_with(name + "-") && former.find_first_not_of("0123456789", name.size() + 1) == former.npos;
+    name = names_.contains(kind) || (is_numbered && !taken_.contains(former)) ? former : unique_name(name, taken_);
+    made.former_pools = former_pools_of(former);
+    if (!former.empty()) made.former_pools.insert(made.former_pools.begin(), former);
+    std::erase(made.former_pools, name);
+  }
+
+  // Of a node with whole accelerators and slices, the pool of the whole ones counts, which has the shortest name.
+  void note_origins(const PodPool& made) {
+    origins.former_pools[made.pool.name] = made.former_pools;
+    if (made.former_pools.empty()) origins.former_pools.erase(made.pool.name);
+    for (const auto& [name, node] : nodes_) {
+      if (!is_node_of(made, node)) continue;
+      const auto key = key_of_node(name, made);
+      auto& pool = origins.pool_of_node[key];
+      if (noted_.insert(key).second || made.pool.name.size() < pool.size()) pool = made.pool.name;
+    }
+  }
+
   void add_pool(const std::string& kind, PodPool made) {
+    note_origins(made);
     taken_.insert(made.pool.name);
     if (made.resource.empty()) has_cpu_nodes = true;
     std::erase_if(names_, [&](const auto& each) { return each.second == made.pool.name; });
@@ -144,6 +217,8 @@ class NodeSurvey {
   const std::vector<std::string>& named_;
   const ApplySettings& apply_;
   NamesOfKinds& names_;
+  const PoolOrigins& before_;
+  std::set<std::string> noted_;                         // keys of `origins` that this survey has set
   std::set<std::string> taken_;                         // names of pools
   std::set<std::pair<std::string, std::string>> busy_;  // pool and node
 };
@@ -171,18 +246,20 @@ std::string_view selected_architecture(const PodPool& pool) {
 }
 
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
-                                            const ApplySettings& apply, NamesOfKinds& names) {
-  NodeSurvey survey(facts, named, apply, names);
+                                            const ApplySettings& apply, NamesOfKinds& names, PoolOrigins& origins) {
+  NodeSurvey survey(facts, named, apply, names, origins);
   auto added = survey.add_pools(accelerator_resources(facts, named));
   if (added && !survey.has_cpu_nodes) added = survey.add_pools({});
   if (!added) return added.error();
+  origins = std::move(survey.origins);
   return std::move(survey.pools);
 }
 
 NamesOfKinds earlier_names(const ClusterFacts& facts, const std::vector<std::string>& named,
                            const ApplySettings& apply) {
   NamesOfKinds names;
-  NodeSurvey survey(facts, named, apply, names);
+  const PoolOrigins none;
+  NodeSurvey survey(facts, named, apply, names, none);
   survey.gives_earlier_names = true;
   return survey.add_pools(accelerator_resources(facts, named)) ? names : NamesOfKinds();
 }
@@ -197,7 +274,9 @@ Result<std::vector<PodPool>> pools_of_quota(const ClusterFacts& facts, const std
   resources.emplace_back();
   for (const auto& resource : resources) {
     auto made = pool_for({}, resource, named);
+    const auto plain_names = plain_names_of(made);
     made.pool.name = unique_name(made.pool.name, taken);
+    derive_pool(made, plain_names);
     if (const auto applied = apply(made); !applied) return applied.error();
     if (const auto own = selected_architecture(made); own != usual_architecture) made.pool.architecture = own;
     auto all = whole_quota(facts, made).for_job(resource);

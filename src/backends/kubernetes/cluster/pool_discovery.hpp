@@ -21,7 +21,7 @@ using ApplySettings = std::function<Status(PodPool&)>;
 // One pool for each kind of node: its accelerators and their product, its size and its architecture. If all nodes have
 // accelerators, jobs without any get pools on the same nodes. `named`: kubernetes.resources.
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
-                                            const ApplySettings& apply, NamesOfKinds& names);
+                                            const ApplySettings& apply, NamesOfKinds& names, PoolOrigins& origins);
 // Those that release 0.3.0 gave. It told neither slices nor Ascend's chips apart.
 NamesOfKinds earlier_names(const ClusterFacts& facts, const std::vector<std::string>& named,
                            const ApplySettings& apply);

@@ -108,18 +108,25 @@ Result<Json> parse_pod_template(std::string_view text) {
   return read;
 }
 
+// What a pool inherits never selects other nodes than its own. A toleration would open nodes that the operator has not
+// chosen, so it passes only to nodes that were in its pool before.
 Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
-  const auto& name = pool.pool.name;
-  if (const auto path = last_for_pool(settings.templates, name)) {
+  const auto of_its_kind = pool.selector;
+  const auto name_in = [&](const std::vector<std::string>& list) { return name_in_list(list, pool.pool); };
+  if (const auto path = last_for_pool(settings.templates, name_in(settings.templates))) {
     if (auto applied = apply_template(*path, pool); !applied) return applied;
   }
-  for (const auto& label : values_for_pool(settings.selectors, name))
+  if (name_in(settings.templates) != pool.pool.name) pool.selector.update(of_its_kind);
+  for (const auto& label : values_for_pool(settings.selectors, name_in(settings.selectors)))
     pool.selector[label.substr(0, label.find('='))] = label.substr(label.find('=') + 1);
+  if (name_in(settings.selectors) != pool.pool.name) pool.selector.update(of_its_kind);
   pool.selector.emplace(architecture_label, cluster_architecture(pool.pool));
   pool.selector.emplace("kubernetes.io/os", "linux");
   if (!pool.resource.empty()) pool.tolerations.push_back(toleration_of(pool.resource + ":NoSchedule"));
-  for (const auto& each : values_for_pool(settings.tolerations, name)) pool.tolerations.push_back(toleration_of(each));
-  pool.default_image = last_for_pool(settings.default_images, name).value_or("");
+  const auto tolerant = name_in_list(settings.tolerations, {.name = pool.pool.name, .derived_from = pool.former_pools});
+  for (const auto& each : values_for_pool(settings.tolerations, tolerant))
+    pool.tolerations.push_back(toleration_of(each));
+  pool.default_image = last_for_pool(settings.default_images, name_in(settings.default_images)).value_or("");
   return success();
 }
 

@@ -23,7 +23,8 @@ RunCards run_cards_in(const Pool& pool, const BackendSettings& settings) {
                  .cuda = settings.cuda,
                  .are_checked = true,
                  .must_be_unused = settings.own.of<CardSettings>().skips_busy};
-  for (const auto& kind : values_for_pool(mounts.cdi_kinds, pool.name)) cards.cdi.kind = kind;
+  for (const auto& kind : values_for_pool(mounts.cdi_kinds, name_in_list(mounts.cdi_kinds, pool)))
+    cards.cdi.kind = kind;
   for (const auto word : vendor.words) {
     if (!word.empty()) cards.cdi.words.emplace_back(word);
   }

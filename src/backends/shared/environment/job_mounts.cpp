@@ -202,7 +202,7 @@ class MountChoice {
 
   void add_drivers() {
     const auto& pool = command_.allocation.pool;
-    for (const auto& path : values_for_pool(own_.image_paths, pool))
+    for (const auto& path : values_for_pool(own_.image_paths, pool, settings_.pools))
       mounts_.drivers.push_back({path_is_within(path, "/dev") ? Bind::writable : Bind::read_only, path, path});
   }
 

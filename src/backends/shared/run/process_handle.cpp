@@ -116,7 +116,8 @@ int ProcessHandle::reap() const {
   return info.si_code == CLD_EXITED ? info.si_status : 128 + info.si_status;
 }
 
-Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits) {
+Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits,
+                                     const std::string& mark) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return internal_error(std::string("can't create a socket for a wrapper: ") + std::strerror(errno));
@@ -131,6 +132,7 @@ Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string&
                      .blocks_signals = true};
   if (const char* path = std::getenv("PATH"))
     wrapper.environment = std::vector{std::string("PATH=") + path};  // for nvidia-smi
+  if (!mark.empty()) wrapper.environment->push_back(mark);
   if (waits) wrapper.words.emplace_back("wait");
   started.pid = start_subprocess(wrapper);
   const int error = started.pid < 0 ? errno : 0;

@@ -47,8 +47,10 @@ struct StartedWrapper {
   Fd notify;  // readable when the job runs: its start's wall time in ms, 8 bytes; or at its end
 };
 // In a session of its own; never forks this process. One that `waits` claims nothing before it is
-// released, and leaves when every copy of `notify` is closed.
-Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits);
+// released, and leaves when every copy of `notify` is closed. `mark` is a variable for its own environment, as
+// NAME=value.
+Result<StartedWrapper> start_wrapper(const std::string& shim, const std::string& control_folder, bool waits,
+                                     const std::string& mark = {});
 // It goes on; or, if there is a problem, its run ends as one that could not be started.
 void release_wrapper(const Fd& notify, const std::string& problem);
 

@@ -1,0 +1,60 @@
+// LostWrappers: ends the wrappers of this site whose run folders this daemon does not have.
+//
+// Problem: wrappers outlive their daemon. After a restore into another folder, or the loss of the state folder, no
+// folder leads to them, and their jobs would go on using cores that the site offers as free. Idea: a wrapper has its
+// site's identity in its environment, so /proc shows it. Each daemon holds a lock on its folder of runs, and a wrapper
+// keeps its own folder open. So the lock shows whether another daemon of the site still looks after the wrapper, even
+// if the folder was moved or deleted. Such a wrapper is left alone until that daemon has been gone for a while.
+//
+// Threading: of the supervisor's loop.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/run/process_handle.hpp"
+#include "src/backends/shared/settings.hpp"
+#include "src/os/event_loop.hpp"
+
+namespace hansa {
+
+class LostWrappers {
+ public:
+  using Ended = std::function<void(const RunKey& run)>;
+
+  // The folder of runs exists. `folders` and `loop` outlive it.
+  LostWrappers(const BackendSettings& settings, const RunFolders& folders, EventLoop& loop, Ended ended);
+
+  // For the environment of each wrapper that this daemon starts; empty at a site without keys.
+  std::string mark() const;
+  // Searches the machine, and returns the runs that it has found. Those for which `is_watched` holds are left out.
+  std::vector<RunKey> find(const std::function<bool(const RunKey&)>& is_watched);
+  bool has(const RunKey& run) const { return wrappers_.contains(run); }
+  // False for a run of another daemon that lives. Else `ended` is called once nothing of the run is alive.
+  bool stop(const RunKey& run);
+
+ private:
+  struct Wrapper {
+    ProcessIdentity process;
+    Fd runs_folder;             // that its own folder lies in, or lay in
+    int seconds_alone = 0;      // since its daemon was last seen
+    int seconds_stopping = -1;  // negative: it was not asked to stop
+  };
+
+  bool is_of_this_site(pid_t pid, const std::string& control_folder) const;
+  bool has_other_daemon(const Wrapper& wrapper) const;
+  void look_again(const RunKey& run);
+
+  const RunFolders& folders_;
+  EventLoop& loop_;
+  const Ended ended_;
+  const std::string identity_;
+  const int patience_s_;  // from the request to stop until the kill
+  Fd lock_;
+  std::map<RunKey, Wrapper> wrappers_;
+};
+
+}  // namespace hansa
