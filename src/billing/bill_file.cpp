@@ -1,5 +1,6 @@
 #include "src/billing/bill_file.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -122,24 +123,60 @@ Status check_signer(const Bill& bill, const std::string& text) {
                     (is_host ? list.host : list.origin).value));
 }
 
-std::vector<std::string> verdict_of(const Bill& bill, const Signatures& crypto) {
+bool is_among_keys(const IdentityKey& key, const std::vector<std::string>& keys) {
+  return std::ranges::any_of(keys, [&](const std::string& text) {
+    const auto given = parse_key<IdentityKey>(text);
+    return given && *given == key;
+  });
+}
+
+BillVerdict verdict_of(const Bill& bill, const Signatures& crypto, const std::vector<std::string>& keys) {
   const auto& text = bill.text.value;
+  const auto total = rounded_to_cents(text.sum);
+  const auto objected = sum_of(bill, BillActKind::objection), paid = sum_of(bill, BillActKind::payment);
   const auto money = [&](Amount amount) { return format_money({amount, text.list.currency}); };
-  return {tr("the bill {} is valid: charges {} to {}, total {}, objected to {}, paid {}", name_of(bill, crypto),
-             std::to_string(text.first), std::to_string(text.last), money(rounded_to_cents(text.sum)),
-             money(sum_of(bill, BillActKind::objection)), money(sum_of(bill, BillActKind::payment))),
-          signature_line(bill, true), signature_line(bill, false)};
+  BillVerdict verdict;
+  verdict.lines.push_back(tr("the bill {} is valid: charges {} to {}, total {}, objected to {}, paid {}",
+                             name_of(bill, crypto), std::to_string(text.first), std::to_string(text.last), money(total),
+                             money(objected), money(paid)));
+  verdict.facts = {{"valid", true},
+                   {"bill", name_of(bill, crypto)},
+                   {"currency", text.list.currency},
+                   {"total", format_amount(total)},
+                   {"objected", format_amount(objected)},
+                   {"paid", format_amount(paid)},
+                   {"bank_account", text.payment.bank_account}};
+  for (const bool of_host : {true, false}) {
+    const bool is_key_given = is_among_keys(of_host ? text.list.host_key : text.list.origin_key, keys);
+    verdict.lines.push_back(signature_line(bill, of_host, is_key_given));
+    verdict.facts["signatures"].push_back(signature_json(bill, of_host, is_key_given));
+  }
+  return verdict;
 }
 
 }  // namespace
 
-std::string signature_line(const Bill& bill, bool of_host) {
+std::string signature_line(const Bill& bill, bool of_host, bool is_key_given) {
   const auto& list = bill.text.value.list;
   const auto& site = (of_host ? list.host : list.origin).value;
   const auto* act = signature_of(bill, of_host);
   if (act == nullptr) return tr("{} has not signed it", site);
-  return tr("{} signed it at {} with the key {}", act->text.empty() ? site : site + " (" + act->text + ")",
-            format_utc_seconds(act->at), key_text(of_host ? list.host_key : list.origin_key));
+  const auto line = tr("{} signed it at {} with the key {}", act->text.empty() ? site : site + " (" + act->text + ")",
+                       format_utc_seconds(act->at), key_text(of_host ? list.host_key : list.origin_key));
+  return is_key_given
+             ? line
+             : tr("the signature of {} was not checked, because you did not give its key; the file says that {}", site,
+                  line);
+}
+
+json signature_json(const Bill& bill, bool of_host, bool is_key_given) {
+  const auto& list = bill.text.value.list;
+  const auto* act = signature_of(bill, of_host);
+  return {{"site", (of_host ? list.host : list.origin).value},
+          {"role", of_host ? "host" : "origin"},
+          {"key", key_text(of_host ? list.host_key : list.origin_key)},
+          {"signed_at", act != nullptr ? json(format_utc(act->at)) : json()},
+          {"checked", act != nullptr && is_key_given}};
 }
 
 Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeCharge& take) {
@@ -160,19 +197,20 @@ Result<ImportBill> bill_to_import(std::istream& file) {
   return ImportBill{std::move(*bill), std::move(charges)};
 }
 
-Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
+Result<BillVerdict> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
   const SodiumSignatures crypto(generate_keys());  // it signs nothing
   const auto bill = read_bill(file, crypto, [](const SignedCharge&) {});
   if (!bill) return bill.error();
   for (const auto& key : keys) {
     if (auto has_signed = check_signer(*bill, key); !has_signed) return has_signed.error();
   }
-  auto lines = verdict_of(*bill, crypto);
+  auto verdict = verdict_of(*bill, crypto, keys);
+  auto& lines = verdict.lines;
   if (const auto& payment = bill->text.value.payment; !payment.bank_account.empty())
     lines.push_back(tr("it names the bank account {}", payment.bank_account));
   if (keys.empty())
     lines.push_back(tr("these keys come from the file: to know who signed, give each site's key with --key"));
-  return lines;
+  return verdict;
 }
 
 }  // namespace hansa::billing

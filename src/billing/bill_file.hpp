@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <istream>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -18,10 +19,18 @@ using TakeCharge = std::function<void(const SignedCharge&)>;
 Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeCharge& take);
 // The same, with all its charges.
 Result<ImportBill> bill_to_import(std::istream& file);
-// Who signed it, when, and with which key.
-std::string signature_line(const Bill& bill, bool of_host);
+// Who signed it, when, and with which key. Anybody can make a key and write a site's name beside it, so the line says
+// "not checked" unless the person has given that key.
+std::string signature_line(const Bill& bill, bool of_host, bool is_key_given);
+// The same facts for programs.
+nlohmann::json signature_json(const Bill& bill, bool of_host, bool is_key_given);
 
-// The owner of each of `keys` must also have signed the bill. Gives lines for people.
-Result<std::vector<std::string>> verify_bill(std::istream& file, const std::vector<std::string>& keys);
+struct BillVerdict {
+  std::vector<std::string> lines;  // for people
+  nlohmann::json facts;
+};
+
+// The owner of each of `keys` must also have signed the bill.
+Result<BillVerdict> verify_bill(std::istream& file, const std::vector<std::string>& keys);
 
 }  // namespace hansa::billing

@@ -57,8 +57,17 @@ void ClaimCheck::describe(const Claim& claim) {
   }
   if (!margin.is_zero())
     verdict_.push_back(tr("the costs include a margin of {}, which only the platform has signed", money(margin)));
-  for (const auto& [first, bill] : claim.bills)
-    verdict_.push_back(name_of(bill, crypto_) + ": " + signature_line(bill, true));
+  auto bills = nlohmann::json::array();
+  for (const auto& [first, bill] : claim.bills) {
+    verdict_.push_back(name_of(bill, crypto_) + ": " + signature_line(bill, true, !hosts_.empty()));
+    bills.push_back({{"bill", name_of(bill, crypto_)}, {"signature", signature_json(bill, true, !hosts_.empty())}});
+  }
+  claims_.push_back({{"voucher", id_of(claim.voucher, crypto_)},
+                     {"organisation", voucher.organisation},
+                     {"currency", voucher.cap.currency},
+                     {"total", format_amount(rounded_to_cents(claim.sum(true) + claim.sum(false)))},
+                     {"without_bill", format_amount(claim.sum(false))},
+                     {"bills", std::move(bills)}});
   if (hosts_.empty() && !claim.bills.empty())
     verdict_.push_back(tr("the hosts' keys come from the file: to know who signed, give each with --host"));
 }
@@ -79,6 +88,8 @@ Status ClaimCheck::compare_with(std::istream& bill_file) {
         tr("the claim leaves out or changes charge {} of this bill: ask for a new claim", std::to_string(differing)));
   verdict_.push_back(
       tr("the whole bill {} agrees; claimed lines in it: {}", name_of(*bill, crypto_), std::to_string(claimed)));
+  if (!hosts_.contains(bill->text.value.list.host_key))
+    verdict_.push_back(name_of(*bill, crypto_) + ": " + signature_line(*bill, true, false));
   return success();
 }
 

@@ -3,6 +3,7 @@
 
 #include <istream>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <utility>
@@ -31,6 +32,8 @@ class ClaimCheck {
   Status compare_with(std::istream& bill_file);
   // For people.
   const std::vector<std::string>& verdict() const { return verdict_; }
+  // For programs: a list with the sums of each claim, and the hosts' signatures of its bills.
+  const nlohmann::json& claims() const { return claims_; }
 
  private:
   Status add_run(const Claim& claim, const ClaimedRun& run);
@@ -43,6 +46,7 @@ class ClaimCheck {
   std::map<ChargeRef, ContentHash> charges_;
   std::map<std::pair<std::string, std::int32_t>, Amount> claimed_;  // by voucher and year
   std::vector<std::string> verdict_;
+  nlohmann::json claims_ = nlohmann::json::array();
 };
 
 }  // namespace hansa::billing

@@ -11,6 +11,7 @@
 #include "src/billing/json_vouchers.hpp"
 #include "src/client/billing/voucher_verb.hpp"
 #include "src/client/command/named_file.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/identity/key_text.hpp"
 #include "src/identity/sodium_signatures.hpp"
@@ -35,6 +36,7 @@ Status show_city_key(const std::string& path) {
   const auto keys = load_city_key(path);
   if (!keys) return keys.error();
   client::print(key_text(keys->identity) + "\n");
+  client::report_json({{"key", key_text(keys->identity)}, {"is_new", is_new}});
   if (is_new) client::complain(tr("keep {} secret, and give this public key to the platform's operator", path));
   return success();
 }
@@ -152,6 +154,7 @@ Status verify_claims(const Args& args) {
   billing::ClaimCheck check(*city, *hosts, crypto);
   if (auto valid = check_files(args, crypto, check); !valid) return valid;
   for (const auto& line : check.verdict()) client::print(client::harmless(line) + "\n");
+  client::report_json({{"valid", true}, {"claims", check.claims()}});
   client::complain(tr("the cap and double claims are checked only among the files given: name all claims of the year"));
   return success();
 }

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -23,6 +24,7 @@
 #include "src/client/command/init_options.hpp"
 #include "src/client/http/outgoing_text.hpp"
 #include "src/client/http/problem.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/language.hpp"
 #include "src/client/text/output.hpp"
 #include "src/client/text/text_width.hpp"
@@ -164,7 +166,13 @@ int verify_audit(const std::vector<std::string>& words) {
   if (verified->unsealed > 0) client::print(tr("; the last {} are not sealed yet", std::to_string(verified->unsealed)));
   if (verified->first > 1)
     client::print(tr("; lines 1 to {} are not in this folder", std::to_string(verified->first - 1)));
-  std::printf("\n");
+  client::print("\n");
+  client::report_json({{"valid", true},
+                       {"site", book->site.value},
+                       {"first_line", verified->first},
+                       {"lines", verified->lines},
+                       {"seals", verified->seals},
+                       {"unsealed", verified->unsealed}});
   return 0;
 }
 
@@ -177,9 +185,10 @@ int verify_bill(const std::string& path, const std::vector<std::string>& keys) {
   std::ifstream file(path == "-" ? "/dev/stdin" : path, std::ios::binary);
   if (!file || std::filesystem::is_directory(path))
     return fail(not_found(tr("can't read {}: name a file that hansa bill export wrote", path)));
-  const auto lines = billing::verify_bill(file, keys);
-  if (!lines) return fail({lines.error().kind, client::harmless(lines.error().text)});
-  for (const auto& line : *lines) std::printf("%s\n", client::harmless(line).c_str());
+  const auto verdict = billing::verify_bill(file, keys);
+  if (!verdict) return fail({verdict.error().kind, client::harmless(verdict.error().text)});
+  for (const auto& line : verdict->lines) client::print(client::harmless(line) + "\n");
+  client::report_json(verdict->facts);
   return 0;
 }
 
@@ -213,6 +222,7 @@ int tell_of_backup(const Result<BackedUp>& done) {
   if (!done) return fail(done.error());
   client::print(tr("{} is backed up in {} ({} bytes). The file holds the site's keys: keep it as safe as them\n",
                    done->site, done->file, std::to_string(done->bytes)));
+  client::report_json({{"site", done->site}, {"file", done->file}, {"bytes", done->bytes}});
   return 0;
 }
 
@@ -226,6 +236,12 @@ int try_backup(const std::string& path, const std::string& folder) {
   if (!done) return fail(done.error());
   client::print(tr("{} can be restored: {} as of {}, with {} jobs and {} chunks of files\n", *file, done->site,
                    format_utc_seconds(done->made), std::to_string(done->jobs), std::to_string(done->chunks)));
+  client::report_json({{"valid", true},
+                       {"site", done->site},
+                       {"file", *file},
+                       {"made", format_utc(done->made)},
+                       {"jobs", done->jobs},
+                       {"chunks", done->chunks}});
   print_states(tr("\nThe backup leaves out:\n"), Restores::nothing, done->parts);
   return 0;
 }
@@ -248,12 +264,14 @@ int restore(const std::string& path, const std::string& folder) {
       tr("A change that no peer had received does not return. That holds for all of them at a site without peers, and "
          "from the ban of your last peer on. Repeat those changes.\n"));
   print_states(tr("\nThe backup leaves out:\n"), Restores::nothing, done->parts);
+  client::report_json({{"site", done->site}, {"folder", done->folder}, {"complete", done->complete.ok()}});
   return done->complete ? 0 : fail(done->complete.error());
 }
 
 int accept_moved(const std::string& folder) {
   if (auto done = accept_moved_site(folder); !done) return fail(done.error());
   client::print(tr("the state of {}/hansad.toml counts as moved, not copied: start the daemon\n", folder));
+  client::report_json({{"folder", folder}});
   return 0;
 }
 
@@ -261,6 +279,7 @@ int allow_takeover(const std::string& folder) {
   if (auto done = release_held_site(folder); !done) return fail(done.error());
   client::print(
       tr("the site in {} may now replace its original: stop the original for good, then start the daemon\n", folder));
+  client::report_json({{"folder", folder}});
   return 0;
 }
 
@@ -323,6 +342,10 @@ std::size_t find_modules_of_shell(InitOptions& options) {
 }
 
 int run(const std::vector<std::string>& arguments) {
+  if (!arguments.empty() && arguments[0] == "--json") {
+    client::begin_json_report();
+    return run({arguments.begin() + 1, arguments.end()});
+  }
   if (arguments.size() == 2 && arguments[0] == "--check-policy") return check_policy_file(arguments[1]);
   if (arguments.size() > 1 && arguments[0] == "--verify-audit") {
     return verify_audit({arguments.begin() + 1, arguments.end()});
@@ -343,6 +366,7 @@ int run(const std::vector<std::string>& arguments) {
   if (arguments.size() == 2 && arguments[0] == "--take-over") return allow_takeover(arguments[1]);
   const auto args = client::parse_args(client::init_options, arguments, client::Words::anywhere);
   if (!args) return fail(args.error());
+  if (args->has("json")) client::begin_json_report();
   const std::size_t folders = args->has("system") ? 0 : 1;
   if (args->words.size() != folders) return fail(usage_error(tr("name one folder; see hansa init --help")));
   for (const auto& [name, value] : args->given) {  // the configuration is TOML, and so UTF-8
@@ -352,6 +376,7 @@ int run(const std::vector<std::string>& arguments) {
   const auto modules = find_modules_of_shell(options);
   const auto about_time = take_time_zone(options);
   if (auto made = init_site(options); !made) return fail(made.error());
+  client::report_json({{"site", options.site}, {"folder", options.folder}, {"config", config_in(options.folder)}});
   tell_of_machine(options);
   client::print(about_time);
   if (modules > 0) {
@@ -376,7 +401,9 @@ int run(const std::vector<std::string>& arguments) {
 int main(int count, char** words) {
   client::set_language(client::language_of_terminal());
   try {
-    return exit_code_after_output("hansa", run({words + 1, words + count}));
+    const int code = run({words + 1, words + count});
+    client::end_json_report();
+    return exit_code_after_output("hansa", code);
   } catch (const std::exception& failure) {
     return fail(internal_error(tr("unexpected error: {}", failure.what())));
   }

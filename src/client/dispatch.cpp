@@ -8,11 +8,14 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/command/actions.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/http/logins.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/steps/srun_options.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/language.hpp"
+#include "src/client/verbs/at_terminal.hpp"
 #include "src/client/verbs/verbs.hpp"
 #include "src/job_description/sbatch_options.hpp"
 #include "src/os/standard_output.hpp"
@@ -66,6 +69,17 @@ int print_version(bool has_slurms_name) {
   return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker() + " " HANSA_VERSION "\n"), 0;
 }
 
+// It takes --yes out of `args`, so that no verb has to pass over it. Slurm's commands keep Slurm's habits.
+Status ask_first(const Verb& verb, Daemon& daemon, Args& args) {
+  if (verb.is_alias) return success();
+  const bool has_agreed = std::erase_if(args.given, [](const auto& option) { return option.first == "yes"; }) > 0;
+  const auto consequences = has_agreed || !is_at_terminal() ? "" : consequences_of(verb, daemon, args);
+  if (consequences.empty() || agrees_to(consequences)) return success();
+  return refusal(tr("nothing was changed; to agree, run this again with --yes"));
+}
+
+int run_named(std::string_view program, const std::vector<std::string>& arguments);
+
 int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slurms_name = false) {
   auto args = args_of(verb, arguments);
   if (!args) return fail(args.error(), &verb);
@@ -79,6 +93,10 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
     print(help_of(verb, action_in(verb, args->words)));
     return 0;
   }
+  if (auto listing = listing_for(verb.name); !listing.empty() && args->words.empty() && is_at_terminal()) {
+    listing.insert(listing.end(), arguments.begin(), arguments.end());
+    return run_named("hansa", listing);
+  }
   auto address = chosen_daemon();
   if (!address) return fail(address.error());
   Daemon daemon(std::move(*address), &*args);
@@ -87,7 +105,9 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
                   .all = std::move(arguments),
                   .has_slurms_name = has_slurms_name,
                   .command = verb.is_alias ? speaker() : command_of(verb)};
-  const auto outcome = verb.run(context, *args);
+  const auto agreed = ask_first(verb, daemon, *args);
+  const auto outcome = agreed ? verb.run(context, *args) : agreed.error();
+  end_json_report();
   if (outcome) return *outcome;
   const int code = fail(outcome.error(), &verb);
   forget_output_error();  // one error is enough, and it may be this one

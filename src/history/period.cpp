@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdio>
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
@@ -31,10 +32,23 @@ std::optional<Span> read_date(std::string text, std::int64_t utc_offset_minutes)
   return Span{midnight(date), midnight(is_month ? sys_days(date + months(1)) : sys_days(date) + days(1))};
 }
 
+// "2026-12-05T10:00:00Z"
+std::optional<Span> read_utc_moment(const std::string& text) {
+  unsigned hour = 0, minute = 0, second = 0;
+  int length = 0;
+  const auto date = text.size() == 20 ? read_date(text.substr(0, 10), 0) : std::nullopt;
+  if (!date || std::sscanf(text.c_str() + 10, "T%2u:%2u:%2uZ%n", &hour, &minute, &second, &length) != 3 ||
+      length != 10 || hour > 23 || minute > 59 || second > 59)
+    return std::nullopt;
+  const auto at_s = std::max(day_s, date->from_s + hour * hour_s + std::int64_t{minute} * 60 + second);
+  return Span{at_s, at_s};
+}
+
 // An age needs its unit: as a duration of Slurm, "2026" would be minutes.
 Result<Span> read_end(std::string_view name, std::string_view text, std::int64_t now_s,
                       std::int64_t utc_offset_minutes) {
   if (const auto date = read_date(std::string(text), utc_offset_minutes)) return *date;
+  if (const auto moment = read_utc_moment(std::string(text))) return *moment;
   const auto age = std::isalpha(static_cast<unsigned char>(text.back())) != 0 ? parse_duration_s(text) : std::nullopt;
   if (!age) return usage_error(in_field(name, {ReasonCode::period_end_invalid, {{"text", cut_to_bytes(text, 40)}}}));
   const auto at_s = std::max(day_s, now_s - static_cast<std::int64_t>(*age));

@@ -6,6 +6,7 @@
 #include "messages/access.hpp"
 #include "messages/datasets.hpp"
 #include "messages/federation.hpp"
+#include "messages/notes.hpp"
 #include "src/service/uploaders.hpp"
 #include "src/service/volume_service.hpp"
 
@@ -94,7 +95,12 @@ Result<std::vector<std::string>> VolumeService::settle_datasets(const Caller& ca
       continue;
     }
     request.wishes.datasets.push_back(wish);
-    if (!own) continue;
+    if (!own) {
+      // Only a warning, because a site that has the data set may still join.
+      if (const auto holder = site_declaring(wish.name); holder && holder->value.empty())
+        notes.push_back(to_text(Reason(ReasonCode::dataset_unknown, {{"dataset", wish.name}})));
+      continue;
+    }
     notes.push_back(
         to_text(Reason(ReasonCode::dataset_shadowed,
                        {{"dataset", wish.name}, {"site", declaring->value}, {"version", own->volume.version}})));

@@ -76,7 +76,7 @@ Outcome close_bills(Context& context, const Args& args) {
 }
 
 Outcome list_bills(Context& context, const Args& args) {
-  const auto answer = read_json(context.daemon, "/v1/bills");
+  const auto answer = read_in_period(context.daemon, args, "/v1/bills", {"bills"}, lasts_into);
   if (!answer) return answer.error();
   print_bills(context, args, *answer);
   if (args.has("json") || args.has("noheader")) return 0;
@@ -157,14 +157,13 @@ Outcome verify_bill(Context&, const Args& args) {
   std::vector<std::string> words{"--verify-bill", args.words[1]};
   for (const auto& [name, value] : args.given) {
     if (name == "key") words.push_back(value);
-    if (name == "json") return usage_error(tr("hansa bill verify has no --json: its exit code is the answer"));
   }
-  return run_helper(words);
+  return run_reporting_helper(args, words);
 }
 
 constexpr Subcommand bill_subcommands[] = {
     {"close [SITE] [--month=MONTH] [--until=TIME] [--contract=TEXT]", close_bills},
-    {"list", list_bills},
+    {"list [--since=WHEN] [--until=WHEN]", list_bills},
     {"show BILL", show_bill},
     {"sign BILL", sign_bill},
     {"object BILL CHARGE --reason=TEXT", object_or_correct},
@@ -180,7 +179,7 @@ constexpr Subcommand bill_subcommands[] = {
 
 Outcome run_bill(Context& context, const Args& args) {
   auto whole = args;
-  if (whole.words.empty()) whole.words = {"close"};
+  if (whole.words.empty()) whole.words = {args.has("since") ? "list" : "close"};
   return run_subcommand(context, whole, "bill", bill_subcommands);
 }
 

@@ -2,7 +2,9 @@
 #pragma once
 
 #include "hansa/types/translation.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 
@@ -21,12 +23,15 @@ inline constexpr Option budget_options[] = {
     {"default", 0, "", N_("create, change: it pays for its members' jobs that name no budget")},
     {"no-default", 0, "", N_("change: undo --default")},
     {"reference", 0, "TEXT", N_("add: the number of the order or voucher; the same reference counts once")},
+    since_option,
+    until_option,
+    yes_option,
     {"json", 0, "", N_("print the daemon's answer in JSON")},
     {"noheader", 'h', "", N_("print no header")},
     {"help", 0, "", N_("print this help")},
 };
 
-// `hansa charges` has all but the first, and `hansa usage` all but the last.
+// `hansa charges` has all but the first, and `hansa usage` all but the last two.
 inline constexpr Option usage_options[] = {
     {"by", 0, "WORD[,WORD…]", N_("sum by user, budget, site (or host, origin), pool, month (default: by all)")},
     {"user", 'u', "USER", N_("only jobs of this user")},
@@ -38,6 +43,8 @@ inline constexpr Option usage_options[] = {
     {"month", 0, "MONTH", N_("only this month: 2026-03")},
     {"from", 0, "MONTH", N_("the first month")},
     {"to", 0, "MONTH", N_("the last month")},
+    since_option,
+    until_option,
     {"job", 'j', "ID", N_("only this job; not for sums")},
     {"bill", 0, "BILL", N_("the charges of this bill; not for sums (operators)")},
     {"format", 0, "FORMAT",
@@ -48,16 +55,19 @@ inline constexpr Option usage_options[] = {
     {"noheader", 'h', "", N_("print no header")},
     {"help", 0, "", N_("print this help")},
     {"reason", 0, "TEXT", N_("refund: why; the same amount and reason count once (operators)")},
+    yes_option,
 };
 
 inline constexpr Option bill_options[] = {
     {"month", 0, "MONTH", N_("close: up to the end of this month (default: the last month)")},
-    {"until", 0, "TIME", N_("close: up to this time instead: now, 2026-12-20 or '2026-12-20 18:00'")},
+    since_option,
+    {"until", 0, "TIME", N_("close, list: up to this time: now, 2026-12-20 or '2026-12-20 18:00'")},
     {"contract", 0, "TEXT", N_("close: the number of the contract between the two owners")},
     {"reason", 0, "TEXT", N_("object, correct: why; the other owner reads it")},
     {"reference", 0, "TEXT", N_("paid: the number of the transfer; the same reference counts once")},
     {"language", 0, "en|zh", N_("print: the language of the page")},
     {"key", 0, "KEY", N_("verify: the identity key of a site that must have signed; repeatable")},
+    yes_option,
     {"json", 0, "", N_("print the daemon's answer in JSON")},
     {"noheader", 'h', "", N_("print no header")},
     {"help", 0, "", N_("print this help")},
@@ -66,7 +76,7 @@ inline constexpr Option bill_options[] = {
 inline constexpr Verb budget_verb{
     "budget",
     N_("show budgets; create, top up, change and close them (operators)"),
-    "[show [NAME]] | list\n"
+    "[show [NAME]] [--since WHEN] [--until WHEN] | list\n"
     "       hansa budget create NAME --members USER[,USER…] [options]\n"
     "       hansa budget add NAME AMOUNT --reference TEXT\n"
     "       hansa budget change NAME [options]\n"
@@ -95,14 +105,14 @@ inline constexpr Verb usage_verb{
     N_("sum up or export charges by user, budget, site, pool and month"),
     "[options]",
     "  hansa usage --by budget,month\n  hansa usage --month 2026-03 --format focus > march.csv\n",
-    std::span<const Option>(usage_options).first(std::size(usage_options) - 1),
+    std::span<const Option>(usage_options).first(std::size(usage_options) - 2),
     run_usage};
 
 inline constexpr Verb bill_verb{
     "bill",
     N_("close, sign, print and verify bills between sites (operators)"),
     "[close [SITE]] [--month MONTH | --until TIME] [--contract TEXT]\n"
-    "       hansa bill list | show BILL | sign BILL\n"
+    "       hansa bill list [--since WHEN] [--until WHEN] | show BILL | sign BILL\n"
     "       hansa bill object BILL CHARGE --reason TEXT\n"
     "       hansa bill correct BILL CHARGE AMOUNT --reason TEXT\n"
     "       hansa bill paid BILL [AMOUNT] --reference TEXT\n"

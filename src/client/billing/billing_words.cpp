@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/job_description/formats.hpp"
 
@@ -40,6 +41,25 @@ Outcome run_subcommand(Context& context, const Args& args, std::string_view verb
     words.append(words.empty() ? "" : ", ").append(word);
   }
   return usage_error(tr("'{}' is unknown: choose one of {}", args.words.front(), words));
+}
+
+Result<nlohmann::json> read_in_period(Daemon& daemon, const Args& args, const std::string& target,
+                                      std::initializer_list<const char*> lists, IsInPeriod is_in_period) {
+  const auto period = period_of(args);
+  auto answer = period ? read_json(daemon, target) : period.error();
+  if (!answer || !period->is_limited()) return answer;
+  for (const auto* list : lists) {
+    auto kept = nlohmann::json::array();
+    for (const auto& row : list_of(*answer, list)) {
+      if (is_in_period(*period, row)) kept.push_back(row);
+    }
+    (*answer)[list] = std::move(kept);
+  }
+  return answer;
+}
+
+bool lasts_into(const ListedPeriod& period, const nlohmann::json& row) {
+  return period.overlaps(text_of(row, "from"), text_of(row, "until"));
 }
 
 Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, const nlohmann::ordered_json& body) {

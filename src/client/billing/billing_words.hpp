@@ -5,6 +5,7 @@
 
 #include "hansa/types/money.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 #include "src/client/text/table.hpp"
 
 namespace hansa::client {
@@ -17,6 +18,13 @@ struct Subcommand {
 
 // Refuses what the form lacks: an option that is read over could move the wrong money. `args` has a word.
 Outcome run_subcommand(Context& context, const Args& args, std::string_view verb, std::span<const Subcommand> known);
+
+using IsInPeriod = bool (*)(const ListedPeriod& period, const nlohmann::json& row);
+// Reads an answer that comes whole, and keeps those rows of its `lists` that lie between --since and --until.
+Result<nlohmann::json> read_in_period(Daemon& daemon, const Args& args, const std::string& target,
+                                      std::initializer_list<const char*> lists, IsInPeriod is_in_period);
+// For the rows that last "from" one time "until" another.
+bool lasts_into(const ListedPeriod& period, const nlohmann::json& row);
 
 Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, const nlohmann::ordered_json& body);
 

@@ -60,7 +60,13 @@ Table budget_runs(const nlohmann::json& budget) {
 
 Outcome show_budgets(Context& context, const Args& args) {
   const bool is_one = args.words.size() == 2;
-  const auto answer = read_json(context.daemon, is_one ? budget_path(args) : "/v1/budgets");
+  if (!is_one && names_period(args))
+    return usage_error(tr("--since and --until select the top-ups of one budget: write hansa budget show NAME"));
+  const auto was_added_in = [](const ListedPeriod& period, const nlohmann::json& entry) {
+    return period.holds(text_of(entry, "at"));
+  };
+  const auto answer =
+      read_in_period(context.daemon, args, is_one ? budget_path(args) : "/v1/budgets", {"entries"}, was_added_in);
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
   print(budgets_table(is_one ? nlohmann::json::array({*answer}) : list_of(*answer, "budgets"), args)
@@ -124,7 +130,7 @@ Outcome write_off(Context& context, const Args& args) {
 }
 
 constexpr Subcommand budget_subcommands[] = {
-    {"show [NAME]", show_budgets},
+    {"show [NAME] [--since=WHEN] [--until=WHEN]", show_budgets},
     {"list", show_budgets},
     {"create NAME --members=USERS [--monthly=AMOUNT] [--overdraft=AMOUNT] [--accounts=NAMES] [--default]", set_budget},
     {"add NAME AMOUNT --reference=TEXT", add_to_budget},

@@ -38,14 +38,25 @@ Result<std::string> export_format(const Args& args) {
 
 // An empty filter, as of a variable that is not set, would mean everything.
 Result<std::string> charge_filters(const Args& args) {
-  const std::set<std::string> passed{"by", "user", "budget", "host", "origin", "pool", "from", "to", "job", "month"};
+  const std::set<std::string> passed{"by",   "user", "budget", "host",  "origin",      "pool",
+                                     "from", "to",   "job",    "month", "organisation"};
   std::string query = args.has("me") ? "&me=1" : "";
   for (const auto& [name, value] : args.given) {
     if (!passed.contains(name)) continue;
     if (value.empty()) return usage_error(tr("--{} is empty: give it a value, or leave it out", name));
     query += "&" + name + "=" + escape(value);
   }
-  return query;
+  const auto period = period_of(args);
+  if (!period) return period.error();
+  return query + period->query();
+}
+
+// A daemon before release 0.6.0 passes over a period, and answers with all charges.
+Status check_period_known(const std::string& target, const nlohmann::json& answer) {
+  const bool has_period =
+      target.find("&from_ms=") != std::string::npos || target.find("&until_ms=") != std::string::npos;
+  if (!has_period || answer.contains("period")) return success();
+  return refusal(tr("this site's daemon is too old for --since and --until: name months with --from and --to"));
 }
 
 std::string csv_rows(const nlohmann::json& rows, const std::vector<std::string>& columns) {
@@ -178,9 +189,9 @@ Status print_usage(Context& context, const Args& args, const std::string& format
     return usage_error(tr("sums have no --job and no --bill: use hansa charges"));
   const auto reply = context.daemon.ask({.target = "/v1/usage?" + filters});
   if (!reply) return reply.error();
-  if (format == "json") return print(reply->body + "\n"), success();
   const auto answer = parse_answer(reply->body);
-  if (!answer) return answer.error();
+  if (auto known = answer ? check_period_known(filters, *answer) : answer.error(); !known) return known;
+  if (format == "json") return print(reply->body + "\n"), success();
   const auto sums = list_of(*answer, "usage");
   print(format == "csv" ? usage_csv(sums, args) : usage_table(sums, args).text(context.coloured));
   return success();
@@ -214,7 +225,7 @@ Status read_charges(Daemon& daemon, const std::string& target,
                     const std::function<Status(const nlohmann::json&)>& take) {
   for (std::string cursor = "0"; !cursor.empty();) {
     auto page = read_json(daemon, target + "&cursor=" + cursor);
-    if (!page) return page.error();
+    if (auto known = page ? check_period_known(target, *page) : page.error(); !known) return known;
     if (auto taken = take((*page)["charges"]); !taken) return taken;
     cursor = flush_output() == 0 ? text_of(*page, "next") : "";
   }

@@ -61,6 +61,12 @@ Outcome run_lending(Context& context, const Args& args) {
   for (const auto& [name, value] : args.given) {
     if (name == "from" || name == "to") target += "&" + name + "=" + escape(value);
   }
+  const auto period = period_of(args);
+  if (!period) return period.error();
+  if (names_period(args) && (args.has("from") || args.has("to")))
+    return usage_error(tr("give either --from and --to, or --since and --until"));
+  if (names_period(args)) target += "&from=" + period->first_month();  // the daemon would begin a year before the end
+  if (args.has("until")) target += "&to=" + period->last_month();
   const auto reply = context.daemon.ask({.target = target});
   if (!reply) return reply.error();
   const auto& body = reply->body;

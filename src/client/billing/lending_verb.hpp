@@ -3,6 +3,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 
@@ -11,6 +12,8 @@ Outcome run_lending(Context&, const Args&);
 inline constexpr Option lending_options[] = {
     {"from", 0, "MONTH", N_("the first month")},
     {"to", 0, "MONTH", N_("the last month")},
+    since_option,
+    until_option,
     {"csv", 0, "", N_("print the months as CSV")},
     {"excel", 0, "", N_("CSV with a byte-order mark, so that Excel reads Chinese")},
     {"json", 0, "", N_("print the daemon's answer in JSON")},

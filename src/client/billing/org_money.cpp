@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "src/client/billing/billing_verbs.hpp"
 #include "src/client/billing/chosen_organisation.hpp"
 #include "src/client/billing/export_text.hpp"
 #include "src/client/billing/paper_page.hpp"
@@ -184,7 +185,19 @@ Outcome org_move(Context& context, const Args& args) {
   return change_balance(context, args, "/moves", body);
 }
 
+// A statement covers one month. For any other period, the sums are those of hansa usage.
+static Outcome org_usage_in_period(Context& context, const Args& args) {
+  if (const auto period = period_of(args); !period) return period.error();
+  const auto found = chosen_organisation(context.daemon, args.last("org").value_or(""));
+  if (!found) return found.error();
+  Args of_organisation{.given = args.given, .words = {}};
+  of_organisation.given.insert(of_organisation.given.end(),
+                               {{"organisation", text_of(*found, "id")}, {"by", "budget,user,host"}});
+  return run_usage(context, of_organisation);
+}
+
 Outcome org_statement(Context& context, const Args& args) {
+  if (names_period(args)) return org_usage_in_period(context, args);
   if (auto chosen = choose_paper_language(args); !chosen) return chosen.error();
   if (auto closed = args.has("close") ? close_the_statement(context, args) : success(); !closed) return closed.error();
   const bool as_csv = args.has("csv") || args.has("excel");  // it always has the mark that Excel needs

@@ -97,7 +97,7 @@ Result<nlohmann::json> await_rental(Daemon& daemon, const std::string& name, int
 }
 
 Outcome list_rentals(Context& context, const Args& args) {
-  const auto answer = read_json(context.daemon, "/v1/rentals");
+  const auto answer = read_in_period(context.daemon, args, "/v1/rentals", {"rentals"}, lasts_into);
   if (!answer) return answer.error();
   args.has("json") ? print(answer->dump() + "\n") : print_rentals(context, args, list_of(*answer, "rentals"));
   return 0;
@@ -156,7 +156,7 @@ Outcome end_rental(Context& context, const Args& args) {
 }
 
 constexpr Subcommand rental_subcommands[] = {
-    {"list", list_rentals},
+    {"list [--since=WHEN] [--until=WHEN]", list_rentals},
     {"offer --to=SITE --pool=POOL --nodes=COUNT --from=DAY --days=COUNT --price=AMOUNT [--expires=TIME]", offer_rental},
     {"accept RENTAL [--account=BUDGET] [--org=NAME]", accept_rental},
     {"end RENTAL", end_rental},

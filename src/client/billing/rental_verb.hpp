@@ -2,7 +2,9 @@
 #pragma once
 
 #include "hansa/types/translation.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 
@@ -18,6 +20,9 @@ inline constexpr Option rental_options[] = {
     {"expires", 0, "TIME", N_("offer: how long it holds the nodes without an acceptance (default: 3d)")},
     {"account", 'A', "BUDGET", N_("accept: the budget that pays, and whose jobs may use the nodes")},
     {"org", 0, "NAME", N_("accept: the organisation of a platform that pays")},
+    since_option,
+    until_option,
+    yes_option,
     {"json", 0, "", N_("print the daemon's answer in JSON")},
     {"noheader", 'h', "", N_("print no header")},
     {"help", 0, "", N_("print this help")},
@@ -26,7 +31,7 @@ inline constexpr Option rental_options[] = {
 inline constexpr Verb rental_verb{
     "rental",
     N_("list rentals of whole nodes; offer, accept and end them (operators)"),
-    "[list]\n"
+    "[list] [--since WHEN] [--until WHEN]\n"
     "       hansa rental offer --to SITE --pool POOL --nodes COUNT\n"
     "                          --from DAY --days COUNT --price AMOUNT\n"
     "       hansa rental accept RENTAL [-A BUDGET] [--org NAME]\n"

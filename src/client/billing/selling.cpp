@@ -109,7 +109,11 @@ Outcome decide_on_loss(Context& context, const Args& args) {
 // In cents, the margin is what the two rounded sums leave: the three then add up.
 Outcome show_earnings(Context& context, const Args& args) {
   const auto month = args.last("month");
-  const auto answer = read_json(context.daemon, "/v1/earnings" + (month ? "?month=" + escape(*month) : ""));
+  const auto is_month_of = [](const ListedPeriod& period, const nlohmann::json& row) {
+    return period.touches_months(text_of(row, "month"), text_of(row, "month"));
+  };
+  const auto answer = read_in_period(context.daemon, args, "/v1/earnings" + (month ? "?month=" + escape(*month) : ""),
+                                     {"organisations", "months"}, is_month_of);
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
   Table table{.header = {N_("MONTH"), N_("ORGANISATION"), N_("SALES"), N_("PURCHASES"), N_("MARGIN"), ""}, .rows = {}};
@@ -136,7 +140,7 @@ constexpr Subcommand selling_subcommands[] = {
     {"storage AMOUNT [--free=GIB]", change_selling},
     {"allow-loss", decide_on_loss},
     {"refuse-loss", decide_on_loss},
-    {"earnings [--month=MONTH]", show_earnings},
+    {"earnings [--month=MONTH] [--since=WHEN] [--until=WHEN]", show_earnings},
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 
@@ -11,6 +12,8 @@ Outcome run_selling(Context&, const Args&);
 inline constexpr Option selling_options[] = {
     {"free", 0, "GIB", N_("storage: what each organisation stores without paying")},
     {"month", 0, "MONTH", N_("only this month: 2026-03")},
+    since_option,
+    until_option,
     {"json", 0, "", N_("print the daemon's answer in JSON")},
     {"help", 0, "", N_("print this help")},
 };
@@ -18,7 +21,7 @@ inline constexpr Option selling_options[] = {
 inline constexpr Verb selling_verb{
     "selling",
     N_("set a platform's margin and prices, and show its earnings (operators)"),
-    "[show] | earnings [--month MONTH]\n"
+    "[show] | earnings [--month MONTH] [--since WHEN] [--until WHEN]\n"
     "       hansa selling margin PERCENT | price MODEL AMOUNT | reclaimable PERCENT\n"
     "       hansa selling discount ORGANISATION PERCENT | allow-loss | refuse-loss\n"
     "       hansa selling storage AMOUNT [--free GIB]",

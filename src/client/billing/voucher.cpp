@@ -31,7 +31,10 @@ Outcome print_vouchers(const Context& context, const Args& args, const Result<nl
 }
 
 Outcome list_vouchers(Context& context, const Args& args) {
-  return print_vouchers(context, args, read_json(context.daemon, "/v1/vouchers"));
+  const auto is_valid_in = [](const ListedPeriod& period, const nlohmann::json& voucher) {
+    return period.touches_months(text_of(voucher, "from"), text_of(voucher, "until"));
+  };
+  return print_vouchers(context, args, read_in_period(context.daemon, args, "/v1/vouchers", {"vouchers"}, is_valid_in));
 }
 
 Outcome add_voucher(Context& context, const Args& args) {
@@ -83,11 +86,11 @@ Outcome run_as_city(Context&, const Args& args) {
   }
   words.emplace_back("--");
   words.insert(words.end(), args.words.begin(), args.words.end());
-  return run_helper(words);
+  return args.words[0] == "sign" ? run_helper(words) : run_reporting_helper(args, words);  // a voucher is JSON already
 }
 
 constexpr Subcommand voucher_subcommands[] = {
-    {"list", list_vouchers},
+    {"list [--since=WHEN] [--until=WHEN]", list_vouchers},
     {"add FILE", add_voucher},
     {"withdraw VOUCHER", withdraw_voucher},
     {"trust CITY KEY", set_city},

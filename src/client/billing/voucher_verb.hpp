@@ -2,7 +2,9 @@
 #pragma once
 
 #include "hansa/types/translation.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/command/verb.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 
@@ -18,7 +20,8 @@ inline constexpr Option voucher_options[] = {
     {"currency", 0, "CURRENCY", N_("sign: the currency of the cap, such as CNY")},
     {"models", 0, "MODEL[,MODEL…]", N_("sign: only runs on these models, or on cpu (default: all)")},
     {"from", 0, "MONTH", N_("sign: the first month (default: this one)")},
-    {"until", 0, "MONTH", N_("sign: the last month (default: the end of the first year)")},
+    {"since", 0, "WHEN", N_("list: only vouchers that are valid in this month or later")},
+    {"until", 0, "MONTH", N_("sign, list: the last month (default for sign: the end of the first year)")},
     {"billed-only", 0, "", N_("sign: only runs with a bill of two owners, so none at the platform's own site")},
     {"covers-margin", 0, "", N_("sign: pay on the platform's selling price, also where the host gets less")},
     {"reference", 0, "TEXT", N_("sign: the city's own number for it")},
@@ -26,6 +29,7 @@ inline constexpr Option voucher_options[] = {
     {"month", 0, "MONTH", N_("claim: the runs of this month alone")},
     {"host", 0, "KEY", N_("verify: the identity key of a host whose bills count; repeatable")},
     {"bill", 0, "FILE", N_("verify: a whole bill from its host, to find refunds that were left out; repeatable")},
+    yes_option,
     {"json", 0, "", N_("print the daemon's answer in JSON")},
     {"noheader", 'h', "", N_("print no header")},
     {"help", 0, "", N_("print this help")},
@@ -34,7 +38,7 @@ inline constexpr Option voucher_options[] = {
 inline constexpr Verb voucher_verb{
     "voucher",
     N_("sign, add and claim vouchers, with which a city pays a part of each charge"),
-    "[list] | add FILE | withdraw VOUCHER\n"
+    "[list] [--since WHEN] [--until WHEN] | add FILE | withdraw VOUCHER\n"
     "       hansa voucher trust CITY KEY | distrust KEY\n"
     "       hansa voucher claim VOUCHER [--year YEAR | --month MONTH]\n"
     "       hansa voucher key FILE\n"

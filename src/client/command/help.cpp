@@ -71,7 +71,7 @@ std::string usage_of_action(const Verb& verb, std::string_view action) {
 
 // Either the action's usage names the option, or the option's help names the action, as in "object, correct: why".
 bool is_option_of_action(const Option& option, const Verb& verb, std::string_view action) {
-  if (option.name == "help" || option.name == "json") return true;
+  if (option.name == "help" || option.name == "json" || option.name == "yes") return true;
   if (option.name == "noheader") return h_means_noheader(verb, {.words = {std::string(action)}});
   const auto usage = usage_of_action(verb, action) + " ";
   const auto name = "--" + std::string(option.name);
@@ -80,6 +80,7 @@ bool is_option_of_action(const Option& option, const Verb& verb, std::string_vie
   std::erase(label, ' ');
   const auto named = split(label, ',');
   if (!action_in(verb, named).empty()) return std::ranges::count(named, action) > 0;
+  if (option.name == "since" || option.name == "until") return false;  // a listing names them in its usage
   return usage.find("[options]") != std::string::npos;
 }
 

@@ -18,4 +18,9 @@ Outcome run_helper(const std::vector<std::string>& words, const char* name) {
   return internal_error(tr("can't start {} ({}): install it in the folder of hansa", helper, std::strerror(errno)));
 }
 
+Outcome run_reporting_helper(const Args& args, std::vector<std::string> words) {
+  if (args.has("json")) words.insert(words.begin(), "--json");
+  return run_helper(words);
+}
+
 }  // namespace hansa::client

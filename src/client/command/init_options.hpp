@@ -36,6 +36,7 @@ inline constexpr Option init_options[] = {
     {"pretend", 0, "", N_("for a demonstration: don't warn that this machine lacks what the pools declare")},
     {"peer", 0, "PEER",
      N_("another site that this one knows, with the keys of a [[peer]] table: name=…,transport_key=…; repeatable")},
+    {"json", 0, "", N_("print the result in JSON")},
     {"help", 0, "", N_("print this help")},
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/translation.hpp"
@@ -34,13 +35,18 @@ Result<nlohmann::json> read_page(Daemon& daemon, const std::string& filters, con
   return list_of(*answer, "jobs");
 }
 
+void add_admitted(const JobQuery& query, const nlohmann::json& page, nlohmann::json& jobs) {
+  for (const auto& job : page) {
+    if (!query.admits || query.admits(job)) jobs.push_back(query.shorten ? query.shorten(job) : job);
+  }
+}
+
 // Behind this site's own jobs: the runs of others here, or in a history what a site that was adopted leaves.
-Status add_guests(Daemon& daemon, const JobQuery& query, nlohmann::json& jobs) {
+Status add_guests(Daemon& daemon, const JobQuery& query, const std::string& last_own, nlohmann::json& jobs) {
   if (!query.guests) return success();
-  const auto guests =
-      read_page(daemon, query.filters, {.after = jobs.empty() ? "" : place_of(jobs.back()), .guests = true});
+  const auto guests = read_page(daemon, query.filters, {.after = last_own, .guests = true});
   if (!guests) return guests.error();
-  for (const auto& job : *guests) jobs.push_back(query.shorten ? query.shorten(job) : job);
+  add_admitted(query, *guests, jobs);
   return success();
 }
 
@@ -53,12 +59,12 @@ Result<nlohmann::json> list_latest(Daemon& daemon, const JobQuery& query) {
   while (true) {
     const auto page = read_page(daemon, query.filters, next);
     if (!page) return page.error();
-    for (const auto& job : *page) jobs.push_back(query.shorten ? query.shorten(job) : job);
+    add_admitted(query, *page, jobs);
     keep_latest();
+    if (!page->empty()) next.after = place_of(page->back());
     if (page->size() < page_size) break;
-    next.after = place_of(jobs.back());
   }
-  if (auto added = add_guests(daemon, query, jobs); !added) return added.error();
+  if (auto added = add_guests(daemon, query, next.after, jobs); !added) return added.error();
   keep_latest();
   return jobs;
 }
@@ -112,8 +118,30 @@ Result<nlohmann::json> list_jobs(Daemon& daemon, const JobQuery& query) {
     if (page->size() < page_size) break;
     next.after = place_of(jobs.back());
   }
-  if (auto added = add_guests(daemon, query, jobs); !added) return added.error();
+  if (auto added = add_guests(daemon, query, jobs.empty() ? "" : place_of(jobs.back()), jobs); !added)
+    return added.error();
   return jobs;
+}
+
+// A guest that ends meanwhile moves the older ones to later pages, so a page may repeat some.
+Result<nlohmann::json> list_latest_guests(Daemon& daemon, const JobQuery& query) {
+  auto guests = nlohmann::json::array();
+  std::set<std::string> earlier;
+  const Page each{.limit = query.admits ? page_size : std::min(query.most, page_size), .after = {}, .guests = true};
+  for (std::size_t offset = 0; guests.size() < query.most; offset += each.limit) {
+    const auto page = read_page(daemon, query.filters + "&order=newest&offset=" + std::to_string(offset), each);
+    if (!page) return page.error();
+    const auto run_of = [](const nlohmann::json& job) { return text_of(job, "id") + " " + text_of(job, "epoch"); };
+    for (const auto& job : *page) {
+      if (guests.size() < query.most && !earlier.contains(run_of(job)) && (!query.admits || query.admits(job)))
+        guests.push_back(job);
+    }
+    if (page->size() < each.limit) break;
+    for (const auto& job : *page) earlier.insert(run_of(job));
+  }
+  std::reverse(guests.begin(), guests.end());
+  if (query.shorten) std::transform(guests.begin(), guests.end(), guests.begin(), query.shorten);
+  return guests;
 }
 
 // The daemon knows which site a number alone belongs to, and lists by number only its own jobs.

@@ -32,6 +32,8 @@ struct JobQuery {
   // With `latest`, this replaces each job as it arrives, so that a long history fits in memory. It must keep "number"
   // and "task".
   std::function<nlohmann::json(const nlohmann::json&)> shorten = {};
+  // With `latest`, only the jobs that this accepts are listed, and only they count towards `most`.
+  std::function<bool(const nlohmann::json&)> admits = {};
 };
 
 // Whether each word names a job, as in wujiang-1042, 1042 or 1042_7; nothing is asked of the daemon for others.
@@ -40,6 +42,8 @@ Status check_jobs(const std::vector<std::string>& words);
 // An array of job views.
 Result<nlohmann::json> list_jobs(Daemon& daemon, const JobQuery& query);
 
+// The last guests that arrived, the latest last. Their numbers are of several sites, and so give no order.
+Result<nlohmann::json> list_latest_guests(Daemon& daemon, const JobQuery& query);
 // One job, or one task, or an array with its tasks, as far as they meet `filters`.
 Result<nlohmann::json> list_named(Daemon& daemon, const std::string& id, const std::string& filters);
 

@@ -1,5 +1,5 @@
 hansa_library(hansa_client_text LIGHT
-  SOURCES amounts.cpp language.cpp offer_text.cpp output.cpp table.cpp text_width.cpp times.cpp
+  SOURCES amounts.cpp json_report.cpp language.cpp listed_period.cpp offer_text.cpp output.cpp table.cpp text_width.cpp times.cpp
   LINKS hansa_job_description
   PRIVATE_LINKS utf8proc)
 

@@ -11,6 +11,7 @@ namespace {
 struct Output {
   std::string speaker = "hansa";
   int error = 0;  // stdio drops what it failed to write, and the next flush succeeds
+  std::string* diverted = nullptr;
   bool withholds = false;
   std::vector<std::string> withheld;
 };
@@ -27,8 +28,16 @@ void note_output_error() {
 }  // namespace
 
 void print(std::string_view text) {
+  if (output().diverted != nullptr) {
+    output().diverted->append(text);
+    return;
+  }
   std::fwrite(text.data(), 1, text.size(), stdout);
   note_output_error();
+}
+
+void divert_output(std::string* text) {
+  output().diverted = text;
 }
 
 int flush_output() {

@@ -8,6 +8,8 @@
 namespace hansa::client {
 
 void print(std::string_view text);
+// print() appends to `text` instead, until this is called with a null pointer.
+void divert_output(std::string* text);
 // 0 when all that was printed so far has arrived, else the errno of the first loss.
 int flush_output();
 // The reader has had enough, and that is no error.

@@ -7,6 +7,7 @@
 #include "src/client/jobs/guests.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/closing.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -45,13 +46,15 @@ Outcome act_on_all(Context& context, const std::vector<std::string>& jobs, const
   return on_all(context, jobs, act, [act](Daemon& daemon, const std::string& job) { return act_on(daemon, job, act); });
 }
 
-Status rerun_one(Daemon& daemon, const std::string& job) {
+Status rerun_one(Daemon& daemon, const std::string& job, nlohmann::json& done) {
   const auto reply =
       daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/rerun", .idempotency_key = random_key()});
   if (!reply) return reply.error();
   const auto answer = parse_answer(reply->body);
   if (!answer) return answer.error();
-  if (const auto made = text_of(*answer, "new_job"); !made.empty()) print("Submitted batch job " + made + "\n");
+  const auto made = text_of(*answer, "new_job");
+  if (!made.empty()) print("Submitted batch job " + made + "\n");
+  done.push_back({{"job", job}, {"new_job", made.empty() ? nlohmann::json() : nlohmann::json(made)}});
   return success();
 }
 
@@ -230,7 +233,11 @@ Outcome run_release(Context& context, const Args& args) {
   return act_on_all(context, args.words, "release");
 }
 Outcome run_rerun(Context& context, const Args& args) {
-  return on_all(context, args.words, "rerun", rerun_one);
+  auto done = nlohmann::json::array();
+  auto outcome = on_all(context, args.words, "rerun",
+                        [&](Daemon& daemon, const std::string& job) { return rerun_one(daemon, job, done); });
+  report_json({{"jobs", done}});
+  return outcome;
 }
 Outcome run_discard(Context& context, const Args& args) {
   return on_all(context, args.words, "discard", discard_job_or_array);

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "hansa/types/time.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/api/csv.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/listed_period.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 
@@ -91,10 +93,25 @@ void print_capacity_report(const nlohmann::json& report, const std::string& by, 
   print_capacity_spending(report, coloured);
 }
 
-std::string capacity_history_target(const Args& args, bool as_csv) {
-  auto target = "/v1/capacity/history?since=" + escape(args.last("since").value_or(""));
-  if (const auto until = args.last("until")) target += "&until=" + escape(*until);
-  return target + (as_csv ? "&format=csv" : "");
+// The site's steps begin at its own midnight, so it gets a month, a day or an age as typed. Other times are sent in
+// UTC.
+Result<std::string> capacity_time_parameter(const Args& args, const std::string& option) {
+  auto text = args.last(option).value_or("");
+  if (text.empty()) return text;
+  const auto named = parse_named_time(text, std::int64_t{std::time(nullptr)} * 1000);
+  if (!named) return usage_error("--" + option + ": " + named.error().text);
+  const auto begin = std::max<std::int64_t>(named->from_ms, 0);
+  std::erase(text, ' ');
+  if (text == "today" || text == "yesterday") text = show_time(static_cast<double>(begin) / 1000).substr(0, 10);
+  if (text == "now" || text.find(':') != std::string::npos) text = format_utc_seconds({begin});
+  return "&" + option + "=" + escape(text);
+}
+
+Result<std::string> capacity_history_target(const Args& args, bool as_csv) {
+  const auto since = capacity_time_parameter(args, "since");
+  const auto until = capacity_time_parameter(args, "until");
+  if (!since || !until) return (since ? until : since).error();
+  return std::string("/v1/capacity/history?format=") + (as_csv ? "csv" : "json") + *since + *until;
 }
 
 }  // namespace
@@ -106,7 +123,8 @@ Outcome show_capacity_history(Context& context, const Args& args) {
   if (by != "model" && by != "region" && by != "site")
     return usage_error("--by: " + tr("'{}' is unknown: choose one of {}", by, "model, region, site"));
   if (as_csv && args.has("json")) return usage_error(tr("give either --json or --csv, not both"));
-  const auto reply = context.daemon.ask({.target = capacity_history_target(args, as_csv)});
+  const auto target = capacity_history_target(args, as_csv);
+  const auto reply = target ? context.daemon.ask({.target = *target}) : target.error();
   if (!reply) return reply.error();
   if (as_csv) return print(reply->body.substr(args.has("excel") ? 0 : excel_mark.size())), 0;
   if (args.has("json")) return print(reply->body + "\n"), 0;

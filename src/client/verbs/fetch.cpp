@@ -14,6 +14,7 @@
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -73,7 +74,10 @@ Status fetch_into(Daemon& daemon, const nlohmann::json& job, const Wish& wish, c
 
 Status deliver_fetched(const Wish& wish, const FetchTotal& total) {
   auto sent = wish.remote ? wish.remote->upload() : success();
-  if (sent) print(total.summary(wish.remote ? wish.remote->name() : wish.folder));
+  if (!sent) return sent;
+  const auto folder = wish.remote ? wish.remote->name() : wish.folder;
+  print(total.summary(folder));
+  report_json({{"folder", folder}, {"file_count", total.files}, {"bytes", total.bytes}, {"left_out", total.left_out}});
   return sent;
 }
 
@@ -183,8 +187,7 @@ Result<Wish> read_wish(const Args& args) {
   if (wish.files.deleted && wish.files.from_host)
     return usage_error(tr("--deleted can't be combined with --from-host"));
   if (wish.list && args.words.size() == 2) return usage_error(tr("--list writes no files: leave the folder out"));
-  if (!wish.list && (args.has("json") || args.has("noheader")))
-    return usage_error(tr("--json and --noheader go with --list"));
+  if (!wish.list && args.has("noheader")) return usage_error(tr("--noheader goes with --list"));
   auto remote = RemoteFolder::named(wish.folder);
   if (!remote) return remote.error();
   wish.remote = std::move(*remote);
@@ -199,10 +202,13 @@ Outcome run_fetch(Context& context, const Args& args) {
     return usage_error(tr("name one job and optionally a folder, as in hansa fetch wujiang-1042 results"));
   const auto& name = args.words.front();
   if (auto named = check_jobs({name}); !named) return named.error();
+  if (args.has("json") && !args.has("list")) begin_json_report();
   if (args.has("merge")) {
-    if (args.words.size() > 1 || args.given.size() > 1)
+    if (args.words.size() > 1 || args.given.size() > (args.has("json") ? 2U : 1U))
       return usage_error(tr("--merge writes where the job was submitted: name no folder and no other option"));
-    return merge_results(context.daemon, name);
+    auto merged = merge_results(context.daemon, name);
+    if (merged) report_json({{"job", name}, {"whole", *merged == 0}});
+    return merged;
   }
   const auto wish = read_wish(args);
   if (!wish) return wish.error();

@@ -16,6 +16,7 @@
 #include "src/client/jobs/missing_report.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/listed_period.hpp"
 #include "src/client/text/offer_text.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
@@ -85,12 +86,17 @@ void add_cost_column(Table& table, const nlohmann::json& jobs) {
   }
 }
 
-// Their numbers are of several sites, so they go by their arrival.
-Result<nlohmann::json> latest_guests(Daemon& daemon, const JobQuery& query) {
-  auto guests = list_jobs(daemon, {.filters = query.filters + "&order=newest", .most = query.most});
-  if (guests) std::reverse(guests->begin(), guests->end());
-  if (guests && query.shorten) std::transform(guests->begin(), guests->end(), guests->begin(), query.shorten);
-  return guests;
+// A job belongs to the period in which it ended. The daemon selects by submission, which only rules out later jobs.
+Status keep_to_period(const Args& args, JobQuery& query) {
+  const auto period = period_of(args);
+  if (!period) return period.error();
+  if (!period->is_limited()) return success();
+  query.filters += ListedPeriod{.until_ms = period->until_ms}.query();
+  query.admits = [wanted = *period](const nlohmann::json& job) {
+    return wanted.holds(text_of(job, text_of(job, "ended").empty() ? "since" : "ended"));
+  };
+  if (!args.has("limit")) query.most = SIZE_MAX;
+  return success();
 }
 
 using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
@@ -110,8 +116,9 @@ Outcome show_list(Context& context, Args args, bool history, std::vector<std::st
   if (!filters) return filters.error();
   query.filters = *filters + (history ? "&history=1" : "");
   query.latest = history;
+  if (auto kept = keep_to_period(args, query); !kept) return kept.error();
   const auto jobs =
-      history && args.has("guests") ? latest_guests(context.daemon, query) : list_jobs(context.daemon, query);
+      history && args.has("guests") ? list_latest_guests(context.daemon, query) : list_jobs(context.daemon, query);
   if (!jobs) return jobs.error();
   if (args.has("json") || args.has("anonymous")) {
     print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n");

@@ -5,6 +5,7 @@
 
 #include "src/client/http/logins.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/text_width.hpp"
 #include "src/client/verbs/typed_password.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -118,6 +119,7 @@ Outcome set_password(const DaemonAddress& site, const Args& args) {
   if (const auto done = ask(site, "/v1/me/password", body, "PUT"); !done) return done.error();
   if (flag_of(*state, "by_colleague"))
     complain(tr("this password ends when the colleague who made your link stops being an administrator"));
+  report_json({{"email", *email}});
   return print(harmless(tr("the password of {} is set", *email)) + "\n"), 0;
 }
 
@@ -169,6 +171,7 @@ Outcome greet(const DaemonAddress& site, const std::string& until) {
   const auto me = ask(site, "/v1/me");
   if (!me) return me.error();
   const auto name = text_of(object_of(*me, "person"), "name");
+  report_json({{"url", site.text()}, {"user", text_of(*me, "user")}, {"name", name}, {"expires", until}});
   print(
       harmless(tr("signed in at {} as {}, until {}", site.text(), name.empty() ? text_of(*me, "user") : name, until)));
   print("\n");

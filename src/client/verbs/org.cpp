@@ -202,7 +202,7 @@ constexpr Subcommand org_commands[] = {
     {"top-up AMOUNT --reference=TEXT [--org=ORG]", org_top_up},
     {"budget NAME [--members=NAMES] [--close] [--reopen] [--org=ORG]", org_budget},
     {"move AMOUNT --to=BUDGET [--from=BUDGET] [--reference=TEXT] [--org=ORG]", org_move},
-    {"usage [--month=MONTH] [--org=ORG]", org_statement},
+    {"usage [--month=MONTH] [--since=WHEN] [--until=WHEN] [--org=ORG]", org_statement},
     {"statement [--month=MONTH] [--close] [--csv] [--excel] [--print] [--language=en|zh] [--org=ORG]", org_statement},
 };
 

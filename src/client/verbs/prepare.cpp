@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "hansa/types/letter_case.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/bundle/files.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/submit/project_plan.hpp"
 #include "src/client/submit/submit_job.hpp"
@@ -116,8 +116,7 @@ bool agrees_at_terminal() {
   if (::isatty(STDIN_FILENO) == 0) return false;
   print(tr("let this project's jobs send these files to other sites? [y/N] "));
   flush_output();
-  char answer[16] = {};
-  return std::fgets(answer, sizeof answer, stdin) != nullptr && is_among(in_lower_case(answer), " y\n yes\n ");
+  return reads_yes();
 }
 
 Status write_plan(const Project& project, const ProjectPlan& plan) {

@@ -7,6 +7,7 @@
 #include "src/client/billing/billing_verbs.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/closing.hpp"
@@ -21,7 +22,9 @@ using Json = nlohmann::ordered_json;
 Result<nlohmann::json> post(Context& context, const std::string& target, const Json& body) {
   const auto reply = context.daemon.ask({.method = "POST", .target = target, .json = &body});
   if (!reply) return reply.error();
-  return parse_answer(reply->body);
+  auto answer = parse_answer(reply->body);
+  if (answer) report_json(*answer);
+  return answer;
 }
 
 Result<std::string> only_word(const Args& args, const std::string& what, const char* example) {

@@ -9,7 +9,10 @@
 #include "src/client/command/helper.hpp"
 #include "src/client/command/init_options.hpp"
 #include "src/client/command/simulate_options.hpp"
+#include "src/client/command/terminal.hpp"
 #include "src/client/reach/reach_verbs.hpp"
+#include "src/client/text/json_report.hpp"
+#include "src/client/text/listed_period.hpp"
 
 namespace hansa::client {
 namespace {
@@ -19,7 +22,12 @@ constexpr Option json_option{"json", 0, "",
 constexpr Option help_option{"help", 0, "", N_("print this help")};
 constexpr Option noheader_option{"noheader", 'h', "", N_("print no header")};
 
+constexpr Option report_option{"json", 0, "", N_("print the result in JSON")};
+
 constexpr Option plain_options[] = {help_option};
+constexpr Option report_options[] = {report_option, help_option};
+constexpr Option asking_options[] = {yes_option, help_option};
+constexpr Option asking_report_options[] = {yes_option, report_option, help_option};
 constexpr Option json_options[] = {json_option, help_option};
 constexpr Option anonymous_option = {
     "anonymous", 0, "", N_("print only what hansa simulate needs, in JSON, without names of users, jobs or data")};
@@ -55,6 +63,8 @@ constexpr Option history_options[] = {
     {"state", 't', "STATE[,STATE…]",
      N_("only jobs that ended in these states: COMPLETED,FAILED,CANCELLED,TIMEOUT,OUT_OF_MEMORY,NODE_FAIL,PREEMPTED")},
     {"limit", 0, "N", N_("only the last N jobs")},
+    since_option,
+    until_option,
     anonymous_option,
     json_option,
     noheader_option,
@@ -66,18 +76,21 @@ constexpr Option cancel_options[] = {
     {"state", 't', "STATE[,STATE…]", N_("all jobs in these states")},
     guests_option,
     reason_option,
+    yes_option,
     {"json", 0, "", N_("print the ids of the cancelled jobs in JSON")},
     help_option,
 };
 constexpr Option site_options[] = {
     {"short", 0, "", N_("check: test only the connection, without a bid and a test job")},
     {"even-if-alive", 0, "", N_("forget: also if the site is alive; you accept that its jobs may run twice")},
+    yes_option,
     json_option,
     help_option,
 };
 constexpr Option reclaim_options[] = {
     {"for", 0, "TIME", N_("lend nothing there for so long once the jobs have left (default 1h)")},
     {"end", 0, "", N_("lend again; notices that were given stand")},
+    yes_option,
     json_option,
     help_option,
 };
@@ -94,6 +107,7 @@ constexpr Option drain_options[] = {
     {"until", 0, "TIME", N_("resume the site by itself then")},
     cancel_guests_option,
     reason_option,
+    yes_option,
     site_state_option,
     help_option,
 };
@@ -110,7 +124,7 @@ constexpr Option fetch_options[] = {
     {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file of the job")},
     {"merge", 0, "", N_("merge the results into the folder and the mounts that this machine sent with the job")},
     {"deleted", 0, "", N_("fetch the files that the job deleted in its submission folder")},
-    {"json", 0, "", N_("list: print JSON")},
+    report_option,
     {"noheader", 'h', "", N_("list: print no header")},
     help_option,
 };
@@ -135,13 +149,17 @@ constexpr Option leave_options[] = {
     {"now", 0, "", N_("leave even if guests run here or jobs of this site run elsewhere")},
     cancel_guests_option,
     reason_option,
+    yes_option,
+    report_option,
     help_option};
 constexpr Option ban_options[] = {
-    {"lift", 0, "", N_("lift the ban")}, cancel_guests_option, reason_option, help_option};
+    {"lift", 0, "", N_("lift the ban")}, cancel_guests_option, reason_option, yes_option, report_option, help_option};
 constexpr Option evict_options[] = {
     {"subtree", 0, "", N_("also evict all sites that joined through it")},
     {"withdraw", 0, "", N_("withdraw this site's admission of SITE, without a vote")},
     {"reason", 0, "TEXT", N_("the reason to tell the other members")},
+    yes_option,
+    report_option,
     help_option,
 };
 
@@ -164,6 +182,9 @@ constexpr Option org_options[] = {
     {"excel", 0, "", N_("CSV with a byte-order mark, so that Excel reads Chinese")},
     {"print", 0, "", N_("statement: write it as an HTML page for paper")},
     {"language", 0, "en|zh", N_("print: the language of the page")},
+    since_option,
+    until_option,
+    yes_option,
     json_option,
     noheader_option,
     help_option,
@@ -192,6 +213,7 @@ constexpr Option login_options[] = {
     {"set-password", 0, "", N_("set or change your password")},
     {"apply", 0, "ORGANISATION", N_("apply to join with a new organisation of this name")},
     {"with-token", 0, "", N_("read a token from standard input, and sign in with it")},
+    report_option,
     help_option,
 };
 
@@ -202,6 +224,7 @@ constexpr Option token_options[] = {
     {"account", 0, "NAME", N_("create: the local account under which its jobs run at this site (only root)")},
     {"role", 0, "ROLE", N_("create: reader, user (default) or operator")},
     {"expires", 0, "TIME", N_("create: how long the token is valid: 12h, 30d (default), at most 366d")},
+    yes_option,
     json_option,
     noheader_option,
     help_option,
@@ -231,6 +254,7 @@ constexpr Option dataset_options[] = {
     {"endpoint", 0, "URL", N_("link: the object store (default: $AWS_ENDPOINT_URL, or Amazon's)")},
     {"region", 0, "NAME", N_("link: the bucket's region (default: $AWS_REGION)")},
     {"user", 'u', "NAME", N_("remove: the owner of the data set (operators)")},
+    yes_option,
     json_option,
     noheader_option,
     help_option,
@@ -239,6 +263,7 @@ constexpr Option dataset_options[] = {
 constexpr Option workspace_options[] = {
     {"all", 'a', "", N_("list: also those of members and former members (administrators)")},
     {"user", 'u', "NAME", N_("remove: the owner of the workspace (administrators, operators)")},
+    yes_option,
     json_option,
     noheader_option,
     help_option,
@@ -259,6 +284,7 @@ constexpr Option machine_options[] = {
     {"sites", 0, "SITE[,SITE…]", N_("only these sites")},
     {"account", 'A', "NAME", N_("the budget that pays for the job (default: your default budget)")},
     {"restart", 0, "", N_("start: if it runs, save its files and stop it first")},
+    yes_option,
     {"test-only", 0, "", N_("submit nothing; print which sites offer to run the job, when and at what price")},
     json_option,
     noheader_option,
@@ -273,18 +299,24 @@ constexpr Option web_options[] = {
 
 constexpr Option backup_options[] = {
     {"now", 0, "", N_("make an automatic backup now, in backup.folder")},
+    report_option,
     help_option,
 };
 
 constexpr Option restore_options[] = {
     {"moved", 0, "DIR", N_("keep the site in DIR as it is: its state folder was moved, and no other copy is in use")},
     {"take-over", 0, "DIR", N_("let the restored site in DIR start again after it found its original running")},
+    report_option,
     help_option,
 };
 
 constexpr Option audit_options[] = {
     {"site", 0, "NAME", N_("the site that wrote the audit log")},
     {"key", 0, "KEY", N_("the identity key of that site, to verify a copy of its audit log")},
+    since_option,
+    until_option,
+    report_option,
+    {"noheader", 0, "", N_("print no header")},
     help_option,
 };
 
@@ -299,6 +331,13 @@ constexpr std::string_view submit_further =
 
 Outcome run_simulate(Context& context, const Args&) {
   return run_helper(context.all, "hansa-simulate");
+}
+
+// Gives --json to a verb that reports in sentences, and names its facts with report_json().
+template <Outcome (*Run)(Context&, const Args&)>
+Outcome with_json_report(Context& context, const Args& args) {
+  if (args.has("json")) begin_json_report();
+  return Run(context, args);
 }
 
 constexpr Option prepare_options[] = {
@@ -335,7 +374,8 @@ constexpr Verb job_verbs[] = {
     {"queue", N_("list pending and running jobs"), "[options]",
      "  hansa queue --me\n  hansa queue --state PENDING --noheader\n", list_options, run_queue},
     {"history", N_("list ended jobs, the latest last"), "[options]",
-     "  hansa history --me --limit 20\n  hansa history --guests\n  hansa history --user ann --state FAILED,TIMEOUT "
+     "  hansa history --me --limit 20\n  hansa history --guests --since yesterday\n  hansa history --user ann --state "
+     "FAILED,TIMEOUT "
      "--json\n",
      history_options, run_history},
     {"job", N_("show one job in full"), "ID", "  hansa job wujiang-1042\n", json_options, run_job},
@@ -369,13 +409,13 @@ constexpr Verb job_verbs[] = {
         "--from-host reads the job's folder at its host, which keeps it for a while after the end. Without --only\n"
         "it leaves out what is already here and inputs that did not change.\n")},
     {"discard", N_("delete the results and logs of ended jobs at this site"), "ID…", "  hansa discard wujiang-1042\n",
-     plain_options, run_discard},
+     asking_options, run_discard},
     {"hold", N_("hold pending jobs until hansa release"), "ID…", "  hansa hold wujiang-1042\n", plain_options,
      run_hold},
     {"release", N_("release jobs that are held, or wait for missing or conflicting results"), "ID…",
      "  hansa release wujiang-1042\n", plain_options, run_release},
     {"rerun", N_("give up a job's run and place the job again, or submit an ended job again"), "ID…",
-     "  hansa rerun wujiang-1042\n", plain_options, run_rerun, Words::anywhere,
+     "  hansa rerun wujiang-1042\n", report_options, with_json_report<run_rerun>, Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"
         "An ended job does not change: hansa submits a new job with the same request and prints its id.\n")},
     {"template", N_("list the operator's templates, or submit a job from one"),
@@ -453,7 +493,7 @@ constexpr Verb common_verbs[] = {
 constexpr Verb platform_verbs[] = {
     {"login", N_("sign in at a platform"), "[ADDRESS | LINK] [options]",
      "  hansa login https://compute.example.org\n  hansa login 'https://compute.example.org/#/join/invite_3f2a…'\n",
-     login_options, run_login, Words::anywhere,
+     login_options, with_json_report<run_login>, Words::anywhere,
      N_("With an address you sign in by password or identity provider. Later commands go to that site, unless\n"
         "HANSA_SOCKET, HANSA_URL or HANSA_TOKEN is set. The sign-in is stored in ~/.config/hansa/logins.\n")},
     {"logout", N_("end the sign-in of hansa login"), "[ADDRESS]", "  hansa logout\n", plain_options, run_logout},
@@ -463,7 +503,8 @@ constexpr Verb platform_verbs[] = {
      "       hansa org invitations [--org ORG] | withdraw ID [--org ORG]\n"
      "       hansa org role MEMBER ROLE [--org ORG] | link MEMBER [--org ORG]\n"
      "       hansa org remove MEMBER [--org ORG]\n"
-     "       hansa org balance [--org ORG] | usage [--org ORG]\n"
+     "       hansa org balance [--org ORG]\n"
+     "       hansa org usage [--month MONTH] [--since WHEN] [--until WHEN] [--org ORG]\n"
      "       hansa org statement [--month MONTH] [--close] [--org ORG]\n"
      "                           [--csv | --excel | --print [--language en|zh]]\n"
      "       hansa org budget NAME --members NAME[,NAME…] [--org ORG]\n"
@@ -516,9 +557,11 @@ constexpr Verb site_verbs[] = {
      "  hansa reload\n  hansa reload /srv/taihu\n", json_options, run_reload, Words::anywhere,
      N_("DIR is the site's folder (default: the daemon that other commands ask).\n"
         "If a file has a mistake, hansa names it and fails, and nothing changes.\n")},
-    {"audit", N_("verify the audit log (operators)"), "verify [DIR] [--site NAME] [--key KEY]",
-     "  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu --key 1f9c…\n", audit_options,
-     run_audit, Words::anywhere,
+    {"audit", N_("list or verify the audit log (operators)"),
+     "list [--since WHEN] [--until WHEN] | verify [DIR] [--site NAME] [--key KEY]",
+     "  hansa audit list --since 12h\n  hansa audit verify /srv/taihu\n  hansa audit verify copied-log --site taihu "
+     "--key 1f9c…\n",
+     audit_options, run_audit, Words::anywhere,
      N_("DIR is a site's folder (default: that of $HANSA_SOCKET). With --site and --key, DIR is a copy of the\n"
         "audit log.\n"
         "If a line is invalid, hansa names the first one and exits with 1.\n")},
@@ -542,19 +585,20 @@ constexpr Verb site_verbs[] = {
 
 constexpr Verb federation_verbs[] = {
     {"federation", N_("create a federation, or vote on a sponsor (operators)"), "create NAME | sponsor SITE",
-     "  hansa federation create east-china\n  hansa federation sponsor wujiang\n", plain_options, run_federation},
+     "  hansa federation create east-china\n  hansa federation sponsor wujiang\n", asking_report_options,
+     with_json_report<run_federation>},
     {"invite", N_("print an invitation for one new site (operators)"), "[options]",
      "  hansa invite --site changshu --region cn/east/suzhou --expires 24h\n  hansa invite --region cn/west "
      "--sponsor\n",
      invite_options, run_invite},
     {"join", N_("join a federation with an invitation (operators)"), "LINE", "  hansa join hansa-join-1.…\n",
-     plain_options, run_join},
+     report_options, with_json_report<run_join>},
     {"leave", N_("leave the federation (operators)"), "[--now] [--cancel-guests]", "  hansa leave\n", leave_options,
-     run_leave},
+     with_json_report<run_leave>},
     {"ban", N_("keep a site out, at this site only (operators)"), "SITE [--lift | --cancel-guests]",
-     "  hansa ban taihu\n", ban_options, run_ban},
+     "  hansa ban taihu\n", ban_options, with_json_report<run_ban>},
     {"evict", N_("vote to put a site out of the federation (operators)"), "SITE [options]",
-     "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, run_evict},
+     "  hansa evict taihu --reason 'bids and never runs'\n", evict_options, with_json_report<run_evict>},
     {"site", N_("test the connection to a site; handle the jobs of a lost site (operators)"),
      "check SITE [--short]\n       hansa site forget SITE [--even-if-alive]\n       hansa site adopt SITE\n       "
      "hansa "
@@ -572,8 +616,8 @@ constexpr Verb federation_verbs[] = {
         "SITE's jobs from the other members. hansa job, fetch and logs then show them here. hansa rerun submits\n"
         "one of them again as a new job.\n"
         "entrust: let CUSTODIAN have what this site holds of SITE's jobs, while SITE is absent.\n")},
-    {"key", N_("replace this site's transport key (operators)"), "rotate", "  hansa key rotate\n", plain_options,
-     run_key},
+    {"key", N_("replace this site's transport key (operators)"), "rotate", "  hansa key rotate\n",
+     asking_report_options, with_json_report<run_key>},
     bill_verb,
     lending_verb,
 };

@@ -52,6 +52,7 @@ Outcome run_version(Context&, const Args&);
 Outcome run_web(Context&, const Args&);
 Outcome run_top(Context&, const Args&);
 Outcome run_audit(Context&, const Args&);
+Outcome run_audit_list(Context&, const Args&);
 Outcome run_token(Context&, const Args&);
 Outcome run_login(Context& context, const Args& args);
 Outcome run_logout(Context& context, const Args& args);

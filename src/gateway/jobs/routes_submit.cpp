@@ -2,11 +2,13 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/service.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/volume_handler.hpp"
 #include "messages/jobs.hpp"
+#include "messages/notes.hpp"
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
 #include "messages/services.hpp"
@@ -41,6 +43,7 @@ struct Parsed {
   bool many = false;
   bool updates_service = false;                       // of the last job
   std::vector<std::string> notes;                     // of the last job
+  std::map<std::string, Reason> unknown_datasets;     // warnings of all jobs, by their text
   std::map<std::string, std::vector<Volume>> images;  // a tag means the same for all jobs
 };
 
@@ -150,6 +153,17 @@ Status settle_service(const PlatformAccess& access, const Caller& caller, JobFor
   return success();
 }
 
+// These notes go into the answer as warnings with a code, which the command, Python and the page all show.
+void take_dataset_warnings(Parsed& parsed) {
+  constexpr std::size_t warnings_max = 32;
+  std::erase_if(parsed.notes, [&](const std::string& note) {
+    auto warning = recognised(note, notes_messages);
+    if (warning.code != ReasonCode::dataset_unknown) return false;
+    if (parsed.unknown_datasets.size() < warnings_max) parsed.unknown_datasets.emplace(note, std::move(warning));
+    return true;
+  });
+}
+
 Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (auto fetched = fetch_images(value, reading, parsed); !fetched) return fetched;
   auto form = read_job(value, reading.context);
@@ -193,6 +207,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);
   }
+  take_dataset_warnings(parsed);
   auto submission = to_submission(std::move(*form), reading.limits);
   if (!submission) return submission.error();
   if (auto kept = reading.budget.keep(*submission); !kept) return kept;
@@ -277,6 +292,15 @@ std::string with_home(const std::string& text, const SiteName& site, const JobRe
   return to_text(answer);
 }
 
+std::string with_host_warnings(const std::string& text, const std::map<std::string, Reason>& warnings) {
+  if (warnings.empty()) return text;
+  auto answer = nlohmann::ordered_json::parse(text);
+  for (const auto& [sentence, warning] : warnings)
+    answer["host_warnings"].push_back(
+        {{"text", sentence}, {"code", to_word(warning.code)}, {"values", reason_values_json(warning)}});
+  return to_text(answer);
+}
+
 std::string with_address(const std::string& text, const std::string& url, const JobRequest& request, bool is_update) {
   if (!is_of_service(request)) return text;
   auto answer = nlohmann::ordered_json::parse(text);
@@ -316,12 +340,13 @@ void submit_jobs(const RouteContext& context, HttpRequest request, const PathArg
   if (!parsed) return respond(problem(parsed.error()));
   if (is_set(request, "test_only")) return quote(context, request.caller, std::move(*parsed), std::move(respond));
   const auto render = [site = context.site, url = context.platform.url, many = parsed->many, notes = parsed->notes,
-                       is_update = parsed->updates_service](const Submitted& answer) {
+                       is_update = parsed->updates_service,
+                       warnings = parsed->unknown_datasets](const Submitted& answer) {
     auto text = submitted_text(site, answer, many);
     if (!many)
       text = with_address(with_home(with_budget(text, answer), site, *answer.request, notes), url, *answer.request,
                           is_update);
-    return HttpResponse{.status = 201, .body = std::move(text)};
+    return HttpResponse{.status = 201, .body = with_host_warnings(text, warnings)};
   };
   context.handler.call(request.caller, SubmitJobs{std::move(parsed->jobs)},
                        answering<Submitted>(std::move(respond), render));

@@ -10,6 +10,7 @@
 #include "messages/requests.hpp"
 #include "src/api/json_job.hpp"
 #include "src/billing/json_billing.hpp"
+#include "src/billing/period_usage.hpp"
 #include "src/billing/sold_charges.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
@@ -72,6 +73,24 @@ Status read_charge_page(const HttpRequest& request, ChargeQuery& query) {
   return success();
 }
 
+Status read_charge_period(const HttpRequest& request, ChargeQuery& query) {
+  for (const auto& [name, time] : {std::pair("from_ms", &query.from), std::pair("until_ms", &query.until)}) {
+    if (!read_number(request, name, time->unix_ms) || time->unix_ms < 0)
+      return usage_error(in_field(name, ReasonCode::must_be_epoch_ms));
+  }
+  return success();
+}
+
+bool has_period(const ChargeQuery& query) {
+  return query.from.known() || query.until.known();
+}
+
+// The answer repeats the period, because older daemons pass over it, and a client must be able to tell.
+HttpResponse with_period(nlohmann::ordered_json answer, const ChargeQuery& query) {
+  if (has_period(query)) answer["period"] = {{"from_ms", query.from.unix_ms}, {"until_ms", query.until.unix_ms}};
+  return {.body = to_text(answer)};
+}
+
 Result<ChargeQuery> read_charge_query(const RouteContext& context, const HttpRequest& request) {
   const auto filter = read_charge_filter(context, request);
   if (!filter) return filter.error();
@@ -101,9 +120,10 @@ Result<UsageGroups> read_usage_groups(const SiteName& site, std::string_view tex
   return groups;
 }
 
-HttpResponse charge_page(nlohmann::ordered_json charges, std::uint64_t next) {
-  return {.body = to_text({{"charges", std::move(charges)},
-                           {"next", next == 0 ? nlohmann::ordered_json() : nlohmann::ordered_json(next)}})};
+HttpResponse charge_page(nlohmann::ordered_json charges, std::uint64_t next, const ChargeQuery& query = {}) {
+  return with_period(
+      {{"charges", std::move(charges)}, {"next", next == 0 ? nlohmann::ordered_json() : nlohmann::ordered_json(next)}},
+      query);
 }
 
 Result<BillView> await_bill(const RouteContext& context, const Caller& caller, const std::string& name) {
@@ -144,13 +164,14 @@ Complaint read_site(const json& value, SiteName& into) {
 }
 
 void list_charges(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
-  const auto query = read_charge_query(context, request);
-  if (!query) return respond(problem(query.error()));
+  auto query = read_charge_query(context, request);
+  if (auto read = query ? read_charge_period(request, *query) : query.error(); !read)
+    return respond(problem(read.error()));
   const auto& booked = *context.billing.charges;
   const auto page = request.caller.is_operator ? booked.find(*query) : billing::SoldCharges(booked).find(*query);
   auto charges = nlohmann::ordered_json::array();
   for (const auto& row : page.rows) charges.push_back(billing::charge_json(row));
-  respond(charge_page(std::move(charges), page.next));
+  respond(charge_page(std::move(charges), page.next, *query));
 }
 
 void list_charges_of_bill(const RouteContext& context, HttpRequest request, const PathArguments& arguments,
@@ -173,16 +194,21 @@ void get_usage(const RouteContext& context, HttpRequest request, const PathArgum
   const auto filter = read_charge_filter(context, request);
   const auto groups = read_usage_groups(context.site, request.parameter("by").value_or("month,user,budget,site,pool"));
   if (!filter || !groups) return respond(problem(filter ? groups.error() : filter.error()));
+  ChargeQuery query{.filter = *filter};
+  if (auto read = read_charge_period(request, query); !read) return respond(problem(read.error()));
   const auto& access = context.billing;
   auto rows = nlohmann::ordered_json::array();
   const billing::SoldCharges sold(*access.charges);
   const ChargeReader* charges = request.caller.is_operator ? access.charges : &sold;
-  for (const auto& sum : charges->usage(*filter, *groups)) rows.push_back(billing::usage_json(sum, *groups));
-  respond({.body = to_text({{"site", context.site.value},
-                            {"legal_name", access.legal_name},
-                            {"utc_offset_minutes", access.utc_offset_minutes},
-                            {"this_month", format_month(current_month(access))},
-                            {"usage", std::move(rows)}})});
+  const auto sums =
+      has_period(query) ? billing::usage_in_period(*charges, query, *groups) : charges->usage(*filter, *groups);
+  for (const auto& sum : sums) rows.push_back(billing::usage_json(sum, *groups));
+  respond(with_period({{"site", context.site.value},
+                       {"legal_name", access.legal_name},
+                       {"utc_offset_minutes", access.utc_offset_minutes},
+                       {"this_month", format_month(current_month(access))},
+                       {"usage", std::move(rows)}},
+                      query));
 }
 
 }  // namespace hansa::gateway

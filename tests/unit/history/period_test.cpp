@@ -19,6 +19,13 @@ TEST(Period, AMonthRunsFromLocalMidnightToLocalMidnight) {
   EXPECT_EQ(asked_in_china("2027-01", "2027-01")->from_s, december.until_s);
 }
 
+TEST(Period, AMomentInUtcIsTheSameAtEverySite) {
+  const auto hour = *asked_in_china("2026-12-31T10:00:00Z", "2026-12-31T11:00:00Z");
+  EXPECT_EQ(format_utc_seconds({hour.from_s * 1'000}), "2026-12-31T10:00:00Z");
+  EXPECT_EQ(hour.until_s - hour.from_s, hour_s);
+  EXPECT_FALSE(asked_in_china("2026-12-30T25:00:00Z"));
+}
+
 TEST(Period, LongerAndOlderPeriodsHaveLongerSteps) {
   EXPECT_EQ(asked_in_china("12h")->step_s, 300);
   EXPECT_EQ(asked_in_china("")->step_s, hour_s);

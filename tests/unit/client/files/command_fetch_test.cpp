@@ -58,7 +58,7 @@ TEST_F(CommandFetch, OptionsThatMakeNoSenseAreRefusedFirst) {
   for (const std::vector<std::string>& words : {std::vector<std::string>{"--only", "../x", "1042"},
                                                 {"--only", "", "1042"},
                                                 {"--list", "1042", "results"},
-                                                {"--json", "1042"}}) {
+                                                {"--noheader", "1042"}}) {
     auto all = words;
     all.insert(all.begin(), "fetch");
     EXPECT_EQ(hansa(all).code, 2) << words.front() << " " << words[1];
