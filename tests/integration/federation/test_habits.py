@@ -9,7 +9,7 @@ from pathlib import Path
 
 from paying_sites import answer, charge_of, charges, must
 from sites import DEADLINE_S, PROGRAMS, UnixConnection, wait_until
-from strangers import Strangers, all_connected
+from strangers import Strangers, all_connected, line_of
 
 QUESTION = "Go on? [y/N]"
 
@@ -45,7 +45,7 @@ class TwoMembers(unittest.TestCase):
         for site in (cls.home, cls.away):
             site.start()
         cls.founded = answer(cls.away, "federation", "create", "east")
-        cls.world.join("home", cls.away)
+        cls.joined = answer(cls.home, "join", line_of(cls.away))
         all_connected(cls.home, cls.away)
         cls.home.sees(cls.away)
 
@@ -110,6 +110,18 @@ class Questions(TwoMembers):
             self.assertEqual(self.home.hansa(noun).returncode, 2, noun)
 
 
+class Leaving(TwoMembers):
+    def test_a_yes_leaves_and_json_has_the_new_standing(self):
+        report = Path(self.world.folder, "left.json")
+        with report.open("w") as file:
+            self.assertEqual(at_terminal(self.home, "leave", "--json", typed="y\n", stdout=file)[0], 0)
+        left = json.loads(report.read_text())
+        self.assertNotEqual(left["standing"], "member")
+        self.assertIn("left the federation", " ".join(left["text"]))
+        refused = self.away.hansa("evict", "nobody", "--json")
+        self.assertEqual((refused.returncode, refused.stdout), (1, ""))
+
+
 class Reports(TwoMembers):
     def listed(self, site, command, field, *period):
         return answer(site, *command.split(), *period)[field]
@@ -156,7 +168,7 @@ class Reports(TwoMembers):
     def test_verbs_that_report_in_sentences_have_json_too(self):
         folder = Path(self.world.folder)
         job = self.run_away()
-        self.assertEqual(self.founded["name"], "east")
+        self.assertEqual((self.founded["name"], self.joined["name"]), ("east", "east"))
         self.assertEqual(answer(self.home, "fetch", job, str(folder / "results"))["folder"], str(folder / "results"))
         self.assertEqual(answer(self.home, "init", str(folder / "new"), "--site", "new")["site"], "new")
         backup = answer(self.home, "backup", str(folder / "backup"))

@@ -126,6 +126,7 @@ class SignIn(SigningIn):
         self.assertEqual((works(session), self.logins.read_text()), (False, ""))
         self.assertIn("add --email", self.hansa("login", self.url).stderr)
         self.assertIn("as 梅,", self.output("login", self.url, "--with-token", typed=token))
+        self.assertIn('"name":"梅"', self.output("login", self.url, "--with-token", "--json", typed=token))
         token_id, name = self.output("token", "list", "--noheader").split()[:2]
         self.assertEqual(name, "nightly")
         self.output("token", "revoke", token_id)

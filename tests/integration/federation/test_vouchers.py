@@ -130,6 +130,8 @@ class ByCommand(CompanyMoney):
         for encoding in ("utf-8-sig", "utf-16"):
             must(boss, "voucher", "add", self.saved(text.replace("\n", "\r\n"), encoding=encoding))
         self.assertEqual([each["models"] for each in answer(boss, "voucher")["vouchers"]], [["a100", "910b"]])
+        for period, count in {"--until=2019-12": 0, "--until=2020-01": 1, "--since=2099-12-31": 1, "--since=2100-01": 0}.items():
+            self.assertEqual(len(answer(boss, "voucher", period)["vouchers"]), count, period)
         forged = text.replace("a100", "h100", 1).replace(b"a100".hex(), b"h100".hex())
         for changed in (text.replace("33.33", "99"), forged, "[" * 60_000, "{}"):
             self.assertEqual(refusal(boss.ask("/v1/vouchers", changed.encode())), (400, "voucher_invalid"))
