@@ -16,7 +16,7 @@ hansa_library(hansa_billing
     charges/funding_sales.cpp charges/funding_waits.cpp charges/metering.cpp charges/recovery.cpp
     rentals/rentals.cpp rentals/rented_nodes.cpp
     billing.cpp budget_choice.cpp credit.cpp job_costs.cpp list_sync.cpp list_sync_intake.cpp rental_host.cpp
-    rental_views.cpp things_to_do.cpp
+    rental_views.cpp stranded_money.cpp things_to_do.cpp
     calls/calls.cpp calls/calls_bills.cpp calls/calls_budgets.cpp calls/calls_closing.cpp calls/calls_import.cpp
     calls/calls_organisations.cpp calls/calls_rentals.cpp calls/calls_selling.cpp calls/calls_top_ups.cpp
     calls/calls_vouchers.cpp

@@ -66,10 +66,11 @@ void add_held_jobs(const OrderBook& orders, ThingsToDo& all) {
 
 }  // namespace
 
-void add_things_to_do(Now now, const Billing& books, const OrderBook& orders, const Caller& caller,
-                      std::vector<SiteProblem>& problems) {
+void add_things_to_do(Now now, const Billing& books, const OrderBook& orders, const SeparationFrom& separation_from,
+                      const Caller& caller, std::vector<SiteProblem>& problems) {
   if (!caller.is_operator && (!caller.reads_only || is_platform_user(caller.user))) return;
   add_open_bills(now, books, problems);
+  add_stranded_money(now, books, separation_from, caller, problems);
   add_held_jobs(orders, problems);
   for (const auto& [origin, since] : books.credit.held(now))
     problems.push_back({{ReasonCode::credit_holds_guests, {{"origin", origin.value}}}, since, true});

@@ -2,12 +2,14 @@
 #pragma once
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/billing/stranded_money.hpp"
 #include "protocol/market/order_book.hpp"
 
 namespace hansa::billing {
 
-// Overdue and unsigned bills, credit limits that hold jobs, and announced transfers: for callers who may list them.
-void add_things_to_do(Now now, const Billing& books, const OrderBook& orders, const Caller& caller,
-                      std::vector<SiteProblem>& problems);
+// Overdue and unsigned bills, stranded money, credit limits that hold jobs, and announced transfers: for callers who
+// may list them.
+void add_things_to_do(Now now, const Billing& books, const OrderBook& orders, const SeparationFrom& separation_from,
+                      const Caller& caller, std::vector<SiteProblem>& problems);
 
 }  // namespace hansa::billing

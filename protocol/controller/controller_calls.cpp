@@ -40,6 +40,18 @@ void add_never_heard(Now now, const PeerDirectory& peers, const Membership& memb
   }
 }
 
+// Of a site that is not connected. A site that has banned this one does not say so: it only stays out of reach.
+billing::Separation separation_of(Now now, const SiteName& site, const Trust& trust, const Membership& membership) {
+  using billing::Separation;
+  if (trust.admissions && trust.admissions->bans().contains(site)) return Separation::banned_here;
+  if (trust.peers.find(site) == nullptr) return Separation::silent;
+  const auto* member = membership.find(site);
+  if (member == nullptr)
+    return now.instant - trust.peers.last_added() < std::chrono::minutes(1) ? Separation::none : Separation::silent;
+  if (membership.isolated() || !member->reachable()) return Separation::silent;
+  return membership.missing_link(now.instant, *member) ? Separation::unlinked : Separation::none;
+}
+
 }  // namespace
 
 void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {
@@ -97,7 +109,11 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   billing::add_problems(now, *billing_, status.problems);
-  billing::add_things_to_do(now, *billing_, placement_.market.orders(), caller, status.problems);
+  const auto separation_from = [&](const SiteName& site) {
+    const bool is_reached = site == options_.site || (links_.contains(site) && trust_.peers.find(site) != nullptr);
+    return is_reached ? billing::Separation::none : separation_of(now, site, trust_, membership_);
+  };
+  billing::add_things_to_do(now, *billing_, placement_.market.orders(), separation_from, caller, status.problems);
   reply(out, ticket, ApiAnswer{std::move(status)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, Effects& out) {

@@ -161,7 +161,10 @@ std::vector<const Reservation*> Reservations::passed_on_by(const JobRecord& job)
 
 bool Reservations::is_given_up(const Reservation& reservation) const {
   if (reservation.host.empty() || reservation.host == site_.self) return false;
-  if (is_rented_day(reservation.run)) return !site_.peers.is_connected(reservation.host);
+  if (is_rented_day(reservation.run)) {  // a connected site of the host's name may be another one
+    return !site_.peers.is_connected(reservation.host) ||
+           site_.peers.identity_of(reservation.host) != reservation.host_key;
+  }
   const auto* job = origin_.find(reservation.run.job);
   return !job || job->record.epoch != reservation.run.epoch || host_of(job->record.state) == nullptr;
 }

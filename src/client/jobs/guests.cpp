@@ -32,6 +32,24 @@ bool is_banned(Daemon& daemon, const std::string& site) {
   return sites_with(daemon, "/v1/federation", "banned").contains(site);
 }
 
+// How long a site is waited for. One whose ban was just lifted needs a moment to connect.
+struct WaitForOrigin {
+  const std::chrono::steady_clock::time_point start = std::chrono::steady_clock::now();
+
+  bool is_over() const { return std::chrono::steady_clock::now() >= start + std::chrono::minutes(1); }
+  bool may_hear(Daemon& daemon, const std::string& site) const {
+    const bool may_connect = std::chrono::steady_clock::now() < start + std::chrono::seconds(15);
+    return may_connect ? !is_banned(daemon, site) : is_connected(daemon, site);
+  }
+};
+
+bool lacks_charges(Daemon& daemon, const std::string& origin) {
+  const auto bills = read_json(daemon, "/v1/bills");
+  return bills && std::ranges::any_of(list_of(*bills, "lists"), [&](const nlohmann::json& list) {
+           return text_of(list, "origin") == origin && flag_of(list, "differs") && !flag_of(list, "forked");
+         });
+}
+
 }  // namespace
 
 // A daemon of an older release lists its own jobs too. Only a guest's user is named with its origin.
@@ -64,22 +82,26 @@ Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancell
 }
 
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-  // A site whose ban was just lifted needs a moment.
-  const auto connects_by = std::chrono::steady_clock::now() + std::chrono::seconds(15);
-  const auto may_hear = [&](const std::string& site) {
-    return std::chrono::steady_clock::now() < connects_by ? !is_banned(daemon, site) : is_connected(daemon, site);
-  };
+  const WaitForOrigin wait;
   const auto wait_for = [&](const nlohmann::json& guest) {
-    while (std::chrono::steady_clock::now() < deadline) {
+    while (!wait.is_over()) {
       const auto job = read_json(daemon, "/v1/jobs/" + escape(text_of(guest, "id")));
       if (!job || flag_of(*job, "outputs_home") || text_of(*job, "host") != text_of(guest, "host")) return true;
-      if (!object_of(*job, "outcome").empty() && !may_hear(text_of(guest, "origin"))) break;
+      if (!object_of(*job, "outcome").empty() && !wait.may_hear(daemon, text_of(guest, "origin"))) break;
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
     return false;
   };
   return std::count_if(guests.begin(), guests.end(), wait_for) == std::ssize(guests);
+}
+
+bool wait_until_charged(Daemon& daemon, const std::string& origin) {
+  const WaitForOrigin wait;
+  while (lacks_charges(daemon, origin)) {
+    if (wait.is_over() || !wait.may_hear(daemon, origin)) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  return true;
 }
 
 std::set<std::string> origins_of(const nlohmann::json& guests) {

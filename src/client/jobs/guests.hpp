@@ -19,6 +19,10 @@ Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancell
 // Waits a minute at most until these have ended, and connected origins have their results. False if any is not home.
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);
 
+// Waits until `origin` has all the charges of this site, as long as it is connected or may still connect. False if it
+// lacks some.
+bool wait_until_charged(Daemon& daemon, const std::string& origin);
+
 std::set<std::string> origins_of(const nlohmann::json& guests);
 
 // After a cancel: says which of these sites can't learn of it now. False if all can.

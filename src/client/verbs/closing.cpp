@@ -42,7 +42,9 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
   if (!guests) return guests.error();
   if (auto done = guests->empty() ? success() : cancel_and_name(daemon, args, *guests); !done) return done;
   add_unreported(daemon, origin, *guests);
-  if (!wait_until_reported(daemon, *guests) && !warn_of_absent(daemon, origins_of(*guests)))
+  // Guests that ended by themselves during a ban have left only their charges to send.
+  const bool is_told = wait_until_reported(daemon, *guests) && (origin.empty() || wait_until_charged(daemon, origin));
+  if (!is_told && !warn_of_absent(daemon, origins_of(*guests)))
     complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
   return success();
 }

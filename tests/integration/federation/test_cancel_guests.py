@@ -96,6 +96,35 @@ class CancelGuests(PayingSites):
         wait_until(lambda: self.budget("available") == 100_000, "nothing stays set aside")
         self.assertIn("banned here", must(self.away, "sites", "--trust"))
 
+    def follow_advice(self, site, code):
+        def advice():
+            return [each["text"] for each in json.loads(site.hansa("status", "--json").stdout)["problems"] if each["code"] == code]
+        text, = wait_until(advice, f"the status of {site.name} says {code}")
+        self.assertIn("300.00 CNY", text)
+        for command in text[text.index("hansa "):].split("&&"):
+            must(site, *command.split()[1:])
+        self.assertEqual(advice(), [])
+
+    def test_the_status_of_a_host_settles_a_guest_that_has_ended_during_its_ban(self):
+        self.open_budget(1000)
+        job = self.start_job("a")
+        must(self.away, "ban", "home")
+        self.sites.release("a")
+        charge = charge_of(self.away, job)
+        self.follow_advice(self.away, "set_aside_by_banned_origin")
+        self.assertEqual((self.budget("set_aside"), self.budget("charged")), (0, total([charge])))
+        self.assertIn("banned here", must(self.away, "sites", "--trust"))
+
+    def test_the_status_of_both_sites_settles_a_job_at_a_host_that_its_origin_has_banned(self):
+        self.open_budget(1000)
+        job = self.start_job("a")
+        must(self.home, "ban", "away")
+        self.follow_advice(self.home, "set_aside_at_former_host")
+        self.assertEqual(self.budget("available"), 1000)
+        self.sites.release("a")
+        charge_of(self.away, job)
+        self.follow_advice(self.away, "set_aside_by_silent_origin")
+
     def test_a_cancelled_array_counts_the_tasks_that_never_began(self):
         array = self.send("--array", "0-1000%2", script=self.sites.until_released("a"))
         self.home.wait_for(array, "RUNNING")
