@@ -28,6 +28,8 @@ inline constexpr std::string_view excused_members = "restored/without/";
 inline constexpr const char* last_copied_job = "restored/last_job";
 // The peers that have listened to a restored site, each with the store that the site had then.
 inline constexpr std::string_view listeners = "stores/listener/";
+// Likewise those that do not listen yet, because they hear another daemon of the site.
+inline constexpr std::string_view refusers = "stores/refuser/";
 // A restored site has found its original alive. The daemon does not start until an operator removes this.
 inline constexpr const char* held = "journal/held";
 // When a backup was made, in milliseconds.

@@ -336,6 +336,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
   constexpr int rounds_max = 16;
   leave_once_settled(now, out);
   trust_.peers.follow_admissions(now, out);
+  follow_reports_of_original();
   follow_maintenance(now);
   if (marks_.is_in_doubt()) await_marks(now, out);
   for (int round = 0; round < rounds_max; ++round) {

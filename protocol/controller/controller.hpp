@@ -242,6 +242,7 @@ class Controller final {
   void on(Now now, const SiteName& from, const ChargesAck& m, Effects& out);
   void store_believed(Now now, const SiteName& site, const StoreId& store, Effects& out);
   void hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
+  void follow_reports_of_original();
   void open_to_peers(Now now, Effects& out);
   KnownOfRuns known_of_runs();
   void connect_when_ready(Effects& out);

@@ -70,7 +70,7 @@ void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCal
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const SubmitJobs& call, Effects& out) {
-  restored_.leave_numbers();
+  if (condition_.original.empty()) restored_.leave_numbers();
   auto answer = submission_.submit(now, caller, call, out);
   auto* submitted = answer ? &std::get<Submitted>(*answer) : nullptr;
   if (submitted && submitted->request->wishes.deadline.known()) {
@@ -202,6 +202,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSi
       case SiteAct::forget: {
         auto forgotten = site_actions_.forget(now, caller, call, out);
         if (forgotten) restored_.excuse(call.site, out);
+        if (forgotten) takeover_.excuse(call.site, out);
         if (forgotten) billing_->recovery.heard(call.site, out);
         return forgotten;
       }

@@ -38,6 +38,11 @@ void Controller::hear_backend(Now now, const FencedOut& event, Effects& out) {
   if (!event.was_replaced && !restored_.copied_from().is_zero()) takeover_.fenced_out(now, out);
 }
 
+// A site whose peers have all answered is no longer a copy that waits.
+void Controller::follow_reports_of_original() {
+  condition_.original = restored_.copied_from().is_zero() ? Reason() : takeover_.objection();
+}
+
 // A daemon behind the fence would take its original's connections, and deny the files of runs that it has not found.
 void Controller::connect_when_ready(Effects& out) {
   if (!parts_.abilities.spares_runs) return;

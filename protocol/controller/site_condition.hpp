@@ -24,6 +24,7 @@ struct SiteCondition {
   std::string read_only;        // why nothing may change; empty: the site works
   std::string backend_problem;  // its batch system does not answer
   Reason trial;                 // the verdict of JobTried
+  Reason original;              // why a restored copy takes no jobs: peers report its original
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
   std::vector<Reason> backend_warnings;
@@ -39,7 +40,7 @@ struct SiteCondition {
     if (disk_full) return DeclineReason::disk_full;
     if (draining) return DeclineReason::draining;
     if (!backend_problem.empty()) return DeclineReason::no_backend;
-    if (has_failed_trial()) return DeclineReason::draining;
+    if (has_failed_trial() || !original.empty()) return DeclineReason::draining;
     return std::nullopt;
   }
   // The same for a request: one that nobody knows when to start is as good as refused by a drained site.
@@ -53,6 +54,7 @@ struct SiteCondition {
     if (!read_only.empty()) return read_only;
     if (disk_full) return "the disk is full: no new jobs or bids";
     if (!degraded.empty()) return degraded;
+    if (!original.empty()) return to_text(original);
     return backend_problem.empty() && has_failed_trial() ? to_text(trial) : backend_problem;
   }
 };

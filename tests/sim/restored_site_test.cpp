@@ -60,6 +60,24 @@ TEST_F(RestoredSite, RunsAJobThatNeverRan) {
   EXPECT_TRUE(completed(0, now_called(waits)));
 }
 
+TEST_F(RestoredSite, TakesNoJobsAndNoGuestsUntilItsPeerFindsTheOriginalDead) {
+  const auto answer_to_submission = [this] {
+    std::string word;
+    site(0).call({.user = "mei"}, SubmitJobs{{{.request = request(), .held = true}}},
+                 [&](const ApiReply& reply) { word = reply ? "accepted" : to_word(reason_of(reply.error()).code); });
+    pass(seconds(6));
+    return word;
+  };
+  found({1, 1});
+  backup = site(0).back_up();
+  restore();
+  EXPECT_EQ(answer_to_submission(), "original_may_run");
+  EXPECT_TRUE(site(0).controller().is_closed_to_guests());
+  pass(minutes(1));
+  EXPECT_EQ(answer_to_submission(), "accepted");
+  EXPECT_FALSE(site(0).controller().is_closed_to_guests());
+}
+
 TEST_F(RestoredSite, EndsAJobAsItEndedElsewhereSinceTheBackup) {
   found({1, 1});
   auto wanted = request();

@@ -156,9 +156,11 @@ TEST_F(SparedRuns, AJobThatOnlyPeersTellOfHasNoAccount) {
 
 TEST_F(SparedRuns, ANewJobDoesNotTakeTheNumberOfALaterOne) {
   const auto id = place(at(1));
+  for (const std::size_t peer : {1u, 2u}) federation.network().cut(site(0).name(), site(peer).name());
   restore(0);
   pass(6s);
   EXPECT_GT(submit(0, at(0)).number, id.number);
+  federation.network().heal_all();
   expect_one_whole_run(id);
 }
 

@@ -4,6 +4,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "messages/jobs.hpp"
 #include "messages/limits.hpp"
+#include "messages/restore.hpp"
 #include "protocol/billing/job_costs.hpp"
 #include "protocol/billing/rental_views.hpp"
 #include "protocol/controller/api/confinement.hpp"
@@ -116,6 +117,8 @@ std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, co
 
 std::optional<Error> JobSubmission::refuse_for_site(Now now, const JobRequest& request,
                                                     const ScriptNeeds& needs) const {
+  if (const auto& why = condition_.original; !why.empty())
+    return why.code == ReasonCode::original_may_run ? overloaded(why) : refusal(why);
   if (condition_.disk_full) {
     return overloaded({ReasonCode::site_disk_full, {{"site", options_.site.value}}});
   }

@@ -100,6 +100,7 @@ void SiteHealth::look_at_site(Problems& found) const {
   }
   if (condition_.disk_full) found.push_back({.what = {ReasonCode::site_disk_full, {{"site", site}}}});
   if (!condition_.degraded.empty()) found.push_back({.what = said(condition_.degraded)});
+  if (!condition_.original.empty()) found.push_back({.what = condition_.original});
   if (!condition_.backend_problem.empty()) found.push_back({.what = said(condition_.backend_problem)});
   if (condition_.organisations_meet)
     found.push_back({.what = ReasonCode::organisations_share_account, .is_warning = true});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/restore.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/controller/custody/daemon_watch.hpp"
 
@@ -13,17 +14,20 @@ void TakeoverGuard::restore(const std::map<std::string, std::string>& documents)
   for (const auto& [name, store] : documents) {
     if (name.starts_with(documents::listeners) && store == to_hex(store_))
       listeners_.insert(SiteName{name.substr(documents::listeners.size())});
+    if (name.starts_with(documents::refusers) && store == to_hex(store_))
+      refusers_.insert(SiteName{name.substr(documents::refusers.size())});
   }
 }
 
 void TakeoverGuard::hear(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
   witnesses_.erase(from);
   if (m.agreed && listeners_.insert(from).second) {
-    refusers_.erase(from);
+    drop_refusal(from, out);
     out.persist.emplace_back(PutDocument{std::string(documents::listeners) + from.value, to_hex(store_)});
   }
   if (!m.other_daemon || listeners_.contains(from)) return;
-  refusers_.insert(from);
+  if (refusers_.insert(from).second)
+    out.persist.emplace_back(PutDocument{std::string(documents::refusers) + from.value, to_hex(store_)});
   if (!first_refusal_) first_refusal_ = now.instant;
   // This site measures the wait too, so that a peer that lies can't decide before the others have answered.
   if (!m.original_lives || now.instant - *first_refusal_ < DaemonWatch::silence) return;
@@ -33,6 +37,20 @@ void TakeoverGuard::hear(Now now, const SiteName& from, const CustodyReport& m, 
   const auto needed = has_waited_long ? 1 : std::min<std::size_t>(2, refusers_.size());
   if (witnesses_.size() > listeners_.size() && witnesses_.size() >= needed)
     hold(now, from.value + " still hears the original of this site", out);
+}
+
+void TakeoverGuard::drop_refusal(const SiteName& peer, Effects& out) {
+  witnesses_.erase(peer);
+  if (refusers_.erase(peer) > 0)
+    out.persist.emplace_back(PutDocument{std::string(documents::refusers) + peer.value, {}});
+}
+
+// Peers also refuse at first when the original died just before the restore. One of them may then go down before it
+// listens, so a mere refusal counts only while fewer peers listen than refuse.
+Reason TakeoverGuard::objection() const {
+  if (!witnesses_.empty()) return {ReasonCode::original_runs, {{"peer", witnesses_.begin()->value}}};
+  if (refusers_.size() <= listeners_.size()) return {};
+  return {ReasonCode::original_may_run, {{"peer", refusers_.begin()->value}}};
 }
 
 // There is no wait here, because the fence passes to the copy in the moment in which the original stops.

@@ -14,6 +14,7 @@
 #include "src/client/files/merge_results.hpp"
 #include "src/client/files/sent_jobs.hpp"
 #include "src/client/files/submit_files.hpp"
+#include "src/client/http/patience.hpp"
 #include "src/client/jobs/job_wait.hpp"
 #include "src/client/submit/consent_check.hpp"
 #include "src/client/submit/quote_table.hpp"
@@ -158,7 +159,7 @@ Result<Reply> post_job(Daemon& daemon, Json job, const SubmitManner& manner) {
                 .target = manner.test_only ? "/v1/jobs?test_only=1" : "/v1/jobs",
                 .json = &job,
                 .idempotency_key = manner.idempotency_key.empty() ? random_key() : manner.idempotency_key};
-  auto reply = daemon.ask(ask);
+  auto reply = ask_to_submit(daemon, ask);
   const bool has_newer_fields =
       job.contains("remarks") || job.contains("script_base64") || job.contains("folder") || job.contains("needs");
   if (reply || reply.error().kind != ErrorKind::usage || !has_newer_fields) return reply;

@@ -131,11 +131,14 @@ class Backup(unittest.TestCase):
         self.restore(backup)
         self.assertEqual(self.restored.hansa("release", job).returncode, 0)
         self.assertEqual(self.restored.state(job), "PENDING")
-        astray = self.restored.submit("--hold", "--wrap", "true")
+        wait_until(lambda: "original_may_run" in self.restored.hansa("status", "--json").stdout, "away reports the original")
         self.run_at_home(job)
+        astray = self.restored.hansa("submit", "--hold", "--wrap", "true")
+        self.assertNotEqual(astray.returncode, 0)
+        self.assertRegex(astray.stderr.splitlines()[-1], "restored copy, and takes no jobs because away")
         self.assertEqual(self.restored.process.wait(DEADLINE_S), 78)
         with open(os.path.join(self.restored.folder, "state/events"), encoding="utf-8") as events:
-            self.assertIn(f'"job_submitted","{astray}"', events.read())
+            self.assertNotIn("job_submitted", events.read())
         for site in (self.away, self.restored, self.home):
             wait_until(lambda site=site: "event=site_runs_twice" in site.log(), f"{site.folder} says that two run")
         after = self.home.submit("--sites", "away", "--wrap", self.federation.witnessed("after", "true"))
@@ -147,7 +150,7 @@ class Backup(unittest.TestCase):
         self.assertIn(f"hansa restore --take-over {self.restored.folder},", self.restored.log())
         self.restored.hansa("restore", "--take-over", self.restored.folder, check=True)
         self.restored.start().wait_for(job, "COMPLETED")
-        self.assertEqual(self.restored.state(astray), "PENDING")
+        self.restored.submit("--hold", "--wrap", "true")
         self.assertEqual(self.federation.starts_of("once"), 1)
         self.assertEqual(self.federation.starts_of("after"), 1)
 

@@ -214,9 +214,13 @@ class Story {
   void restore(SimSite& at) {
     if (backed_up_ == &at) backed_up_ = nullptr;
     federation_.restore(at, backups_[at.name()]);
-    marks_arrive_[&at] = now() + seconds(2) + DaemonWatch::silence + JournalMarks::period;
+    marks_arrive_[&at] = now() + seconds(scene_.after_restore ? 10 : 2) + DaemonWatch::silence + JournalMarks::period;
     passes(seconds(1), [this, &at] { federation_.start(at); });
-    if (scene_.after_restore && &at == &site(0)) passes(milliseconds(1'010), [this] { submit(scene_.story.size()); });
+    if (!scene_.after_restore || &at != &site(0)) return;
+    // A site whose peer reports its original takes no job, so this job comes before the peer is reached.
+    federation_.network().cut(site(0).name(), site(1).name());
+    passes(milliseconds(1'010), [this] { submit(scene_.story.size()); });
+    passes(seconds(8), [this] { federation_.network().heal(site(0).name(), site(1).name()); });
   }
 
   void start_clone(std::size_t index, const sim::DiskImage& copy) {

@@ -188,6 +188,33 @@ TEST_F(RestoredCopy, ThatAPeerHasListenedToIsNotStoppedByOneLiarEvenAfterARestar
   EXPECT_FALSE(is_held());
 }
 
+TEST_F(RestoredCopy, TakesNoJobsFromTheFirstRefusalUntilThePeerListensAlsoAfterARestart) {
+  EXPECT_TRUE(guard.objection().empty());
+  refuses("a");
+  restart_with(store_of(3));
+  EXPECT_EQ(to_word(guard.objection().code), "original_may_run");
+  listens("a");
+  restart_with(store_of(3));
+  EXPECT_TRUE(guard.objection().empty());
+}
+
+TEST_F(RestoredCopy, TakesJobsAlthoughAPeerWentDownAfterItsRefusal) {
+  for (const auto* peer : {"a", "b", "c"}) refuses(peer);
+  listens("a");
+  EXPECT_EQ(guard.objection().text("peer"), "b");
+  guard.excuse(SiteName{"b"}, out);
+  EXPECT_TRUE(guard.objection().empty());
+}
+
+TEST_F(RestoredCopy, TakesNoJobsWhileOnePeerStillHearsTheOriginal) {
+  listens("cut-off-from-the-original");
+  hears_original_after_wait("b");
+  EXPECT_FALSE(is_held());
+  EXPECT_EQ(to_word(guard.objection().code), "original_runs");
+  listens("b");
+  EXPECT_TRUE(guard.objection().empty());
+}
+
 TEST_F(RestoredCopy, DoesNotInheritTheListenersOfItsOriginal) {
   listens("a");
   restart_with(store_of(4));

@@ -36,6 +36,20 @@ TEST(Patience, AfterAMinuteItIsOver) {
   EXPECT_EQ(daemon.now - daemon.start, seconds(60));
 }
 
+// The site refuses for 40 s, and then answers as `later` says.
+Result<Reply> submit_to_restored_site(bool is_in_doubt, const Result<Reply>& later) {
+  std::chrono::steady_clock::time_point now;
+  return ask_until_original_is_dead(
+      [&] { return now.time_since_epoch() < seconds(40) ? Result<Reply>(overloaded("a restored copy")) : later; },
+      [&] { return is_in_doubt; }, {.now = [&] { return now; }, .pass = [&] { now += seconds(1); }});
+}
+
+TEST(Patience, ASubmissionWaitsOnlyForARestoredSiteAndKeepsTheReasonIfThatStops) {
+  EXPECT_TRUE(submit_to_restored_site(true, Reply{}).ok());
+  EXPECT_FALSE(submit_to_restored_site(false, Reply{}).ok());
+  EXPECT_EQ(submit_to_restored_site(true, unreachable("no daemon answers")).error().text, "a restored copy");
+}
+
 TEST(Patience, ARefusalIsAnAnswer) {
   Away daemon{.back_at = seconds(40)};
   EXPECT_FALSE(daemon.ask(refusal("no")).ok());
