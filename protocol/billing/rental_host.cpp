@@ -85,17 +85,29 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::close, .days = days}, out);
   }
 
-  // Without the daemon no job could start, so a node counts only as long as its run went on. A backup does not tell
-  // until when the daemon ran. False while the runs are still looked for.
+  // From when on nothing shows that the daemon ran; nothing if it has run all the time.
+  std::optional<WallTime> absent_since(const Rental& rental) const {
+    const auto& noted = rental.shortfall;
+    if (noted.counted_by == books.site.store)
+      return rental.is_unattended ? std::optional(WallTime{noted.since.unix_ms + attendance_ms}) : std::nullopt;
+    // Release 0.4.0 wrote no notes, so after an upgrade their lack shows no absence.
+    if (noted.counted_by.is_zero() && rental.is_unattended && books.recovery.is_complete()) return std::nullopt;
+    // The later notes were lost with the disk. A contract that has returned from peers has none at all.
+    return noted.since.known() ? noted.since : act_of(rental.contract, RentalActKind::confirm, true)->at;
+  }
+
+  // Without the daemon no job could start, so a node counts only as long as its run went on. False while the runs are
+  // still looked for.
   bool count_absence(const Rental& rental) {
-    if (!rental.is_unattended || rental.shortfall.counted_by != books.site.store) return true;
+    const auto missed = absent_since(rental);
+    if (!missed) return true;
     auto ends = books.rented_nodes.ends_of_work(now.wall, rental);
     if (!ends) return false;
     std::ranges::sort(*ends, std::greater());
     ends->resize(rental.offer().nodes.size() - rental.shortfall.nodes);
-    const WallTime missed{rental.shortfall.since.unix_ms + attendance_ms};
     auto shortfall = shortfall_until(rental, now.wall);
-    for (const auto end : *ends) add_missing_time(rental.offer(), std::max(missed, end), now.wall, 1, shortfall);
+    for (const auto end : *ends) add_missing_time(rental.offer(), std::max(*missed, end), now.wall, 1, shortfall);
+    shortfall.counted_by = books.site.store;
     books.rentals.set_shortfall(rental, std::move(shortfall), out);
     return true;
   }

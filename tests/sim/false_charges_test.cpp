@@ -181,6 +181,7 @@ TEST_F(RentedDay, TheCheckerNoticesASecondChargeThatTheHostKeeps) {
 }
 
 TEST_F(RentedDay, AHostWithdrawsItsSecondChargeWhenABackupBringsTheFirstBack) {
+  pass(std::chrono::minutes(6));  // a restored host charges only the time before its backup
   const std::map<std::size_t, DiskImage> before{{0, site(0).back_up()}, {1, site(1).back_up()}};
   end_the_day();
   const auto with_first_charge = site(1).back_up();

@@ -365,8 +365,57 @@ TEST_F(Renting, EitherSiteGetsTheContractBackAfterARestore) {
   restore(home(), of_home);
   EXPECT_EQ(lab().set_aside, yuan(384));
   skip_to(0h);
-  EXPECT_EQ(lab().charged, yuan(384));
+  EXPECT_NEAR(lab().charged.millionths, yuan(384).millionths, one_million) << "the restore took under a minute";
   EXPECT_EQ(rental(away()).days_charged, 2u);
+}
+
+// The host charges the first day, and loses its disk at noon of the second. It is back at 18:00.
+struct RentingFromALostHost : Renting {
+  void lose_host_and_restore(const sim::DiskImage& backup) {
+    skip_to(12h);
+    federation.crash(away(), &sim::SimSite::crash);
+    skip_to(18h);
+    restore(away(), backup);
+    for (int day = 0; day < 2; ++day) skip_to(0h);
+  }
+  double yuan_for_day(std::int32_t day) {
+    const auto rows = charges(home(), {.number = rental(home()).job, .task = day});
+    EXPECT_EQ(rows.size(), 1u);
+    return static_cast<double>(rows.at(0).booked.amount.millionths) / 1e6;
+  }
+};
+
+TEST_F(RentingFromALostHost, TheTimeFromItsBackupToItsRestoreIsFree) {
+  rent_and_begin();
+  skip_to(0h);
+  skip_to(9h);
+  lose_host_and_restore(away().back_up());
+  EXPECT_EQ(yuan_for_day(1), 192);
+  EXPECT_NEAR(yuan_for_day(2), (9 + 6) * 8, 0.2);
+  EXPECT_EQ(yuan_for_day(3), 192);
+}
+
+TEST_F(RentingFromALostHost, ADayThatWasChargedAfterTheBackupStaysAlsoIfTheBackupLacksTheContract) {
+  const auto backup = away().back_up();
+  rent_and_begin();
+  skip_to(0h);
+  lose_host_and_restore(backup);
+  EXPECT_EQ(yuan_for_day(1), 192);
+  EXPECT_NEAR(yuan_for_day(2), 6 * 8, 0.2);
+  EXPECT_EQ(yuan_for_day(3), 192);
+  EXPECT_EQ(lab().set_aside, yuan(0));
+}
+
+TEST_F(RentingFromALostHost, DaysThatPassedDuringItsOutageCostNothing) {
+  rent_and_begin();
+  skip_to(6h);
+  const auto backup = away().back_up();
+  federation.crash(away(), &sim::SimSite::crash);
+  for (int day = 0; day < 2; ++day) skip_to(0h);
+  restore(away(), backup);
+  pass(1min);
+  EXPECT_NEAR(yuan_for_day(1), 6 * 8, 0.2);
+  EXPECT_EQ(yuan_for_day(2), 0);
 }
 
 struct RentingBesideAThirdSite : Renting {
@@ -417,11 +466,12 @@ struct RentingMember : Renting {
 TEST_F(RentingMember, ARestoredHostThatLeavesWithoutItsRenterChargesNoPastDayAgainAndNoLaterOne) {
   ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
   rent_and_begin();
+  skip_to(3h);
   const auto backup = away().back_up();
   skip_to(0h);
-  skip_to(6h);
   federation.crash(home(), &sim::SimSite::crash);
   restore(away(), backup);
+  skip_to(6h);
   EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "rental_days_unknown");
   ASSERT_TRUE(ask(away(), root, TrustCall{LeaveFederation{.at_once = true}}).ok());
   away().crash();
