@@ -41,6 +41,7 @@ struct Dataset {
   std::optional<RunKey> writer{};        // of a workspace: only this run and later ones of its job add versions
   std::string image{};                   // of a saved image: where it came from, with its digest
   std::optional<MachineRecord> machine{};
+  std::uint32_t restored_version = 0;  // of a workspace: its newest version when the site was last restored
 };
 
 struct Workspace {
@@ -50,6 +51,7 @@ struct Workspace {
   std::string job{};  // that has it now
   Reason problem{};   // why that job's last save failed
   std::optional<MachineRecord> machine{};
+  bool is_restored = false;  // its newest version is the one that a restore of the site has left
 };
 
 struct NewDataset {

@@ -75,6 +75,9 @@ void Origin::step(Now now, const WorkspaceOpened& event, Effects& out) {
   if (!event.problem.empty())
     return to_ended(now, *job, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);
   std::ranges::replace_if(job->record.request.edit().volumes, is_workspace, event.newest);
+  if (const auto remark = to_text(event.remark);
+      !event.remark.empty() && std::ranges::count(job->record.request->home->options->remarks, remark) == 0)
+    job->record.request.edit().home.edit().options.edit().remarks.push_back(remark);
   save(*job, out);
   touch(event.job);
 }

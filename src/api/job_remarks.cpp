@@ -77,7 +77,9 @@ Reason read_remarks(const json& value, JobRemarks& into) {
 void keep_remarks(const JobRemarks& remarks, JobRequest& request) {
   auto kept = *request.home->options;
   for (std::size_t i = 0; i < std::min(remarks.lines.size(), remarks_max); ++i) {
-    if (auto line = remark_line(remarks.lines[i]); !line.empty()) kept.remarks.push_back(std::move(line));
+    auto line = remark_line(remarks.lines[i]);
+    if (!line.empty() && std::ranges::count(request.home->options->remarks, line) == 0)
+      kept.remarks.push_back(std::move(line));
   }
   if (request.home->folder_travels() || !request.home->has_folder()) {
     kept.need = remark_line(remarks.ties.need);

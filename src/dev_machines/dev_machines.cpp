@@ -55,6 +55,8 @@ ordered_json DevMachines::Machine::to_json() const {
   shown["stops_at"] = gateway::time_json(job && is_started() ? stop_of(record, *job) : WallTime{});
   shown["job"] = job ? gateway::job_json(*job) : ordered_json();
   if (!unsaved_job.empty()) shown["unsaved_job"] = unsaved_job;
+  if (const auto& newest = workspace.versions.back(); workspace.is_restored)
+    shown["restored"] = {{"added", gateway::time_json(newest.added)}, {"files", newest.files}};
   if (workspace.problem.empty()) return shown;
   shown["problem"] = hansa::to_text(workspace.problem);
   shown["problem_code"] = to_word(workspace.problem.code);

@@ -23,6 +23,7 @@ std::string dataset_text(const Dataset& dataset) {
   if (const auto& machine = dataset.machine)
     text << "machine " << machine->job << ' ' << machine->time_s << ' ' << std::quoted(machine->settings) << ' '
          << machine->former_job << '\n';
+  if (dataset.restored_version != 0) text << "restored " << dataset.restored_version << '\n';
   for (const auto& site : dataset.sites) text << "site " << site.value << '\n';
   for (const auto& each : dataset.versions) {
     text << "version " << each.number << ' ' << to_hex(each.hash) << ' ' << each.bytes << ' ' << each.files << ' '
@@ -47,6 +48,7 @@ std::optional<Dataset> read_dataset_file(const std::string& path) {
     if (file.peek() == ' ') file >> machine.former_job;
     file >> word;
   }
+  if (word == "restored") file >> dataset.restored_version >> word;
   for (; file && word == "site"; file >> word) file >> dataset.sites.emplace_back().value;
   for (; file && word == "version"; file >> word) {
     auto& version = dataset.versions.emplace_back();
@@ -144,6 +146,19 @@ Status DatasetCatalogue::set_machine(const ContentHash& user, const std::string&
   auto dataset = by_user_[user].at(name);
   dataset.machine = machine;
   return save(user, dataset);
+}
+
+Status DatasetCatalogue::note_restore(const std::function<bool(const Dataset&)>& is_concerned) {
+  const std::lock_guard lock(mutex_);
+  auto all = by_user_;  // saving changes the map
+  for (auto& [user, datasets] : all) {
+    for (auto& [name, dataset] : datasets) {
+      if (!is_concerned(dataset)) continue;
+      dataset.restored_version = dataset.versions.back().number;
+      if (auto saved = save(user, dataset); !saved) return saved;
+    }
+  }
+  return success();
 }
 
 Result<std::vector<DatasetVersion>> DatasetCatalogue::remove(const ContentHash& user, const DatasetChoice& choice) {

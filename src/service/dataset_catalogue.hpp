@@ -3,6 +3,7 @@
 // Each data set is a text file beside its owner's volumes, so a copy of that folder is complete.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -38,6 +39,8 @@ class DatasetCatalogue {
   // `not_found` if there is no such data set.
   Status set_sites(const DatasetRestriction& restriction);
   Status set_machine(const ContentHash& user, const std::string& name, const MachineRecord& machine);
+  // Marks the newest version of these data sets as the one that a restore has left.
+  Status note_restore(const std::function<bool(const Dataset&)>& is_concerned);
   // Returns the versions that went.
   Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
 

@@ -170,6 +170,12 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
   auto notes = settle_datasets(caller, request);
   if (const auto warning = warning_of_copy(caller, request); notes && !warning.empty())
     notes->push_back(to_text(warning));
+  const auto* home = home_volume_in(request.volumes);
+  if (const auto remark = home ? workspaces_.remark_on(request, *home) : Reason(); notes && !remark.empty()) {
+    notes->push_back(to_text(remark));
+    // A copy has its version now. Other jobs get theirs, with this remark, when it is their turn.
+    if (is_workspace_copy(*home)) request.home.edit().options.edit().remarks.push_back(notes->back());
+  }
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
   const auto is_linked = [&](const Volume& volume) { return store_of(caller).key_of(volume.hash).ok(); };
   if (std::ranges::any_of(request.volumes, is_linked)) request.wishes.host_labels.emplace_back(object_stores_label);

@@ -43,6 +43,8 @@ class VolumeService final : public VolumeHandler {
   ~VolumeService() override { stopping_ = true; }
   // Before anything else.
   Status restore(const std::vector<RunRecord>& runs);
+  // Next, if the site was restored since its last start.
+  Status note_restore(const std::vector<JobRecord>& jobs) { return workspaces_.note_restore(jobs); }
   staging::Volumes& volumes() { return volumes_; }
   staging::UserVolumes& store_of(const Caller& caller);
   // Long work for a user asks this between its steps, so that a suspension stops it.

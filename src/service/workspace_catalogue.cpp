@@ -2,6 +2,7 @@
 
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "messages/access.hpp"
+#include "messages/notes.hpp"
 #include "messages/sessions.hpp"
 #include "src/bundle/files.hpp"
 #include "src/service/uploaders.hpp"
@@ -124,6 +125,33 @@ Status WorkspaceCatalogue::drop(const ContentHash& party, const DatasetChoice& c
   return success();
 }
 
+// --- After a restore ------------------------------------------------------------------------------------------------
+
+// A backup may have no data sets at all. Only its jobs then show which workspaces there were.
+Status WorkspaceCatalogue::note_restore(const std::vector<JobRecord>& jobs) {
+  const std::lock_guard lock(mutex_);
+  const bool has_datasets = !datasets_.list(std::nullopt).empty();
+  for (const auto& job : jobs) {
+    const auto& request = *job.request;
+    const auto* volume = home_volume_in(request.volumes);
+    if (has_datasets || volume == nullptr || volume->version == 0) continue;
+    const auto entry = workspace_entry(request.user, workspace_name_of(*volume));
+    (void)add_if_missing(volume_owner_of_job(request), request.user, entry);  // no user's limit may stop the start
+  }
+  return datasets_.note_restore(is_workspace_entry);
+}
+
+// A volume without a version stands for the newest one.
+Reason WorkspaceCatalogue::remark_on(const JobRequest& request, const Volume& volume) const {
+  const auto name = workspace_name_of(volume);
+  const auto entry =
+      datasets_.find(volume_owner_of_job(request), {workspace_entry(request.user, name), volume.version});
+  if (!entry || entry->versions.back().number != entry->restored_version) return {};
+  const auto& version = entry->versions.back();
+  if (version.files == 0) return {ReasonCode::workspace_not_in_backup, {{"workspace", name}}};
+  return {ReasonCode::workspace_went_back, {{"workspace", name}, {"at", format_utc_seconds(version.added)}}};
+}
+
 // --- For people -----------------------------------------------------------------------------------------------------
 
 // A host may speak for its guest, so such a job passes on only its own.
@@ -189,14 +217,16 @@ Status WorkspaceCatalogue::keep_machine(const Caller& caller, const std::string&
   const auto party = volume_owner_of(caller);
   const auto entry = workspace_entry(caller.user, name);
   const std::lock_guard lock(mutex_);
-  if (!datasets_.find(party, {entry})) {
-    const auto empty = commit_empty_volume(volumes_->store().of(party));
-    const auto added =
-        empty ? datasets_.add(party, caller.user, {.name = entry}, {.hash = empty->hash, .added = clock_()})
-              : empty.error();
-    if (!added) return added.error();
-  }
+  if (auto added = add_if_missing(party, caller.user, entry); !added) return added;
   return datasets_.set_machine(party, entry, machine);
+}
+
+Status WorkspaceCatalogue::add_if_missing(const ContentHash& party, const std::string& user, const std::string& entry) {
+  if (datasets_.find(party, {entry})) return success();
+  const auto empty = commit_empty_volume(volumes_->store().of(party));
+  const auto added =
+      empty ? datasets_.add(party, user, {.name = entry}, {.hash = empty->hash, .added = clock_()}) : empty.error();
+  return added ? success() : Status(added.error());
 }
 
 bool WorkspaceCatalogue::hides(const Caller& caller, const ContentHash& volume) const {
@@ -221,6 +251,7 @@ std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller, bool of_or
       all.back().job = format_job(volumes_->options().self, entry.writer->job);
       all.back().problem = volumes_->workspaces().problem_of({entry.writer->job, job->epoch});
     }
+    all.back().is_restored = entry.versions.back().number == entry.restored_version;
     all.back().machine = is_of_other ? std::nullopt : entry.machine;
     if (!is_of_other) continue;
     all.back().problem = {};  // it may name a file

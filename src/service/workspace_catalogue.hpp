@@ -23,6 +23,10 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   bool may_save(const RunKey& run) const override;
   Result<Volume> add(const RunKey& run, Volume volume) override;
   bool drop_older_versions(const RunKey& run) override;
+  Reason remark_on(const JobRequest& request, const Volume& volume) const override;
+
+  // Once after a restore of the site, before any job starts. `jobs` are those of the restored journal.
+  Status note_restore(const std::vector<JobRecord>& jobs);
 
   // Checks a new job's workspace, and gives it today's size for policy and quotes.
   Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
@@ -43,6 +47,7 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   std::optional<RunIndex::Placed> job_of(const Dataset& entry) const;
   // The job that has the workspace, or the job of its machine that waits for it.
   std::optional<JobId> job_that_needs(const Dataset& entry) const;
+  Status add_if_missing(const ContentHash& party, const std::string& user, const std::string& entry);
   Result<Volume> newest_for_copy(const Caller& caller, const std::string& name, bool saves_first) const;
   Result<Volume> store(const JobRequest& request, Volume volume, const std::optional<RunKey>& writer);
   // Whether it dropped any.

@@ -202,6 +202,7 @@ struct WorkspaceOpened {
   JobId job;
   Volume newest;
   Reason problem{};  // not empty: why it can't be had
+  Reason remark{};   // what the job's user must know of this version
   bool operator==(const WorkspaceOpened&) const = default;
 };
 

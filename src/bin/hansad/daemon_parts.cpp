@@ -26,6 +26,7 @@
 #include "src/job_description/describe_script.hpp"
 #include "src/job_description/repeated_options.hpp"
 #include "src/os/find_program.hpp"
+#include "src/os/replace_file.hpp"
 #include "src/os/room_to_grow.hpp"
 #include "src/os/spread_folders.hpp"
 #include "src/scheduling/placement/registry.hpp"
@@ -82,6 +83,12 @@ Status Daemon::Parts::check_maker(const StoreId& id) const {
                  ": restore that key, or give this site an empty state folder");
 }
 
+// This file exists from a restore until the workspaces are marked, so that a start which fails in between loses
+// nothing.
+static std::string restore_note_in(const std::string& state_folder) {
+  return state_folder + "/workspaces_to_mark";
+}
+
 // A copied journal becomes that of a restored site before anybody hears of this daemon.
 Status Daemon::Parts::check_place(StoredState& stored) {
   if (stored.documents.contains(documents::held)) {
@@ -95,6 +102,7 @@ Status Daemon::Parts::check_place(StoredState& stored) {
   if (!is_copy && (now.empty() || (is_known && recorded->second == now))) return success();
   if (is_copy) {
     KeyDoubt(config.state).note_restore();
+    replace_file(restore_note_in(config.state), "", {.is_synced = true});
     const auto former = stored.store;
     const auto fresh = make_store_id(keys.identity, ids.draw());
     const bool has_files = rename_job_files(config.state, former, fresh);
@@ -231,7 +239,12 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
                                       const auto& cancelled) { return current_folder_of(*backend, run, cancelled); },
           .is_suspended = std::bind_front(&Parts::is_suspended, this),
           .on_restricted = [this](const auto& restriction) { note_revocation(sealed::change_by(restriction)); }});
-  return volume_service->restore(stored.runs);
+  if (auto loaded = volume_service->restore(stored.runs); !loaded) return loaded;
+  const auto note = restore_note_in(config.state);
+  if (!std::filesystem::exists(note)) return success();
+  if (auto marked = volume_service->note_restore(stored.jobs); !marked) return marked;
+  ::unlink(note.c_str());
+  return success();
 }
 
 Status Daemon::Parts::open_staging(const StoredState& stored) {

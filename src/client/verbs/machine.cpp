@@ -9,6 +9,7 @@
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/output.hpp"
+#include "src/client/text/restored_workspace.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -57,6 +58,8 @@ Outcome print_machines(const Context& context, const Args& args, const nlohmann:
     if (machine.contains("problem"))
       remark(tr("the latest save of {} failed: {}", text_of(machine, "name"), text_of(machine, "problem")));
     warn_of_unsaved_files(machine);
+    if (machine.contains("restored"))
+      remark(restored_workspace_text(text_of(machine, "name"), object_of(machine, "restored")));
     const auto job = object_of(machine, "job");
     if (text_of(job, "state") == "PENDING" && text_of(job, "reason_code") != "bidding")
       remark(tr("{} waits as {}: hansa why {} says more", text_of(machine, "name"), text_of(job, "reason"),

@@ -8,6 +8,7 @@
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/amounts.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/restored_workspace.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/verbs.hpp"
@@ -29,6 +30,7 @@ Outcome list_own_workspaces(Context& context, const Args& args) {
                           show_time(text_of(each, "added")), each.contains("job") ? text_of(each, "job") : "-"});
     if (args.has("all"))
       table.rows.back().emplace_back(each.contains("owner_name") ? text_of(each, "owner_name") : "-");
+    if (flag_of(each, "restored")) remark(restored_workspace_text(text_of(each, "name"), each));
     if (each.contains("problem"))
       remark(tr("the latest save of {} failed: {}", text_of(each, "name"), text_of(each, "problem")));
   }
@@ -44,12 +46,15 @@ Outcome get_own_workspace(Context& context, const Args& args) {
   const auto choice = parse_dataset_choice(args.words[1]).value_or(DatasetChoice{});
   Result<ContentHash> hash =
       not_found({ReasonCode::workspace_not_found, {{"workspace", staging::shown_path(args.words[1])}}});
+  nlohmann::json chosen;
   for (const auto& each : list_of(*all, "workspaces")) {
     if (text_of(each, "name") == choice.name && text_of(each, "owner") == text_of(*me, "user") &&
         (choice.version == 0 || number_of(each, "version") == choice.version))
-      hash = parse_hash(text_of(each, "hash"));
+      chosen = each;
   }
+  if (!chosen.is_null()) hash = parse_hash(text_of(chosen, "hash"));
   if (!hash) return hash.error();
+  if (flag_of(chosen, "restored")) remark(restored_workspace_text(choice.name, chosen));
   ::umask(077);  // it may hold keys
   const auto copied = copy_volume(context.daemon, *hash, args.words.size() > 2 ? args.words[2] : choice.name);
   return copied ? Outcome(0) : copied.error();

@@ -61,6 +61,7 @@ void list_workspaces(const RouteContext& context, HttpRequest request, const Pat
       rows.push_back(workspace_json(workspace, version));
       if (names->contains(workspace.owner)) rows.back()["owner_name"] = names->at(workspace.owner);
     }
+    if (workspace.is_restored) rows.back()["restored"] = true;
     if (!workspace.job.empty()) rows.back()["job"] = workspace.job;
     if (!workspace.problem.empty()) rows.back()["problem"] = hansa::to_text(workspace.problem);
   }

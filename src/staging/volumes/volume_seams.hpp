@@ -14,6 +14,8 @@ class WorkspaceVersions {
   virtual ~WorkspaceVersions() = default;
   // Returns the newest.
   virtual Result<Volume> open(const OpenWorkspace& command) = 0;
+  // What the job's user must know of this version of its workspace; usually nothing.
+  virtual Reason remark_on(const JobRequest& request, const Volume& volume) const = 0;
   // With their hosts.
   virtual std::map<RunKey, SiteName> running() const = 0;
   virtual bool may_save(const RunKey& run) const = 0;

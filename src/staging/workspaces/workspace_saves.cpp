@@ -11,7 +11,8 @@ void WorkspaceSaves::open(const OpenWorkspace& command) {
   openers_.of(holder_of(*command.request)).submit([this, command] {
     const auto newest = seams_.workspaces->open(command);
     give_up_outdated();
-    seams_.handler.on_event(newest ? WorkspaceOpened{command.run.job, *newest}
+    const auto remark = newest ? seams_.workspaces->remark_on(*command.request, *newest) : Reason();
+    seams_.handler.on_event(newest ? WorkspaceOpened{command.run.job, *newest, {}, remark}
                                    : WorkspaceOpened{command.run.job, {}, reason_of(newest.error())});
   });
 }

@@ -70,6 +70,12 @@ function Facts({ job }: { job: Job }) {
   );
 }
 
+// Most remarks explain a wait. That the job's workspace went back in a restore still matters when the job has run.
+function shownRemarks(job: Job): string[] {
+  const remarks = job.submission.remarks ?? [];
+  return job.state === "PENDING" ? remarks : remarks.filter((each) => each.startsWith("this site was restored"));
+}
+
 function Summary({ job, queue_code, queue_values }: Why) {
   const next = { code: job.next_code, values: job.next_values };
   const why = whyOf(job, false);
@@ -100,7 +106,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {why && <p class="lead">{why}</p>}
         {job.state === "PENDING" && job.host && !job.expected_start && <p class="faint">{t("noEstimate")}</p>}
         {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
-        {job.state === "PENDING" && job.submission.remarks?.map((remark) => <p class="faint">{retold(remark)}</p>)}
+        {shownRemarks(job).map((remark) => <p class="faint">{retold(remark)}</p>)}
         {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
         {job.state === "PENDING" && <ManualLink page="docs/users/job-waits.md" label="whyJobsWait" />}
         {failures.includes(job.state) && <ManualLink page="docs/users/job-failed.md" label="whyJobsFail" />}

@@ -15,6 +15,7 @@ import type { SavedImages } from "./images";
 import { CardChoice, DatasetChoice, ImageChoice, imagesThatSuit } from "./job_choices";
 import { fieldsNamed, type JobField, JobFields } from "./job_fields";
 import { MachinePrice, useMachinePrice } from "./machine_price";
+import { restoredText } from "./workspaces";
 
 const ownOptions = ["gpu", "gpus", "gpu-memory", "cpus", "mem", "image", "time", "idle", "sites", "account"];
 const timeField: JobField = { option: "time", label: "machineStopAfter", read: asTime };
@@ -59,6 +60,7 @@ function freeName(machines: Machine[]): string {
 }
 
 function FormerFiles({ machine }: { machine: Machine }) {
+  if (machine.restored && !machine.unsaved_job) return <p class="band problem">{restoredText(machine.restored)}</p>;
   if (!machine.unsaved_job) return <p>{t("machineGoesOn", machine.name)}</p>;
   return (
     <p class="band problem">

@@ -10,6 +10,7 @@ import { amount, bytes, cost, listed, sentence, siteName, span, t } from "../tex
 import type { Job, Reply } from "../types";
 import { whyOf } from "./jobs";
 import { MoreTime } from "./machine_time";
+import { restoredText } from "./workspaces";
 
 const tones = { starting: "PENDING", running: "RUNNING", saving: "COMPLETING", stopped: "CANCELLED" };
 
@@ -112,6 +113,10 @@ export function UnsavedFiles({ machine }: { machine?: Machine }) {
   );
 }
 
+export function RestoredFiles({ machine }: { machine?: Machine }) {
+  return machine?.restored ? <p class="band problem">{restoredText(machine.restored)}</p> : null;
+}
+
 function Row({ machine }: { machine: Machine }) {
   const { name, job, state, problem } = machine;
   return (
@@ -124,6 +129,7 @@ function Row({ machine }: { machine: Machine }) {
       </div>
       {state === "running" && <SessionWarnings job={job!} timeS={machine.time_s} />}
       {problem && <p class="band problem">{t("workspaceUnsaved", sentence(machine.problem_code, machine.problem_values))}</p>}
+      <RestoredFiles machine={machine} />
       <UnsavedFiles machine={machine} />
       <Facts machine={machine} />
       {job && (

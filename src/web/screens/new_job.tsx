@@ -20,7 +20,7 @@ import { isImageUploading } from "./images";
 import { CardChoice, DatasetChoice, ImageChoice } from "./job_choices";
 import { fieldsNamed, JobFields, moreFields } from "./job_fields";
 import { areFilesUploading, JobFiles } from "./job_files";
-import { UnsavedFiles } from "./machines";
+import { RestoredFiles, UnsavedFiles } from "./machines";
 
 function KeptArchive({ draft }: { draft: Draft }) {
   const file = draft.archive!.volumes[0].name!.split(/[/@]/)[1];
@@ -59,6 +59,7 @@ function CopyOfMachine({ name, remove }: { name: string; remove: () => void }) {
         {t("formCopyOf", name)}
       </Chip>
       <small>{t("formCopy", name)}</small>
+      <RestoredFiles machine={machine} />
       <UnsavedFiles machine={machine} />
     </div>
   );

@@ -10,14 +10,25 @@ type Workspace = Schemas["Workspace"];
 
 const isOwn = (workspace: Workspace) => workspace.owner === state.me!.user;
 
+// What a restore of the site has done to a workspace that still has this version.
+export function restoredText({ added, files }: { added: string; files: number }): string {
+  return files ? t("workspaceWentBack", moment(added)) : t("workspaceNotInBackup");
+}
+
+function Saved({ workspace }: { workspace: Workspace }) {
+  const { problem, restored, added } = workspace;
+  if (problem) return <span class="problem">{t("workspaceUnsaved", problem)}</span>;
+  return restored ? <span class="problem">{restoredText(workspace)}</span> : <>{moment(added)}</>;
+}
+
 function cells(workspace: Workspace) {
-  const { name, owner, job, problem } = workspace;
+  const { name, owner, job } = workspace;
   const title = isOwn(workspace) ? name : `${name} (${workspace.owner_name ?? owner})`;
   const query = isOwn(workspace) ? "" : `?user=${encodeURIComponent(owner)}`;
   return [
     title,
     bytes(workspace.bytes),
-    problem ? <span class="problem">{t("workspaceUnsaved", problem)}</span> : moment(workspace.added),
+    <Saved workspace={workspace} />,
     job ? (
       <a href={`#/jobs/${job}`}>{job}</a>
     ) : (

@@ -18,6 +18,14 @@ export default {
   workspacesOfMembers: ["Workspaces of members and former members", "成员和前成员的工作区"],
   workspaceSaved: ["Saved", "保存时间"],
   workspaceUnsaved: ["The latest save failed: {0}", "最近一次保存失败：{0}"],
+  workspaceWentBack: [
+    "This site was restored from a backup. The files went back to their version of {0}, and lack any later changes.",
+    "本站已从备份恢复。文件回到了 {0} 的版本，不含此后的任何改动。",
+  ],
+  workspaceNotInBackup: [
+    "This site was restored from a backup that has none of these files, so the home folder starts empty.",
+    "本站已从备份恢复，但备份中没有这些文件，因此主目录从空目录开始。",
+  ],
   confirmWorkspaceRemove: ["Remove the workspace {0} with all its files?", "删除工作区 {0} 及其全部文件？"],
   chooseTemplate: ["Choose a task", "选择任务模板"],
   ownScriptHelp: [

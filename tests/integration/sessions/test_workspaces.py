@@ -2,8 +2,9 @@
 import json
 import shutil
 import unittest
+from pathlib import Path
 
-from fixtures import AtHome, PlatformSite, refusal, wait_until
+from fixtures import AtHome, Federation, Person, PlatformSite, refusal, wait_until
 from web_site import Client
 
 FILL = """set -e; shopt -s dotglob; (cd; mkdir -p .ssh .cache/pip .config/hansa empty
@@ -101,6 +102,38 @@ class AfterARestore(AtHome):
         self.assertRegex(done.stderr, "(?s)was not saved as the workspace.*hansa fetch --from-host")
         self.me.shell(f"hansa fetch --from-host {job} .")
         self.assertEqual(self.me.read(".hansa-workspace/home/a"), "precious")
+
+
+class OlderAfterARestore(unittest.TestCase):
+    def test_the_list_and_the_jobs_that_get_the_version_of_the_backup_name_its_time(self):
+        sites = Federation(home="name=cpu,nodes=1,cpus=4,memory_gb=8")
+        self.addCleanup(sites.close)
+        home, backups = sites.home, Path(sites.folder, "backups")
+        home.set("backup", f"folder = '{backups}'\ndatasets = true\ninputs = true")
+        sites.start()
+        me = Person(home)
+        me.output("echo old >~/a", "--workspace lab")
+        waiting = me.sbatch("cat ~/a", "--workspace lab --hold")
+        self.assertEqual(home.hansa("backup", "--now").returncode, 0)
+        me.output("echo new >~/a", "--workspace lab")
+        home.kill()
+        shutil.rmtree(home.folder)
+        home.hansa("restore", str(max(backups.glob("*.backup"))), home.folder, check=True)
+        home.start()
+
+        version = json.loads(me.shell("hansa workspace list --json"))["workspaces"][-1]
+        self.assertTrue(version["restored"])
+        told = f"the workspace lab went back to its version of {version['added'][:19]}"
+        self.assertIn("the workspace lab went back to its version of", me.run("hansa workspace list").stderr)
+        me.shell(f"hansa release {waiting}")
+        self.assertEqual(me.log(waiting), "old")
+        in_copy = me.shell("hansa submit --parsable --workspace-copy lab --wrap true")
+        writer = me.sbatch("echo newer >~/a", "--workspace lab")
+        me.log(writer)
+        for job in (waiting, in_copy, writer):
+            self.assertEqual(me.shell(f"hansa job {job}").count(told), 1, job)
+        self.assertEqual(me.run("hansa workspace list").stderr, "")
+        self.assertNotIn("restored", me.shell(f"hansa job {me.sbatch('true', '--workspace lab')}"))
 
 
 class AmongColleagues(PlatformSite):

@@ -55,6 +55,51 @@ TEST_F(WorkspaceWriters, ASaveIsRefusedOnceALaterRunOrJobHasTheWorkspace) {
   EXPECT_TRUE(saves(place(second)));
 }
 
+struct RestoredWorkspaces : WorkspaceWriters {
+  void save_version(std::uint8_t content) {
+    Volume volume{.files = 1};
+    volume.hash.bytes[0] = content;
+    EXPECT_TRUE(with_catalogue([&](auto& all) { return all.add({{.number = 1}, {1}}, volume); }).ok());
+  }
+  void restore(const std::vector<JobRecord>& journal = {}) {
+    (void)with_catalogue([&](auto& all) {
+      EXPECT_TRUE(all.note_restore(journal).ok());
+      return Volume{};
+    });
+  }
+  std::string_view remark() {
+    Reason found;
+    (void)with_catalogue([&](auto& all) {
+      found = all.remark_on(*request, request->volumes.front());
+      for (const auto& each : all.list({.is_operator = true}, false)) EXPECT_EQ(each.is_restored, !found.empty());
+      return Volume{};
+    });
+    return to_word(found.code);
+  }
+};
+
+TEST_F(RestoredWorkspaces, SaySoUntilTheirFilesChange) {
+  const RunKey first{.job = {.number = 1}};
+  open_after(first);
+  place(first);
+  save_version(1);
+  EXPECT_EQ(remark(), "none");
+  restore();
+  save_version(1);
+  EXPECT_EQ(remark(), "workspace_went_back");
+  save_version(2);
+  EXPECT_EQ(remark(), "none");
+}
+
+TEST_F(RestoredWorkspaces, ThatTheBackupLacksAreKnownByTheJobsThatHadThem) {
+  auto had_it = request;
+  restore({{.request = had_it}});
+  EXPECT_EQ(remark(), "none") << "that job never got the workspace";
+  had_it.edit().volumes.front().version = 2;
+  restore({{.request = had_it}});
+  EXPECT_EQ(remark(), "workspace_not_in_backup");
+}
+
 TEST_F(WorkspaceWriters, AHostDoesNotTakeAnUnsavedWorkspaceForSpareRoom) {
   RunRecord run{.key = {.job = {.number = 1}}, .state = RunState::finished, .outputs_kept = true, .request = request};
   jobs.note({PutRun{run}});
