@@ -108,6 +108,7 @@ const std::vector<Scene>& all_scenes() {
        .about = "a job at the other site, and after a restore another that wants its money",
        .cores = {4, 4},
        .story = {only_at("b", job(4))},
+       .run_times = {seconds(9)},  // it still runs when the restored site takes the other job
        .finances = {{.budget = 3}, {}},
        .after_restore = job(4)},
       {.name = "credit",
