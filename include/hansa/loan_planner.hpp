@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "hansa/types/ids.hpp"
@@ -36,8 +37,8 @@ class LoanPlanner {
   // Of a run that occupies units. Idempotent.
   virtual void put_loan(const RunKey& run, const LentRun& loan) = 0;
   virtual void end_loan(const RunKey& run) = 0;
-  // Nothing is reclaimed for a run that would reach into this time.
-  virtual void set_closed(Instant from, Instant until) = 0;
+  // Nothing is reclaimed for a run that would reach into one of these times, each a beginning and an end.
+  virtual void set_closed(std::vector<std::pair<Instant, Instant>> times) = 0;
   // The runs that must get their notice now. They count as leaving from here on.
   virtual std::vector<RunKey> take_notices() = 0;
   // When a request would start in this pool by reclaiming; nothing if it would wait until `otherwise` instead.

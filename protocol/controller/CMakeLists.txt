@@ -3,7 +3,7 @@ hansa_library(hansa_early_failures SOURCES api/early_failures.cpp LINKS hansa_ty
 
 hansa_library(hansa_controller
   SOURCES closed_pools.cpp controller.cpp
-    controller_events.cpp controller_marks.cpp files_links.cpp
+    controller_events.cpp controller_marks.cpp files_links.cpp maintenance_plan.cpp
     controller_billing.cpp controller_calls.cpp controller_read_only.cpp store_book.cpp tally.cpp
     api/array_views.cpp api/confinement.cpp api/copy_views.cpp api/dependency_cycles.cpp api/job_actions.cpp api/job_lookup.cpp api/job_outlook.cpp api/job_queries.cpp api/job_selection.cpp api/job_submission.cpp api/job_views.cpp api/job_waits.cpp api/site_actions.cpp api/site_health.cpp api/site_queries.cpp
     api/guest_runs.cpp api/site_nodes.cpp

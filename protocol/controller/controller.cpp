@@ -13,10 +13,6 @@ std::uint64_t fact(const StoredState& stored, const std::string& name) {
   return found == stored.facts.end() ? 0 : found->second;
 }
 
-WallTime time_fact(const StoredState& stored, const std::string& name) {
-  return {static_cast<std::int64_t>(fact(stored, name))};
-}
-
 ControllerParts with_maintenance(ControllerParts parts) {
   parts.planner = std::make_unique<MaintenancePlanner>(std::make_unique<RentalPlanner>(std::move(parts.planner)));
   return parts;
@@ -82,9 +78,7 @@ void Controller::start(Now now, StoredState stored, Effects& out) {
 void Controller::restore(Now now, StoredState stored, Effects& out) {
   condition_.started_at = now.instant;
   const auto numbers = fact(stored, "job_number");
-  condition_.draining = fact(stored, "draining") != 0;
-  condition_.maintenance = {.from = time_fact(stored, maintenance_from_fact),
-                            .until = time_fact(stored, maintenance_until_fact)};
+  site_actions_.restore(now, stored.facts, stored.documents, out);
   const Duration uptime(fact(stored, Uptime::fact));
   uptime_ = Uptime(now.instant, uptime);
   origin_.restore(now, std::move(stored.jobs), numbers, out, uptime);
@@ -320,7 +314,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(billing_->funding.deadline());
   sooner(rentals_.deadline());
   sooner(placement_.placer.rentals().deadline());
-  if (!leaving_.empty()) sooner(leaving_.front().until);
+  if (leaving_) sooner(leaving_->until);
   sooner(site_actions_.deadline());
   sooner(placement_.market.deadline());
   sooner(promises_.deadline());
@@ -400,15 +394,15 @@ void Controller::add_queue_facts(Now now, Effects& out) {
 // The planner reckons in instants; one that nobody knows the end of is reckoned with a year.
 void Controller::follow_maintenance(Now now) {
   constexpr Duration unknown_length = std::chrono::hours(24 * 365);
-  const auto& when = condition_.maintenance;
-  if (when == planned_for_) return;
-  planned_for_ = when;
-  std::optional<MaintenanceWindow> window;
-  if (when.planned()) {
+  if (condition_.maintenance == planned_for_) return;
+  planned_for_ = condition_.maintenance;
+  std::vector<MaintenanceWindow> windows;
+  for (const auto& when : closed_times(planned_for_)) {
     const auto from = instant_of(now, when.from);
-    window = {.from = from, .until = when.until.known() ? instant_of(now, when.until) : from + unknown_length};
+    windows.push_back(
+        {.from = from, .until = when.until.known() ? instant_of(now, when.until) : from + unknown_length});
   }
-  planner_.set_window(window);
+  planner_.set_windows(std::move(windows));
   queue_.put_waiting(now);
 }
 

@@ -140,7 +140,7 @@ class Controller final {
   ControllerOptions options_;
   ControllerParts parts_;
   MaintenancePlanner& planner_;  // parts_.planner, which stands around the one that was given
-  Maintenance planned_for_;      // what it was told last
+  MaintenancePlan planned_for_;  // what it was told last
   StoreId store_;
   SiteCondition condition_;
   std::set<SiteName> links_;  // who is connected now
@@ -295,12 +295,19 @@ class Controller final {
 
   TrustService::Site for_trust();
 
+  // A leave that was accepted. Nothing refuses it any more.
   struct Leaving {
-    Ticket ticket;
-    LeaveFederation call;
-    Instant until;
+    std::vector<Ticket> tickets;  // of all calls that wait for it
+    Caller caller;
+    Instant began;
+    Instant until;               // when it goes on, even if what it waits for has not happened
+    bool awaits_guests = false;  // the ends of cancelled guests; afterwards it waits for the last bills
   };
-  std::vector<Leaving> leaving_;
+  std::optional<Leaving> leaving_;
+  Status may_leave(Now now, const LeaveFederation& call) const;
+  void cancel_guests_to_leave(Now now, const Caller& caller, const std::string& reason, Effects& out);
+  bool has_reported_guests(Duration waited) const;
+  void close_accounts(Now now, Leaving& leaving, Effects& out);
   void begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call, Effects& out);
   void leave_once_settled(Now now, Effects& out);
 

@@ -104,7 +104,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Ef
   reply(out, ticket, ApiAnswer{std::move(list)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
-  auto status = site_queries_.status();
+  auto status = site_queries_.status(now);
   status.problems = health_.look(now, nodes_.open_failures(now.wall));
   add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
@@ -160,7 +160,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetShar
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out) {
   if (auto error = trust_.service.refuse(caller, call)) return reply(out, ticket, std::move(*error));
   if (const auto* check = std::get_if<CheckSite>(&call)) return trust_.checks.begin(now, ticket, *check, out);
-  if (const auto* leave = std::get_if<LeaveFederation>(&call); leave && trust_.admissions->in_federation()) {
+  if (const auto* leave = std::get_if<LeaveFederation>(&call)) {
     return when_sure(now, out, [this, ticket, caller, wish = *leave](Now then, Effects& effects) {
       begin_to_leave(then, ticket, caller, wish, effects);
     });
@@ -171,19 +171,16 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const TrustCa
 }
 
 TrustService::Site Controller::for_trust() {
-  return {
-      .announce_key =
-          [this](const TransportKey& key) {
-            options_.transport_key = key;
-            membership_.set_own_record(own_record());
-          },
-      .wind_down = [this](Now now, bool at_once, Effects& out) { return site_actions_.wind_down(now, at_once, out); },
-      .open_again = [this](Effects& out) { site_actions_.open_again(out); },
-      .version_of = [this](const SiteName& site) -> ProtocolVersion {
-        if (site == options_.site) return options_.protocol.newest;
-        const auto* member = membership_.find(site);
-        return member ? member->record->value.protocol.newest : 1;
-      }};
+  return {.announce_key =
+              [this](const TransportKey& key) {
+                options_.transport_key = key;
+                membership_.set_own_record(own_record());
+              },
+          .version_of = [this](const SiteName& site) -> ProtocolVersion {
+            if (site == options_.site) return options_.protocol.newest;
+            const auto* member = membership_.find(site);
+            return member ? member->record->value.protocol.newest : 1;
+          }};
 }
 
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSite& call, Effects& out) {
@@ -197,8 +194,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSi
         if (auto planned = site_actions_.plan(now, call.maintenance, out); !planned) return planned.error();
         break;
       case SiteAct::resume:
-        site_actions_.resume(out);
-        break;
+        return ApiAnswer{Acknowledged{.cancelled_window = site_actions_.resume(now, out)}};
       case SiteAct::forget: {
         auto forgotten = site_actions_.forget(now, caller, call, out);
         if (forgotten) restored_.excuse(call.site, out);

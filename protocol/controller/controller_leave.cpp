@@ -1,27 +1,83 @@
 // Controller: a site settles with its peers before it leaves (B36).
+//
+// may_leave() holds every refusal, and nothing changes before it has passed. From then on the site shares no new job
+// with others, so no reason for a refusal can arise while it waits for its peers.
+#include "messages/federation.hpp"
 #include "messages/rentals.hpp"
 #include "protocol/billing/calls/calls.hpp"
 #include "protocol/billing/rental_host.hpp"
+#include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {
+namespace {
+
+// An origin whose ban was just lifted needs a moment to connect.
+constexpr Duration origin_connects_within = std::chrono::seconds(15);
+constexpr Duration guests_reported_within = std::chrono::minutes(1);
+constexpr Duration last_bills_within = std::chrono::seconds(5);
+
+}  // namespace
+
+Status Controller::may_leave(Now now, const LeaveFederation& call) const {
+  if (!trust_.admissions->in_federation()) return refusal({ReasonCode::no_federation, {{"site", options_.site.value}}});
+  if (call.at_once) return success();
+  for (const auto& [id, rental] : billing_->rentals.all()) {
+    if (billing::may_have_lost_days(*billing_, rental)) {
+      return refusal(
+          {ReasonCode::rental_days_unknown, {{"rental", rental.name()}, {"site", rental.offer().renter.value}}});
+    }
+    if (!rental.holds_nodes(now.wall) || !billing::is_binding(rental.contract)) continue;
+    if (billing_->rentals.has_peer(rental) && !billing::act_of(rental.contract, RentalActKind::close, true))
+      return refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}});
+  }
+  return site_actions_.may_leave(call);
+}
 
 void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, const LeaveFederation& call,
                                 Effects& out) {
-  constexpr Duration patience = std::chrono::seconds(5);
-  billing::CallHandler handler{now, *billing_, caller, out};
-  for (const auto& [id, rental] : billing_->rentals.all()) {
-    if (!call.at_once && billing::may_have_lost_days(*billing_, rental)) {
-      const Reason why(ReasonCode::rental_days_unknown,
-                       {{"rental", rental.name()}, {"site", rental.offer().renter.value}});
-      return reply(out, ticket, refusal(why));
-    }
-    if (!rental.holds_nodes(now.wall) || !billing::is_binding(rental.contract) || call.at_once) continue;
-    if (billing_->rentals.has_peer(rental) && !billing::act_of(rental.contract, RentalActKind::close, true))
-      return reply(out, ticket, refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}}));
+  if (leaving_) return leaving_->tickets.push_back(ticket);
+  if (auto allowed = may_leave(now, call); !allowed) return reply(out, ticket, allowed.error());
+  site_actions_.wind_down(now, out);
+  leaving_ = {.tickets = {ticket},
+              .caller = caller,
+              .began = now.instant,
+              .until = now.instant + origin_connects_within,
+              .awaits_guests = call.cancels_guests};
+  if (!call.cancels_guests) return close_accounts(now, *leaving_, out);
+  cancel_guests_to_leave(now, caller, call.reason, out);
+}
+
+void Controller::cancel_guests_to_leave(Now now, const Caller& caller, const std::string& reason, Effects& out) {
+  const auto why = cancelled_by_operator(options_.site, {.reason = reason});
+  std::vector<std::pair<RunKey, SiteName>> guests;
+  for (const auto& [key, run] : host_.runs()) {
+    if (run.record.origin != options_.site && Host::occupies(run)) guests.emplace_back(key, run.record.origin);
   }
-  if (auto ready = site_actions_.wind_down(now, call.at_once, out); !ready) return reply(out, ticket, ready.error());
+  for (const auto& [key, from] : guests) {
+    host_.cancel(now, key, why, out);
+    out.audit.push_back({.act = "cancel",
+                         .actor = "operator " + caller.user,
+                         .subject = format_job(from, key.job),
+                         .text = "a guest of " + from.value + (reason.empty() ? "" : ": " + reason)});
+  }
+}
+
+// Whether all guests have ended, and the origins that can be reached have the ends and results of the cancelled ones.
+bool Controller::has_reported_guests(Duration waited) const {
+  if (waited >= guests_reported_within) return true;
+  return std::ranges::none_of(host_.runs(), [&](const auto& entry) {
+    const auto& run = entry.second.record;
+    if (run.origin == options_.site) return false;
+    if (!has_ended_here(run)) return Host::occupies(entry.second) || entry.second.collecting;
+    const bool is_owed = run.outcome->state == FinalState::cancelled && (!run.answered || run.outputs_kept);
+    return is_owed && (waited < origin_connects_within || links_.contains(run.origin));
+  });
+}
+
+void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
+  billing::CallHandler handler{now, *billing_, leaving.caller, out};
   for (const auto& [id, rental] : billing_->rentals.all()) {
     (void)handler(EndRental{rental.name()});  // a restored site may refuse that
     if (!billing_->rentals.is_host(rental)) continue;
@@ -36,17 +92,27 @@ void Controller::begin_to_leave(Now now, Ticket ticket, const Caller& caller, co
     billing::close_last_bills(now, *billing_, peer, out);
     billing_->sync.ask_for_last_bills(now, peer);
   }
-  leaving_.push_back({ticket, call, now.instant + patience});
+  leaving.awaits_guests = false;
+  leaving.until = now.instant + last_bills_within;
 }
 
 // What a silent peer lacks afterwards can follow as a file.
 void Controller::leave_once_settled(Now now, Effects& out) {
+  if (!leaving_) return;
+  auto& leaving = *leaving_;
+  if (leaving.awaits_guests) {
+    if (now.instant >= leaving.until) leaving.until = leaving.began + guests_reported_within;
+    if (!has_reported_guests(now.instant - leaving.began)) return;
+    close_accounts(now, leaving, out);
+  }
   const auto is_settled = [this](const SiteName& peer) { return billing_->sync.is_settled(peer); };
-  if (leaving_.empty() || (now.instant < leaving_.front().until && !std::ranges::all_of(links_, is_settled))) return;
+  if (now.instant < leaving.until && !std::ranges::all_of(links_, is_settled)) return;
   billing_->sync.stop_asking_for_bills();
   billing::waive_lost_days(now, *billing_, out);
-  for (const auto& each : std::exchange(leaving_, {}))
-    reply(out, each.ticket, trust_.service.call(now, each.call, out));
+  const auto answer = trust_.service.call(now, LeaveFederation{}, out);
+  for (const auto& ticket : leaving.tickets) reply(out, ticket, answer);
+  site_actions_.open_again();
+  leaving_.reset();
 }
 
 }  // namespace hansa

@@ -11,13 +11,15 @@
 #include "hansa/types/words.hpp"
 #include "messages/health.hpp"
 #include "protocol/controller/closed_pools.hpp"
+#include "protocol/controller/maintenance_plan.hpp"
 
 namespace hansa {
 
 struct SiteCondition {
-  bool ready = false;  // no run of an older store is left: it may speak to peers
-  bool draining = false;
-  Maintenance maintenance;  // planned, or going on
+  bool ready = false;     // no run of an older store is left: it may speak to peers
+  bool draining = false;  // as of the last look at `maintenance`
+  MaintenancePlan maintenance;
+  bool leaving = false;  // it settles with its peers before it leaves the federation
   bool disk_full = false;
   std::uint64_t disk_free_bytes = 0;
   std::string degraded;         // what the daemon found wrong with itself
@@ -38,7 +40,7 @@ struct SiteCondition {
   // Why nothing new is taken in now, if so.
   std::optional<DeclineReason> closed_to_guests() const {
     if (disk_full) return DeclineReason::disk_full;
-    if (draining) return DeclineReason::draining;
+    if (draining || leaving) return DeclineReason::draining;
     if (!backend_problem.empty()) return DeclineReason::no_backend;
     if (has_failed_trial() || !original.empty()) return DeclineReason::draining;
     return std::nullopt;
@@ -46,7 +48,8 @@ struct SiteCondition {
   // The same for a request: one that nobody knows when to start is as good as refused by a drained site.
   std::optional<DeclineReason> closed_to(WallTime now, Duration time_limit) const {
     if (const auto closed = closed_to_guests()) return closed;
-    if (!maintenance.until.known() && maintenance.collides(now, time_limit)) return DeclineReason::draining;
+    const auto windows = windows_in_the_way(maintenance, now, time_limit);
+    if (!windows.empty() && !windows.back().until.known()) return DeclineReason::draining;
     return std::nullopt;
   }
   // For people; empty when all is well.

@@ -235,6 +235,11 @@ class Origin {
   bool is_placeable(const JobId& id) const;
   // Why a pending job is not placeable; ReasonCode::none when it is.
   ReasonId waiting_reason(const JobId& id) const;
+  // That reason, and those that would follow it. Empty for a job that is not pending.
+  std::vector<ReasonId> waiting_reasons(const JobId& id) const;
+  // The job whose dependency can never be met, and which keeps this one from ending: this job itself, one of its
+  // tasks, or a job that it waits for, also through others. The search is bounded, so it may miss a distant one.
+  std::optional<JobId> blocker_of(const JobId& id) const;
   // A job that this one waits for by afterok, whose results are missing or in conflict.
   std::optional<JobId> lacking_results_for(const JobId& id) const;
   // How much of the checkpoint that a job waits for has come.
@@ -368,6 +373,8 @@ class Origin {
 
   enum class DependencyState : std::uint8_t { met, lacks_results, waiting, never };
   DependencyState dependency_state(const Job& job) const;
+  ReasonId reason_among_jobs(const Job& job) const;
+  class BlockerSearch;
   bool is_first_of_its_name(const JobRecord& record) const;
   DependencyState state_of(const JobRecord& record, const Dependency& dependency) const;
   DependencyState state_of_same_task(const JobRecord& record, const Dependency& dependency) const;

@@ -219,7 +219,24 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
   if (job->record.checkpoint->awaited()) return ReasonCode::checkpoint;
   if (job->record.earlier->awaited()) return ReasonCode::staging_out;
   if (begins_.contains(id)) return ReasonCode::begin_time;
-  switch (dependency_state(*job)) {
+  return reason_among_jobs(*job);
+}
+
+std::vector<ReasonId> Origin::waiting_reasons(const JobId& id) const {
+  const auto* job = find(id);
+  std::vector<ReasonId> reasons;
+  if (!job || !std::holds_alternative<Pending>(job->record.state)) return reasons;
+  const auto add = [&](ReasonId reason) {
+    if (reason != ReasonCode::none && std::ranges::count(reasons, reason) == 0) reasons.push_back(reason);
+  };
+  add(waiting_reason(id));
+  if (begins_.contains(id)) add(ReasonCode::begin_time);
+  add(reason_among_jobs(*job));
+  return reasons;
+}
+
+ReasonId Origin::reason_among_jobs(const Job& job) const {
+  switch (dependency_state(job)) {
     case DependencyState::waiting:
       return ReasonCode::dependency;
     case DependencyState::lacks_results:
@@ -227,7 +244,7 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
     case DependencyState::never:
       return ReasonCode::dependency_never_satisfied;
     case DependencyState::met:
-      return workspace_holder_for(id) ? ReasonCode::workspace_in_use : ReasonCode::none;
+      return workspace_holder_for(job.record.id) ? ReasonCode::workspace_in_use : ReasonCode::none;
   }
   return ReasonCode::none;
 }

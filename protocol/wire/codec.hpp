@@ -61,6 +61,8 @@ std::string encode(const Enrolled& value);
 std::string encode(const KeptAddress& value);
 std::string encode(const KeptReputation& value);
 std::string encode(const KeptShares& value);
+struct MaintenancePlan;
+std::string encode(const MaintenancePlan& value);
 
 template <class T>
 Result<T> decode(std::string_view bytes);
@@ -104,6 +106,8 @@ template <>
 Result<KeptReputation> decode<KeptReputation>(std::string_view bytes);
 template <>
 Result<KeptShares> decode<KeptShares>(std::string_view bytes);
+template <>
+Result<MaintenancePlan> decode<MaintenancePlan>(std::string_view bytes);
 
 // Within the bounds of a checkpoint's list instead of a frame's.
 Result<Manifest> decode_long_manifest(std::string_view bytes);

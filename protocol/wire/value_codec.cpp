@@ -3,6 +3,7 @@
 // What a peer wrote is bounded as its frames are. The journal's records are this site's own: there only the bytes
 // themselves bound them, since a record that was written must be readable again.
 #include "hansa/ports/backend.hpp"
+#include "hansa/types/maintenance.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/decoder.hpp"
 #include "protocol/wire/encoder.hpp"
@@ -51,6 +52,9 @@ std::string encode(const RunRecord& value) {
 std::string encode(const KeptShares& value) {
   return encode_value(value, 128 * value.shares.size());
 }
+std::string encode(const MaintenancePlan& value) {
+  return encode_value(value, 256);
+}
 std::string encode(const JobHome& value) {
   return encode_value(value, 256);
 }
@@ -96,6 +100,10 @@ Result<RunRecord> decode<RunRecord>(std::string_view bytes) {
 template <>
 Result<KeptShares> decode<KeptShares>(std::string_view bytes) {
   return from_journal<KeptShares>(bytes);
+}
+template <>
+Result<MaintenancePlan> decode<MaintenancePlan>(std::string_view bytes) {
+  return from_journal<MaintenancePlan>(bytes);
 }
 template <>
 Result<JobHome> decode<JobHome>(std::string_view bytes) {

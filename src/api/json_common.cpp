@@ -42,4 +42,10 @@ Json reason_values_json(const Reason& reason) {
   return values;
 }
 
+Json maintenance_json(const Maintenance& maintenance) {
+  if (!maintenance.planned()) return nullptr;
+  return {
+      {"from", time_json(maintenance.from)}, {"until", time_json(maintenance.until)}, {"reason", maintenance.reason}};
+}
+
 }  // namespace hansa::gateway

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "hansa/types/crypto.hpp"
+#include "hansa/types/maintenance.hpp"
 #include "hansa/types/reason.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
@@ -20,5 +21,8 @@ nlohmann::ordered_json time_json(WallTime time);
 
 // The values of a reason by their names; further reasons in it as [{"code", "values"}].
 nlohmann::ordered_json reason_values_json(const Reason& reason);
+
+// Null when none is planned.
+nlohmann::ordered_json maintenance_json(const Maintenance& maintenance);
 
 }  // namespace hansa::gateway

@@ -47,6 +47,13 @@ inline Complaint read_word(const json& value, std::string& into, std::size_t byt
   return has_control_characters(into) ? ReasonCode::must_be_plain : ReasonCode::none;
 }
 
+// An operator's words on why jobs are cancelled or a site is drained.
+inline Complaint read_operators_reason(const json& value, std::string& into) {
+  constexpr std::size_t bytes_max = 500;
+  const auto complaint = read_word(value, into, bytes_max);
+  return is_utf8(into) ? complaint : ReasonCode::must_be_plain;
+}
+
 inline Complaint read_flag(const json& value, bool& into) {
   if (!value.is_boolean()) return ReasonCode::must_be_flag;
   into = value.get<bool>();

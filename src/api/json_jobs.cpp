@@ -209,6 +209,7 @@ Json job_json(const JobView& job) {
   for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
   if (job.array_tasks_held > 0) view["array_tasks_held"] = job.array_tasks_held;
   if (job.results_kept_until.known()) view["results_kept_until"] = time_json(job.results_kept_until);
+  if (!job.blocked_by.empty()) view["blocked_by"] = job.blocked_by;
   view["cost"] = cost_json(job);
   view["queue_code"] = to_word(job.queue.code);
   view["machines"] = job.machines;

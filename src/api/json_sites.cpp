@@ -68,10 +68,14 @@ Json pool_json(const Pool& pool, const PoolDigest* digest) {
   return shown;
 }
 
-// Null when none is planned.
-Json maintenance_json(const Maintenance& maintenance) {
-  if (!maintenance.planned()) return nullptr;
-  return {{"from", time_json(maintenance.from)}, {"until", time_json(maintenance.until)}};
+Json next_window_json(const std::vector<Maintenance>& windows) {
+  return windows.empty() ? Json() : maintenance_json(windows.front());
+}
+
+Json windows_json(const std::vector<Maintenance>& windows) {
+  auto rows = Json::array();
+  for (const auto& window : windows) rows.push_back(maintenance_json(window));
+  return rows;
 }
 
 Json closed_port_json(const ClosedPort& port) {
@@ -87,7 +91,9 @@ Json site_json(const SiteView& site) {
             {"connected", site.connected},
             {"closed_port", site.closed_port ? closed_port_json(*site.closed_port) : Json()},
             {"draining", site.draining},
-            {"maintenance", site.self ? maintenance_json(site.maintenance) : Json()},
+            {"drain", maintenance_json(site.drain)},
+            {"maintenance", next_window_json(site.windows)},
+            {"maintenance_windows", windows_json(site.windows)},
             {"rtt_s", site.rtt > Duration::zero() ? Json(seconds(site.rtt)) : Json()},
             {"age_s", seconds(site.age)},
             {"store", to_hex(record.store)},
@@ -235,7 +241,9 @@ Json status_json(const SiteStatus& status) {
           {"degraded", status.degraded},
           {"problem", status.problem},
           {"draining", status.draining},
-          {"maintenance", maintenance_json(status.maintenance)},
+          {"drain", maintenance_json(status.drain)},
+          {"maintenance", next_window_json(status.windows)},
+          {"maintenance_windows", windows_json(status.windows)},
           {"jobs_pending", status.jobs_pending},
           {"jobs_running", status.jobs_running},
           {"runs_here", status.runs_here},

@@ -144,7 +144,10 @@ Result<JoinFederation> read_join(std::string_view body) {
 
 Result<LeaveFederation> read_leave(std::string_view body) {
   LeaveFederation call;
-  const auto read = read_fields(body, {{"at_once", [&](const json& value) { return read_flag(value, call.at_once); }}});
+  const auto read =
+      read_fields(body, {{"at_once", [&](const json& value) { return read_flag(value, call.at_once); }},
+                         {"cancel_guests", [&](const json& value) { return read_flag(value, call.cancels_guests); }},
+                         {"reason", [&](const json& value) { return read_operators_reason(value, call.reason); }}});
   if (!read) return read.error();
   return call;
 }

@@ -23,7 +23,7 @@ hansa_library(hansa_client LIGHT
     slurm/sshare.cpp slurm/sacctmgr.cpp slurm/sbatch.cpp slurm/scancel.cpp slurm/scontrol.cpp slurm/scontrol_show.cpp
     slurm/seff.cpp slurm/sinfo.cpp slurm/sinfo_columns.cpp slurm/squeue.cpp slurm/squeue_columns.cpp
     slurm/squeue_filter.cpp slurm/squeue_steps.cpp slurm/srun.cpp slurm/streamed_allocation.cpp slurm/variables.cpp
-    verbs/at_terminal.cpp verbs/audit_list.cpp verbs/reclaim.cpp verbs/reload.cpp
+    verbs/at_terminal.cpp verbs/audit_list.cpp verbs/drain.cpp verbs/maintenance_text.cpp verbs/reclaim.cpp verbs/reload.cpp
     verbs/acts.cpp verbs/audit.cpp verbs/backup.cpp verbs/check.cpp verbs/fetch.cpp verbs/init.cpp verbs/jobs.cpp
     verbs/login.cpp verbs/logs.cpp verbs/nodes.cpp verbs/policy.cpp verbs/sites.cpp verbs/status.cpp verbs/submit.cpp verbs/token.cpp
     verbs/top_screen.cpp verbs/trust.cpp verbs/verbs.cpp verbs/wait.cpp verbs/web.cpp verbs/why.cpp

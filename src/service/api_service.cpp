@@ -167,7 +167,8 @@ std::function<void(ApiReply)> ApiService::audited(const Caller& caller, const Ac
     if (reply && (when.from.known() || when.until.known())) {
       log_event(LogSeverity::info, "maintenance_planned",
                 {{"from", when.from.known() ? format_utc_seconds(when.from) : "now"},
-                 {"until", when.until.known() ? format_utc_seconds(when.until) : "resumed"}});
+                 {"until", when.until.known() ? format_utc_seconds(when.until) : "resumed"},
+                 {"reason", when.reason}});
     }
     answer(std::move(reply));
   };

@@ -10,6 +10,7 @@ namespace {
 struct Act {
   const char* word;
   std::string subject;
+  std::string text{};
 };
 
 // Who merely looks, or speaks for the daemon itself, is not for the book.
@@ -83,11 +84,12 @@ std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, cons
   if (const auto* on_site = std::get_if<ActOnSite>(&call)) {
     act = Act{to_word(on_site->act).data(), on_site->site.value.empty() ? "this site" : on_site->site.value};
     if (!on_site->pool.empty()) act->subject = on_site->pool;
+    act->text = on_site->maintenance.reason;
   } else if (const auto* trust = std::get_if<TrustCall>(&call)) {
     act = std::visit(TrustActs{}, *trust);
   }
   if (!act) return std::nullopt;
-  return AuditNote{.act = act->word, .actor = actor_of(caller), .subject = act->subject};
+  return AuditNote{.act = act->word, .actor = actor_of(caller), .subject = act->subject, .text = act->text};
 }
 
 std::function<void(ApiReply)> noted(AuditNote note, const std::function<void(AuditNote)>& audit,

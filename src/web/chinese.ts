@@ -215,7 +215,7 @@ export const chinese: typeof english = {
   maintenanceFrom: "计划自 {0} 起维护。",
   maintenanceUntil: "计划于 {0} 至 {1} 维护。",
   resume: "恢复服务",
-  confirmResume: "确定恢复接收作业，并取消计划中的维护吗？",
+  confirmResume: "确定恢复接收作业吗？之后的维护时段仍然保留。",
   resumed: "本站已恢复接收作业。",
   placeAgain: "重新调度",
   giveUp: "放弃本次运行",

@@ -213,7 +213,7 @@ export const english = {
   maintenanceFrom: "Maintenance is planned from {0}.",
   maintenanceUntil: "Maintenance is planned from {0} until {1}.",
   resume: "Resume",
-  confirmResume: "Take jobs again, and drop any planned maintenance?",
+  confirmResume: "Take jobs again? Later maintenance windows stay planned.",
   resumed: "This site takes jobs again.",
   placeAgain: "Place it again",
   giveUp: "Give up its run",

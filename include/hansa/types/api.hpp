@@ -186,7 +186,7 @@ struct ActOnSite {
   SiteName site;
   bool even_if_alive = false;
   SiteName custodian;
-  Maintenance maintenance;  // drain: when; without times at once, and until it is resumed
+  Maintenance maintenance;  // drain: when and why; without times at once, and until it is resumed
   std::string pool{};       // reclaim, answered by Reclaimed
   Duration pause{0};        // reclaim: of lending, once the pool is free; 0 ends the pause
 };
@@ -217,7 +217,9 @@ struct Enrol {
   SignedEnrolment request;
 };
 struct LeaveFederation {
-  bool at_once = false;  // runs and jobs that are still about are left to their fate
+  bool at_once = false;         // runs and jobs that are still about are left to their fate
+  bool cancels_guests = false;  // those that run here, once nothing else can refuse the leave
+  std::string reason{};         // for the users of those guests
 };
 struct BanSite {
   SiteName site;
@@ -343,6 +345,7 @@ struct JobView {
   Rare<JobCost> cost{};            // none where no money is involved
   bool host_cannot_merge = false;  // its folder is at a host of an older release
   WallTime results_kept_until{};   // at least; of an array, those of its first task
+  std::string blocked_by{};  // the job whose dependency can never be met: itself, a task, or one that it waits for
 };
 struct JobList {
   std::vector<JobView> jobs;
@@ -360,7 +363,8 @@ struct SiteView {
   bool self = false;
   bool connected = false;
   bool draining = false;
-  Maintenance maintenance;                // of this site itself: others do not tell theirs
+  Maintenance drain;                      // as in SiteStatus, of this site itself: others tell only that they drain
+  std::vector<Maintenance> windows;       // likewise
   std::optional<ClosedPort> closed_port;  // connected, but no files can travel
   Duration rtt{0};                        // measured; 0: unknown
   Duration age{0};                        // of the digest
@@ -393,7 +397,8 @@ struct SiteStatus {
   bool degraded = false;
   std::string problem;  // what is degraded and why
   bool draining = false;
-  Maintenance maintenance;
+  Maintenance drain;                 // while it drains: since when, why, and when it takes jobs again
+  std::vector<Maintenance> windows;  // that are not over, the next one first; a drain with an end is among them
   std::uint64_t jobs_pending = 0;
   std::uint64_t jobs_running = 0;  // of this origin, anywhere
   std::uint64_t runs_here = 0;
@@ -432,7 +437,10 @@ struct LoadSample {
   std::uint64_t cores_busy = 0;  // of pools without accelerators
   std::uint64_t waiting = 0;     // jobs of this origin
 };
-struct Acknowledged {};
+struct Acknowledged {
+  std::vector<Reason> still_waits{};  // after a release: all that still keeps the job from being placed
+  Maintenance cancelled_window{};     // after a resume of a site that was not drained
+};
 // What became of what was shared with a site that was declared dead.
 struct Forgotten {
   std::uint64_t jobs_given_up = 0;       // of this origin, placed again or cancelled

@@ -1,15 +1,20 @@
-// Maintenance: when an operator has planned to drain a site.
+// Maintenance: when an operator has drained a site or plans to, and why.
 //
 // In wall time: people say it, and it holds over restarts of the daemon and of the machine.
 #pragma once
 
+#include <string>
+#include <vector>
+
+#include "hansa/types/fields.hpp"
 #include "hansa/types/time.hpp"
 
 namespace hansa {
 
 struct Maintenance {
-  WallTime from;   // unknown: none is planned
-  WallTime until;  // unknown: it lasts until an operator resumes the site
+  WallTime from;         // unknown: none is planned
+  WallTime until;        // unknown: it lasts until an operator resumes the site
+  std::string reason{};  // the operator's words; other sites are not told them
 
   bool planned() const { return from.known(); }
   bool has_begun(WallTime now) const { return planned() && from <= now; }
@@ -19,7 +24,17 @@ struct Maintenance {
     return planned() && !is_over(now) && limit > std::chrono::milliseconds(from.unix_ms - now.unix_ms);
   }
 
+  HANSA_FIELDS(from, until, reason)
   bool operator==(const Maintenance&) const = default;
+};
+
+// The drain and the windows begin and end independently. The site is drained while any of them lasts.
+struct MaintenancePlan {
+  Maintenance drain;                 // what an operator ordered to begin at once
+  std::vector<Maintenance> windows;  // sorted by their beginnings, which all differ; they may overlap
+
+  HANSA_FIELDS(drain, windows)
+  bool operator==(const MaintenancePlan&) const = default;
 };
 
 }  // namespace hansa

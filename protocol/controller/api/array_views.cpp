@@ -92,6 +92,10 @@ bool is_settled(const JobRecord& record) {
 JobView ArrayViews::view(Now now, const Origin::Job& job) const {
   auto view = views_.view(now, job);
   const auto& array = job.record.id;
+  if (const auto blocker = origin_.blocker_of(array)) {
+    view.blocked_by = format_job(view.origin, *blocker);
+    if (*blocker != array) view.next.add({ReasonCode::next_blocked, {{"other", view.blocked_by}}});
+  }
   if (view.array_tasks_waiting > 0) view.array_counts["PENDING"] = view.array_tasks_waiting;
   if (job.record.held) view.array_tasks_held = view.array_tasks_waiting;
   const auto* own = std::get_if<Ended>(&job.record.state);

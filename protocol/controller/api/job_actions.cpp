@@ -28,6 +28,7 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
   if (auto done = carry_out(now, caller, *id, call, out); !done) return done.error();
   if (caller.confined_to && leads_to_a_run(call.act))
     origin_.confine(*id, std::bind_front(confine_after, caller, call), out);
+  if (call.act == JobAct::release) return ApiAnswer{Acknowledged{.still_waits = views_.still_waits(*id)}};
   return ApiAnswer{Acknowledged{}};
 }
 

@@ -1,11 +1,13 @@
 #include "protocol/controller/api/job_outlook.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "messages/health.hpp"
 #include "messages/links.hpp"
 #include "messages/outlook.hpp"
 #include "messages/services.hpp"
+#include "protocol/controller/api/array_views.hpp"
 #include "protocol/market/admission.hpp"
 
 namespace hansa {
@@ -20,6 +22,13 @@ Reason planned(const Maintenance& maintenance) {
   if (!maintenance.until.known()) return reason;
   reason.code = ReasonCode::next_maintenance;
   reason.values.emplace_back("until", format_utc_seconds(maintenance.until));
+  return reason;
+}
+
+// The first and the last of them say why the job can't start now, and when it can.
+Reason planned(const std::vector<Maintenance>& windows) {
+  auto reason = windows.empty() ? Reason() : planned(windows.front());
+  if (windows.size() > 1) reason.add(planned(windows.back()));
   return reason;
 }
 
@@ -43,6 +52,7 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     explain_missing_link(now, view);
   }
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
+  explain_drained_sites(view);
   if (auto why = origin_.folder_problem(job.record.id); !why.empty() && view.state == "PENDING")
     view.next.add({ReasonCode::next_copy_again, {{"why", std::move(why)}}});
   const auto* awaited = awaited_host(job.record);
@@ -55,12 +65,27 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
 
 // It has a place in the own queue, and is passed over there.
 void JobOutlook::explain_maintenance(Now now, const Origin::Job& job, JobView& view) const {
-  const auto& maintenance = condition_.maintenance;
-  const bool is_in_the_way = maintenance.collides(now.wall, job.record.request->resources.time_limit);
-  if (view.reason.code != ReasonCode::resources || !is_in_the_way) return;
+  if (view.reason.code != ReasonCode::resources) return;
+  const auto windows = windows_in_the_way(condition_.maintenance, now.wall, job.record.request->resources.time_limit);
+  if (windows.empty()) return;
   view.reason = ReasonCode::maintenance;
-  view.next = planned(maintenance);
-  if (!maintenance.until.known()) view.expected_start = {};
+  view.next = planned(windows);
+  if (!windows.back().until.known()) view.expected_start = {};
+}
+
+// The note of the last call for bids may be older than the drain, so this reads the newest digests.
+void JobOutlook::explain_drained_sites(JobView& view) const {
+  constexpr std::size_t named_max = 3;
+  const auto code = view.reason.code;
+  if (code != ReasonCode::resources && code != ReasonCode::bidding) return;
+  if (!view.host.empty() && view.host != self_) return;
+  std::size_t named = 0;
+  for (const auto& [site, member] : membership_.members()) {
+    if (!member.digest || !member.digest->value.draining || !member.reachable()) continue;
+    if (!could_run(member.record->value, *view.request, self_)) continue;
+    view.next.add({ReasonCode::next_site_drained, {{"site", site.value}}});
+    if (++named == named_max) return;
+  }
 }
 
 void JobOutlook::explain_files(const SiteName& other, JobView& view) const {
@@ -122,8 +147,30 @@ void JobOutlook::explain_batch_system(const std::vector<Pool>& pools, JobView& v
   view.next = {ReasonCode::next_pool_opens, {{"pool", closed->pool}, {"site", self_.value}}};
 }
 
-Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
-  const auto reason = origin_.waiting_reason(job.record.id);
+std::vector<Reason> JobOutlook::still_waits(const JobId& id) const {
+  std::vector<Reason> obstacles;
+  std::set<ReasonId> named;
+  const auto& jobs = origin_.jobs();
+  for (auto each = jobs.find(id); each != jobs.end(); ++each) {
+    if (each->first != id && (id.task != JobId::no_task || !is_task_of(each->first, id))) break;
+    for (const auto reason : origin_.waiting_reasons(each->first)) {
+      if (named.insert(reason).second) obstacles.push_back(still_waits(each->second, reason));
+    }
+  }
+  return obstacles;
+}
+
+Reason JobOutlook::still_waits(const Origin::Job& job, ReasonId reason) const {
+  const auto name = format_job(self_, job.record.id);
+  if (reason == ReasonCode::begin_time) return {ReasonCode::still_begin_time, {{"job", name}}};
+  if (reason == ReasonCode::dependency) return {ReasonCode::still_dependency, {{"job", name}}};
+  if (reason == ReasonCode::dependency_never_satisfied) return {ReasonCode::still_never, {{"job", name}}};
+  auto next = after_obstacle(job, reason);
+  if (next.code == ReasonCode::next_results) return {ReasonCode::still_results, next.values};
+  return {ReasonCode::still_waits, {{"job", name}, {"next", next.empty() ? Reason(reason) : std::move(next)}}};
+}
+
+Reason JobOutlook::after_obstacle(const Origin::Job& job, ReasonId reason) const {
   if (reason == ReasonCode::held) return {ReasonCode::next_release, {{"job", format_job(self_, job.record.id)}}};
   if (reason == ReasonCode::not_in_backup)
     return {ReasonCode::next_not_in_backup, {{"job", format_job(self_, job.record.id)}}};
@@ -147,6 +194,11 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
   if (reason == ReasonCode::dependency) return ReasonCode::next_dependency;
   if (reason == ReasonCode::dependency_never_satisfied) return ReasonCode::next_never;
   if (reason == ReasonCode::begin_time) return ReasonCode::next_begin;
+  return {};
+}
+
+Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
+  if (auto after = after_obstacle(job, origin_.waiting_reason(job.record.id)); !after.empty()) return after;
   if (const auto& waits = *job.record.reason.coded; waits.code == ReasonCode::better_hour)
     return {ReasonCode::next_better_hour, waits.values};
   if (const auto& service = job.record.request->home->options->service; !service.empty() && !job.record.array->empty())
@@ -157,7 +209,7 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
     if (array.parallel_max > 0) next.add({ReasonCode::next_tasks_limit, {{"most", array.parallel_max}}});
   }
   const auto limit = job.record.request->resources.time_limit;
-  if (condition_.maintenance.collides(now.wall, limit)) next.add(planned(condition_.maintenance));
+  next.add(planned(windows_in_the_way(condition_.maintenance, now.wall, limit)));
   return next;
 }
 

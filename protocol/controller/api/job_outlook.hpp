@@ -27,8 +27,15 @@ class JobOutlook {
   void explain_batch_system(const std::vector<Pool>& pools, JobView& view) const;
   // Says so when the job fits only sites that this one has no link to.
   void explain_missing_link(Now now, JobView& view) const;
+  // All that keeps a job from being placed, as sentences that name the job. For an array, each kind of obstacle is
+  // named once, with the first task that has it. A lack of free machines is no obstacle.
+  std::vector<Reason> still_waits(const JobId& id) const;
 
  private:
+  Reason still_waits(const Origin::Job& job, ReasonId reason) const;
+  // What ends this reason of Origin::waiting_reason(); empty for none.
+  Reason after_obstacle(const Origin::Job& job, ReasonId reason) const;
+  void explain_drained_sites(JobView& view) const;
   bool waits_for_this_site(const JobView& view) const;
   Reason of_delegated(Now now, const Origin::Job& job, const Delegated& delegated) const;
   Reason of_silence(Now now, const Origin::Job& job, const SiteName& host) const;

@@ -44,6 +44,7 @@ class JobViews {
   JobView guest_view(Now now, const Host::Run& run) const;
   // Fills in what only its host knows of a run that is here; returns the reason.
   Reason fill_from_run(Now now, const Host::Run& run, JobView& view) const;
+  std::vector<Reason> still_waits(const JobId& id) const { return outlook_.still_waits(id); }
 
  private:
   std::string_view state_of(const Origin::Job& job, const Delegated& delegated) const;

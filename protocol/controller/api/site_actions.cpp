@@ -1,9 +1,11 @@
 #include "protocol/controller/api/site_actions.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "messages/federation.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
+#include "protocol/market/aims.hpp"
 
 namespace hansa {
 namespace {
@@ -14,29 +16,19 @@ std::string counted(std::uint64_t count, const char* one, const char* many) {
 
 }  // namespace
 
-void SiteActions::set_draining(bool draining, Effects& out) {
-  condition_.draining = draining;
-  out.persist.emplace_back(PutFact{"draining", draining ? 1u : 0u});
+void SiteActions::restore(Now now, const std::map<std::string, std::uint64_t>& facts,
+                          const std::map<std::string, std::string>& stored_documents, Effects& out) {
+  const auto drained = facts.find(draining_fact);
+  condition_.draining = drained != facts.end() && drained->second != 0;
+  condition_.maintenance = restore_plan(now.wall, facts, stored_documents, out);
+  if (condition_.draining) announced_until_ = now.wall;
 }
 
-void SiteActions::drain(Now now, Effects& out) {
-  set_draining(true, out);
-  return_waiting_guests(now, self_, host_, out);
-}
-
-// While the site was drained, home was no place for its jobs.
-void SiteActions::resume(Effects& out) {
-  set_maintenance({}, out);
-  set_draining(false, out);
-  placer_.look_again_at_all();
-}
-
-void SiteActions::set_maintenance(const Maintenance& when, Effects& out) {
-  if (condition_.maintenance == when) return;
-  condition_.maintenance = when;
-  look_again_.reset();
-  out.persist.emplace_back(PutFact{maintenance_from_fact, static_cast<std::uint64_t>(when.from.unix_ms)});
-  out.persist.emplace_back(PutFact{maintenance_until_fact, static_cast<std::uint64_t>(when.until.unix_ms)});
+void SiteActions::set_draining(Now now, bool draining, Effects& out) {
+  if (std::exchange(condition_.draining, draining) == draining) return;
+  out.persist.emplace_back(PutFact{draining_fact, draining ? 1u : 0u});
+  if (draining) return return_waiting_guests(now, self_, host_, out);
+  placer_.look_again_at_all();  // while the site was drained, home was no place for its jobs
 }
 
 Status SiteActions::plan(Now now, Maintenance when, Effects& out) {
@@ -46,36 +38,86 @@ Status SiteActions::plan(Now now, Maintenance when, Effects& out) {
   if (when.until.known() && when.until <= std::max(now.wall, when.from)) {
     return usage_error(in_field("until_ms", ReasonCode::must_follow_beginning));
   }
-  const bool at_once = !when.from.known();
-  if (at_once && when.until.known()) when.from = now.wall;
-  set_maintenance(when, out);
-  if (at_once) drain(now, out);
+  if (!when.from.known()) {
+    auto& drain = condition_.maintenance.drain;
+    drain = {.from = drain.planned() ? drain.from : now.wall,
+             .until = when.until,
+             .reason = when.reason.empty() ? drain.reason : when.reason};
+  } else if (auto added = add_window(std::move(when)); !added) {
+    return added;
+  }
+  save_plan(condition_.maintenance, out);
   follow_plan(now, out);
   return success();
+}
+
+Status SiteActions::add_window(Maintenance window) {
+  auto& windows = condition_.maintenance.windows;
+  const auto place = std::ranges::lower_bound(windows, window.from, {}, &Maintenance::from);
+  if (place != windows.end() && place->from == window.from) {
+    place->until = window.until;
+    if (!window.reason.empty()) place->reason = std::move(window.reason);
+    return success();
+  }
+  if (windows.size() >= maintenance_windows_max)
+    return refusal({ReasonCode::too_many_windows, {{"most", maintenance_windows_max}}});
+  windows.insert(place, std::move(window));
+  return success();
+}
+
+Maintenance SiteActions::resume(Now now, Effects& out) {
+  auto& [drain, windows] = condition_.maintenance;
+  const auto begun = std::erase_if(windows, [&](const Maintenance& window) { return window.has_begun(now.wall); });
+  Maintenance cancelled;
+  if (begun == 0 && !drain.planned() && !windows.empty()) {
+    cancelled = std::move(windows.front());
+    windows.erase(windows.begin());
+  }
+  drain = {};
+  save_plan(condition_.maintenance, out);
+  follow_plan(now, out);
+  placer_.look_again_at_all();
+  return cancelled;
 }
 
 // Wall clocks are set now and then: it is looked at once a minute at least.
 void SiteActions::follow_plan(Now now, Effects& out) {
   constexpr Duration look_every = std::chrono::minutes(1);
-  const auto when = condition_.maintenance;
-  if (!when.planned()) return;
-  if (when.is_over(now.wall)) {
-    out.events.push_back({.kind = "maintenance_ended", .at = now.wall, .site = self_});
-    return resume(out);
-  }
-  if (when.has_begun(now.wall) && !condition_.draining) {
-    const auto end = when.until.known() ? format_utc_seconds(when.until) : "hansa resume";
-    out.events.push_back({.kind = "maintenance_began", .at = now.wall, .site = self_, .text = "until " + end});
-    drain(now, out);
-  }
-  const auto next = when.has_begun(now.wall) ? when.until : when.from;
+  drop_what_is_over(now, out);
+  announce_begun_windows(now, out);
+  set_draining(now, present_drain(condition_.maintenance, now.wall).planned(), out);
   look_again_.reset();
-  if (!next.known()) return;
-  const Duration left = std::chrono::milliseconds(next.unix_ms - now.wall.unix_ms);
-  look_again_ = now.instant + std::min(left, look_every);
+  for (const auto& window : closed_times(condition_.maintenance)) {
+    const auto next = window.has_begun(now.wall) ? window.until : window.from;
+    if (!next.known()) continue;
+    const auto at = std::min(instant_of(now, next), now.instant + look_every);
+    look_again_ = std::min(at, look_again_.value_or(at));
+  }
 }
 
-Status SiteActions::wind_down(Now now, bool at_once, Effects& out) {
+void SiteActions::drop_what_is_over(Now now, Effects& out) {
+  auto& [drain, windows] = condition_.maintenance;
+  auto ended = std::erase_if(windows, [&](const Maintenance& window) { return window.is_over(now.wall); });
+  if (drain.is_over(now.wall)) {
+    drain = {};
+    ++ended;
+  }
+  if (ended == 0) return;
+  out.events.insert(out.events.end(), ended, {.kind = "maintenance_ended", .at = now.wall, .site = self_});
+  save_plan(condition_.maintenance, out);
+}
+
+void SiteActions::announce_begun_windows(Now now, Effects& out) {
+  for (const auto& window : condition_.maintenance.windows) {
+    if (!window.has_begun(now.wall) || window.has_begun(announced_until_)) continue;
+    auto text = "until " + (window.until.known() ? format_utc_seconds(window.until) : "hansa resume");
+    if (!window.reason.empty()) text += ": " + window.reason;
+    out.events.push_back({.kind = "maintenance_began", .at = now.wall, .site = self_, .text = std::move(text)});
+  }
+  announced_until_ = now.wall;
+}
+
+Status SiteActions::may_leave(const LeaveFederation& call) const {
   std::size_t guests = 0;
   std::size_t away = 0;
   for (const auto& [key, run] : host_.runs()) guests += run.record.origin != self_ && Host::occupies(run);
@@ -84,15 +126,20 @@ Status SiteActions::wind_down(Now now, bool at_once, Effects& out) {
     const bool over = std::holds_alternative<Ended>(job.record.state);
     away += !over && host && *host != self_ ? 1u : 0u;
   }
-  if (!condition_.draining) set_draining(true, out);
-  return_waiting_guests(now, self_, host_, out);
-  if (at_once || guests + away == 0) return success();
+  if (call.at_once || (away == 0 && (guests == 0 || call.cancels_guests))) return success();
   return refusal({ReasonCode::jobs_under_way, {{"guests", guests}, {"away", away}}});
 }
 
-void SiteActions::open_again(Effects& out) {
-  condition_.draining = false;
-  out.persist.emplace_back(PutFact{"draining", 0u});
+void SiteActions::wind_down(Now now, Effects& out) {
+  condition_.leaving = true;
+  placer_.keep_jobs_here(true);
+  return_waiting_guests(now, self_, host_, out);
+}
+
+void SiteActions::open_again() {
+  condition_.leaving = false;
+  placer_.keep_jobs_here(false);
+  placer_.look_again_at_all();
 }
 
 std::optional<Error> SiteActions::why_not_forget(const ActOnSite& call) const {

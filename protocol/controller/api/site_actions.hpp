@@ -13,10 +13,6 @@
 
 namespace hansa {
 
-// In the journal, in milliseconds since 1970.
-inline constexpr const char* maintenance_from_fact = "maintenance_from_ms";
-inline constexpr const char* maintenance_until_fact = "maintenance_until_ms";
-
 class SiteActions {
  public:
   // All that is referred to outlives them.
@@ -29,24 +25,31 @@ class SiteActions {
         origin_(origin),
         host_(host) {}
 
-  void drain(Now now, Effects& out);
-  // Ends a drain, and a planned one before it begins.
-  void resume(Effects& out);
-  // Drains the site when it is time, and resumes it afterwards; at once when `when` names no beginning.
+  void restore(Now now, const std::map<std::string, std::uint64_t>& facts,
+               const std::map<std::string, std::string>& stored_documents, Effects& out);
+  // Adds a window, in the place of one with the same beginning. If `when` names no beginning, it drains the site at
+  // once, in the place of an earlier such drain. What replaces another keeps the other's reason unless it has its own.
   Status plan(Now now, Maintenance when, Effects& out);
+  // Ends the drain and the windows that have begun. If the site is not drained, it cancels the next window instead,
+  // and returns that window.
+  Maintenance resume(Now now, Effects& out);
   // Carries out what was planned: after a start, and at each deadline.
   void follow_plan(Now now, Effects& out);
   std::optional<Instant> deadline() const { return look_again_; }
   ApiReply forget(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
 
-  // Before the site leaves its federation: drains it, and refuses while jobs are shared with others, unless `at_once`.
-  Status wind_down(Now now, bool at_once, Effects& out);
-  // After that: it works on alone.
-  void open_again(Effects& out);
+  // Refuses while jobs are shared with other sites, unless the call says what becomes of them.
+  Status may_leave(const LeaveFederation& call) const;
+  // Until open_again(), the site takes no guests and sends no job away. Guests that wait go home.
+  void wind_down(Now now, Effects& out);
+  // The site has left, and works on alone. An operator's drain and windows stay.
+  void open_again();
 
  private:
-  void set_draining(bool draining, Effects& out);
-  void set_maintenance(const Maintenance& when, Effects& out);
+  Status add_window(Maintenance window);
+  void drop_what_is_over(Now now, Effects& out);
+  void announce_begun_windows(Now now, Effects& out);
+  void set_draining(Now now, bool draining, Effects& out);
   std::optional<Error> why_not_forget(const ActOnSite& call) const;
 
   SiteName self_;
@@ -56,6 +59,7 @@ class SiteActions {
   Origin& origin_;
   Host& host_;
   std::optional<Instant> look_again_;  // while maintenance is planned
+  WallTime announced_until_;           // windows that began later are not announced yet
 };
 
 }  // namespace hansa

@@ -19,7 +19,8 @@ SiteList SiteQueries::list(Now now) const {
   list.sites.push_back({.self = true,
                         .connected = true,
                         .draining = of_.condition.draining,
-                        .maintenance = of_.condition.maintenance,
+                        .drain = present_drain(of_.condition.maintenance, now.wall),
+                        .windows = closed_times(of_.condition.maintenance),
                         .pools = own_pools(now),
                         .waiting = of_.waiting.units()});
   if (const auto* own = of_.membership.own_record()) list.sites.front().record = *own;
@@ -49,7 +50,7 @@ SiteList SiteQueries::list(Now now) const {
   return list;
 }
 
-SiteStatus SiteQueries::status() const {
+SiteStatus SiteQueries::status(Now now) const {
   SiteStatus status{.site = options_.site,
                     .region = options_.region,
                     .store = store_,
@@ -62,7 +63,8 @@ SiteStatus SiteQueries::status() const {
                     .degraded = !of_.condition.problem().empty(),
                     .problem = of_.condition.problem(),
                     .draining = of_.condition.draining,
-                    .maintenance = of_.condition.maintenance};
+                    .drain = present_drain(of_.condition.maintenance, now.wall),
+                    .windows = closed_times(of_.condition.maintenance)};
   if (const auto lost = of_.trust.lost_standing(); !lost.empty() && !status.degraded) {
     status.degraded = true;
     status.problem = lost;
@@ -90,7 +92,7 @@ void SiteQueries::count_runs(Now now, SiteFigures& figures) const {
 }
 
 SiteFigures SiteQueries::figures(Now now) const {
-  SiteFigures figures{.status = status(), .jobs = of_.jobs.count_by_state(), .sites_connected = of_.links.size()};
+  SiteFigures figures{.status = status(now), .jobs = of_.jobs.count_by_state(), .sites_connected = of_.links.size()};
   figures.sites_without_files = of_.condition.closed_ports.size();
   figures.longest_wait = of_.jobs.longest_wait(now);
   figures.membership_expires = of_.trust.membership_expires();

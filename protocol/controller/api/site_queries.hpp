@@ -41,7 +41,7 @@ class SiteQueries {
   // As this site tells them to the others.
   std::vector<PoolDigest> own_pools(Now now) const;
   SiteList list(Now now) const;
-  SiteStatus status() const;
+  SiteStatus status(Now now) const;
   SiteFigures figures(Now now) const;
 
  private:

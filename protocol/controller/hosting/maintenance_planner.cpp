@@ -19,21 +19,30 @@ QueueEntry not_ready(QueueEntry entry) {
 
 MaintenancePlanner::MaintenancePlanner(const MaintenancePlanner& other)
     : planner_(other.planner_->clone()),
-      window_(other.window_),
+      windows_(other.windows_),
       waiting_(other.waiting_),
       postponed_(other.postponed_) {}
 
-void MaintenancePlanner::set_window(std::optional<MaintenanceWindow> window) {
-  window_ = window;
-  loans().set_closed(window ? window->from : end_of_time, window ? window->until : end_of_time);
+void MaintenancePlanner::set_windows(std::vector<MaintenanceWindow> windows) {
+  windows_ = std::move(windows);
+  std::vector<std::pair<Instant, Instant>> closed;
+  for (const auto& window : windows_) closed.emplace_back(window.from, window.until);
+  loans().set_closed(std::move(closed));
   waiting_.clear();
   postponed_.clear();
+}
+
+Instant MaintenancePlanner::first_gap(Instant start, Duration limit) const {
+  for (const auto& window : windows_) {
+    if (window.collides(start, limit)) start = window.until;
+  }
+  return start;
 }
 
 // --- The queue ------------------------------------------------------------------------------------------------------
 
 void MaintenancePlanner::put(const QueueEntry& entry) {
-  if (window_) waiting_.insert_or_assign(entry.run, entry);
+  if (!windows_.empty()) waiting_.insert_or_assign(entry.run, entry);
   planner_->put(postponed_.contains(entry.run) ? not_ready(entry) : entry);
 }
 
@@ -55,12 +64,12 @@ void MaintenancePlanner::occupy(const RunKey& run, const Shared<JobRequest>& req
 
 bool MaintenancePlanner::collides(const RunKey& run, Instant start) const {
   const auto entry = waiting_.find(run);
-  return entry != waiting_.end() && window_->collides(start, limit_of(*entry->second.request));
+  return entry != waiting_.end() && collides(start, limit_of(*entry->second.request));
 }
 
 std::vector<StartDecision> MaintenancePlanner::starts(Instant now) {
   auto found = planner_->starts(now);
-  if (!window_) return found;
+  if (windows_.empty()) return found;
   std::vector<StartDecision> allowed;
   while (true) {
     const auto forbidden = std::stable_partition(
@@ -75,10 +84,10 @@ std::vector<StartDecision> MaintenancePlanner::starts(Instant now) {
   return allowed;
 }
 
-// All that would run into the window from now on, not just those whose turn it was: each is looked at once.
+// All that would run into a window from now on, not just those whose turn it was: each is looked at once.
 void MaintenancePlanner::postpone(Instant now) {
   for (const auto& [run, entry] : waiting_) {
-    if (!window_->collides(now, limit_of(*entry.request)) || !postponed_.insert(run).second) continue;
+    if (!collides(now, limit_of(*entry.request)) || !postponed_.insert(run).second) continue;
     planner_->remove(run);
     planner_->put(not_ready(entry));
   }
@@ -90,12 +99,12 @@ void MaintenancePlanner::postpone(Instant now) {
 std::optional<Estimate> MaintenancePlanner::hold(const BidId& bid, const Shared<JobRequest>& request, Instant now,
                                                  Instant until, const PoolNames& only) {
   const auto limit = limit_of(*request);
-  if (window_ && (window_->collides(now, limit) || window_->collides(until, limit))) return std::nullopt;
+  if (collides(now, limit) || collides(until, limit)) return std::nullopt;
   return planner_->hold(bid, request, now, until, only);
 }
 
 void MaintenancePlanner::hold_becomes(const BidId& bid, const QueueEntry& entry, Instant now, Instant until) {
-  if (window_) waiting_.insert_or_assign(entry.run, entry);
+  if (!windows_.empty()) waiting_.insert_or_assign(entry.run, entry);
   if (!postponed_.contains(entry.run)) return planner_->hold_becomes(bid, entry, now, until);
   planner_->release(bid);
   planner_->put(not_ready(entry));
@@ -104,13 +113,15 @@ void MaintenancePlanner::hold_becomes(const BidId& bid, const QueueEntry& entry,
 std::optional<Estimate> MaintenancePlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
                                                      std::uint32_t load_percent, ShareId owner) {
   auto estimated = planner_->estimate(request, now, only, load_percent, owner);
-  if (window_ && estimated && window_->collides(estimated->start, limit_of(request))) estimated->start = window_->until;
+  if (estimated) estimated->start = first_gap(estimated->start, limit_of(request));
   return estimated;
 }
 
 std::optional<Instant> MaintenancePlanner::expected_start(const RunKey& run, Instant now) {
   const auto start = planner_->expected_start(run, now);
-  return window_ && start && collides(run, *start) ? window_->until : start;
+  const auto entry = waiting_.find(run);
+  if (!start || entry == waiting_.end()) return start;
+  return first_gap(*start, limit_of(*entry->second.request));
 }
 
 }  // namespace hansa

@@ -1,12 +1,12 @@
 // MaintenancePlanner: a planner that starts nothing that would run into the site's planned maintenance.
 //
 // Problem: a planner fills free units at once, and knows of no time from which nothing may run. Idea: this one stands
-// around any other and checks by time limits what that would start, hold or promise. A run that would reach into the
+// around any other and checks by time limits what that would start, hold or promise. A run that would reach into a
 // window waits as one that is not ready: it keeps its place and takes no units, so that shorter ones fill the time that
-// is left. A request that would reach into it is promised the end of the window.
+// is left. A request that would reach into one is promised the first gap between windows that is long enough.
 //
 // While no maintenance is planned, every call goes to the inner planner as it is, and nothing is kept here.
-// Invariant: nothing that starts() returns has a time limit that reaches into the window.
+// Invariant: nothing that starts() returns has a time limit that reaches into a window.
 #pragma once
 
 #include <map>
@@ -33,8 +33,8 @@ class MaintenancePlanner final : public Planner {
   MaintenancePlanner(const MaintenancePlanner& other);
   MaintenancePlanner& operator=(const MaintenancePlanner&) = delete;
 
-  // Another window, or none. Every run that waits must be put again after this.
-  void set_window(std::optional<MaintenanceWindow> window);
+  // Sorted by their beginnings. Call it also when a window has ended, and then put every run that waits again.
+  void set_windows(std::vector<MaintenanceWindow> windows);
   Planner& inner() { return *planner_; }
 
   void follow_shares(const ShareOrder& shares) override { planner_->follow_shares(shares); }
@@ -64,14 +64,17 @@ class MaintenancePlanner final : public Planner {
   std::unique_ptr<Planner> clone() const override { return std::make_unique<MaintenancePlanner>(*this); }
 
  private:
+  // The first time from `start` on at which a run with this limit reaches into no window.
+  Instant first_gap(Instant start, Duration limit) const;
+  bool collides(Instant start, Duration limit) const { return first_gap(start, limit) != start; }
   bool collides(const RunKey& run, Instant start) const;
   void postpone(Instant now);
   void forget(const RunKey& run);
 
   std::unique_ptr<Planner> planner_;
-  std::optional<MaintenanceWindow> window_;
+  std::vector<MaintenanceWindow> windows_;
   std::map<RunKey, QueueEntry> waiting_;  // while there is a window
-  std::set<RunKey> postponed_;            // of them, those that would run into it
+  std::set<RunKey> postponed_;            // of them, those that would run into one
 };
 
 }  // namespace hansa

@@ -137,6 +137,7 @@ void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& 
 
 // The money is set aside in the award's commit.
 void Placer::award(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out) {
+  if (keeps_jobs_here_) return;
   const bool is_awarded = origin_.is_placeable(id);
   promises_.made(now.instant, id, promise);
   origin_.award(now, id, target, out);

@@ -52,6 +52,8 @@ class Placer {
   void call_home(Now now, Effects& out);
   // More may be possible now: a site opened, or a policy changed.
   void look_again_at_all();
+  // While this holds, no job is awarded to another site. Call look_again_at_all() afterwards.
+  void keep_jobs_here(bool keeps) { keeps_jobs_here_ = keeps; }
   // Nodes that were down, or taken without a time limit, may be free again.
   void load_changed(Now now);
   // A host refused the run or gave it back: it is asked for this job again only after a while.
@@ -102,6 +104,7 @@ class Placer {
   std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
   std::set<JobId> without_home_offer_;                      // though they fit here
   std::set<JobId> could_come_home_;                         // they wait elsewhere
+  bool keeps_jobs_here_ = false;
   JobId called_home_;
   Instant called_home_until_ = Instant::min();
   std::map<JobId, Move> moves_;

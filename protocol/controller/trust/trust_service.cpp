@@ -105,13 +105,11 @@ ApiReply TrustService::act(Now, const AnnounceTransportKey& call, Effects&) {
   return ApiAnswer{Acknowledged{}};
 }
 
-ApiReply TrustService::act(Now now, const LeaveFederation& call, Effects& out) {
-  if (!admissions_->in_federation()) return refusal({ReasonCode::no_federation, {{"site", self_.value}}});
-  if (const auto ready = site_.wind_down(now, call.at_once, out); !ready) return ready.error();
+// The controller has checked that the site may leave, and has settled with its peers.
+ApiReply TrustService::act(Now now, const LeaveFederation&, Effects& out) {
   const auto left = admissions_->leave(now, out);
   if (!left) return left.error();
   peers_.forget_addresses(out);
-  site_.open_again(out);
   return ApiAnswer{view(now)};
 }
 

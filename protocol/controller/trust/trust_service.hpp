@@ -20,10 +20,6 @@ class TrustService {
   struct Site {
     // Its record names this key from now on.
     std::function<void(const TransportKey& key)> announce_key;
-    // Takes nothing new in and gives back what waits; refuses while jobs are shared with others, unless `at_once`.
-    std::function<Status(Now now, bool at_once, Effects& out)> wind_down;
-    // It has left, and works on alone.
-    std::function<void(Effects& out)> open_again;
     // The newest protocol version in the record of a site, or of this one; 1 while none is known.
     std::function<ProtocolVersion(const SiteName& site)> version_of;
   };

@@ -1,6 +1,7 @@
 #include <thread>
 
 #include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_wait.hpp"
 #include "src/client/slurm/commands.hpp"
 #include "src/client/slurm/job_facts.hpp"
 #include "src/client/slurm/scontrol_show.hpp"
@@ -37,6 +38,7 @@ Outcome control_jobs(Daemon& daemon, const std::string& act, std::span<const std
   for (const auto& word : words) {
     for (const auto& id : split(word.substr(word.find('=') + 1), ',')) {
       const auto done = act == "requeue" ? requeue_job(daemon, id) : control_job(daemon, id, act);
+      if (done && act == "release") tell_what_still_waits(*done);
       if (done) continue;
       complain(invalid_job(done.error()).text);
       code = 1;

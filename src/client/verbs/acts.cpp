@@ -1,15 +1,13 @@
-// cancel, hold, release, rerun, discard; drain, resume and site forget.
+// cancel, hold, release, rerun, discard; site forget.
 #include <algorithm>
-#include <ctime>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/jobs/cancel_jobs.hpp"
 #include "src/client/jobs/guests.hpp"
 #include "src/client/jobs/job_list.hpp"
+#include "src/client/jobs/job_wait.hpp"
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/json_report.hpp"
-#include "src/client/text/times.hpp"
-#include "src/client/verbs/closing.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -17,7 +15,9 @@ namespace {
 
 Status act_on(Daemon& daemon, const std::string& job, const char* act) {
   const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/" + act});
-  return reply ? success() : Status(reply.error());
+  if (!reply) return reply.error();
+  tell_what_still_waits(*reply);
+  return success();
 }
 
 // Each job is tried; the last error decides the exit code, and the others are said as well.
@@ -116,45 +116,6 @@ Outcome tell_site(Context& context, const std::string& site, const std::string& 
   return 0;
 }
 
-Outcome act_on_site(Context& context, const Args& args, const char* act) {
-  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
-  const auto reply = context.daemon.ask({.method = "POST", .target = std::string("/v1/site/") + act});
-  if (!reply) return reply.error();
-  return 0;
-}
-
-// A time of the command line, in milliseconds since 1970; 0 when it was not given.
-Result<std::int64_t> moment_of(const Args& args, const char* option, std::int64_t after_s) {
-  const auto given = args.last(option);
-  if (!given) return std::int64_t{0};
-  const auto moment = parse_moment(*given, after_s);
-  if (!moment) return usage_error("--" + std::string(option) + ": " + moment.error().text);
-  if (*moment <= after_s) {
-    return usage_error(tr("--{}: {} is not later than {}", option, show_moment(static_cast<double>(*moment)),
-                          show_moment(static_cast<double>(after_s))));
-  }
-  return 1000 * *moment;
-}
-
-// "03:00" is the next after the beginning, and "+2h" counts from there.
-Outcome plan_drain(Context& context, const Args& args) {
-  const auto now_s = static_cast<std::int64_t>(std::time(nullptr));
-  const auto at = moment_of(args, "at", now_s);
-  if (!at) return at.error();
-  const auto until = moment_of(args, "until", *at > 0 ? *at / 1000 : now_s);
-  if (!until) return until.error();
-  nlohmann::ordered_json when = nlohmann::ordered_json::object();
-  if (*at > 0) when["at_ms"] = *at;
-  if (*until > 0) when["until_ms"] = *until;
-  const auto reply = context.daemon.ask({.method = "POST", .target = "/v1/site/drain", .json = &when});
-  if (!reply) return reply.error();
-  if (args.has("json")) return 0;
-  const auto text_of_ms = [](std::int64_t ms) { return show_moment(static_cast<double>(ms) / 1000); };
-  print((*at > 0 ? tr("the site is drained from {}", text_of_ms(*at)) : tr("the site is drained now")) +
-        (*until > 0 ? tr(" until {}", text_of_ms(*until)) : tr(" until hansa resume")) + "\n");
-  return 0;
-}
-
 Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellation& how,
                                std::vector<std::string>& cancelled) {
   const auto filters = filters_of(args);
@@ -207,13 +168,6 @@ Outcome cancel_matching(Context& context, const Args& args, const std::string& r
   });
 }
 
-void tell_own_runs(Daemon& daemon) {
-  const auto jobs = list_jobs(daemon, {.filters = "&state=RUNNING", .guests = false});
-  const auto is_here = [](const nlohmann::json& job) { return text_of(job, "host") == text_of(job, "origin"); };
-  if (const auto count = jobs ? std::count_if(jobs->begin(), jobs->end(), is_here) : 0; count > 0)
-    complain(tr("jobs of this site that still run here: {}; hansa queue lists them", std::to_string(count)));
-}
-
 }  // namespace
 
 Outcome run_cancel(Context& context, const Args& args) {
@@ -251,21 +205,6 @@ Outcome run_site(Context& context, const Args& args) {
     return tell_site(context, args.words[1], "entrust?custodian=" + escape(args.words[2]));
   }
   return usage_error(tr("write check, forget, adopt or entrust, and a site, as in hansa site forget taihu"));
-}
-Outcome run_drain(Context& context, const Args& args) {
-  if (auto checked = check_guest_options(args, "at"); !checked) return checked.error();
-  const bool is_planned = args.words.empty() && (args.has("at") || args.has("until"));
-  auto drained = is_planned ? plan_drain(context, args) : act_on_site(context, args, "drain");
-  if (drained && args.has("json")) return after_drain_as_json(context.daemon, args);
-  if (!drained || args.has("at")) return drained;
-  tell_own_runs(context.daemon);
-  const auto until = args.last("until");
-  return after_closing(context.daemon, args, "",
-                       advice_while_connected(until ? "drain --until '" + *until + "'" : "drain"));
-}
-Outcome run_resume(Context& context, const Args& args) {
-  auto resumed = act_on_site(context, args, "resume");
-  return resumed && args.has("json") ? after_drain_as_json(context.daemon, args) : resumed;
 }
 
 }  // namespace hansa::client

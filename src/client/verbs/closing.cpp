@@ -12,10 +12,34 @@ namespace {
 
 constexpr const char* still_here = "&state=PENDING,CONFIGURING,RUNNING,UNKNOWN";
 
+void name_cancelled(const nlohmann::json& guests) {
+  print(tr("guests cancelled: {}", std::to_string(guests.size())) + "\n" + guests_text(guests));
+}
+
+void complain_of_unreported() {
+  complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
+}
+
 Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& guests) {
   auto done = cancel_guests(daemon, guests, {.reason = args.last("reason").value_or("")});
-  if (done) print(tr("guests cancelled: {}", std::to_string(guests.size())) + "\n" + guests_text(guests));
+  if (done) name_cancelled(guests);
   return done;
+}
+
+// None if the daemon does not tell. The request that follows then fails with the cause.
+nlohmann::json running_guests(Daemon& daemon) {
+  auto running = nlohmann::json::array();
+  const auto guests = list_guests(daemon, "", still_here);
+  if (!guests) return running;
+  for (const auto& guest : *guests) {
+    if (flag_of(guest, "host_is_final")) running.push_back(guest);
+  }
+  return running;
+}
+
+bool is_in_federation(Daemon& daemon) {
+  const auto trust = read_json(daemon, "/v1/federation");
+  return trust && !text_of(*trust, "federation").empty();
 }
 
 // Those that were cancelled while their origin was cut off.
@@ -44,8 +68,7 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
   add_unreported(daemon, origin, *guests);
   // Guests that ended by themselves during a ban have left only their charges to send.
   const bool is_told = wait_until_reported(daemon, *guests) && (origin.empty() || wait_until_charged(daemon, origin));
-  if (!is_told && !warn_of_absent(daemon, origins_of(*guests)))
-    complain(tr("some ends or results have not reached their origin; it gets them when the sites connect again"));
+  if (!is_told && !warn_of_absent(daemon, origins_of(*guests))) complain_of_unreported();
   return success();
 }
 
@@ -62,24 +85,51 @@ Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origi
   return 0;
 }
 
-Outcome after_drain_as_json(Daemon& daemon, const Args& args) {
+Result<nlohmann::json> cancel_guests_if_asked(Daemon& daemon, const Args& args) {
+  auto ids = nlohmann::json::array();
+  if (!args.has("cancel-guests")) return ids;
   const auto guests = list_guests(daemon, "", still_here);
   if (!guests) return guests.error();
-  const bool cancels = args.has("cancel-guests");
-  if (cancels) {
-    const auto done = cancel_guests(daemon, *guests, {.reason = args.last("reason").value_or("")});
-    if (!done) return done.error();
-    warn_of_absent(daemon, origins_of(*guests));
-  }
+  const auto done = cancel_guests(daemon, *guests, {.reason = args.last("reason").value_or("")});
+  if (!done) return done.error();
+  warn_of_absent(daemon, origins_of(*guests));
+  for (const auto& guest : *guests) ids.push_back(text_of(guest, "id"));
+  return ids;
+}
+
+Outcome print_site_state(Daemon& daemon, const nlohmann::json& cancelled, nlohmann::json answer) {
+  const auto guests = list_guests(daemon, "", still_here);
+  if (!guests) return guests.error();
   const auto status = read_json(daemon, "/v1/status");
   if (!status) return status.error();
-  nlohmann::json answer{{"draining", flag_of(*status, "draining")},
-                        {"maintenance", status->value("maintenance", nlohmann::json())},
-                        {"guests", nlohmann::json::array()},
-                        {"cancelled", nlohmann::json::array()}};
-  for (const auto& guest : *guests) answer[cancels ? "cancelled" : "guests"].push_back(text_of(guest, "id"));
+  answer["draining"] = flag_of(*status, "draining");
+  for (const auto* field : {"drain", "maintenance"}) answer[field] = status->value(field, nlohmann::json());
+  answer["maintenance_windows"] = list_of(*status, "maintenance_windows");
+  answer["cancelled"] = cancelled;
+  answer["guests"] = nlohmann::json::array();
+  const auto ended = cancelled.get<std::set<std::string>>();
+  for (const auto& guest : *guests) {
+    if (const auto id = text_of(guest, "id"); !ended.contains(id)) answer["guests"].push_back(id);
+  }
   print(answer.dump() + "\n");
   return 0;
+}
+
+Status leave_federation(Daemon& daemon, const Args& args) {
+  const bool cancels = args.has("cancel-guests");
+  nlohmann::ordered_json order{{"at_once", args.has("now")}};
+  if (cancels) order["cancel_guests"] = true;
+  if (const auto reason = args.last("reason")) order["reason"] = *reason;
+  const auto running = cancels ? running_guests(daemon) : nlohmann::json::array();
+  const auto left = daemon.ask({.method = "POST", .target = "/v1/federation/leave", .json = &order});
+  if (!left && !cancels && left.error().kind == ErrorKind::refused && is_in_federation(daemon))
+    (void)after_closing(daemon, args, "", advice_while_connected("leave"));
+  if (!left) return left.error();
+  if (!running.empty()) name_cancelled(running);
+  auto unreported = nlohmann::json::array();
+  if (cancels) add_unreported(daemon, "", unreported);
+  if (!unreported.empty()) complain_of_unreported();
+  return success();
 }
 
 std::string advice_while_connected(const std::string& command) {

@@ -3,6 +3,7 @@
 // An empty `origin` means the guests of all sites.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "src/client/verbs/verbs.hpp"
@@ -18,8 +19,13 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
 // Once no new guest can come. Cancels what is here with --cancel-guests, and otherwise names it and gives `advice`.
 Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice);
 
-// The same for drain --json. It prints the site's state, and the ids of the guests that it cancelled or left.
-Outcome after_drain_as_json(Daemon& daemon, const Args& args);
+// For --json: cancels the guests with --cancel-guests, prints nothing, and returns their ids.
+Result<nlohmann::json> cancel_guests_if_asked(Daemon& daemon, const Args& args);
+// Adds the site's state and the ids of its guests, cancelled or not, to `answer`, and prints that.
+Outcome print_site_state(Daemon& daemon, const nlohmann::json& cancelled, nlohmann::json answer);
+
+// The daemon itself cancels the guests for --cancel-guests, so that a refused leave has changed nothing.
+Status leave_federation(Daemon& daemon, const Args& args);
 
 // How to end the guests. `command` is what the operator repeats with the option.
 std::string advice_while_connected(const std::string& command);

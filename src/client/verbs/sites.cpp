@@ -12,6 +12,7 @@
 #include "src/client/text/text_width.hpp"
 #include "src/client/text/times.hpp"
 #include "src/client/verbs/capacity_history.hpp"
+#include "src/client/verbs/maintenance_text.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -45,10 +46,9 @@ std::string pools_text(const nlohmann::json& site) {
 // "alive, drained from 2026-12-20 03:00 +0800"
 std::string state_text(const nlohmann::json& site) {
   const auto state = text_of(site, "state");
-  const auto plan = object_of(site, "maintenance");
-  const auto until = parse_utc(text_of(plan, "until"));
+  const auto until = parse_utc(text_of(drain_of(site), "until"));
   if (flag_of(site, "draining")) return state + tr(", draining") + (until ? tr(" until {}", show_moment(*until)) : "");
-  const auto from = parse_utc(text_of(plan, "from"));
+  const auto from = parse_utc(text_of(object_of(site, "maintenance"), "from"));
   return state + (from ? tr(", drained from {}", show_moment(*from)) : "");
 }
 
@@ -86,11 +86,18 @@ std::vector<Cell> site_row(const nlohmann::json& site) {
           pools_text(site)};
 }
 
+// What a site last said of its drain is out of date once it has failed or left.
+Cell pool_state(const nlohmann::json& pool) {
+  const auto state = text_of(pool, "state");
+  if (flag_of(pool, "no_link")) return Cell(tr("no link"), Colour::bad);
+  if (flag_of(pool, "draining") && state == "alive") return Cell(tr("drained"), Colour::waiting);
+  return Cell(state, colour_of_state(state));
+}
+
 std::vector<Cell> pool_row(const nlohmann::json& pool) {
   const auto model = text_of(pool, "model");
-  const auto state = text_of(pool, "state");
   return {text_of(pool, "site"),
-          flag_of(pool, "no_link") ? Cell(tr("no link"), Colour::bad) : Cell(state, colour_of_state(state)),
+          pool_state(pool),
           text_of(pool, "pool"),
           model.empty() ? "cpu" : model,
           Cell::number(text_of(pool, "nodes")),

@@ -7,6 +7,7 @@
 #include "src/client/text/json_read.hpp"
 #include "src/client/text/table.hpp"
 #include "src/client/text/times.hpp"
+#include "src/client/verbs/maintenance_text.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -40,15 +41,6 @@ Table problems_of(const nlohmann::json& status) {
   return table;
 }
 
-std::string maintenance_text(const nlohmann::json& status) {
-  const auto plan = object_of(status, "maintenance");
-  const auto from = parse_utc(text_of(plan, "from"));
-  const auto until = parse_utc(text_of(plan, "until"));
-  const auto end = until ? tr(" until {}", show_moment(*until)) : tr(" until hansa resume");
-  if (flag_of(status, "draining")) return tr("drained") + end;
-  return from ? tr("planned from {}", show_moment(*from)) + end : "";
-}
-
 std::string backup_text(const nlohmann::json& status) {
   const auto made = parse_utc(text_of(status, "last_backup"));
   if (!made) return "";
@@ -61,7 +53,7 @@ Table figures_of(const nlohmann::json& status) {
   const auto add = [&](const char* label, const std::string& text) {
     if (!text.empty()) table.rows.push_back({Cell(tr(label), Colour::faint), Cell(text)});
   };
-  add(N_("maintenance"), maintenance_text(status));
+  for (const auto& line : maintenance_lines(status)) add(N_("maintenance"), line);
   add(N_("other sites"), tr("{} of {} connected", figure(status, "sites_connected"), figure(status, "sites_known")));
   add(N_("jobs from here"),
       tr("{} pending, {} running anywhere", figure(status, "jobs_pending"), figure(status, "jobs_running")));

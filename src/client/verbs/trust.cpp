@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
-#include "messages/rentals.hpp"
 #include "src/client/billing/billing_verbs.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
@@ -94,29 +93,6 @@ void show_trust(Context& context, const nlohmann::json& trust, bool header) {
   }
 }
 
-Status ask_to_leave(Context& context, bool at_once) {
-  const auto answer = post(context, "/v1/federation/leave", {{"at_once", at_once}});
-  return answer ? success() : Status(answer.error());
-}
-
-// A leave that is refused for its jobs drains the site, so no new guest follows the cancelled ones.
-Status leave_with_guests(Context& context, const Args& args) {
-  const bool cancels = args.has("cancel-guests");
-  auto left = ask_to_leave(context, args.has("now") && !cancels);
-  if (left || left.error().kind != ErrorKind::refused) return left;
-  const auto code = reason_of(left.error()).code;
-  if ((code == ReasonCode::rental_under_way || code == ReasonCode::rental_days_unknown) && !args.has("now"))
-    return left;
-  const auto trust = read_json(context.daemon, "/v1/federation");
-  if (!trust || text_of(*trust, "federation").empty()) return left;
-  if (!cancels) {
-    (void)after_closing(context.daemon, args, "", advice_while_connected("leave"));
-    return left;
-  }
-  if (auto ended = before_closing(context.daemon, args, ""); !ended) return ended;
-  return ask_to_leave(context, args.has("now"));
-}
-
 Outcome vote_for_sponsor(Context& context, const std::string& site) {
   const auto answer = post(context, "/v1/sites/" + escape(site) + "/sponsor", Json::object());
   if (!answer) return answer.error();
@@ -199,7 +175,7 @@ Outcome run_join(Context& context, const Args& args) {
 Outcome run_leave(Context& context, const Args& args) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (auto checked = check_guest_options(args); !checked) return checked.error();
-  const auto left = leave_with_guests(context, args);
+  const auto left = leave_federation(context.daemon, args);
   if (left || left.error().kind == ErrorKind::refused) print_open_accounts(context.daemon);
   if (!left) return left.error();
   print(tr("left the federation; each member closes its connections to this site when it learns of it\n"));

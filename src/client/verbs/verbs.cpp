@@ -105,13 +105,18 @@ constexpr Option drain_options[] = {
     {"at", 0, "TIME",
      N_("drain the site then: '2026-12-20 03:00', 03:00 or +2h; local time, unless Z or +08:00 follows")},
     {"until", 0, "TIME", N_("resume the site by itself then")},
+    {"reason", 0, "TEXT", N_("say why, in hansa status and to the users of cancelled guests")},
+    {"wait", 0, "", N_("return only when no job runs at this site")},
     cancel_guests_option,
-    reason_option,
     yes_option,
     site_state_option,
     help_option,
 };
 constexpr Option resume_options[] = {site_state_option, help_option};
+constexpr Option wait_options[] = {
+    {"timeout", 0, "TIME", N_("stop waiting after so many seconds, or after a time such as 10m, and exit with 124")},
+    help_option,
+};
 constexpr Option logs_options[] = {
     {"follow", 'f', "", N_("keep printing until the job has ended")},
     {"all-runs", 0, "", N_("begin with the logs of earlier runs, as for a reclaimable job")},
@@ -386,8 +391,9 @@ constexpr Verb job_verbs[] = {
     shell_verb,
     forward_verb,
     ssh_config_verb,
-    {"wait", N_("wait until jobs have ended, and exit with their exit code"), "ID…",
-     "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n", plain_options, run_wait, Words::anywhere,
+    {"wait", N_("wait until jobs have ended, and exit with their exit code"), "[options] ID…",
+     "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n  hansa wait --timeout 2h wujiang-1042\n",
+     wait_options, run_wait, Words::anywhere,
      N_("If all jobs completed but results are missing or in conflict, hansa names them and exits with 74.\n")},
     {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE | --guests",
      "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n"
@@ -575,12 +581,13 @@ constexpr Verb site_verbs[] = {
      run_check, Words::anywhere,
      N_("Each job loads the vendor's library, counts its cards, and checks a small computation or copy.\n")},
     {"drain", N_("stop accepting guests and new work at this site, now or at a planned time (operators)"), "[options]",
-     "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n",
+     "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n"
+     "  hansa drain --wait --reason 'the cooling has failed'\n",
      drain_options, run_drain, Words::anywhere,
      N_("Until a planned time this site goes on, but starts no job whose time limit reaches into it. Jobs that run by\n"
-        "then go on. hansa resume ends a drain and cancels a planned one.\n")},
-    {"resume", N_("end a drain, or cancel a planned one (operators)"), "[options]", "  hansa resume\n", resume_options,
-     run_resume},
+        "then go on. Each --at adds a window, and a drain without --at keeps the windows.\n")},
+    {"resume", N_("end a drain; without one, cancel the next maintenance window (operators)"), "[options]",
+     "  hansa resume\n", resume_options, run_resume},
 };
 
 constexpr Verb federation_verbs[] = {

@@ -48,8 +48,18 @@ bool read_states(const HttpRequest& request, std::vector<std::string>& states) {
   return !given || !states.empty();
 }
 
-HttpResponse acknowledge(const Acknowledged&) {
-  return {.body = R"({"acknowledged":true})"};
+// The field appears only when something still holds a released job.
+void add_still_waits(const Acknowledged& done, nlohmann::ordered_json& answer) {
+  for (const auto& why : done.still_waits) {
+    answer["still_waits"].push_back(
+        {{"text", to_text(why)}, {"code", to_word(why.code)}, {"values", reason_values_json(why)}});
+  }
+}
+
+HttpResponse acknowledge(const Acknowledged& done) {
+  nlohmann::ordered_json answer{{"acknowledged", true}};
+  add_still_waits(done, answer);
+  return {.body = to_text(answer)};
 }
 
 void act(const RouteContext& context, const HttpRequest& request, const PathArguments& arguments, ActOnJob call,
@@ -93,12 +103,6 @@ struct ActForm {
   std::string reason;
 };
 
-Complaint read_cancel_reason(const json& value, std::string& into) {
-  constexpr std::size_t bytes_max = 500;
-  const auto complaint = read_word(value, into, bytes_max);
-  return is_utf8(into) ? complaint : ReasonCode::must_be_plain;
-}
-
 Complaint read_act(const json& value, ActForm& form) {
   for (const auto each : {JobAct::cancel, JobAct::hold, JobAct::release}) {
     if (value == std::string(to_word(each))) form.act = each;
@@ -109,7 +113,7 @@ Complaint read_act(const json& value, ActForm& form) {
 const FormField<ActForm> act_fields[] = {
     {"act", read_act},
     {"jobs", [](const json& v, ActForm& f) { return read_texts(v, f.jobs); }},
-    {"reason", [](const json& v, ActForm& f) { return read_cancel_reason(v, f.reason); }},
+    {"reason", [](const json& v, ActForm& f) { return read_operators_reason(v, f.reason); }},
 };
 
 HttpResponse show_acts(const std::vector<std::string>& jobs, const std::map<std::size_t, ApiReply>& replies) {
@@ -126,7 +130,11 @@ HttpResponse show_acts(const std::vector<std::string>& jobs, const std::map<std:
                       {"code", to_word(why.code)},
                       {"values", reason_values_json(why)}});
   }
-  return {.body = to_text({{"done", done}, {"failed", failed}})};
+  nlohmann::ordered_json answer{{"done", done}, {"failed", failed}};
+  for (const auto& [index, reply] : replies) {
+    if (const auto* each = reply ? std::get_if<Acknowledged>(&reply.value()) : nullptr) add_still_waits(*each, answer);
+  }
+  return {.body = to_text(answer)};
 }
 
 }  // namespace
@@ -196,7 +204,7 @@ void cancel_job(const RouteContext& context, HttpRequest request, const PathArgu
   if (!read_states(request, call.states)) {
     return respond(bad_parameter("state", ReasonCode::must_be_states));
   }
-  if (auto wrong = read_cancel_reason(request.parameter("reason").value_or(""), call.reason); !wrong.empty())
+  if (auto wrong = read_operators_reason(request.parameter("reason").value_or(""), call.reason); !wrong.empty())
     return respond(bad_parameter("reason", std::move(wrong)));
   act(context, request, arguments, std::move(call), std::move(respond));
 }

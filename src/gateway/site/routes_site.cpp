@@ -20,13 +20,16 @@
 namespace hansa::gateway {
 namespace {
 
-HttpResponse show_acknowledged(const Acknowledged&) {
-  return {.body = R"({"acknowledged":true})"};
+HttpResponse show_acknowledged(const Acknowledged& done) {
+  nlohmann::ordered_json answer{{"acknowledged", true}};
+  if (done.cancelled_window.planned()) answer["cancelled_window"] = maintenance_json(done.cancelled_window);
+  return {.body = to_text(answer)};
 }
 
 const FormField<Maintenance> drain_fields[] = {
     {"at_ms", [](const json& v, Maintenance& m) { return read_moment(v, m.from.unix_ms); }},
     {"until_ms", [](const json& v, Maintenance& m) { return read_moment(v, m.until.unix_ms); }},
+    {"reason", [](const json& v, Maintenance& m) { return read_operators_reason(v, m.reason); }},
 };
 
 // Without a body the site is drained at once.

@@ -4,6 +4,7 @@ import codecs
 import math
 import os
 import time
+import warnings
 from pathlib import Path
 from typing import Any, Iterator
 
@@ -13,6 +14,7 @@ from ._results import unpack
 from ._values import Status
 
 POLL_S = 30  # a proxy waits 60 s by default
+DEPENDENT_POLL_S = 8  # the site answers early for a job's end, but not for a dependency that has failed
 
 
 class Job:
@@ -35,15 +37,24 @@ class Job:
         return Status.of(self._api.ask("GET", self._route))
 
     def wait(self, timeout: float | None = None) -> Status:
-        """Until it has ended, well or not, and its results are at the site. After `timeout` seconds: TimeoutError."""
+        """Until it has ended, well or not, and its results are at the site. After `timeout` seconds: TimeoutError.
+
+        If a dependency can never be met, it warns and waits on, since you can still change the dependency."""
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        poll_s, blocker = 1, None
         while True:
-            wait_s = math.ceil(max(0, min(POLL_S, deadline - time.monotonic())))
+            wait_s = math.ceil(max(0, min(poll_s, deadline - time.monotonic())))
             status = Status.of(self._api.ask("GET", self._route, wait=wait_s))
             if status.done:
                 return status
+            if status.blocked_by not in (None, blocker):
+                warnings.warn(f"hansa: {self.id} can't end, because {status.blocked_by} has a dependency that can never be met: "
+                              f"change that dependency, or cancel {status.blocked_by}")
+            blocker = status.blocked_by
             if time.monotonic() >= deadline:
                 raise TimeoutError(f"{self.id} is still {status.state} after {timeout} s")
+            depends = (status.raw.get("submission") or {}).get("dependency")
+            poll_s = min(2 * poll_s, DEPENDENT_POLL_S) if depends else POLL_S
 
     def log(self, *, stderr: bool = False, all_runs: bool = False) -> str:
         """What it has printed so far. With `all_runs`, the logs of its earlier runs come first."""

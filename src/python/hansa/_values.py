@@ -45,6 +45,11 @@ class Status:
     def ok(self) -> bool:
         return self.state == "COMPLETED"
 
+    @property
+    def blocked_by(self) -> str | None:
+        """The job whose dependency can never be met, and which keeps this one from ending. It may be this job."""
+        return self.id if self.reason_code == "dependency_never_satisfied" else self.raw.get("blocked_by")
+
     @classmethod
     def of(cls, raw: dict[str, Any]) -> Status:
         outcome = raw.get("outcome") or {}

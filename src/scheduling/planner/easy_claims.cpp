@@ -41,8 +41,8 @@ void EasyPlanner::put_loan(const RunKey& run, const LentRun& loan) {
   if (std::exchange(lending_.loans[run], loan) != loan) starts_due_ = true;
 }
 
-void EasyPlanner::set_closed(Instant from, Instant until) {
-  lending_.closed = {from, until};
+void EasyPlanner::set_closed(std::vector<std::pair<Instant, Instant>> times) {
+  lending_.closed = std::move(times);
   while (!claims_.empty()) drop_claim(claims_.begin()->first);
 }
 
@@ -106,10 +106,12 @@ std::optional<Vacancy> EasyPlanner::vacancy_in(const GroupKey& key, const Choice
 
 std::optional<Vacancy> EasyPlanner::vacancy_for(const GroupKey& key, Instant now) {
   std::optional<Vacancy> best;
-  const auto [from, until] = lending_.closed;
   for (const auto& choice : key.choices) {
     auto found = vacancy_in(key, choice, now);
-    if (!found || (found->start < until && end_after(found->start, key.limit) > from)) continue;
+    const auto is_reached = [&](const auto& time) {
+      return found->start < time.second && end_after(found->start, key.limit) > time.first;
+    };
+    if (!found || std::ranges::any_of(lending_.closed, is_reached)) continue;
     if (!best || found->start < best->start) best = std::move(found);
   }
   return best;

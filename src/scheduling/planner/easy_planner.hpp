@@ -79,7 +79,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   LoanPlanner& loans() override { return *this; }
   void put_loan(const RunKey& run, const LentRun& loan) override;
   void end_loan(const RunKey& run) override { lending_.loans.erase(run); }
-  void set_closed(Instant from, Instant until) override;
+  void set_closed(std::vector<std::pair<Instant, Instant>> times) override;
   std::vector<RunKey> take_notices() override { return std::exchange(lending_.notices, {}); }
   std::optional<Instant> start_by_reclaiming(const JobRequest& request, Tenure tenure, const std::string& pool,
                                              Instant otherwise, Instant now) override;
@@ -126,7 +126,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
     std::map<RunKey, LentRun> loans;
     std::vector<LoadReported::OwnerWaits> outside;
     std::vector<RunKey> notices;
-    std::pair<Instant, Instant> closed{end_of_time, end_of_time};
+    std::vector<std::pair<Instant, Instant>> closed;
   };
   // A reservation as it was worked out, good until the pool's ledger changes behind its back.
   struct KnownReservation {

@@ -6,7 +6,7 @@ import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { refresh, state, tell } from "../state";
 import { amount, listed, sentence, t } from "../text";
-import type { Job, Reply } from "../types";
+import type { Job, Reason, Reply } from "../types";
 
 type Act = "cancel" | "hold" | "release";
 
@@ -38,12 +38,14 @@ export function mayCancel(job: Job): boolean {
   return isMine(job) || (state.me!.role === "operator" && job.host === state.me!.site);
 }
 
+const said = ({ code, values }: Reason) => sentence(code, values);
+
 function carryOut(act: Act, counts: Map<string, number>, reason = ""): void {
   const body = { act, jobs: [...counts.keys()], reason };
   post<Reply<"act_on_jobs">>("jobs/actions", body).then((answer) => {
     const done = new Map(answer.done.map((id) => [id, counts.get(id)!]));
     const undo = () => carryOut(act === "hold" ? "release" : "hold", done);
-    const problems = answer.failed.slice(0, 3).map((each) => sentence(each.code, each.values));
+    const problems = [...answer.failed, ...(answer.still_waits ?? [])].slice(0, 3).map(said);
     const text = [t(`done_${act}`, amount(sum([...done.values()], Number))), ...problems].join(" ");
     tell(text, act === "cancel" || done.size === 0 ? undefined : undo);
     refresh();

@@ -8,7 +8,7 @@ import { amount, bytes, moment, sentence, siteName, t, type Text, word } from ".
 import type { JobList, Organisation, Reason, Sample, Status, Trust } from "../types";
 import { Federation } from "./federation";
 import { HubDay, HubFigures, isHub } from "./hub_load";
-import { Drain, Resume } from "./site_acts";
+import { Drain, Maintenance } from "./maintenance";
 import { SiteTable } from "./sites";
 import { Steps } from "./steps";
 
@@ -35,9 +35,8 @@ function Advice({ reason }: { reason: Reason }) {
 
 // A site that takes no jobs, or soon won't, is not called well.
 function Condition({ status }: { status: Status }) {
-  const { draining, maintenance } = status;
   const faults = status.problems.filter((each) => !each.warning);
-  const planned = maintenance && t(maintenance.until ? "maintenanceUntil" : "maintenanceFrom", ...timesOf(maintenance));
+  const isWell = status.well && !status.draining && !status.maintenance;
   return (
     <>
       {faults.map((fault) => (
@@ -45,24 +44,13 @@ function Condition({ status }: { status: Status }) {
           <Advice reason={fault} />
         </div>
       ))}
-      {(draining || planned) && (
-        <div class="band warning heading">
-          <span>{[draining && t("isDraining"), planned].filter(Boolean).join(" ")}</span>
-          {state.me!.role === "operator" && <Resume />}
-        </div>
-      )}
-      {!draining && !planned && (
-        <div class={status.well ? "band heading" : "heading"}>
-          <span>{status.well && t("well")}</span>
-          {state.me!.role === "operator" && <Drain />}
-        </div>
-      )}
+      <Maintenance of={status} />
+      <div class={isWell ? "band heading" : "heading"}>
+        <span>{isWell && t("well")}</span>
+        {state.me!.role === "operator" && <Drain />}
+      </div>
     </>
   );
-}
-
-function timesOf({ from, until }: NonNullable<Status["maintenance"]>): string[] {
-  return [moment(from), moment(until)];
 }
 
 function NeedsYou({ status, trust, unknown }: { status: Status; trust: Trust; unknown: number }) {

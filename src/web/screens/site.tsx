@@ -9,7 +9,8 @@ import { state } from "../state";
 import { amount, bytes, listed, moment, siteName, span, t, unitPrice, wait, word } from "../text";
 import type { Job, Pool, Site, Trust } from "../types";
 import { useLiveJobs } from "./federation";
-import { Ban, Drain, Forget, Resume } from "./site_acts";
+import { Drain, Maintenance } from "./maintenance";
+import { Ban, Forget } from "./site_acts";
 import { Check } from "./trust";
 
 // A site that is banned, or was never heard, is known to the trust list alone.
@@ -24,7 +25,7 @@ function Acts({ id, site, trust }: Known) {
     return (
       <>
         <Reclaim site={site} />
-        {site.draining || site.maintenance ? <Resume /> : <Drain />}
+        <Drain />
       </>
     );
   return (
@@ -130,7 +131,7 @@ export function SiteScreen({ id }: { id: string }) {
           </h2>
           <div class="row">{isOperator && <Acts id={id} site={site} trust={trust} />}</div>
         </div>
-        {site?.maintenance && <p class="band warning">{t("maintenanceFrom", moment(site.maintenance.from))}</p>}
+        {site?.self && <Maintenance of={site} />}
         <Facts id={id} site={site} trust={trust} />
       </section>
       {isOperator && !site?.self && site?.state !== "alive" && <WhatToTry id={id} site={site} />}

@@ -1,38 +1,14 @@
 // What an operator does to sites. Each act asks first, and the daemon writes it into the audit log.
-import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
-import { Field } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { amount, siteName, t } from "../text";
 import type { JobList } from "../types";
 
 // A drain and a ban end no job. Without `origin`: the guests of all sites.
-function GuestsLeft({ origin }: { origin?: string }) {
+export function GuestsLeft({ origin }: { origin?: string }) {
   const query = `only_guests=true&search=${origin ? `${origin}-` : ""}`;
   const total = useAnswer<JobList>(`jobs?${query}&limit=1`).value?.total;
   return total ? <a href={`#/jobs?${query}&order=attention`}>{t("guestsLeft", amount(total))}</a> : null;
-}
-
-export function Drain() {
-  const [from, setFrom] = useState("");
-  const [until, setUntil] = useState("");
-  const run = async () => {
-    await change("POST", "site/drain", { at_ms: Date.parse(from) || null, until_ms: Date.parse(until) || null });
-    setFrom("");
-    setUntil("");
-  };
-  return (
-    <Guarded label={t("drain")} question={t("confirmDrain")} detail={t("drainHelp")} run={run}>
-      <Field name="from" label="drainFrom" type="datetime-local" value={from} set={setFrom} />
-      <Field name="until" label="drainUntil" type="datetime-local" value={until} set={setUntil} />
-      <GuestsLeft />
-    </Guarded>
-  );
-}
-
-export function Resume() {
-  const run = () => change("POST", "site/resume", {}, t("resumed"));
-  return <Guarded label={t("resume")} question={t("confirmResume")} run={run} />;
 }
 
 export function Forget({ site }: { site: string }) {

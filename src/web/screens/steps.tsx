@@ -5,7 +5,7 @@ import { Guarded } from "../parts/guarded";
 import { state } from "../state";
 import { t } from "../text";
 import type { Job, Reason } from "../types";
-import { Forget, Resume } from "./site_acts";
+import { Forget } from "./site_acts";
 
 interface Step {
   codes: string[];
@@ -59,7 +59,7 @@ const steps: Step[] = [
     operatorsOnly: true,
     view: ({ values }) => <LostSite site={String(values.site)} />,
   },
-  { codes: ["next_maintenance", "next_maintenance_open"], operatorsOnly: true, view: () => <Resume /> },
+  leadsTo(() => `sites/${state.me!.site}`, "next_maintenance", "next_maintenance_open"),
   {
     codes: ["next_budget", "next_top_up", "budget_low", "charges_forked"],
     view: () => (

@@ -272,13 +272,14 @@ await run({
   },
   async "a draining site is not called well, and a button resumes it"() {
     await follow("Overview");
-    await confirm("Drain", { From: "2099-01-02T03:00" });
-    await sees("Maintenance is planned from Jan 2, 2099");
-    await confirm("Resume");
-    await confirm("Drain");
-    await sees("This site is draining");
+    await confirm("Drain", { From: "2099-01-02T03:00", Reason: "new switches" });
+    await sees(/Maintenance is planned from Jan 2, 2099.*Reason: new switches/);
+    await confirm("Drain", { Reason: "smoke" });
+    await sees(/This site is draining.*Reason: smoke/);
     assert.equal(await page.getByText("This site is well").count(), 0);
     await confirm("Resume");
+    await confirm("Cancel this window");
+    await sees("The maintenance from Jan 2, 2099");
     await sees("This site is well");
     await press("Close");
   },

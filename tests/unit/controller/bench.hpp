@@ -96,9 +96,6 @@ struct Bench {
   Membership membership{taihu, {}, ours, Rng{1}, Incarnation{1}};
   CapacityView capacity;
   PromiseTracker promises{taihu, {}, {}, minutes(1), origin};
-  // What trust asked of the rest of the site.
-  bool may_leave = true;
-  int left = 0;
   Trust trust{options,
               ours,
               true,
@@ -108,8 +105,6 @@ struct Bench {
               ids,
               membership,
               {.announce_key = [](const TransportKey&) {},
-               .wind_down = [this](Now, bool, Effects&) { return may_leave ? success() : Status(refusal("busy")); },
-               .open_again = [this](Effects&) { ++left; },
                .version_of = [](const SiteName&) { return spoken_versions.newest; }}};
   BackendAbilities of_machine;
   SitePolicy policy{taihu, "cn/taihu", planner, membership, of_machine, nullptr};

@@ -1,6 +1,7 @@
 // Planned maintenance: nothing starts, is promised or is held that would run into it, and the site drains by itself.
 #include "hansa/types/maintenance.hpp"
 
+#include "messages/federation.hpp"
 #include "messages/outlook.hpp"
 #include "protocol/controller/api/job_queries.hpp"
 #include "protocol/controller/api/site_actions.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 struct MaintenancePlannerTest : testing::Test, Bench {
   MaintenancePlanner planned{std::make_unique<EasyPlanner>(pools)};
+  std::vector<MaintenanceWindow> windows;
 
   static JobRequest lasting(Duration limit, std::uint32_t count = 4) {
     auto request = nodes(count);
@@ -23,7 +25,8 @@ struct MaintenancePlannerTest : testing::Test, Bench {
   }
   void close(Duration in, Duration length) {
     const auto from = Now(now).instant + in;
-    planned.set_window(MaintenanceWindow{.from = from, .until = from + length});
+    windows.push_back({.from = from, .until = from + length});
+    planned.set_windows(windows);
   }
   std::vector<RunKey> started() {
     std::vector<RunKey> runs;
@@ -45,7 +48,7 @@ TEST_F(MaintenancePlannerTest, ARunThatFitWhenItCameIsStoppedByTheTimeThatPassed
   planned.put(entry(1, minutes(20)));
   now.instant += minutes(11);
   EXPECT_TRUE(started().empty());
-  planned.set_window(std::nullopt);
+  planned.set_windows({});
   planned.put(entry(1, minutes(20)));
   EXPECT_EQ(started(), std::vector{run_of(1, 1)});
 }
@@ -80,6 +83,20 @@ TEST_F(MaintenancePlannerTest, AHeldRunThatComesTooLateGivesItsUnitsToOthers) {
   EXPECT_EQ(started(), std::vector{run_of(2, 1)});
 }
 
+TEST_F(MaintenancePlannerTest, ARunIsPromisedTheFirstGapBetweenWindowsThatIsLongEnough) {
+  close(minutes(10), minutes(20));
+  close(minutes(60), minutes(60));
+  close(minutes(70), minutes(10));
+  const auto at = Now(now).instant;
+  EXPECT_EQ(planned.estimate(lasting(minutes(30)), at)->start, at + minutes(30));
+  EXPECT_EQ(planned.estimate(lasting(minutes(31)), at)->start, at + minutes(120));
+  now.instant += minutes(30);
+  planned.put(entry(1, minutes(31)));
+  planned.put(entry(2, minutes(30)));
+  EXPECT_EQ(started(), std::vector{run_of(2, 1)});
+  EXPECT_EQ(planned.expected_start(run_of(1, 1), Now(now).instant), at + minutes(120));
+}
+
 struct PlannedDrainTest : testing::Test, Bench {
   SiteActions actions{taihu, condition, membership, placement.placer, origin, host};
 
@@ -89,6 +106,24 @@ struct PlannedDrainTest : testing::Test, Bench {
   void pass(Duration time) {
     now.instant += time;
     did([&] { actions.follow_plan(now, out); });
+  }
+  Maintenance plan(Duration from, Duration until, const std::string& reason = "") {
+    Maintenance window{.from = in(from), .until = in(until), .reason = reason};
+    EXPECT_TRUE(actions.plan(now, window, out));
+    return window;
+  }
+  // Starts from these facts, and from what the deeds in `out` have stored.
+  void restart(std::map<std::string, std::uint64_t> facts = {}) {
+    std::map<std::string, std::string> stored;
+    for (const auto& fact : all_of_type<PutFact>(out.persist)) facts[fact.name] = fact.value;
+    for (const auto& document : all_of_type<PutDocument>(out.persist)) stored[document.name] = document.bytes;
+    std::erase_if(stored, [](const auto& document) { return document.second.empty(); });
+    condition = {.ready = true};
+    actions.restore(now, facts, stored, out);
+    actions.follow_plan(now, out);
+  }
+  std::map<std::string, std::uint64_t> older_journal(Duration from, Duration until) {
+    return {{"draining", 1}, {"maintenance_from_ms", in(from).unix_ms}, {"maintenance_until_ms", in(until).unix_ms}};
   }
 };
 
@@ -102,7 +137,7 @@ TEST_F(PlannedDrainTest, TheSiteDrainsAndResumesAtItsTimes) {
   EXPECT_EQ(count_sent<Return>(wujiang), 1);
   pass(minutes(60));
   EXPECT_FALSE(condition.draining);
-  EXPECT_FALSE(condition.maintenance.planned());
+  EXPECT_EQ(condition.maintenance, MaintenancePlan{});
   EXPECT_FALSE(actions.deadline());
 }
 
@@ -110,7 +145,7 @@ TEST_F(PlannedDrainTest, APlanWithoutAnEndDeclinesWhatWouldReachIntoIt) {
   ASSERT_TRUE(actions.plan(now, {.from = in(minutes(30))}, out));
   EXPECT_EQ(condition.closed_to(Now(now).wall, minutes(40)), DeclineReason::draining);
   EXPECT_EQ(condition.closed_to(Now(now).wall, minutes(20)), std::nullopt);
-  actions.resume(out);
+  actions.resume(now, out);
   EXPECT_EQ(condition.closed_to(Now(now).wall, minutes(40)), std::nullopt);
 }
 
@@ -118,16 +153,97 @@ TEST_F(PlannedDrainTest, TimesThatArePastOrInTheWrongOrderAreRefused) {
   EXPECT_FALSE(actions.plan(now, {.from = in(-minutes(1))}, out));
   EXPECT_FALSE(actions.plan(now, {.until = in(-minutes(1))}, out));
   EXPECT_FALSE(actions.plan(now, {.from = in(minutes(30)), .until = in(minutes(20))}, out));
-  EXPECT_FALSE(condition.maintenance.planned());
+  EXPECT_EQ(condition.maintenance, MaintenancePlan{});
   EXPECT_FALSE(condition.draining);
 }
 
-TEST_F(PlannedDrainTest, ThePlanIsOnRecord) {
-  did([&] { EXPECT_TRUE(actions.plan(now, {.from = in(minutes(30))}, out)); });
-  const auto facts = all_of_type<PutFact>(out.persist);
-  ASSERT_EQ(facts.size(), 2u);
-  EXPECT_EQ(facts.front(),
-            (PutFact{maintenance_from_fact, static_cast<std::uint64_t>(condition.maintenance.from.unix_ms)}));
+TEST_F(PlannedDrainTest, AJobThatFitsNoGapBeforeAWindowWithoutAnEndIsDeclined) {
+  plan(minutes(10), minutes(30));
+  ASSERT_TRUE(actions.plan(now, {.from = in(minutes(60))}, out));
+  EXPECT_EQ(condition.closed_to(Now(now).wall, minutes(30)), std::nullopt);
+  EXPECT_EQ(condition.closed_to(Now(now).wall, minutes(31)), DeclineReason::draining);
+}
+
+TEST_F(PlannedDrainTest, ADrainKeepsTheWindowsAndOnlyASecondResumeCancelsTheNextOne) {
+  const auto later = plan(minutes(200), minutes(300), "firmware");
+  const auto next = plan(minutes(30), minutes(60), "switches");
+  ASSERT_TRUE(actions.plan(now, {.reason = "smoke"}, out));
+  EXPECT_TRUE(condition.draining);
+  EXPECT_FALSE(actions.resume(now, out).planned());
+  EXPECT_FALSE(condition.draining);
+  EXPECT_EQ(condition.maintenance.windows, (std::vector{next, later}));
+  EXPECT_EQ(actions.resume(now, out), next);
+  EXPECT_EQ(condition.maintenance.windows, std::vector{later});
+}
+
+TEST_F(PlannedDrainTest, TheEndOfAWindowDoesNotEndAnOperatorsDrain) {
+  plan(minutes(30), minutes(60));
+  ASSERT_TRUE(actions.plan(now, {.reason = "smoke"}, out));
+  ASSERT_TRUE(actions.plan(now, {}, out));
+  pass(minutes(30));
+  pass(minutes(31));
+  EXPECT_TRUE(condition.draining);
+  EXPECT_EQ(present_drain(condition.maintenance, Now(now).wall).reason, "smoke");
+}
+
+TEST_F(PlannedDrainTest, ResumeEndsAllWindowsThatHaveBegunAndTheyDoNotReturn) {
+  plan(minutes(10), minutes(60));
+  plan(minutes(20), minutes(90));
+  const auto later = plan(minutes(200), minutes(300));
+  pass(minutes(25));
+  EXPECT_FALSE(actions.resume(now, out).planned());
+  restart();
+  EXPECT_FALSE(condition.draining);
+  EXPECT_EQ(condition.maintenance.windows, std::vector{later});
+}
+
+TEST_F(PlannedDrainTest, TimesThatOverlapOrTouchDrainTheSiteWithoutABreak) {
+  ASSERT_TRUE(actions.plan(now, {.until = in(minutes(20))}, out));
+  plan(minutes(10), minutes(30));
+  const auto last = plan(minutes(30), minutes(40));
+  for (int step = 0; step < 4; ++step) {
+    EXPECT_TRUE(condition.draining) << step;
+    EXPECT_EQ(present_drain(condition.maintenance, Now(now).wall).until, last.until) << step;
+    pass(minutes(10));
+  }
+  EXPECT_FALSE(condition.draining);
+}
+
+TEST_F(PlannedDrainTest, TheListIsBoundedAndAWindowWithTheSameBeginningIsChanged) {
+  for (int window = 1; window <= static_cast<int>(maintenance_windows_max); ++window)
+    plan(minutes(10 * window), minutes(10 * window + 5), "weekly");
+  const auto refused = actions.plan(now, {.from = in(minutes(1))}, out);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(reason_of(refused.error()).code, ReasonCode::too_many_windows);
+  const auto longer = plan(minutes(10), minutes(18));
+  EXPECT_EQ(condition.maintenance.windows.front(), (Maintenance{longer.from, longer.until, "weekly"}));
+  EXPECT_TRUE(actions.plan(now, {}, out)) << "a drain needs no place in the list";
+}
+
+TEST_F(PlannedDrainTest, TheDrainAndTheWindowsSurviveARestartWithTheirReasons) {
+  plan(minutes(30), minutes(60), "换交换机");
+  ASSERT_TRUE(actions.plan(now, {.reason = "smoke"}, out));
+  const auto before = condition.maintenance;
+  restart();
+  EXPECT_EQ(condition.maintenance, before);
+  EXPECT_TRUE(condition.draining);
+}
+
+TEST_F(PlannedDrainTest, TheDrainAndTheWindowOfAnOlderReleaseAreTakenOverOnce) {
+  const auto facts = older_journal(minutes(30), minutes(60));
+  restart(facts);
+  EXPECT_TRUE(condition.draining);
+  actions.resume(now, out);
+  EXPECT_EQ(actions.resume(now, out), (Maintenance{in(minutes(30)), in(minutes(60))}));
+  restart(facts);
+  EXPECT_EQ(condition.maintenance, MaintenancePlan{});
+}
+
+TEST_F(PlannedDrainTest, AWindowThatBeganUnderAnOlderReleaseEndsAtItsTime) {
+  restart(older_journal(-minutes(30), minutes(60)));
+  EXPECT_TRUE(condition.draining);
+  pass(minutes(60));
+  EXPECT_FALSE(condition.draining);
 }
 
 TEST_F(PlannedDrainTest, AJobThatWaitsForItSaysSo) {
@@ -141,7 +257,7 @@ TEST_F(PlannedDrainTest, AJobThatWaitsForItSaysSo) {
   const auto view = queries.views().view(now, *origin.find(job));
   EXPECT_EQ(view.reason.code, ReasonCode::maintenance);
   EXPECT_EQ(view.next.code, ReasonCode::next_maintenance);
-  EXPECT_EQ(view.next.text("until"), format_utc_seconds(condition.maintenance.until));
+  EXPECT_EQ(view.next.text("until"), format_utc_seconds(in(minutes(60))));
 }
 
 }  // namespace

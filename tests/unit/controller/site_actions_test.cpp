@@ -11,7 +11,7 @@ struct SiteActionsTest : testing::Test, Bench {
 
 TEST_F(SiteActionsTest, ADrainedSiteGivesGuestsBackAndRemembersThatItIsDrained) {
   take_guest(nodes(1));
-  did([&] { actions.drain(now, out); });
+  did([&] { EXPECT_TRUE(actions.plan(now, {}, out)); });
   EXPECT_EQ(condition.closed_to_guests(), DeclineReason::draining);
   EXPECT_EQ(count_sent<Return>(wujiang), 1);
   const auto facts = all_of_type<PutFact>(out.persist);
@@ -21,9 +21,9 @@ TEST_F(SiteActionsTest, ADrainedSiteGivesGuestsBackAndRemembersThatItIsDrained) 
 
 TEST_F(SiteActionsTest, JobsThatWaitAreLookedAtAgainWhenTheSiteResumes) {
   const auto job = submit(nodes(1));
-  actions.drain(now, out);
+  ASSERT_TRUE(actions.plan(now, {}, out));
   origin.take_changed();
-  actions.resume(out);
+  actions.resume(now, out);
   EXPECT_FALSE(condition.closed_to_guests());
   EXPECT_EQ(origin.take_changed(), std::vector{job});
 }
@@ -38,10 +38,20 @@ TEST_F(SiteActionsTest, ALivingSiteIsForgottenOnlyWhenTheOperatorInsists) {
 TEST_F(SiteActionsTest, ASiteIsReadyToLeaveWhenNoJobIsSharedWithOthers) {
   const auto job = submit(nodes(1));
   delegate_to(wujiang, job);
-  EXPECT_FALSE(actions.wind_down(now, false, out));
-  EXPECT_TRUE(actions.wind_down(now, true, out)) << "at once";
-  actions.open_again(out);
-  EXPECT_FALSE(condition.draining);
+  EXPECT_FALSE(actions.may_leave({}));
+  EXPECT_FALSE(actions.may_leave({.cancels_guests = true}));
+  EXPECT_TRUE(actions.may_leave({.at_once = true}));
+}
+
+TEST_F(SiteActionsTest, LeavingClosesTheSiteForAWhileAndKeepsAnOperatorsDrain) {
+  actions.wind_down(now, out);
+  EXPECT_TRUE(condition.closed_to_guests());
+  actions.open_again();
+  EXPECT_FALSE(condition.closed_to_guests());
+  ASSERT_TRUE(actions.plan(now, {}, out));
+  actions.wind_down(now, out);
+  actions.open_again();
+  EXPECT_TRUE(condition.draining);
 }
 
 TEST_F(SiteActionsTest, TheWorstProblemIsTheOneThatIsSaid) {

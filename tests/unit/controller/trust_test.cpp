@@ -94,15 +94,11 @@ TEST_F(TrustTest, OnlyOperatorsChangeIt) {
   EXPECT_FALSE(trust.service.refuse(root, BanSite{.site = wujiang}));
 }
 
-TEST_F(TrustTest, ASiteLeavesItsFederationOnlyWhenTheRestOfItIsReady) {
-  ASSERT_TRUE(call(CreateFederation{.name = "east"}));
-  may_leave = false;
+TEST_F(TrustTest, ASiteLeavesOnlyAFederationThatItIsIn) {
   EXPECT_FALSE(call(LeaveFederation{}));
-  EXPECT_TRUE(trust.admissions->in_federation());
-  may_leave = true;
+  ASSERT_TRUE(call(CreateFederation{.name = "east"}));
   EXPECT_TRUE(call(LeaveFederation{}));
   EXPECT_FALSE(trust.admissions->in_federation());
-  EXPECT_EQ(left, 1);
 }
 
 TEST_F(TrustTest, ACheckNamesTheFirstBrokenLink) {

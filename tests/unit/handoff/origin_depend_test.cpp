@@ -48,6 +48,36 @@ TEST_F(OriginDepend, AJobWaitsUntilTheOtherHasEndedAsItMust) {
   }
 }
 
+TEST_F(OriginDepend, ADependencyThatCanNeverBeMetBlocksAllWhoHaveNoOtherWay) {
+  const auto first = submit();
+  const auto other = submit();
+  const auto second = submit_after(DependencyKind::after_ok, first);
+  const auto third = submit_after(DependencyKind::after_any, submit_after(DependencyKind::after_ok, second));
+  const auto after_two = [&](const JobId& one, const JobId& two, bool either) {
+    auto dependent = request;
+    dependent.dependencies = {{.job = one, .alternative = either}, {.job = two, .alternative = either}};
+    return submit({.request = dependent});
+  };
+  EXPECT_EQ(origin.blocker_of(third), std::nullopt);
+  end(first, FinalState::failed);
+  EXPECT_EQ(origin.blocker_of(second), second);
+  EXPECT_EQ(origin.blocker_of(third), second);
+  EXPECT_EQ(origin.blocker_of(after_two(other, third, false)), second);
+  EXPECT_EQ(origin.blocker_of(after_two(third, other, true)), std::nullopt);
+  EXPECT_EQ(origin.blocker_of(after_two(third, first, true)), second);
+}
+
+TEST_F(OriginDepend, ATaskWhoseCounterpartFailedBlocksItsArray) {
+  const auto first = submit_array(2);
+  auto dependent = request;
+  dependent.dependencies = {{.job = first, .same_task = true}};
+  const auto second = submit({.request = dependent, .array = {.tasks = {1, 2}}});
+  end(task(first, 2), FinalState::failed);
+  EXPECT_EQ(origin.blocker_of(task(second, 1)), std::nullopt);
+  EXPECT_EQ(origin.blocker_of(second), task(second, 2));
+  EXPECT_EQ(origin.blocker_of(submit_after(DependencyKind::after_any, second)), task(second, 2));
+}
+
 TEST_F(OriginDepend, AJobMayWaitForAnothersStartAlone) {
   auto dependent = request;
   const auto first = delegated();

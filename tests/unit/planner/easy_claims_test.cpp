@@ -119,7 +119,7 @@ TEST_F(EasyClaims, AGuestThatWouldSoonStartStopsNobodyButAnOwnerDoes) {
 TEST_F(EasyClaims, NobodyLeavesForAJobThatWouldRunIntoMaintenance) {
   lend(1, 0, 8);
   lend(2, 1, 8);
-  planner.set_closed(at(3'750), at(9'000));
+  planner.set_closed({{at(10), at(20)}, {at(3'750), at(9'000)}});
   wait(3, {.gpus = 8});
   EXPECT_EQ(notices(), Numbers{});
 }
