@@ -125,8 +125,12 @@ int check_policy_file(const std::string& path) {
     std::fprintf(stderr, "hansa: %s\n", policy.error().text.c_str());
     return client::exit_code_of(policy.error().kind);
   }
-  for (const auto& warning : policy->warnings)
+  std::vector<std::string> warnings;
+  for (const auto& warning : policy->warnings) {
     client::complain(tr("warning: {}", to_text(warning, client::language_of_terminal())));
+    warnings.push_back(to_text(warning));
+  }
+  client::report_json({{"valid", true}, {"warnings", warnings}});
   client::print(tr("{} is valid: {} rules for guests, {} for jobs that leave{}", path,
                    std::to_string(policy->rules.guests.size()), std::to_string(policy->rules.send.size()), whose) +
                 "\n");

@@ -15,8 +15,15 @@ namespace {
 
 Status act_on(Daemon& daemon, const std::string& job, const char* act) {
   const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/" + act});
+  return reply ? success() : Status(reply.error());
+}
+
+Status release_one(Daemon& daemon, const std::string& job, nlohmann::json& done) {
+  const auto reply = daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/release"});
   if (!reply) return reply.error();
   tell_what_still_waits(*reply);
+  const auto answer = parse_answer(reply->body);
+  done.push_back({{"job", job}, {"still_waits", answer ? list_of(*answer, "still_waits") : nlohmann::json::array()}});
   return success();
 }
 
@@ -184,7 +191,11 @@ Outcome run_hold(Context& context, const Args& args) {
   return act_on_all(context, args.words, "hold");
 }
 Outcome run_release(Context& context, const Args& args) {
-  return act_on_all(context, args.words, "release");
+  auto done = nlohmann::json::array();
+  auto outcome = on_all(context, args.words, "release",
+                        [&](Daemon& daemon, const std::string& job) { return release_one(daemon, job, done); });
+  report_json({{"jobs", done}});
+  return outcome;
 }
 Outcome run_rerun(Context& context, const Args& args) {
   auto done = nlohmann::json::array();

@@ -6,6 +6,7 @@
 #include "src/client/jobs/guests.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 
 namespace hansa::client {
 namespace {
@@ -125,6 +126,7 @@ Status leave_federation(Daemon& daemon, const Args& args) {
   if (!left && !cancels && left.error().kind == ErrorKind::refused && is_in_federation(daemon))
     (void)after_closing(daemon, args, "", advice_while_connected("leave"));
   if (!left) return left.error();
+  if (const auto answer = parse_answer(left->body)) report_json(*answer);
   if (!running.empty()) name_cancelled(running);
   auto unreported = nlohmann::json::array();
   if (cancels) add_unreported(daemon, "", unreported);

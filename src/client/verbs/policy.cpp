@@ -123,7 +123,8 @@ Outcome show_policy(Context& context, const Args& args) {
 
 Outcome run_policy(Context& context, const Args& args) {
   const auto what = args.words.empty() ? std::string() : args.words.front();
-  if (what == "check" && args.words.size() == 2) return run_helper({"--check-policy", args.words.back()});
+  if (what == "check" && args.words.size() == 2)
+    return run_reporting_helper(args, {"--check-policy", args.words.back()});
   if (what == "test" && args.words.size() == 1) return test_policy(context, args);
   if (what == "show" && args.words.size() == 1) return show_policy(context, args);
   return usage_error(tr("write policy check FILE, policy test or policy show"));

@@ -115,6 +115,7 @@ constexpr Option drain_options[] = {
 constexpr Option resume_options[] = {site_state_option, help_option};
 constexpr Option wait_options[] = {
     {"timeout", 0, "TIME", N_("stop waiting after so many seconds, or after a time such as 10m, and exit with 124")},
+    report_option,
     help_option,
 };
 constexpr Option logs_options[] = {
@@ -393,7 +394,7 @@ constexpr Verb job_verbs[] = {
     ssh_config_verb,
     {"wait", N_("wait until jobs have ended, and exit with their exit code"), "[options] ID…",
      "  hansa wait wujiang-1042 wujiang-1043 && echo both are done\n  hansa wait --timeout 2h wujiang-1042\n",
-     wait_options, run_wait, Words::anywhere,
+     wait_options, with_json_report<run_wait>, Words::anywhere,
      N_("If all jobs completed but results are missing or in conflict, hansa names them and exits with 74.\n")},
     {"cancel", N_("cancel pending and running jobs"), "ID… | --user USER | --name NAME | --state STATE | --guests",
      "  hansa cancel wujiang-1042\n  hansa cancel --name train --state PENDING\n"
@@ -419,7 +420,7 @@ constexpr Verb job_verbs[] = {
     {"hold", N_("hold pending jobs until hansa release"), "ID…", "  hansa hold wujiang-1042\n", plain_options,
      run_hold},
     {"release", N_("release jobs that are held, or wait for missing or conflicting results"), "ID…",
-     "  hansa release wujiang-1042\n", plain_options, run_release},
+     "  hansa release wujiang-1042\n", report_options, with_json_report<run_release>},
     {"rerun", N_("give up a job's run and place the job again, or submit an ended job again"), "ID…",
      "  hansa rerun wujiang-1042\n", report_options, with_json_report<run_rerun>, Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"

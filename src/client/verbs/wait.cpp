@@ -1,11 +1,13 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
 #include "src/client/http/problem.hpp"
 #include "src/client/jobs/job_list.hpp"
 #include "src/client/jobs/job_wait.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/verbs/verbs.hpp"
 #include "src/job_description/formats.hpp"
 
@@ -42,17 +44,23 @@ class LastResort {
   static inline std::string message_;
 };
 
-}  // namespace
-
-Outcome run_wait(Context& context, const Args& args) {
-  if (args.words.empty()) return usage_error(tr("name the jobs to wait for"));
-  if (auto named = check_jobs(args.words); !named) return named.error();
+Outcome wait_as_asked(Context& context, const Args& args) {
   const auto timeout = args.last("timeout");
   if (!timeout) return wait_for(context.daemon, args.words);
   const auto timeout_s = parse_timeout(*timeout);
   if (!timeout_s) return timeout_s.error();
   const LastResort last_resort(*timeout_s);
   return wait_for(context.daemon, args.words, std::chrono::steady_clock::now() + std::chrono::seconds(*timeout_s));
+}
+
+}  // namespace
+
+Outcome run_wait(Context& context, const Args& args) {
+  if (args.words.empty()) return usage_error(tr("name the jobs to wait for"));
+  if (auto named = check_jobs(args.words); !named) return named.error();
+  auto code = wait_as_asked(context, args);
+  if (code) report_json({{"jobs", args.words}, {"exit_code", *code}});
+  return code;
 }
 
 }  // namespace hansa::client

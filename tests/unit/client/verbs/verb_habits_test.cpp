@@ -14,7 +14,7 @@ namespace hansa::client {
 namespace {
 
 // They print the bytes of a job, keep running for a person, or only confirm their act.
-constexpr std::string_view without_json = "logs shell forward ssh-config web top logout discard hold release wait";
+constexpr std::string_view without_json = "logs shell forward ssh-config web top logout discard hold";
 
 // With the words that each needs.
 constexpr std::string_view listings_over_time =
