@@ -77,6 +77,25 @@ class Outage(ClusterTest):
         self.shell(f"hansa cancel {here}")
         self.site.wait_for(here, "CANCELLED")
 
+    def test_a_site_starts_and_reloads_after_a_priced_partition_was_retired(self):
+        policy = Path(self.site.folder, "policy.toml")
+        self.addCleanup(self.site.hansa, "reload")
+        self.addCleanup(policy.write_text, policy.read_text())
+        self.shell("scontrol create partitionname=old nodes=alpha-c2")
+        self.site.stop()
+        self.site.write_policy("[prices]\ncpu = 0\na100 = 9.5\nold = 2\n")
+        self.site.start()
+        self.assertNotIn("'old'", self.site.hansa("status").stdout)
+        self.site.stop()
+        self.shell("scontrol delete partitionname=old")
+        self.site.start()
+        for said in (self.site.hansa("status").stdout, self.site.log()):
+            self.assertRegex(said, "Slurm has no such pool now: .* unknown pool 'old'")
+        for words in (["reload"], ["policy", "check", policy]):
+            done = self.site.hansa(*words)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn("unknown pool 'old'", done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
