@@ -16,7 +16,7 @@ STAYS_ENGLISH = (
     # What the daemon logs, also as the reason why it does not start.
     "protocol/market/options.cpp", "protocol/membership/", "protocol/wire/", "src/backends/",
     "src/audit/audit_files.cpp", "src/audit/audit_log.cpp", "src/bin/hansad/site_modules.cpp",
-    "src/bin/hansad/daemon_parts.cpp", "src/bin/hansad/preflight.cpp", "src/gateway/gateway.cpp", "src/gateway/http/listen.cpp",
+    "src/bin/hansad/daemon_parts.cpp", "src/gateway/gateway.cpp", "src/gateway/http/listen.cpp",
     "src/gateway/http/tls_terminator.cpp", "src/gateway/server.cpp", "src/scheduling/planner/options.cpp",
     "src/service/failed_invariants.cpp", "src/store/", "src/transport/",
     # What simulated sites say to each other.

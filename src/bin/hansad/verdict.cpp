@@ -7,6 +7,7 @@
 
 #include <filesystem>
 
+#include "messages/config.hpp"
 #include "messages/policy.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/run_layout.hpp"
@@ -36,7 +37,7 @@ Status check_own_address(const std::string& key, const std::string& text) {
   if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
   addrinfo* found = nullptr;
   if (::getaddrinfo(host.c_str(), "0", nullptr, &found) != 0)
-    return refusal(key + ": the name " + host + " has no address: correct it, or write an address");
+    return refusal({ReasonCode::own_name_unknown, {{"key", key}, {"host", host}}});
   bool is_own = false;
   for (const auto* each = found; each != nullptr && !is_own; each = each->ai_next) {
     const Fd probe(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
@@ -44,7 +45,7 @@ Status check_own_address(const std::string& key, const std::string& text) {
   }
   ::freeaddrinfo(found);
   if (is_own) return success();
-  return refusal(key + ": this machine does not have the address " + host + ": use one of its own");
+  return refusal({ReasonCode::address_not_own, {{"key", key}, {"host", host}}});
 }
 
 // The folder may be created yet.
@@ -53,8 +54,8 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
   folder = nearest_existing(folder);
   if (std::filesystem::is_directory(folder, error) && ::access(folder.c_str(), W_OK | X_OK) == 0) return success();
   const bool is_squashed = errno == EACCES && ::geteuid() == 0;
-  return refusal(key + ": " + folder.string() + " is not a folder that this user can write to" +
-                 (is_squashed ? ", as on NFS with root_squash: use a local disk" : ""));
+  return refusal({is_squashed ? ReasonCode::folder_root_squashed : ReasonCode::folder_not_writable,
+                  {{"key", key}, {"path", folder.string()}}});
 }
 
 template <class Outcome>

@@ -57,7 +57,7 @@ TEST(PolicyZone, MovesTheHoursOfGuestsAndBandwidthWithSummerTime) {
 TEST(PolicyZone, AveragesPricesOverTheHoursThatANightReallyHas) {
   const auto mean_of_ten_hours = [](const std::string& hours_of_rule, WallTime start) {
     const auto rules = rules_in_zone("Europe/Berlin", "[[prices.rule]]\nprice = 0\nhours = '" + hours_of_rule + "'");
-    return average_price(rules, {"a100", "a", 10, start, 10h});
+    return average_price(rules, {{"a100", {}}, "a", 10, start, 10h});
   };
   EXPECT_EQ(mean_of_ten_hours("22:00-06:00", in_utc(spring_day, -3h)), 3) << "a night of seven hours";
   EXPECT_EQ(mean_of_ten_hours("22:00-06:00", in_utc(autumn_day, -4h)), 1) << "a night of nine hours";
