@@ -53,22 +53,29 @@ void save_plan(const MaintenancePlan& plan, Effects& out) {
 
 MaintenancePlan restore_plan(WallTime now, const std::map<std::string, std::uint64_t>& facts,
                              const std::map<std::string, std::string>& stored_documents, Effects& out) {
+  MaintenancePlan stored;
   if (const auto document = stored_documents.find(plan_document); document != stored_documents.end()) {
-    if (auto kept = decode<MaintenancePlan>(document->second)) return std::move(*kept);
+    if (auto kept = decode<MaintenancePlan>(document->second)) stored = std::move(*kept);
   }
   const auto value_of = [&](const char* name) {
     const auto found = facts.find(name);
     return found == facts.end() ? std::int64_t{0} : static_cast<std::int64_t>(found->second);
   };
   const Maintenance window{.from = {value_of(window_from_fact)}, .until = {value_of(window_until_fact)}};
-  MaintenancePlan plan;
-  if (value_of(draining_fact) != 0 && !window.has_begun(now)) plan.drain.from = now;
+  auto plan = stored;
   if (window.planned()) {
-    plan.windows.push_back(window);
+    std::erase_if(plan.windows, [&](const Maintenance& each) { return each.from == window.from; });
+    plan.windows.insert(std::ranges::lower_bound(plan.windows, window.from, {}, &Maintenance::from), window);
     out.persist.emplace_back(PutFact{window_from_fact, 0});
     out.persist.emplace_back(PutFact{window_until_fact, 0});
   }
-  if (plan != MaintenancePlan{}) save_plan(plan, out);
+  const auto has_begun = [&](const Maintenance& each) { return each.has_begun(now); };
+  if (value_of(draining_fact) == 0) {
+    plan.drain = {};
+  } else if (!plan.drain.planned() && std::ranges::none_of(plan.windows, has_begun)) {
+    plan.drain.from = now;
+  }
+  if (plan != stored) save_plan(plan, out);
   return plan;
 }
 

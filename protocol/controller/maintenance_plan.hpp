@@ -29,7 +29,8 @@ Maintenance present_drain(const MaintenancePlan& plan, WallTime now);
 inline constexpr const char* draining_fact = "draining";
 
 void save_plan(const MaintenancePlan& plan, Effects& out);
-// Also reads the single window of releases up to 0.5.0, and stores it in the present form.
+// Releases up to 0.5.0 store only the fact of a drain and a single window. Those are newer than the plan if such a
+// release has run since, so they are worked into it.
 MaintenancePlan restore_plan(WallTime now, const std::map<std::string, std::uint64_t>& facts,
                              const std::map<std::string, std::string>& stored_documents, Effects& out);
 

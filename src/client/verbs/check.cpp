@@ -16,6 +16,7 @@
 #include "src/client/files/results.hpp"
 #include "src/client/files/submit_files.hpp"
 #include "src/client/text/json_read.hpp"
+#include "src/client/text/json_report.hpp"
 #include "src/client/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -44,6 +45,7 @@ class Scratch {
 
 int say(const std::string& site, const std::string& text, bool well) {
   print(site + ": " + text + "\n");
+  report_json({{"site", site}, {"well", well}});
   return well ? 0 : 1;
 }
 
@@ -137,6 +139,7 @@ Outcome run_canary(Context& context, const std::string& site, const Json& wanted
 
 Outcome run_site_check(Context& context, const Args& args) {
   if (args.words.size() != 2) return usage_error(tr("name a site, as in hansa site check taihu"));
+  if (args.has("json")) begin_json_report();
   const auto& site = args.words[1];
   const auto reply = context.daemon.ask({.target = "/v1/sites/" + escape(site) + "/check"});
   if (!reply) return reply.error();

@@ -75,6 +75,21 @@ Result<double> count_jobs_at_work(Daemon& daemon, const nlohmann::json& status) 
   return static_cast<double>(std::count_if(jobs->begin(), jobs->end(), is_here));
 }
 
+// A job that Slurm holds back may never start, so the operator must learn which jobs to look at.
+void name_awaited_jobs(Daemon& daemon, const std::string& site) {
+  constexpr std::size_t named_max = 10;
+  const auto jobs = list_jobs(daemon, {.filters = "&state=PENDING,CONFIGURING,RUNNING,COMPLETING"});
+  if (!jobs) return;
+  std::string names;
+  std::size_t count = 0;
+  for (const auto& job : *jobs) {
+    if (text_of(job, "host") != site || ++count > named_max) continue;
+    names += (names.empty() ? "" : ", ") + text_of(job, "id") + " (" + text_of(job, "state") + ")";
+  }
+  if (count > 0)
+    complain(tr("jobs that must end first, or be cancelled: {}", names + (count > named_max ? ", …" : "")));
+}
+
 Status wait_until_nothing_runs(Daemon& daemon) {
   flush_output();
   for (bool is_first = true;; is_first = false) {
@@ -85,7 +100,10 @@ Status wait_until_nothing_runs(Daemon& daemon) {
     const auto count = count_jobs_at_work(daemon, *status);
     if (!count && count.error().kind != ErrorKind::unreachable) return count.error();
     if (count && *count == 0) return success();
-    if (is_first) complain(tr("waiting until no job runs here; the site stays drained if you interrupt this"));
+    if (is_first) {
+      complain(tr("waiting until no job runs here; the site stays drained if you interrupt this"));
+      name_awaited_jobs(daemon, text_of(*status, "site"));
+    }
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
   }
 }

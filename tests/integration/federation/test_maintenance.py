@@ -55,6 +55,7 @@ class Maintenance(unittest.TestCase):
             self.enterContext(command)
             self.addCleanup(command.kill)
             self.assertTrue(any("waiting until" in line for line in command.stderr))
+            self.assertIn(f"{own} (RUNNING)", command.stderr.readline())
             return command
 
         guest, own = self.start_job(self.home, self.away, "guest"), self.start_job(self.away, self.away, "own")

@@ -239,6 +239,18 @@ TEST_F(PlannedDrainTest, TheDrainAndTheWindowOfAnOlderReleaseAreTakenOverOnce) {
   EXPECT_EQ(condition.maintenance, MaintenancePlan{});
 }
 
+TEST_F(PlannedDrainTest, WhatAnOlderReleaseOrderedAfterADowngradeHoldsAfterTheNextUpgrade) {
+  const auto later = plan(minutes(300), minutes(360));
+  for (const auto& [name, value] : older_journal(minutes(30), minutes(60)))
+    out.persist.emplace_back(PutFact{name, value});
+  restart();
+  EXPECT_TRUE(condition.draining);
+  EXPECT_EQ(condition.maintenance.windows, (std::vector<Maintenance>{{in(minutes(30)), in(minutes(60))}, later}));
+  out.persist.emplace_back(PutFact{"draining", 0});
+  restart();
+  EXPECT_FALSE(condition.draining);
+}
+
 TEST_F(PlannedDrainTest, AWindowThatBeganUnderAnOlderReleaseEndsAtItsTime) {
   restart(older_journal(-minutes(30), minutes(60)));
   EXPECT_TRUE(condition.draining);
