@@ -20,8 +20,9 @@ bool accepts_gzip(std::string_view header) {
 
 bool gzip(std::string& text, int level) {
   constexpr int with_gzip_header = 16;
+  constexpr int memory_level = 7;  // shorter blocks suit the page, in which code, English and Chinese alternate
   z_stream stream{};
-  if (deflateInit2(&stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header, MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK)
+  if (deflateInit2(&stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header, memory_level, Z_DEFAULT_STRATEGY) != Z_OK)
     return false;
   std::string packed(deflateBound(&stream, text.size()), '\0');
   stream.next_in = reinterpret_cast<Bytef*>(text.data());

@@ -6,6 +6,7 @@
 #include "messages/config.hpp"
 #include "messages/gateway.hpp"
 #include "messages/joining.hpp"
+#include "messages/policy.hpp"
 #include "messages/requests.hpp"
 #include "messages/site_files.hpp"
 #include "src/api/json_common.hpp"
@@ -56,7 +57,7 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
 }
 
 static bool is_about_setup(ReasonId code) {
-  const auto areas = {allowed_messages, config_messages, joining_messages, site_files_messages};
+  const auto areas = {allowed_messages, config_messages, joining_messages, policy_messages, site_files_messages};
   return std::ranges::any_of(areas, [&](const MessageArea& area) {
     return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
   });
