@@ -93,10 +93,11 @@ class Reader {
     return success();
   }
 
-  // A line that is appended to the file lands in its last [[pool]] or [[peer]]. Those have a name of their own.
+  // A line that is appended to the file lands in its last [[pool]] or [[peer]].
   Status wrong_in(const toml::table& table, const std::string& heading, const TableMistake& mistake) const {
     for (const auto& [key, node] : table) {
-      if (node.source().begin == mistake.at && key != "name" && !place_of_setting(key.str()).empty())
+      const bool is_also_its_own = key == "name" || key == "transport_key" || key == "identity_key";
+      if (node.source().begin == mistake.at && !is_also_its_own && !place_of_setting(key.str()).empty())
         return misplaced(key, heading);
     }
     return wrong(mistake.at, mistake.why);

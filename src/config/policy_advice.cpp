@@ -81,13 +81,12 @@ UsedNames sites_used_by(const PolicyRules& rules) {
   return used;
 }
 
-// The keys of these tables are names that the operator chooses.
+}  // namespace
+
 bool has_free_keys(const std::string& table) {
   return table == "[prices]" || table == "[prices.own]" || table == "[credit]" || table == "[accounts]" ||
          table == "[network]" || table.starts_with("[weights");
 }
-
-}  // namespace
 
 std::vector<Reason> unknown_pools_in(const PolicyRules& rules, const std::set<std::string>& pools) {
   auto used = pools_in_keys(rules);

@@ -14,8 +14,9 @@ namespace hansa {
 std::vector<Reason> unknown_pools_in(const PolicyRules& rules, const std::set<std::string>& pools);
 std::vector<Reason> unknown_sites_in(const PolicyRules& rules, const std::set<std::string>& sites);
 
-// Tables such as [credit] take any name as a key. So a setting that was appended to one of them reads well, and has no
-// effect.
+// Whether the keys of a table, such as "[credit]", are names that the operator chooses.
+bool has_free_keys(const std::string& table);
+// A setting that was appended to such a table reads well, and has no effect.
 std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules);
 
 // Where a setting of this name belongs, as in "below [guests], [send]". Empty if the policy has no such setting.

@@ -12,6 +12,7 @@
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
 #include "messages/site_files.hpp"
+#include "src/config/policy_advice.hpp"
 #include "src/config/policy_bandwidth.hpp"
 #include "src/config/policy_images.hpp"
 #include "src/config/policy_keys.hpp"
@@ -51,13 +52,27 @@ class PolicyReader {
         return keys::mistake(file_, node, {ReasonCode::policy_table_unknown, {{"key", name}}});
       }
       if (table == nullptr) return keys::mistake(file_, node, {ReasonCode::key_must_be_table, {{"key", name}}});
-      if (auto status = read_table(name, *table); !status) return status.error();
+      if (auto status = read_table(name, *table); !status) return explained(status.error(), name, *table);
     }
     if (auto status = read_zone(root); !status) return status.error();
     return std::move(rules_);
   }
 
  private:
+  // A setting that was appended to a table of names is refused for its value, which would mislead.
+  Error explained(Error error, const std::string& name, const toml::table& table) const {
+    const auto heading = "[" + name + "]";
+    if (!has_free_keys(heading)) return error;
+    for (const auto& [key, node] : table) {
+      const auto place = key == "otherwise" ? Reason() : place_of_policy_key(std::string(key.str()));
+      if (place.empty()) continue;
+      return keys::mistake(
+          file_, node,
+          {ReasonCode::setting_in_wrong_table, {{"key", key.str()}, {"table", heading}, {"right", place}}});
+    }
+    return error;
+  }
+
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||

@@ -14,8 +14,6 @@
 namespace hansa {
 namespace {
 
-constexpr const char* policy_in_inventory = "policy";
-
 bool is_absent(const std::string& path) {
   return ::access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR);
 }

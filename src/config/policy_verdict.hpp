@@ -33,6 +33,9 @@ Result<JudgedPolicy> judge_policy(std::string text, const std::string& name, con
 // The same for the file that `config` names.
 Result<JudgedPolicy> judge_site_policy(const SiteConfig& config, uid_t daemon);
 
+// The inventory lists this once the site has had a policy file.
+inline constexpr const char* policy_in_inventory = "policy";
+
 // Keeps the rules that are now in force for a start without the file.
 void keep_last_policy(const JudgedPolicy& policy, const SiteConfig& config);
 std::string last_policy_path(const SiteConfig& config);

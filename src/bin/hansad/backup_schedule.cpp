@@ -74,6 +74,7 @@ WallTime BackupSchedule::look_into(const std::string& folder) {
   const bool is_on_own_disk = newest.known() && staging::on_one_disk(folder, state_folder_);
   const std::lock_guard lock(mutex_);
   if (folder != known_.config.folder) return newest;
+  if (newest > known_.newest && newest > known_.failure.since) known_.failure = {};  // somebody has made one by hand
   known_.newest = newest;
   known_.is_on_own_disk = is_on_own_disk;
   return newest;

@@ -10,6 +10,7 @@
 #include "messages/health.hpp"
 #include "src/config/advice.hpp"
 #include "src/config/known_names.hpp"
+#include "src/config/policy_verdict.hpp"
 #include "src/telemetry/log.hpp"
 
 namespace hansa {
@@ -51,13 +52,20 @@ void SiteWatch::start() {
   adapter_.tell([](AdapterState& timer) { timer.tick(); });
 }
 
+void SiteWatch::note_own_files() const {
+  auto files = own_files_of(config_);
+  files.push_back({policy_in_inventory, last_policy_path(config_)});
+  inventory_.note_present(files);
+  for (const auto& setting : working_protections_) inventory_.note(setting);
+}
+
 // An operator who turns a setting off has chosen the loss.
 void SiteWatch::look_at_protections() {
   for (const auto& [setting, label] :
        {std::pair{"backend.sandbox_guests", sandbox_label}, std::pair{"backend.isolate_guests", isolates_label}}) {
     if (!is_turned_on(setting, config_)) continue;
     if (std::ranges::count(config_.labels, label) > 0) {
-      inventory_.note(setting);
+      working_protections_.emplace_back(setting);
     } else if (inventory_.lists(setting)) {
       lost_protections_.push_back(
           {ReasonCode::protection_lost, {{"setting", setting}, {"inventory", inventory_.path()}}});

@@ -27,8 +27,9 @@ class SiteWatch {
   bool has_lost_protection() const { return !lost_protections_.empty(); }
   // Call it once the controller runs.
   void start();
-  // Waits for the disk of the state folder alone.
-  void note_own_files() const { inventory_.note_present(own_files_of(config_)); }
+  // Also lists again what is still there after an operator has deleted the inventory. Waits for the disk of the state
+  // folder alone.
+  void note_own_files() const;
   // Waits for the controller's answer. Without one, the names stay as they were.
   void note_names() const;
   // As note_own_files(). Other file systems may hang, so of those it reports the last look, and begins the next.
@@ -44,6 +45,7 @@ class SiteWatch {
   const Inventory inventory_;
   const Backend& backend_;
   const AskController controller_;
+  std::vector<std::string> working_protections_;
   std::vector<Reason> lost_protections_;
   std::map<std::string, ino_t> open_databases_;  // by path
   std::atomic<bool> is_looking_ = false;

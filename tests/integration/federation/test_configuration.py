@@ -102,6 +102,7 @@ class Configuration(unittest.TestCase):
             (True, "no user of this machine", "", '[accounts]\notherwise = "no-such-user"\n'),
             (True, "'kept_for_own_users' stands below [reach], but belongs below [guests]", "",
              '[reach]\nusers = ["*"]\nkept_for_own_users = 0.5\n'),
+            (True, "'time_zone' stands below [prices]", "", '[prices]\ncpu = 1\ntime_zone = "UTC"\n'),
             (True, "'interval_s' stands below [datasets], but belongs below [backup]", "interval_s = 600\n", ""),
             (False, "rule 'rivals' names 'wujang', which matches no site", "",
              '[[guests.rule]]\nname = "rivals"\ndecide = "decline"\nsites = ["wujang"]\n'),

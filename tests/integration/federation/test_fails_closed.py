@@ -177,6 +177,7 @@ class WhatASiteReliesOn(Clinic):
         self.start()
         if "hansa:sandbox" not in must(self.site, "sites", "--json"):
             self.skipTest("this machine has no sandbox")
+        (self.folder / "clinic.inventory").unlink()  # as for a new backup disk, which accepts no later loss
         self.site.stop()
         self.site.inside = [str(WITHOUT_NAMESPACES)]
         for _ in range(2):

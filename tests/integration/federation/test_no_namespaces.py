@@ -51,7 +51,7 @@ class WithoutNamespaces(unittest.TestCase):
         site = self.world.start("taihu", inside=WITHOUT)
         self.says(site, "jobs can see the site's files and each other's as far as the user nobody may",
                   "creating a mount namespace failed: Operation not permitted")
-        self.assertEqual(self.readable_to_a_job(site), {"hansad.toml", "policy.toml", "log", "hansa.sock.host"})
+        self.assertEqual(self.readable_to_a_job(site), {"hansad.toml", "policy.toml", "taihu.inventory", "log", "hansa.sock.host"})
 
     def test_a_daemon_whose_user_jobs_share_says_that_its_keys_are_open_to_them(self):
         programs = shutil.copytree(PROGRAMS, f"{self.world.folder}/programs", symlinks=True)  # within nobody's reach
