@@ -85,7 +85,7 @@ UsedNames sites_used_by(const PolicyRules& rules) {
 
 bool has_free_keys(const std::string& table) {
   return table == "[prices]" || table == "[prices.own]" || table == "[credit]" || table == "[accounts]" ||
-         table == "[network]" || table.starts_with("[weights");
+         table == "[network]" || table.starts_with("[weights.");
 }
 
 std::vector<Reason> unknown_pools_in(const PolicyRules& rules, const std::set<std::string>& pools) {
