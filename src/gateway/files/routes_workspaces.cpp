@@ -2,6 +2,8 @@
 //
 // An administrator can list and remove the workspaces of members and former members, since they use the
 // organisation's quota. An administrator can't read them.
+#include <nlohmann/json.hpp>
+
 #include "hansa/types/platform_user.hpp"
 #include "hansa/volume_handler.hpp"
 #include "messages/platform.hpp"
