@@ -95,7 +95,7 @@ InitOptions options_from(const client::Args& args) {
           .peers = all(args, "peer")};
 }
 
-// The daemon runs as the owner of its journal, whoever checks its policy.
+// Another user may run the check, so the owner of the journal tells which user runs the daemon.
 uid_t user_of_daemon(const SiteConfig& config) {
   struct stat journal {};
   return ::stat((config.state + "/journal.db").c_str(), &journal) == 0 ? journal.st_uid : ::geteuid();

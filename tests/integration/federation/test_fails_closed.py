@@ -69,9 +69,9 @@ class Clinic(unittest.TestCase):
         return {each["code"]: each["text"] for each in self.ask("GET", "/v1/status")["problems"]}
 
     def terms(self):
-        """What a friend pays, whether that friend and a stranger are accepted, and whether patients' jobs may leave."""
-        friend, stranger = (self.ask("POST", "/v1/policy/test", {"from": site}) for site in ("huqiu", "stranger"))
-        return [friend["lines"][0]["price_per_hour"], friend["accepted"], stranger["accepted"],
+        """What huqiu pays, whether huqiu and an unlisted site are accepted, and whether patients' jobs may leave."""
+        listed, unlisted = (self.ask("POST", "/v1/policy/test", {"from": site}) for site in ("huqiu", "unlisted"))
+        return [listed["lines"][0]["price_per_hour"], listed["accepted"], unlisted["accepted"],
                 "patients" not in self.ask("GET", "/v1/policy")["text"]]
 
     def assert_fails_closed(self, terms):
