@@ -1,5 +1,4 @@
-# One target a box of docs/contributors/architecture.md: the link graph is the architecture. Arrows point one way:
-# bin -> actors -> adapters -> protocol -> include.
+# Each layer of src/README.md has its libraries. cmake/HansaCompile.cmake says how they are compiled.
 cmake_minimum_required(VERSION 3.25)
 project(hansa VERSION 0.6.0 LANGUAGES CXX)
 
@@ -16,14 +15,13 @@ set(CMAKE_CXX_FLAGS_QUICK "-O0 -g1")  # a build type for the first demo, and for
 set(HANSA_SANITIZE OFF CACHE STRING "ON: address and undefined-behaviour sanitizers; thread: the thread sanitizer")
 option(HANSA_FUZZ "Build what tests/fuzz feeds with any bytes; needs clang, and no tests are built" OFF)
 option(HANSA_TESTS "Build the tests" ON)
+option(HANSA_PAGE "Build the web page into hansad; needs npm" ON)
 if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT HANSA_SANITIZE AND NOT HANSA_FUZZ)
   set(HANSA_OPTIMISED ON)
 endif()
-# Several sources of a target are compiled as one: headers and templates are most of the work, and a clean build takes
-# half the time. OFF compiles each source alone, which suits work on a few files.
-option(HANSA_UNITY "Compile the sources of a target together" ON)
+option(HANSA_UNITY "Compile the sources of a unit together; OFF suits work on a few files" ON)
 set(CMAKE_UNITY_BUILD ${HANSA_UNITY})
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow)
 # Warnings are errors only with the compiler of CI. Another compiler's new warning must not stop a newcomer's build.
@@ -69,17 +67,23 @@ endif()
 
 # While configuring, so that the headers of messages exist for every target and for the linters.
 set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
-file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS src/messages/*.toml src/client/text/*.po)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src/messages/catalogues.py)
-execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
+file(GLOB_RECURSE catalogues CONFIGURE_DEPENDS src/base/messages/*.toml src/clients/command/text/*.po)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src/base/messages/catalogues.py)
+execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/base/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
 include(cmake/CredentialNames.cmake)
 include(cmake/EmbedText.cmake)
-include_directories(${HANSA_GENERATED})
+include_directories(${HANSA_GENERATED} ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
+foreach(package IN ITEMS absl nlohmann_json OpenSSL SQLite3 ZLIB)
+  find_package(${package} REQUIRED)
+endforeach()
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
+pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq)
+# Targets name these by their short names, not by their files: a static program then takes the archives.
+pkg_check_modules(ALSO_STATIC REQUIRED libseccomp libsodium libutf8proc libzstd yaml-0.1)
 if(HANSA_TESTS)
   enable_testing()
   find_package(GTest REQUIRED)
@@ -87,33 +91,16 @@ if(HANSA_TESTS)
 endif()
 include(HansaCompile)
 
-# A box: a static library of the files in one folder, linked to what it may know of. LIGHT: see HansaCompile.
-function(hansa_library name)
-  cmake_parse_arguments(ARG "LIGHT" "" "SOURCES;LINKS;PRIVATE_LINKS" ${ARGN})
-  add_library(${name} STATIC ${ARG_SOURCES})
-  target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
-  target_link_libraries(${name} PUBLIC ${ARG_LINKS} PRIVATE ${ARG_PRIVATE_LINKS})
-  if(ARG_LIGHT)
-    hansa_compile(light ${name})
-  else()
-    hansa_compile(full ${name})
-  endif()
-endfunction()
-
-file(READ src/os/slurm_commands.hpp slurm_commands)
+file(READ src/base/os/slurm_commands.hpp slurm_commands)
 string(REGEX MATCHALL "\"[a-z]+\"" slurm_commands "${slurm_commands}")
 string(REPLACE "\"" "" slurm_commands "${slurm_commands}")
 
-foreach(box IN ITEMS
-    src/types protocol
-    src/scheduling/planner src/scheduling/placement src/scheduling/policy src/simulation
-    src/os src/clock src/identity src/audit src/config src/enrolment src/store src/backup src/transport src/bundle src/images src/staging src/backends
-    src/api src/billing src/sealed src/platform src/gateway src/telemetry src/history src/service src/streams src/home src/web
-    actors src/job_description src/templates src/dev_machines src/serving src/client src/replay src/oidc src/bin)
-  if(EXISTS ${CMAKE_SOURCE_DIR}/${box}/CMakeLists.txt)
-    add_subdirectory(${box})
-  endif()
+add_subdirectory(protocol)
+foreach(layer IN ITEMS base files api scheduling node backends site platform gateway clients simulator)
+  add_subdirectory(src/${layer})
 endforeach()
+add_subdirectory(actors)
+add_subdirectory(src/bin)
 if(NOT HANSA_SANITIZE AND NOT HANSA_FUZZ)
   add_subdirectory(deploy/packages)
 endif()

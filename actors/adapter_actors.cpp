@@ -1,7 +1,7 @@
 #include "actors/adapter_actors.hpp"
 
 #include "actors/failure.hpp"
-#include "src/store/payload_lookup.hpp"
+#include "src/site/store/payload_lookup.hpp"
 
 namespace hansa {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocol/wire/codec.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 namespace hansa {
 

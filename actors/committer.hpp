@@ -14,7 +14,7 @@
 
 #include "actors/site.hpp"
 #include "protocol/perform.hpp"
-#include "src/store/commit_queue.hpp"
+#include "src/site/store/commit_queue.hpp"
 
 namespace hansa {
 

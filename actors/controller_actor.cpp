@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 namespace hansa {
 

@@ -13,8 +13,8 @@ class ControllerClient {
  public:
   explicit ControllerClient(std::shared_ptr<Addresses> addresses) : addresses_(std::move(addresses)) {}
 
-  // As AskController (src/service/ask_controller.hpp) promises. A caller that waits for one job alone has it served on
-  // its own thread.
+  // As AskController (src/site/requests/ask_controller.hpp) promises. A caller that waits for one job alone has it
+  // served on its own thread.
   void operator()(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) const;
 
  private:

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 namespace hansa {
 

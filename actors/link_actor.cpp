@@ -4,8 +4,8 @@
 
 #include "actors/failure.hpp"
 #include "protocol/wire/urgency.hpp"
-#include "src/store/payload_lookup.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
+#include "src/site/store/payload_lookup.hpp"
 
 namespace hansa {
 

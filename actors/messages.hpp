@@ -15,7 +15,7 @@
 #include "protocol/effects.hpp"
 #include "protocol/membership/member.hpp"
 #include "protocol/perform.hpp"
-#include "src/os/adapter.hpp"
+#include "src/base/os/adapter.hpp"
 
 namespace hansa {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "protocol/wire/urgency.hpp"
-#include "src/store/payload_lookup.hpp"
+#include "src/site/store/payload_lookup.hpp"
 
 namespace hansa {
 

@@ -6,7 +6,7 @@
 
 #include "hansa/types/job.hpp"
 #include "messages/health.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 namespace hansa {
 namespace {

@@ -6,8 +6,8 @@
 #include "actors/failure.hpp"
 #include "actors/messages.hpp"
 #include "messages/limits.hpp"
-#include "src/os/fair_queue.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
+#include "src/base/os/fair_queue.hpp"
 
 namespace hansa {
 namespace {

@@ -1,4 +1,4 @@
-// ActorRuntime: CAF's threads, and the supervisor of the adapters that are asked by request (src/os/adapter.hpp).
+// ActorRuntime: CAF's threads, and the supervisor of the adapters that are asked by request (src/base/os/adapter.hpp).
 //
 // An adapter's actor starts with its first call. When it fails, its callers get an error, and the next call starts it
 // again. No other actor notices.
@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "src/os/adapter.hpp"
+#include "src/base/os/adapter.hpp"
 
 namespace caf {
 class actor_system;

@@ -18,9 +18,9 @@
 #include "hansa/ports/transport.hpp"
 #include "hansa/types/api.hpp"
 #include "protocol/wire/versions.hpp"
-#include "src/service/failed_invariants.hpp"
-#include "src/service/run_index.hpp"
-#include "src/staging/service.hpp"
+#include "src/site/requests/failed_invariants.hpp"
+#include "src/site/requests/run_index.hpp"
+#include "src/site/staging/service.hpp"
 
 namespace hansa {
 

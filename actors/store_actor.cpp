@@ -1,5 +1,5 @@
 #include "actors/store_actor.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 #include <malloc.h>
 namespace hansa {

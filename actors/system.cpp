@@ -11,7 +11,7 @@
 #include "actors/store_actor.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/urgency.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
 
 namespace hansa {
 namespace {

@@ -11,16 +11,19 @@ function(hansa_add_test name program)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -IS ${CMAKE_SOURCE_DIR}/tests/lint/timed.py ${program} ${ARGN})
 endfunction()
 
-# hansa_test_program(name LINKS … SOURCES …): a GoogleTest program in tests/ of the build folder.
+# hansa_test_program(name SOURCES pattern… LINKS …): a GoogleTest program in tests/ of the build folder. Its sources
+# are one unit, and a pattern names them without their .cpp.
 function(hansa_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
+  add_executable(${name})
+  list(JOIN ARG_SOURCES " " unit)
+  hansa_units(${name} "${unit}")
   hansa_compile(test ${name})
   target_link_libraries(${name} PRIVATE ${ARG_LINKS} GTest::gmock GTest::gtest_main)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 endfunction()
 
-# hansa_test(name LINKS … SOURCES … [LABELS …] [TIMEOUT s] [SCALE pattern…]): one program, one ctest.
+# hansa_test(name SOURCES pattern… LINKS … [LABELS …] [TIMEOUT s] [SCALE pattern…]): one program, one ctest.
 # SCALE names tests that do the same thing thousands of times. They are the ctest NAME_scale, in the optimised build alone.
 function(hansa_test name)
   cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LINKS;LABELS;SCALE" ${ARGN})

@@ -69,7 +69,7 @@ def table(api: Json) -> str:
 
 
 def state_table(api: Json) -> str:
-    """Each row has the fields of a StateKind (src/backup/state_kinds.hpp)."""
+    """Each row has the fields of a StateKind (src/site/backup/state_kinds.hpp)."""
     def fields(state: Json) -> str:
         needs = f"&BackupParts::{state['needs']}" if "needs" in state else "nullptr"
         texts = (json.dumps(state[language], ensure_ascii=False) for language in ("en", "zh"))

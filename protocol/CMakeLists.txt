@@ -1,6 +1,21 @@
-# The pure brain. Nothing here links CAF, ZeroMQ or SQLite; only wire/ knows msgpack.
-foreach(box IN ITEMS wire admission membership capacity market handoff copies billing controller)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${box}/CMakeLists.txt)
-    add_subdirectory(${box})
-  endif()
-endforeach()
+# Nothing here links CAF, ZeroMQ or SQLite.
+find_path(MSGPACK_INCLUDE_DIR msgpack/pack.hpp REQUIRED)  # headers only; its CMake package has several names
+
+# What adapters need without a controller: messages and records as bytes, and the count of early failures.
+hansa_library(hansa_wire
+  UNITS "wire/* billing/records/* billing/selling/sale_rules controller/api/early_failures"
+  LINKS hansa_types)
+target_include_directories(hansa_wire PRIVATE ${MSGPACK_INCLUDE_DIR})
+target_compile_options(hansa_wire PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
+
+hansa_library(hansa_protocol
+  UNITS
+    "admission/* membership/*"
+    "capacity/* market/*"
+    "handoff/* copies/*"
+    "billing/* billing/calls/* billing/rentals/*"
+    "billing/*/*"
+    "controller/* controller/custody/* controller/trust/*"
+    "controller/api/* controller/policy/* controller/shares/*"
+    "controller/*/*"
+  LINKS hansa_wire absl::btree)

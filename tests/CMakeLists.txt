@@ -1,3 +1,7 @@
+find_package(rapidcheck REQUIRED)
+add_library(failing_sync OBJECT support/failing_sync.cpp)  # stands in for the C library's fsync()
+hansa_compile(test failing_sync)
+
 add_subdirectory(unit)
 add_subdirectory(contract)
 add_subdirectory(sim)

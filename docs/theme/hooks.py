@@ -74,7 +74,7 @@ def include(path: Path, config: Any) -> None:
 
 
 def on_files(files: Any, config: Any) -> None:
-    for path in [*sorted(DOCS.rglob("*.md")), ROOT / "src/web/icon.svg"]:
+    for path in [*sorted(DOCS.rglob("*.md")), ROOT / "src/clients/web/icon.svg"]:
         include(path, config)
     for file in included.values():
         files.append(file)

@@ -1,5 +1,5 @@
 // What an operator may later want to prove: who asked for what, what was decided and why. Data; whoever performs
-// effects writes it down (src/audit).
+// effects writes it down (src/site/audit).
 #pragma once
 
 #include <string>

@@ -1,12 +1,11 @@
 // Rules: what the handoff must not go without, by name, so that tests can take each out and see that it is missed.
 //
-// A proof that never fails proves nothing. tests/model compiles these sources a second time with HANSA_PLANTED_FAULTS,
-// takes one rule out and must find the run that breaks. Everywhere else rule() is true at compile time and costs
-// nothing. A rule stands here only if taking it out breaks an invariant; what is merely useful does not.
+// A proof that never fails proves nothing. tests/model links its own rule(), which takes one rule out, and must then
+// find the run that breaks. In every other program rule() is always true.
+// A rule stands here only if taking it out breaks an invariant; what is merely useful does not.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "protocol/effects.hpp"
@@ -70,19 +69,7 @@ enum class Rule : std::uint8_t {
   last_checkpoint_is_awaited,  // taken out by tests/model/whole
 };
 
-#ifdef HANSA_PLANTED_FAULTS
-inline std::optional<Rule>& rule_taken_out() {
-  static std::optional<Rule> rule;
-  return rule;
-}
-inline bool rule(Rule which) {
-  return rule_taken_out() != which;
-}
-#else
-constexpr bool rule(Rule) {
-  return true;
-}
-#endif
+bool rule(Rule which);
 
 // Where a message goes that waits for the disk by this rule.
 inline std::vector<Send>& after_disk(Rule which, Effects& out) {

@@ -5,15 +5,16 @@
 set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
 set(CMAKE_INSTALL_RPATH "$ORIGIN/lib")
 add_link_options(-Wl,--disable-new-dtags)
+# A layer's library names all that the layer uses. A program loads only those that it calls.
+add_link_options(-Wl,--as-needed)
 
 add_executable(hansa-shim hansa_shim.cpp)
-target_link_libraries(hansa-shim PRIVATE hansa_shim_core)
+target_link_libraries(hansa-shim PRIVATE hansa_node)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
 endif()
 
 add_executable(hansa-launcher hansa_launcher.cpp)
-target_include_directories(hansa-launcher PRIVATE ${CMAKE_SOURCE_DIR})
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-launcher PRIVATE -static -s -Wl,--gc-sections)
 endif()
@@ -22,7 +23,6 @@ endif()
 add_executable(hansa-pod hansa_pod.cpp)
 target_link_libraries(hansa-pod PRIVATE hansa_pod_core)
 add_executable(hansa-loader hansa_loader.cpp)
-target_include_directories(hansa-loader PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(hansa-loader PRIVATE sodium)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-pod PRIVATE -static)
@@ -30,36 +30,33 @@ if(NOT HANSA_SANITIZE)
 endif()
 
 # `hansa check` runs it in jobs and images. It loads the vendors' libraries, so it is dynamic, and needs libc alone.
-add_executable(hansa-probe probe/main.cpp)
-target_include_directories(hansa-probe PRIVATE ${CMAKE_SOURCE_DIR})
+add_executable(hansa-probe ../node/probe/main.cpp)
 target_compile_options(hansa-probe PRIVATE -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS
   "$<$<CXX_COMPILER_ID:Clang>:-fno-sanitize-coverage=inline-8bit-counters$<COMMA>pc-table>")
-target_link_options(hansa-probe PRIVATE -fno-sanitize=all -Wl,--as-needed)
+target_link_options(hansa-probe PRIVATE -fno-sanitize=all)
 set_target_properties(hansa-probe PROPERTIES INSTALL_RPATH "")
 
-add_executable(hansad hansad/main.cpp hansad/daemon.cpp hansad/daemon_parts.cpp hansad/machine_facts.cpp hansad/options.cpp hansad/active_policy.cpp
-  hansad/preflight.cpp hansad/verdict.cpp hansad/config_changes.cpp hansad/site_watch.cpp hansad/daemon_reload.cpp
-  hansad/daemon_link.cpp hansad/daemon_platform.cpp hansad/image_fetcher.cpp hansad/image_saving.cpp
-  hansad/card_report.cpp hansad/changed_prices.cpp hansad/daemon_sealed.cpp hansad/daemon_services.cpp hansad/platform_mail.cpp hansad/storage_meter.cpp hansad/backup_schedule.cpp hansad/site_modules.cpp)
+add_executable(hansad)
+hansa_units(hansad "hansad/*")
 target_compile_definitions(hansad PRIVATE HANSA_VERSION="${PROJECT_VERSION}")
-target_link_libraries(hansad PRIVATE hansa_actors hansa_audit hansa_backends hansa_backup_names hansa_job_description hansa_clock hansa_config hansa_dev_machines hansa_serving hansa_gateway hansa_history hansa_home hansa_identity hansa_images
-  hansa_placement hansa_planner hansa_platform hansa_sealed hansa_staging hansa_store hansa_streams hansa_telemetry hansa_templates hansa_transport hansa_web PkgConfig::SYSTEMD)
+target_link_libraries(hansad PRIVATE hansa_actors hansa_gateway hansa_web PkgConfig::SYSTEMD)
 
 add_executable(hansa-oidc hansa_oidc.cpp)  # beside hansad, which starts it for a sign-in at an identity provider
 target_link_libraries(hansa-oidc PRIVATE hansa_oidc)
 
 add_executable(hansa hansa.cpp)
-target_link_libraries(hansa PRIVATE hansa_client)
+target_link_libraries(hansa PRIVATE hansa_command)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
 endif()
-add_executable(hansa-init hansa_init.cpp city_commands.cpp)  # beside hansa, which starts it for `hansa init`, backups and more
-target_link_libraries(hansa-init PRIVATE hansa_audit hansa_backup hansa_billing_json hansa_client_http hansa_config)
+add_executable(hansa-init)  # beside hansa, which starts it for `hansa init`, backups and more
+hansa_units(hansa-init "hansa_init/*")
+target_link_libraries(hansa-init PRIVATE hansa_command hansa_site)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)
 add_executable(hansa-top hansa_top.cpp)  # beside hansa, which starts it for `hansa top`
-target_link_libraries(hansa-top PRIVATE hansa_client PkgConfig::CURSES)
+target_link_libraries(hansa-top PRIVATE hansa_command PkgConfig::CURSES)
 add_executable(hansa-simulate hansa_simulate.cpp)  # likewise
 target_link_libraries(hansa-simulate PRIVATE hansa_replay)
 add_dependencies(hansa hansa-init)
@@ -70,6 +67,6 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
-hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-simulate)
+hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-pod hansa-shim hansa-simulate hansa-top)
 add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim)
 add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader hansa-probe)

@@ -1,7 +1,7 @@
-// hansa: the command. Everything is in src/client.
+// hansa: the command. Everything is in src/clients/command.
 #include <algorithm>
 
-#include "src/client/dispatch.hpp"
+#include "src/clients/command/dispatch.hpp"
 
 int main(int count, char** words) {
   return hansa::client::run_command(count > 0 ? words[0] : "hansa", {words + std::min(1, count), words + count});

@@ -9,8 +9,8 @@
 #include <cstring>
 #include <fstream>
 
-#include "src/os/helper_path.hpp"
-#include "src/os/words.hpp"
+#include "src/base/os/helper_path.hpp"
+#include "src/base/os/words.hpp"
 
 namespace {
 

@@ -12,8 +12,8 @@
 #include <cstring>
 #include <ctime>
 
-#include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/backends/shared/channel/tcp.hpp"
+#include "src/node/channel/tcp.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace {
 

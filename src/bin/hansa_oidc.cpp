@@ -4,7 +4,7 @@
 #include <iostream>
 #include <iterator>
 
-#include "src/oidc/flows.hpp"
+#include "src/platform/oidc/flows.hpp"
 
 int main(int count, char**) {
   if (count > 1 || ::isatty(STDIN_FILENO) != 0) {

@@ -1,7 +1,7 @@
 // hansa-pod: what runs in a Kubernetes pod beside the job. Started by hansa-loader and by srun; not for people.
 #include <cstdio>
 
-#include "src/backends/kubernetes/pod/pod_programs.hpp"
+#include "src/node/pod/pod_programs.hpp"
 
 int main(int argc, char** argv) {
   using namespace hansa::kubernetes;

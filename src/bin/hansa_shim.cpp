@@ -4,14 +4,14 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "src/backends/wrapper/batch_script.hpp"
-#include "src/backends/wrapper/exec_as.hpp"
-#include "src/backends/wrapper/image/root_inside.hpp"
-#include "src/backends/wrapper/limits/guest_disk.hpp"
-#include "src/backends/wrapper/mounted_steps.hpp"
-#include "src/backends/wrapper/root/mount_trial.hpp"
-#include "src/backends/wrapper/root/new_root.hpp"
-#include "src/backends/wrapper/wrapper.hpp"
+#include "src/node/shim/batch_script.hpp"
+#include "src/node/shim/exec_as.hpp"
+#include "src/node/shim/image/root_inside.hpp"
+#include "src/node/shim/limits/guest_disk.hpp"
+#include "src/node/shim/mounted_steps.hpp"
+#include "src/node/shim/root/mount_trial.hpp"
+#include "src/node/shim/root/new_root.hpp"
+#include "src/node/shim/wrapper.hpp"
 
 int main(int argc, char** argv) {
   if (argc > 1 && argv[1] == hansa::exec_as_option) return hansa::exec_as(argv + 2);

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "src/client/http/tls_pipe.hpp"
+#include "src/clients/command/http/tls_pipe.hpp"
 
 int main(int count, char** words) {
   if (count != 3) {

@@ -7,12 +7,12 @@
 #include <cstdlib>
 #include <future>
 
-#include "src/client/http/logins.hpp"
-#include "src/client/text/language.hpp"
-#include "src/client/text/output.hpp"
-#include "src/client/text/text_width.hpp"
-#include "src/client/verbs/top_screen.hpp"
-#include "src/os/find_program.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/clients/command/http/logins.hpp"
+#include "src/clients/command/text/language.hpp"
+#include "src/clients/command/text/output.hpp"
+#include "src/clients/command/text/text_width.hpp"
+#include "src/clients/command/verbs/top_screen.hpp"
 
 #define NCURSES_NOMACROS
 #include <curses.h>

@@ -9,8 +9,8 @@
 #include <tuple>
 
 #include "hansa/types/utf8.hpp"
-#include "src/api/json_common.hpp"
-#include "src/os/fd.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <string>
 
+#include "src/base/os/adapter.hpp"
 #include "src/gateway/event_ring.hpp"
-#include "src/os/adapter.hpp"
 
 namespace hansa::gateway {
 

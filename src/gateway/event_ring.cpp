@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job_rights.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_views.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_views.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -18,15 +18,15 @@
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
 #include "hansa/types/withholding.hpp"
+#include "src/base/os/ip_range.hpp"
 #include "src/gateway/access/billing_access.hpp"
 #include "src/gateway/access/home_access.hpp"
 #include "src/gateway/access/page_access.hpp"
-#include "src/gateway/access/platform_access.hpp"
-#include "src/gateway/access/policy_access.hpp"
 #include "src/gateway/callers/callers.hpp"
-#include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/site/card_access.hpp"
-#include "src/os/ip_range.hpp"
+#include "src/platform/platform_access.hpp"
+#include "src/platform/tokens/tokens.hpp"
+#include "src/site/config/policy_access.hpp"
 
 namespace hansa {
 

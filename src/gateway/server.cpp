@@ -13,16 +13,16 @@
 #include "messages/access.hpp"
 #include "messages/gateway.hpp"
 #include "messages/requests.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/os/socket_machine.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/platform_rights.hpp"
 #include "src/gateway/routing/rights.hpp"
 #include "src/gateway/session.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/os/socket_machine.hpp"
 #include "src/platform/sign_in/credentials.hpp"
-#include "src/telemetry/metric_text.hpp"
+#include "src/site/metrics/metric_text.hpp"
 
 namespace hansa {
 

@@ -12,7 +12,6 @@
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
 #include "messages/streams.hpp"
-#include "src/gateway/access/service_access.hpp"
 #include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
 #include "src/gateway/http/problem.hpp"
@@ -20,6 +19,7 @@
 #include "src/gateway/jobs/stream_socket.hpp"
 #include "src/gateway/routing/rights.hpp"
 #include "src/gateway/serving/service_session.hpp"
+#include "src/platform/services/service_access.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -1,9 +1,9 @@
-# The public platform: a library for each folder. Their routes are in src/gateway.
-file(GLOB parts CONFIGURE_DEPENDS */CMakeLists.txt)
-add_library(hansa_platform INTERFACE)
-foreach(part IN LISTS parts)
-  cmake_path(GET part PARENT_PATH folder)
-  cmake_path(GET folder FILENAME name)
-  add_subdirectory(${name})
-  target_link_libraries(hansa_platform INTERFACE hansa_platform_${name})
-endforeach()
+# The client of OpenID Connect. Linked by hansa-oidc alone.
+pkg_check_modules(OIDC REQUIRED IMPORTED_TARGET libcurl cjose)
+hansa_library(hansa_oidc LIGHT UNITS "oidc/*" PRIVATE_LINKS hansa_base PkgConfig::OIDC sodium)
+
+hansa_library(hansa_platform LIGHT
+  UNITS "changes/* mail/* orgs/* sign_in/* storage/* tokens/*" "*/*"
+  LINKS hansa_site
+  PRIVATE_LINKS hansa_toml sodium utf8proc)
+hansa_embed_text(dev_machines/run_machine.sh)

@@ -10,7 +10,7 @@ import sys
 import tempfile
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../integration/federation"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../integration/support"))
 from sites import Site  # noqa: E402
 from wan import Clock, Relay, raw_rate  # noqa: E402
 

@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/integration/federation"), str(ROOT / "deploy/demo")]
+sys.path[:0] = [str(ROOT / "tests/integration/support"), str(ROOT / "deploy/demo")]
 from simulated_month import REGIONS, write_scenario  # noqa: E402
 from sites import Federation  # noqa: E402
 

@@ -12,7 +12,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/support"))
 from sites import Federation  # noqa: E402
 
 SUMS = 12_000

@@ -12,7 +12,7 @@
 #include "protocol/controller/controller.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 
 namespace hansa::bench {
 namespace {

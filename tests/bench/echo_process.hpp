@@ -17,7 +17,7 @@
 
 #include <zmq.hpp>
 
-#include "src/transport/zmq_transport.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa::bench {
 

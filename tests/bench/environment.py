@@ -7,7 +7,7 @@ import subprocess
 import sys
 import time
 
-sys.path[:0] = [os.path.dirname(__file__), os.path.join(os.path.dirname(__file__), "../integration/federation")]
+sys.path[:0] = [os.path.dirname(__file__), os.path.join(os.path.dirname(__file__), "../integration/support")]
 from sites import Federation  # noqa: E402
 from small_files import make_files  # noqa: E402
 

@@ -15,7 +15,7 @@
 #include <thread>
 #include <vector>
 
-#include "src/clock/time_slice.hpp"
+#include "src/base/os/time_slice.hpp"
 #include "tests/bench/http.hpp"
 #include "tests/bench/rates.hpp"
 #include "tests/bench/raw_link.hpp"

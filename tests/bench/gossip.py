@@ -10,7 +10,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/support"))
 from sites import Federation  # noqa: E402
 
 REST_S = 8 if os.environ.get("HANSA_BENCH_BRIEF") else 120

@@ -14,7 +14,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parent.parent / "integration/federation"))
+sys.path.insert(0, str(Path(__file__).parent.parent / "integration/support"))
 from images import Image, Registry  # noqa: E402
 from sites import PROGRAMS, Federation  # noqa: E402
 

@@ -10,7 +10,7 @@ import sys
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, "..", "integration", "federation"))
+sys.path.insert(0, os.path.join(HERE, "..", "integration", "support"))
 from linked_sites import Machines, set_policy  # noqa: E402
 from sites import PROGRAMS, RELEASED_PROGRAMS, wait_until  # noqa: E402
 

@@ -10,7 +10,7 @@ import time
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/support"))
 from web_site import WebSite  # noqa: E402
 
 LIST = "/v1/jobs?history=all&arrays=fold&limit=100&order=attention"

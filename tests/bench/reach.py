@@ -11,7 +11,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "integration/support"))
 import own_machine  # noqa: E402
 from entering import at_terminal, forwarded, read_until, started  # noqa: E402
 from linked_sites import Machines  # noqa: E402

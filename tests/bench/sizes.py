@@ -10,7 +10,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "integration" / part) for part in ("slurm", "federation")]
+sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "integration" / part) for part in ("slurm", "support")]
 from bundle import MIB, make_file, use_memory  # noqa: E402
 from login_node import LoginNode  # noqa: E402
 from sites import Federation, Site, UnixConnection, wait_until  # noqa: E402

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "src/store/sqlite_store.hpp"
+#include "src/site/store/sqlite_store.hpp"
 #include "tests/bench/sync_probe.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -3,10 +3,10 @@
 #include <fstream>
 #include <iterator>
 
-#include "src/backup/site_backup.hpp"
-#include "src/backup/template_files.hpp"
-#include "src/config/init.hpp"
-#include "src/store/sqlite_store.hpp"
+#include "src/site/backup/site_backup.hpp"
+#include "src/site/backup/template_files.hpp"
+#include "src/site/config/init.hpp"
+#include "src/site/store/sqlite_store.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/support/temporary_folder.hpp"
 

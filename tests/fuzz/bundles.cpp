@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "protocol/wire/codec.hpp"
-#include "src/bundle/chunk.hpp"
-#include "src/bundle/manifest_check.hpp"
-#include "src/bundle/volumes/volume_link.hpp"
-#include "src/bundle/volumes/volume_list.hpp"
+#include "src/files/chunk.hpp"
+#include "src/files/manifest_check.hpp"
+#include "src/files/volumes/volume_link.hpp"
+#include "src/files/volumes/volume_list.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

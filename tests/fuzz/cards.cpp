@@ -3,8 +3,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "src/backends/shared/accelerators/tool_output.hpp"
-#include "src/backends/shared/accelerators/use_file.hpp"
+#include "src/node/accelerators/tool_output.hpp"
+#include "src/node/accelerators/use_file.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace hansa;

@@ -1,7 +1,7 @@
 // What strangers send to an enrolment server, what a server answers them, and lines of invitations that people paste.
 // The first byte says which.
-#include "src/enrolment/invitation_text.hpp"
-#include "src/enrolment/sealed.hpp"
+#include "src/site/enrolment/invitation_text.hpp"
+#include "src/site/enrolment/sealed.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

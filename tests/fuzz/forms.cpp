@@ -1,11 +1,11 @@
 // What people type into a platform's forms, and the claims that a city reads.
 #include "protocol/billing/books/references.hpp"
-#include "src/billing/claim_file.hpp"
+#include "src/api/bills/claim_file.hpp"
 #include "src/gateway/http/visitor_address.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 #include "src/platform/sign_in/mail_addresses.hpp"
-#include "src/sealed/records/changes.hpp"
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
+#include "src/site/backup/peer_copies/records/changes.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -1,12 +1,12 @@
 // The settings of a repository that a job made: what is kept of them is harmless as a whole.
-#include "src/bundle/merge/git_settings.hpp"
+#include "src/files/merge/git_settings.hpp"
 
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 
-#include "src/bundle/merge/git_index.hpp"
-#include "src/bundle/merge/self_running_files.hpp"
+#include "src/files/merge/git_index.hpp"
+#include "src/files/merge/self_running_files.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace hansa::staging;

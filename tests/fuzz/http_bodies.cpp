@@ -2,9 +2,9 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "src/api/json_job.hpp"
-#include "src/api/json_manifest.hpp"
-#include "src/billing/bill_file.hpp"
+#include "src/api/bills/bill_file.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/api/json/json_manifest.hpp"
 #include "src/gateway/http/http.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 #include "tests/fuzz/fuzz.hpp"

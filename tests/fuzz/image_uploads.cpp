@@ -1,6 +1,6 @@
 // An archive that a user uploads as an image.
-#include "src/images/oci.hpp"
-#include "src/images/uploaded_archive.hpp"
+#include "src/files/images/oci.hpp"
+#include "src/files/images/uploaded_archive.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/support/temporary_folder.hpp"
 

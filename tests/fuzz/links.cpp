@@ -1,6 +1,6 @@
 // A proxy's address and its answers, and the envelopes that a peer sends.
-#include "src/os/proxy.hpp"
-#include "src/transport/flow.hpp"
+#include "src/base/os/proxy.hpp"
+#include "src/site/transport/flow.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -1,7 +1,7 @@
 // What a pod's agent and the API server say of a pod. The first byte says which.
-#include "src/backends/kubernetes/link/file_entry.hpp"
 #include "src/backends/kubernetes/pod_run.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
+#include "src/node/pod_link/file_entry.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -1,7 +1,7 @@
 // What a client, a job's exec and another site send on a stream.
-#include "src/streams/frames/port_names.hpp"
-#include "src/streams/frames/websocket.hpp"
-#include "src/streams/relay/stream_table.hpp"
+#include "src/api/stream_frames/port_names.hpp"
+#include "src/api/stream_frames/websocket.hpp"
+#include "src/site/streams/stream_table.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

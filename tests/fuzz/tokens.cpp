@@ -1,10 +1,10 @@
 // Secrets and what names them: lines of the token file, bearer headers, keys, peers, and lines of the operator's book.
 // The first byte says which.
-#include "src/gateway/callers/tokens.hpp"
-#include "src/audit/audit_line.hpp"
-#include "src/config/site_config.hpp"
+#include "src/platform/tokens/tokens.hpp"
+#include "src/base/keys/key_text.hpp"
 #include "src/gateway/callers/callers.hpp"
-#include "src/identity/key_text.hpp"
+#include "src/site/audit/audit_line.hpp"
+#include "src/site/config/site_config.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

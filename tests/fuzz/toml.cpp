@@ -1,10 +1,10 @@
 // The operator's files: hansad.toml, templates, CDI specifications and the policy. A policy that is read decides
 // without trouble for any caller. The first byte says which.
-#include "src/backends/shared/accelerators/cdi_spec.hpp"
-#include "src/config/policy_file.hpp"
-#include "src/config/site_config.hpp"
+#include "src/node/accelerators/cdi_spec.hpp"
+#include "src/platform/templates/catalogue_file.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
-#include "src/templates/catalogue_file.hpp"
+#include "src/site/config/policy_file.hpp"
+#include "src/site/config/site_config.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

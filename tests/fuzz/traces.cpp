@@ -1,5 +1,5 @@
 // What hansa simulate reads: any text gives jobs, sites or a table of links, or one sentence.
-#include "src/replay/trace.hpp"
+#include "src/simulator/replay/trace.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace hansa;

@@ -6,6 +6,9 @@ from pathlib import Path
 
 EXEMPT = Path("tests/lint/exempt.txt")
 PASSED = Path("tests/lint/passed.txt")
+INCLUDE = re.compile(r'^#include [<"](.+?)[>"]', re.MULTILINE)
+# A raw string, a string, a character, a comment, a word or a number, or any other sign.
+TOKEN = re.compile(r"""R"(?:\w*)\((?s:.*?)\)\w*"|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])+'|//.*|\d[\w']*|\w+|\S""")
 
 
 def git(*words: str) -> list[str]:
@@ -32,12 +35,35 @@ def checked_files() -> set[str]:
     return files - exempt
 
 
+def code_of(text: str) -> tuple[list[str], list[str]]:
+    """What a compiler or a linter can object to in C++: the names of the included files, and all other tokens.
+    A move changes neither, and nor does a comment, unless it speaks to the linter."""
+    included = sorted(Path(name).name for name in INCLUDE.findall(text))
+    tokens = TOKEN.findall(INCLUDE.sub("", text))
+    return included, [token for token in tokens if not token.startswith("//") or "NOLINT" in token]
+
+
+def with_other_code(commit: str) -> set[str]:
+    """The tracked files that differ from that commit, but for C++ files that have the same code, also if they moved."""
+    changed = set()
+    words = iter(git("diff", "-z", "--name-status", "--find-renames=30%", "-l0", f"{commit}^{{commit}}", "--"))
+    for status in words:
+        before = next(words)
+        name = next(words) if status.startswith("R") else before
+        if status[0] in "MR" and name.endswith((".cpp", ".hpp")):
+            earlier = subprocess.run(["git", "show", f"{commit}:{before}"], check=True, capture_output=True).stdout
+            if code_of(earlier.decode(errors="replace")) == code_of(Path(name).read_text("utf-8", "replace")):
+                continue
+        changed.add(name)
+    return changed
+
+
 def changed_files(rules: set[str]) -> set[str]:
     """What changed since the commit up to which everything passed. That is every file in a clone that lacks this commit,
     and after a change of one of the files that hold the check's `rules`."""
     commit, = listed(PASSED)
     try:
-        changed = set(git("diff", "-z", "--name-only", f"{commit}^{{commit}}", "--"))
+        changed = with_other_code(commit)
     except subprocess.CalledProcessError:
         print(f"this clone does not have commit {commit[:8]}: reading every file")
         return all_files()

@@ -38,6 +38,24 @@ class ClangTidy(Repository):
         self.write({"header.hpp": "inline " + FAULTY})
         self.fails(self.tidy(), "header.hpp:2")
 
+    def test_a_file_that_only_moved_or_got_a_comment_is_not_read_again(self):
+        self.write({"old.cpp": '#include "a/header.hpp"\n' + FAULTY, "a/header.hpp": "int other();\n"})
+        self.record_as_passed()
+        for step in (["mv", "old.cpp", "new.cpp"], ["mv", "a", "b"]):
+            self.passes(self.run_here("git", *step))
+        self.write({"new.cpp": '#include "b/header.hpp"\n// Doubles nothing.\n' + FAULTY})
+        self.passes(self.tidy())
+        self.write({"new.cpp": '#include "b/header.hpp"\n' + FAULTY.replace("0", "1")})
+        self.fails(self.tidy(), "new.cpp:3")
+
+    def test_a_file_is_read_when_a_string_that_looks_like_a_comment_changes_or_a_nolint_goes(self):
+        silenced = FAULTY.replace(");", ");  // NOLINT")
+        self.write({"a.cpp": FAULTY + 'auto url = "http://a";\n', "b.cpp": silenced})
+        self.record_as_passed()
+        self.write({"a.cpp": FAULTY + 'auto url = "http://b";\n', "b.cpp": FAULTY})
+        for place in ("a.cpp:2", "b.cpp:2"):
+            self.fails(self.tidy(), place)
+
     def test_a_clone_without_the_commit_reads_all_but_the_exempt_files(self):
         self.write({"old.cpp": FAULTY, "new.cpp": FAULTY, "tests/lint/exempt.txt": "old.cpp\n",
                     "tests/lint/passed.txt": "1" * 40})

@@ -61,7 +61,7 @@ long_thread() {
 long_years() {
   setup_tests
   build_optimised programs
-  python3 tests/integration/federation/test_years.py KeysAndRestores
+  python3 tests/integration/operations/test_years.py KeysAndRestores
 }
 
 # the manual's page on five GPU machines, as written, with Slurm in namespaces
@@ -77,8 +77,8 @@ long_software() (
   setup_tests; build
   lmod=$(mktemp -d); trap 'rm -rf "$lmod"' EXIT; chmod 755 "$lmod"
   micromamba create -qy -p "$lmod/prefix" -c conda-forge lmod
-  HANSA_MODULE_HOME=$lmod/prefix/lmod/lmod python3 tests/integration/federation/test_modules.py
-  python3 tests/integration/federation/real_conda.py
+  HANSA_MODULE_HOME=$lmod/prefix/lmod/lmod python3 tests/integration/files/test_modules.py
+  python3 tests/integration/files/real_conda.py
 )
 
 # the probe of hansa check beside NVIDIA's assembler and the headers of CUDA and HIP, and all imitated nodes
@@ -96,10 +96,10 @@ long_cards() (
 long_bench() { bench --brief; }
 
 # a data set of a million files, with flat memory
-long_volumes() { build; python3 tests/integration/federation/million_files.py; }
+long_volumes() { build; python3 tests/integration/files/million_files.py; }
 
 # a folder of 3 GiB through the page and nginx, interrupted three times, with flat memory
-long_uploads() { setup_tests; build; HANSA_UPLOAD_MIB=3072 python3 tests/integration/federation/test_tasks_page.py; }
+long_uploads() { setup_tests; build; HANSA_UPLOAD_MIB=3072 python3 tests/integration/page/test_tasks_page.py; }
 
 # the start of a journal with a million charges, and its queries
 long_charges() {
@@ -111,7 +111,7 @@ long_charges() {
 long_release() {
   build_commit "$last_release"
   build
-  HANSA_RELEASED_PROGRAMS=$other_programs python3 tests/integration/federation/test_versions.py
+  HANSA_RELEASED_PROGRAMS=$other_programs python3 tests/integration/operations/test_versions.py
 }
 
 # logs on a full link, bandwidth caps, a fast link and idle traffic, beside the last release
@@ -223,7 +223,7 @@ long_disks() {
 # 1,000 drawn programs, each in its folder and at a host that does not see it
 long_merge() {
   build
-  HANSA_PROGRAMS="$build_dir/bin" HANSA_MERGE_SEEDS=1000 python3 -B tests/integration/federation/test_merge_property.py
+  HANSA_PROGRAMS="$build_dir/bin" HANSA_MERGE_SEEDS=1000 python3 -B tests/integration/files/test_merge_property.py
 }
 
 # conda and PyTorch on two nodes, after one hansa prepare, at hosts with and without Slurm
@@ -264,7 +264,7 @@ long_programs() (
   submitit=$(mktemp -d); trap 'rm -rf "$submitit"' EXIT; chmod 755 "$submitit"
   micromamba create -qy -p "$submitit/env" -c conda-forge submitit
   as_root env HANSA_SUBMITIT="$submitit/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=600 \
-    python3 -B tests/integration/federation/real_programs.py
+    python3 -B tests/integration/files/real_programs.py
 )
 
 # every order of events in small worlds; needs 20 GB of memory
@@ -296,7 +296,7 @@ long_tutorial() (
 # the planner's tutorial, which makes its pictures; a month of gossip between 35 sites beside its trace
 long_planning() {
   setup_tests; build
-  HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/federation/test_plan_capacity.py
+  HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/page/test_plan_capacity.py
   cp "$build_dir/screenshots/month-en.png" docs/operators/pictures/capacity-en.png
   cp "$build_dir/screenshots/month-zh-desk.png" docs/operators/pictures/capacity-zh.png
   python3 -B tests/bench/capacity_history.py
@@ -336,7 +336,7 @@ long_apptainer() {
   HANSA_IMAGE_RUNTIME=$(command -v apptainer) || cannot_run "apptainer is not in PATH"
   setup_tests; build_optimised programs
   HANSA_IMAGE_RUNTIME=$HANSA_IMAGE_RUNTIME run_ctest "$build_dir" 1 -R '^(federation|slurm)[.]mounts$'
-  HANSA_IMAGE_RUNTIME=$HANSA_IMAGE_RUNTIME HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/federation/nested_apptainer.py
+  HANSA_IMAGE_RUNTIME=$HANSA_IMAGE_RUNTIME HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/files/nested_apptainer.py
 }
 
 # every parser for 10 minutes

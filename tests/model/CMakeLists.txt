@@ -1,16 +1,9 @@
-# Every run of small worlds: the real Origin and Host, compiled a second time with rules that can be taken out.
-get_target_property(handoff_sources hansa_handoff SOURCES)
-list(TRANSFORM handoff_sources PREPEND ${CMAKE_SOURCE_DIR}/protocol/handoff/)
-add_library(model_handoff STATIC ${handoff_sources})
-target_compile_definitions(model_handoff PUBLIC HANSA_PLANTED_FAULTS)
-target_include_directories(model_handoff PUBLIC ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
-target_link_libraries(model_handoff PUBLIC hansa_messages)
-
+# Every run of small worlds, with the Origin and Host that ship.
 add_executable(model_explore
   model_explore.cpp planted.cpp canon.cpp cases.cpp deeds.cpp describe.cpp explore.cpp judge.cpp machine.cpp
-  site.cpp site_users.cpp world.cpp)
-target_link_libraries(model_explore PRIVATE model_handoff)
-hansa_compile(full model_handoff model_explore)
+  site.cpp site_users.cpp taken_out.cpp world.cpp)
+target_link_libraries(model_explore PRIVATE hansa_protocol)
+hansa_compile(full model_explore)
 set_target_properties(model_explore PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 add_subdirectory(whole)

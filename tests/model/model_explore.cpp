@@ -12,6 +12,7 @@
 
 #include "tests/model/explore.hpp"
 #include "tests/model/planted.hpp"
+#include "tests/model/taken_out.hpp"
 
 using namespace hansa;
 using namespace hansa::model;
@@ -88,7 +89,7 @@ int run_planted(const Options& options) {
   int missed = 0;
   for (const auto& fault : all_planted()) {
     if (!options.without.empty() && fault.name != options.without) continue;
-    rule_taken_out() = fault.rule;
+    taken_out.of_handoff = fault.rule;
     const auto report = explore(fault.world, options.limits);
     print(fault.name, report);
     if (report.broken.empty()) {
@@ -137,7 +138,7 @@ int run(const Options& options) {
     return 2;
   }
   if (options.planted) return run_planted(options);
-  if (planted) rule_taken_out() = planted->rule;
+  if (planted) taken_out.of_handoff = planted->rule;
   if (!options.replay.empty() && world) return run_replay(options, *world);
   return run_cases(options);
 }

@@ -25,7 +25,7 @@ class Layout(unittest.TestCase):
         self.assertEqual({name: found for name, found in folders.items() if len(found) > 1}, {})
 
     def test_the_modules_of_the_page_import_each_other_in_no_circle(self):
-        page = ROOT / "src/web"
+        page = ROOT / "src/clients/web"
         imports = {module: imports_of(module) for module in page.rglob("*.ts*")}
         self.assertIn(page / "state.ts", imports[page / "api.ts"])
         TopologicalSorter(imports).prepare()  # its error names the circle

@@ -7,20 +7,20 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "src/messages"))
+sys.path.insert(0, str(ROOT / "src/base/messages"))
 import catalogues  # noqa: E402
 
 STAYS_ENGLISH = (
     # Slurm's commands, whose words programs read.
-    "src/client/slurm/",
+    "src/clients/command/slurm/",
     # What the daemon logs, also as the reason why it does not start.
     "protocol/market/options.cpp", "protocol/membership/", "protocol/wire/", "src/backends/",
-    "src/audit/audit_files.cpp", "src/audit/audit_log.cpp", "src/bin/hansad/site_modules.cpp",
+    "src/site/audit/audit_files.cpp", "src/site/audit/audit_log.cpp", "src/site/config/site_modules.cpp",
     "src/bin/hansad/daemon_parts.cpp", "src/gateway/gateway.cpp", "src/gateway/http/listen.cpp",
     "src/gateway/http/tls_terminator.cpp", "src/gateway/server.cpp", "src/scheduling/planner/options.cpp",
-    "src/service/failed_invariants.cpp", "src/store/", "src/transport/",
+    "src/site/requests/failed_invariants.cpp", "src/site/store/", "src/site/transport/",
     # What simulated sites say to each other.
-    "src/replay/files.cpp", "src/simulation/",
+    "src/simulator/replay/files.cpp", "src/simulator/engine/",
 )
 MAKERS = {"usage_error", "refusal", "not_found", "unreachable", "overloaded", "corrupt", "internal_error", "said", "Error",
           "BadInput", "complain"}
@@ -48,7 +48,7 @@ class Sources(unittest.TestCase):
         found = [f"{file.relative_to(ROOT)}: {text}" for file in files if not str(file.relative_to(ROOT)).startswith(STAYS_ENGLISH)
                  for text in bare_literals(file.read_text(encoding="utf-8"))]
         if found:
-            self.fail("\n".join(["give these a code in src/messages, or use tr() in the command:", *found]))
+            self.fail("\n".join(["give these a code in src/base/messages, or use tr() in the command:", *found]))
 
     def test_a_literal_is_found_however_the_error_is_made(self):
         for code in ('refusal(name(1) +\n " is gone")', 'return {ErrorKind::usage, "no way"};', 'said(std::string("no way"))'):
@@ -59,10 +59,10 @@ class Sources(unittest.TestCase):
 class Catalogues(unittest.TestCase):
     def setUp(self):
         self.build = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.folder = shutil.copytree(ROOT / "src/messages", self.build / "messages")
+        self.folder = shutil.copytree(ROOT / "src/base/messages", self.build / "messages")
 
     def generate_with(self, name, entry):
-        (self.folder / name).write_bytes((ROOT / "src/messages" / name).read_bytes() + entry.encode())
+        (self.folder / name).write_bytes((ROOT / "src/base/messages" / name).read_bytes() + entry.encode())
         catalogues.generate(self.build, self.folder)
         return {(file.name, file.stat().st_mtime_ns, file.stat().st_size) for file in self.build.glob("**/generated/**/*.*")}
 

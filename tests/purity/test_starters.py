@@ -9,28 +9,28 @@ PROCESS = r"\b(v?fork|fork_with|forkpty|posix_spawnp?|popen)\(|(std| )::(system|
 
 # Each name stands for a source and its header.
 START_THREADS = """
-    src/backends/slurm/node_execs src/client/reach/forward src/client/reach/job_stream
-    src/audit/audit_log src/backends/fake/fake_backend src/backends/kubernetes/cluster/cluster_view
-    src/backends/shared/channel/channel src/backends/kubernetes/pod/agent src/backends/kubernetes/pod/agent_files
+    src/backends/slurm/node_execs src/clients/command/reach/forward src/clients/command/reach/job_stream
+    src/site/audit/audit_log src/backends/fake/fake_backend src/backends/kubernetes/cluster/cluster_view
+    src/node/channel/channel src/node/pod/agent src/node/pod/agent_files
     src/backends/kubernetes/pod_link src/backends/kubernetes/pod_server src/backends/shared/disk/sweeper
-    src/backends/shared/run/process_handle src/bin/hansa_top src/bundle/unpack src/client/files/bundle
-    src/client/files/volume src/client/verbs/web src/enrolment/enrolment_server src/gateway/server src/home/call_relay
-    src/home/helper_process src/os/event_loop src/os/fair_workers src/replay/command src/service/federation_service
-    src/service/load_history src/staging/store/disk_sync src/store/state_loader src/transport/names
-    src/transport/zmq_transport
+    src/node/run/process_handle src/bin/hansa_top src/files/unpack src/clients/command/files/bundle
+    src/clients/command/files/volume src/clients/command/verbs/web src/site/enrolment/enrolment_server src/gateway/server src/site/local_users/call_relay
+    src/site/local_users/helper_process src/base/os/event_loop src/base/os/fair_workers src/simulator/replay/command src/site/requests/federation_service
+    src/site/requests/load_history src/site/staging/store/disk_sync src/site/store/state_loader src/site/transport/names
+    src/site/transport/zmq_transport
 """
 # Beside the runner: a job's wrapper, its pod and srun, whose children go on with their code or get a job's state.
 START_PROCESSES = """
-    src/backends/wrapper/exec/exec_command src/backends/wrapper/exec/exec_server
-    src/backends/kubernetes/pod/job_init src/backends/kubernetes/pod/task_server src/backends/wrapper/guest_init
-    src/backends/wrapper/image/image_layer src/backends/wrapper/image/setup_step
-    src/backends/wrapper/job_launch src/backends/wrapper/root/mount_trial src/backends/wrapper/mounted_steps
-    src/backends/wrapper/namespaces src/backends/wrapper/root/new_root src/backends/wrapper/outbound_network
-    src/backends/wrapper/run_socket src/client/slurm/srun src/client/slurm/steps/local_step
-    src/client/slurm/steps/pod_step src/client/slurm/steps/slurm_step src/client/slurm/steps/step_server
-    src/client/slurm/steps/task_group src/os/subprocess
-    src/backends/wrapper/idle/idle_watch src/client/slurm/streamed_allocation
-    src/backends/wrapper/shared_container src/backends/wrapper/use/use_watch
+    src/node/shim/exec/exec_command src/node/shim/exec/exec_server
+    src/node/pod/job_init src/node/pod/task_server src/node/shim/guest_init
+    src/node/shim/image/image_layer src/node/shim/image/setup_step
+    src/node/shim/job_launch src/node/shim/root/mount_trial src/node/shim/mounted_steps
+    src/node/shim/namespaces src/node/shim/root/new_root src/node/shim/outbound_network
+    src/node/shim/run_socket src/clients/command/slurm/srun src/clients/command/slurm/steps/local_step
+    src/clients/command/slurm/steps/pod_step src/clients/command/slurm/steps/slurm_step src/clients/command/slurm/steps/step_server
+    src/clients/command/slurm/steps/task_group src/base/os/subprocess
+    src/node/shim/idle/idle_watch src/clients/command/slurm/streamed_allocation
+    src/node/shim/shared_container src/node/shim/use/use_watch
 """
 
 

@@ -10,7 +10,7 @@ PARSER = r"\btoml\s*::\s*(\w+::)*(do_)?parse(_file)?\b|\bnamespace\s+(\w+\s*=\s*
 
 class TomlReaders(unittest.TestCase):
     def test_only_the_guard_calls_the_parser(self):
-        self.assertEqual(files_with(PARSER), {"src/config/toml/parse_toml"})
+        self.assertEqual(files_with(PARSER), {"src/base/toml/parse_toml"})
 
     def test_other_spellings_of_the_call_are_noticed(self):
         for line in ("toml::parse_file(path)", "toml::v3::ex::parse(text)", "using toml::parse;",

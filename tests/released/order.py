@@ -33,7 +33,7 @@ def headers(root):
 
 def stored_codes(root):
     entries = {}
-    for file in Path(root, "src", "messages", "stored").glob("*.toml"):
+    for file in Path(root, "src", "base", "messages", "stored").glob("*.toml"):
         entries |= tomllib.loads(file.read_text(encoding="utf-8"))
     return sorted(entries, key=lambda code: entries[code]["number"])
 

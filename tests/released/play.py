@@ -16,7 +16,7 @@ import time
 from datetime import datetime
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(os.path.dirname(HERE), "integration", "federation"))
+sys.path.insert(0, os.path.join(os.path.dirname(HERE), "integration", "support"))
 from clocks import with_clock_ahead  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, RELEASED_PROGRAMS, Site, UnixConnection, free_port_pair, wait_until  # noqa: E402
 import archive  # noqa: E402

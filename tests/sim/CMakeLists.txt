@@ -1,8 +1,7 @@
 # Simulated users and faults, and the invariants that must hold under both.
 hansa_library(sim_checks
-  SOURCES chaos.cpp checked_federation.cpp clone.cpp coverage.cpp coverage_counting.cpp coverage_gaps.cpp coverage_table.cpp
-          invariant_checker.cpp invariant_checker_messages.cpp money_checker.cpp money_checker_rest.cpp owners.cpp
-          rental_checker.cpp renters.cpp restores.cpp scenario.cpp workload.cpp
+  UNITS "chaos checked_federation clone coverage coverage_counting coverage_gaps coverage_table invariant_checker
+    invariant_checker_messages money_checker* owners rental_checker renters restores scenario workload"
   LINKS hansa_simulation)
 
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
@@ -11,20 +10,10 @@ target_link_libraries(sim_seeds PRIVATE sim_checks)
 hansa_compile(light sim_seeds)
 set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-hansa_test(sim_test SOURCES checkpoint_test.cpp clock_test.cpp coverage_test.cpp disk_test.cpp fault_test.cpp hostile_test.cpp invariant_checker_test.cpp machine_test.cpp older_journal_test.cpp restored_site_test.cpp
-           cloned_site_test.cpp spared_runs_test.cpp false_charges_test.cpp history_test.cpp scenario_test.cpp LINKS sim_checks LABELS unit
-           TIMEOUT 1800 SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
-
-hansa_test(fenced_site_test SOURCES fenced_site_test.cpp LINKS sim_checks hansa_backend_slurm LABELS unit)
-hansa_test(lending_test SOURCES lending_seeds_test.cpp lending_test.cpp LINKS sim_checks hansa_policy LABELS unit
-           SCALE LendingSeeds.*)
-
-find_package(nlohmann_json REQUIRED)
-hansa_test(wishes_test SOURCES hourly_prices_test.cpp max_cost_test.cpp wish_seeds_test.cpp wishes_test.cpp
-           LINKS hansa_simulation hansa_policy nlohmann_json::nlohmann_json LABELS unit
-           SCALE WishSeeds.*)
-hansa_test(sales_test SOURCES sales_checker.cpp sales_seeds_test.cpp LINKS hansa_billing_json hansa_simulation hansa_policy
-           LABELS unit SCALE SalesSeeds.*)
+hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sales_* wish* LINKS hansa_api sim_checks
+  LABELS unit SCALE LendingSeeds.* SalesSeeds.* WishSeeds.*)
+hansa_test(sim_test SOURCES *_test LINKS hansa_backends sim_checks LABELS unit TIMEOUT 1800
+  SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
 
 # seeds_test(NAME COUNT OPTION…): sim.NAME plays the first fifth of these seeds, and sim.NAME.rest the others.
 function(seeds_test name count)

@@ -1,6 +1,6 @@
 #include "tests/sim/checked_federation.hpp"
 
-#include "src/simulation/event_text.hpp"
+#include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "src/simulation/federation.hpp"
+#include "src/simulator/engine/federation.hpp"
 #include "tests/sim/coverage_counting.hpp"
 #include "tests/sim/invariant_checker.hpp"
 #include "tests/sim/loan_checker.hpp"

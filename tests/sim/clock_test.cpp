@@ -1,5 +1,5 @@
 // The clock of a simulated machine: a little wrong, and new at each restart.
-#include "src/simulation/clock.hpp"
+#include "src/simulator/engine/clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
 
 namespace hansa::sim {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "src/simulation/site.hpp"
+#include "src/simulator/engine/site.hpp"
 #include "tests/sim/coverage.hpp"
 
 namespace hansa::sim {

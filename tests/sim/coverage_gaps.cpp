@@ -22,10 +22,10 @@ const std::vector<Gap>& gaps() {
   static const std::vector<Gap> all{
       {'a',
        "sites of a simulation know each other from their configuration; tests/unit/admission and "
-       "tests/integration/federation/test_joining.py let sites in"},
+       "tests/integration/operations/test_joining.py let sites in"},
       {'b',
        "adopting a lost site takes two operators, whom a simulation has not; tests/unit/copies and "
-       "tests/integration/federation/test_lost_origin.py have them"},
+       "tests/integration/jobs/test_lost_origin.py have them"},
   };
   return all;
 }

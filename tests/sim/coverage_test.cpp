@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/scenario.hpp"
 
 namespace hansa::sim {

@@ -1,5 +1,5 @@
 // The simulated disk promises what the journal promises, and not a bit more.
-#include "src/simulation/disk.hpp"
+#include "src/simulator/engine/disk.hpp"
 
 #include "tests/support/handoff_kit.hpp"
 

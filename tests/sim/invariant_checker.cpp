@@ -1,7 +1,7 @@
 // InvariantChecker: what becomes durable, and what really runs.
 #include "tests/sim/invariant_checker.hpp"
 
-#include "src/simulation/event_text.hpp"
+#include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
 

@@ -14,7 +14,7 @@
 
 #include "hansa/invariant.hpp"
 #include "protocol/effects.hpp"
-#include "src/simulation/timeline.hpp"
+#include "src/simulator/engine/timeline.hpp"
 
 namespace hansa::sim {
 

@@ -1,5 +1,5 @@
 // InvariantChecker: what may be said when. A message leaves only when the record that it rests on is durable.
-#include "src/simulation/event_text.hpp"
+#include "src/simulator/engine/event_text.hpp"
 #include "tests/sim/invariant_checker.hpp"
 
 namespace hansa::sim {

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "hansa/types/charges.hpp"
-#include "src/simulation/event_text.hpp"
-#include "src/simulation/machine.hpp"
+#include "src/simulator/engine/event_text.hpp"
+#include "src/simulator/engine/machine.hpp"
 #include "tests/sim/invariant_checker.hpp"
 
 namespace hansa::sim {

@@ -1,5 +1,5 @@
 // The simulated machine keeps to the contract of ports/backend.hpp; most of all, to the start claim.
-#include "src/simulation/machine.hpp"
+#include "src/simulator/engine/machine.hpp"
 
 #include "tests/support/handoff_kit.hpp"
 

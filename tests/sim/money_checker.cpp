@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "protocol/billing/records/proof.hpp"
-#include "src/simulation/event_text.hpp"
+#include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
 namespace {

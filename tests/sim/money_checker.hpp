@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "protocol/billing/records/records.hpp"
-#include "src/simulation/federation.hpp"
+#include "src/simulator/engine/federation.hpp"
 #include "tests/sim/invariant_checker.hpp"
 
 namespace hansa::sim {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "protocol/billing/records/proof.hpp"
-#include "src/simulation/event_text.hpp"
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/event_text.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 
 namespace hansa::sim {
 namespace {

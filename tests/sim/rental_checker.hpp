@@ -3,7 +3,7 @@
 #pragma once
 
 #include "protocol/billing/records/rental_records.hpp"
-#include "src/simulation/federation.hpp"
+#include "src/simulator/engine/federation.hpp"
 #include "tests/sim/invariant_checker.hpp"
 
 namespace hansa::sim {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "protocol/billing/records/records.hpp"
-#include "src/simulation/federation.hpp"
+#include "src/simulator/engine/federation.hpp"
 
 namespace hansa::sim {
 

@@ -8,7 +8,7 @@
 #include "protocol/billing/billing.hpp"
 #include "tests/sim/sales_checker.hpp"
 #include "tests/sim/wishing_sites.hpp"
-#include "tests/unit/billing/companies.hpp"
+#include "tests/unit/protocol/billing/companies.hpp"
 
 namespace hansa::test {
 namespace {

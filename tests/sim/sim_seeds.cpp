@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/scenario.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
 
 namespace hansa::sim {

@@ -1,7 +1,7 @@
 // Trainings: jobs with a checkpoint, whose size says how much of their work it holds.
 #pragma once
 
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
 
 namespace hansa::sim {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "src/scheduling/policy/rule_policy.hpp"
-#include "tests/unit/billing/paying_sites.hpp"
+#include "tests/unit/protocol/billing/paying_sites.hpp"
 
 namespace hansa::test {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "src/simulation/event_text.hpp"
+#include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
 namespace {

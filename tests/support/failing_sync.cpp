@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "src/os/fd.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa::test {
 namespace {

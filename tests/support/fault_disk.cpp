@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "src/bundle/paths.hpp"
+#include "src/files/paths.hpp"
 
 namespace hansa::staging {
 namespace {

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "src/staging/store/disk.hpp"
+#include "src/site/staging/store/disk.hpp"
 
 namespace hansa::staging {
 

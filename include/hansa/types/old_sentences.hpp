@@ -13,7 +13,7 @@ namespace hansa {
 
 struct OldSentence {
   ReasonId code;
-  std::string_view text;  // with slots, as src/messages/README.md describes them
+  std::string_view text;  // with slots, as src/base/messages/README.md describes them
 };
 
 std::span<const OldSentence> sentences_of_0_2_0();

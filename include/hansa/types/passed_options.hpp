@@ -14,7 +14,7 @@ namespace hansa {
 // These reach the wrapper, as RunSpec::launch. Their names must differ from those of RunSpec::to_text().
 struct LaunchOptions {
   std::optional<std::uint32_t> umask;
-  std::optional<std::string> limits;    // the submitter's (src/os/process_limits.hpp)
+  std::optional<std::string> limits;    // the submitter's (src/base/os/process_limits.hpp)
   std::optional<std::string> setup;     // lines of shell that run before the script
   std::optional<std::uint32_t> idle_s;  // the job is a session, and stops when it has been idle for so long; 0: never
   // Pyxis's, for a job with an image. Unless it asks, it can write there only where the host has layers.

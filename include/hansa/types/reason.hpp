@@ -1,8 +1,8 @@
 // Reason: why something is as it is, or what comes next, as a code with values.
 //
 // Code decides by codes and passes reasons on. Sentences are made last, by to_text(), from the catalogues in
-// src/messages. A code is a ReasonId, spelled ReasonCode::too_busy. Those before first_local_code are stored and sent,
-// and come with this header. The others are this site's own answers, never taken from a peer, and come with
+// src/base/messages. A code is a ReasonId, spelled ReasonCode::too_busy. Those before first_local_code are stored and
+// sent, and come with this header. The others are this site's own answers, never taken from a peer, and come with
 // "messages/AREA.hpp".
 #pragma once
 
@@ -105,7 +105,7 @@ ReasonId code_of(ReturnReason reason);
 
 enum class Language : std::uint8_t { en, zh };
 
-// With slots for its values, as src/messages/README.md describes them.
+// With slots for its values, as src/base/messages/README.md describes them.
 std::string_view sentence_of(ReasonId code, Language language);
 
 // The sentence, or the REASON word of a job: "policy: night: it accepts jobs only 20:00-06:00, and it is 12:00 on mon".

@@ -1,7 +1,7 @@
 // A service is an array with a name, and its tasks are its replicas (docs/users/services.md).
 //
 // The array always holds one waiting task, and its throttle is the number of replicas. The origin never splits that
-// task off by itself: src/serving decides when a replica starts.
+// task off by itself: src/platform/services decides when a replica starts.
 #pragma once
 
 #include "hansa/types/job.hpp"

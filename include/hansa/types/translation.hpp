@@ -1,5 +1,5 @@
 // Texts of the command that people read in their language. xgettext finds them by the two marks here, and the build
-// fails while src/client/text/chinese.po lacks one. Reasons have sentences of their own (reason.hpp).
+// fails while src/clients/command/text/chinese.po lacks one. Reasons have sentences of their own (reason.hpp).
 #pragma once
 
 #include <initializer_list>

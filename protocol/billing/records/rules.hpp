@@ -1,9 +1,8 @@
 // The rules that billing's invariants rest on. The explorer takes each out in turn, and must then find a violation
-// (tests/model/whole). In every other build they are constants.
+// (tests/model/whole). It does so by linking its own definition of the function below.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 namespace hansa::billing {
 
@@ -26,15 +25,6 @@ enum class MoneyRule : std::uint8_t {
   restore_awaits_renters,
 };
 
-#ifdef HANSA_PLANTED_MONEY_FAULTS
-inline std::optional<MoneyRule> money_rule_taken_out;
-inline bool keeps(MoneyRule which) {
-  return money_rule_taken_out != which;
-}
-#else
-constexpr bool keeps(MoneyRule) {
-  return true;
-}
-#endif
+bool keeps(MoneyRule which);
 
 }  // namespace hansa::billing

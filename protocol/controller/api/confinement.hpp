@@ -1,7 +1,7 @@
 // Confinement: a job gets no more of a local account, and no more rights, than the caller who makes it run.
 //
 // Submit, rerun, requeue, release and update all pass here. The account of a new submission is chosen before, where
-// the machine's accounts are known (src/home/local_accounts.hpp).
+// the machine's accounts are known (src/site/local_users/local_accounts.hpp).
 #pragma once
 
 #include "hansa/types/api.hpp"

@@ -1,6 +1,6 @@
 #include "src/backends/fake/fake_backend.hpp"
 
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

@@ -6,8 +6,8 @@
 #include "hansa/types/variants.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
-#include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/run_sight.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

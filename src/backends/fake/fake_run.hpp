@@ -6,8 +6,8 @@
 #include <string>
 
 #include "src/backends/fake/fake_script.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "src/backends/kubernetes/link/file_sync.hpp"
-#include "src/backends/kubernetes/link/folder_entries.hpp"
-#include "src/bundle/beneath.hpp"
-#include "src/bundle/files.hpp"
+#include "src/files/beneath.hpp"
+#include "src/files/files.hpp"
+#include "src/node/pod_link/file_sync.hpp"
+#include "src/node/pod_link/folder_entries.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -15,7 +15,7 @@
 
 #include "hansa/types/result.hpp"
 #include "src/backends/kubernetes/shard_size.hpp"
-#include "src/backends/shared/channel/channel.hpp"
+#include "src/node/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 

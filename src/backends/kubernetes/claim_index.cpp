@@ -2,9 +2,9 @@
 
 #include <map>
 
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/bundle/files.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/files/files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

@@ -5,7 +5,7 @@
 // touched, because this daemon is then only a copy beside its original.
 #include "messages/pools.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
-#include "src/backends/shared/channel/tcp.hpp"
+#include "src/node/channel/tcp.hpp"
 
 namespace hansa::kubernetes {
 

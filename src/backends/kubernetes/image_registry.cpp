@@ -3,12 +3,12 @@
 #include "messages/pod_jobs.hpp"
 #include "src/backends/kubernetes/open_image.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/bundle/files.hpp"
-#include "src/images/file_tree.hpp"
-#include "src/images/reference.hpp"
-#include "src/images/tool.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/files/files.hpp"
+#include "src/files/images/file_tree.hpp"
+#include "src/files/images/reference.hpp"
+#include "src/files/images/tool.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

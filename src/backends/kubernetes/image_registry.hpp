@@ -7,7 +7,7 @@
 #include "hansa/types/result.hpp"
 #include "hansa/types/volume.hpp"
 #include "src/backends/shared/own_settings.hpp"
-#include "src/images/unpack.hpp"
+#include "src/files/images/unpack.hpp"
 
 namespace hansa::kubernetes {
 

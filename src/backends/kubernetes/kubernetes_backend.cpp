@@ -12,12 +12,12 @@
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/cluster/rights.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/kubernetes/site_file.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -3,7 +3,7 @@
 #include "src/backends/kubernetes/cluster/json_fields.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/pod_state.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

@@ -11,10 +11,10 @@
 
 #include "hansa/types/crypto.hpp"
 #include "src/backends/kubernetes/cluster/json_fields.hpp"
-#include "src/backends/kubernetes/link/file_sync.hpp"
-#include "src/bundle/files.hpp"
-#include "src/images/reference.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/files/files.hpp"
+#include "src/files/images/reference.hpp"
+#include "src/node/pod_link/file_sync.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "src/backends/kubernetes/image_layer.hpp"
-#include "src/images/oci.hpp"
-#include "src/images/unpack.hpp"
+#include "src/files/images/oci.hpp"
+#include "src/files/images/unpack.hpp"
 
 namespace hansa::kubernetes {
 

@@ -11,7 +11,7 @@
 
 #include "src/backends/kubernetes/cluster/api_client.hpp"
 #include "src/backends/kubernetes/programs.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
 
 namespace hansa::kubernetes {
 

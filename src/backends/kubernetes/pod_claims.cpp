@@ -1,9 +1,9 @@
 // A run whose volumes are not in the claim yet first has one small pod, the filler, in place of its own. When that is
 // ready, the run is prepared once more. A volume has one filler at a time, and stays while any run uses it.
 #include "messages/pod_jobs.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 

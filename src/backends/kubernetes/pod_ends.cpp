@@ -2,10 +2,10 @@
 #include <fcntl.h>
 
 #include "src/backends/kubernetes/pod_supervisor.hpp"
-#include "src/backends/shared/run/run_signs.hpp"
-#include "src/backends/shared/run/sign_of_life.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/node/run/run_signs.hpp"
+#include "src/node/run/sign_of_life.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa::kubernetes {
 

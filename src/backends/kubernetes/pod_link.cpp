@@ -7,12 +7,12 @@
 
 #include "hansa/types/sessions/workspace.hpp"
 #include "messages/pod_jobs.hpp"
-#include "src/backends/kubernetes/link/file_sync.hpp"
-#include "src/backends/shared/run/notice.hpp"
-#include "src/backends/shared/run/run_signs.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/run_socket.hpp"
-#include "src/bundle/beneath.hpp"
+#include "src/files/beneath.hpp"
+#include "src/node/pod_link/file_sync.hpp"
+#include "src/node/run/notice.hpp"
+#include "src/node/run/run_signs.hpp"
+#include "src/node/run/start_claim.hpp"
+#include "src/node/shim/run_socket.hpp"
 
 namespace hansa::kubernetes {
 

@@ -14,8 +14,8 @@
 
 #include "hansa/types/result.hpp"
 #include "src/backends/kubernetes/checkpoint_shards.hpp"
-#include "src/backends/kubernetes/link/messages.hpp"
-#include "src/backends/shared/channel/channel.hpp"
+#include "src/node/channel/channel.hpp"
+#include "src/node/pod_link/messages.hpp"
 
 namespace hansa::kubernetes {
 

@@ -2,11 +2,11 @@
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/cluster/pod_size.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/pod_steering.hpp"
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
-#include "src/backends/shared/channel/channel.hpp"
+#include "src/node/channel/channel.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 namespace {

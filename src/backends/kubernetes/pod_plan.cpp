@@ -10,16 +10,16 @@
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/checkpoint_shards.hpp"
 #include "src/backends/kubernetes/image_registry.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/kubernetes/pod_volumes.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
-#include "src/backends/shared/channel/channel.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/node/channel/channel.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "src/backends/kubernetes/claim_index.hpp"
 #include "src/backends/kubernetes/cluster/pod_pools.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa::kubernetes {
 

@@ -8,8 +8,8 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/kubernetes/claim_index.hpp"
-#include "src/backends/kubernetes/link/messages.hpp"
 #include "src/backends/kubernetes/pod_state.hpp"
+#include "src/node/pod_link/messages.hpp"
 
 namespace hansa::kubernetes {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "src/bundle/files.hpp"
+#include "src/files/files.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -6,9 +6,9 @@
 #include "hansa/types/host_list.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
-#include "src/os/replace_file.hpp"
-#include "src/os/sync_folder.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/base/os/sync_folder.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa::kubernetes {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "src/backends/kubernetes/cluster/api_client.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa::kubernetes {
 

@@ -5,10 +5,10 @@
 
 #include "messages/pod_jobs.hpp"
 #include "messages/streams.hpp"
-#include "src/backends/shared/run/boot_timer.hpp"
-#include "src/backends/shared/run/run_signs.hpp"
-#include "src/backends/shared/run/sign_of_life.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
+#include "src/node/run/boot_timer.hpp"
+#include "src/node/run/run_signs.hpp"
+#include "src/node/run/sign_of_life.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa::kubernetes {
 

@@ -1,8 +1,8 @@
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
-#include "src/backends/shared/channel/channel.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
+#include "src/node/channel/channel.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 namespace {

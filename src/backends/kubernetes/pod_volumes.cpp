@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "src/backends/kubernetes/link/mount_points.hpp"
-#include "src/backends/kubernetes/link/pod_layout.hpp"
-#include "src/bundle/beneath.hpp"
+#include "src/files/beneath.hpp"
+#include "src/node/pod_link/mount_points.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
-#include "src/bundle/files.hpp"
-#include "src/os/base64.hpp"
+#include "src/base/text/base64.hpp"
+#include "src/files/files.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -6,12 +6,12 @@
 #include "messages/cards.hpp"
 #include "src/backends/process/known_cards.hpp"
 #include "src/backends/process/process_settings.hpp"
-#include "src/backends/shared/accelerators/card_access.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
 #include "src/backends/shared/cards/node_cards.hpp"
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/os/machine_name.hpp"
+#include "src/base/os/machine_name.hpp"
+#include "src/node/accelerators/card_access.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 namespace {

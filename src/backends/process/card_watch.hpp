@@ -16,10 +16,10 @@
 #include "hansa/ports/backend.hpp"
 #include "src/backends/process/failing_cards.hpp"
 #include "src/backends/process/machine_devices.hpp"
-#include "src/backends/shared/accelerators/card_reader.hpp"
-#include "src/backends/shared/accelerators/use_file.hpp"
 #include "src/backends/shared/settings.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
+#include "src/node/accelerators/card_reader.hpp"
+#include "src/node/accelerators/use_file.hpp"
 
 namespace hansa {
 

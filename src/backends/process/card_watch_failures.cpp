@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "src/backends/process/card_watch.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

@@ -11,8 +11,8 @@
 #include "src/backends/process/cgroup_files.hpp"
 #include "src/backends/process/cgroup_way.hpp"
 #include "src/backends/process/systemd_scope.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/wrapper/run_cgroups.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/shim/run_cgroups.hpp"
 
 namespace hansa {
 namespace {

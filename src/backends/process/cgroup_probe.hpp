@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "hansa/types/resources.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -4,7 +4,7 @@
 #include <iomanip>
 #include <sstream>
 
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

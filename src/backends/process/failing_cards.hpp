@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "src/backends/shared/accelerators/card_probe.hpp"
 #include "src/backends/shared/cards/card_streaks.hpp"
+#include "src/node/accelerators/card_probe.hpp"
 
 namespace hansa {
 

@@ -8,10 +8,10 @@
 #include "src/backends/process/logind.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/sandbox.hpp"
-#include "src/backends/wrapper/namespaces.hpp"
-#include "src/backends/wrapper/outbound_network.hpp"
-#include "src/backends/wrapper/root/job_view.hpp"
-#include "src/os/find_program.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/node/shim/namespaces.hpp"
+#include "src/node/shim/outbound_network.hpp"
+#include "src/node/shim/root/job_view.hpp"
 
 namespace hansa {
 namespace {

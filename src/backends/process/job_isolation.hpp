@@ -6,8 +6,8 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/process/process_settings.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

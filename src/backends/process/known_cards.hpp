@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "src/backends/shared/accelerators/cards.hpp"
+#include "src/node/accelerators/cards.hpp"
 
 namespace hansa {
 

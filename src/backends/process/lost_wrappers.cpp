@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "src/backends/shared/run/process_origin.hpp"
-#include "src/backends/wrapper/remnants.hpp"
+#include "src/node/run/process_origin.hpp"
+#include "src/node/shim/remnants.hpp"
 
 namespace hansa {
 namespace {

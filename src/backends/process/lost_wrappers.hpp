@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "src/backends/shared/disk/run_folders.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/shared/settings.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
+#include "src/node/run/process_handle.hpp"
 
 namespace hansa {
 

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "hansa/types/job.hpp"
-#include "src/backends/shared/accelerators/card_reader.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/node/accelerators/card_reader.hpp"
 
 namespace hansa {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "hansa/types/resources.hpp"
 #include "src/backends/process/process_settings.hpp"
-#include "src/backends/shared/accelerators/survey.hpp"
+#include "src/node/accelerators/survey.hpp"
 
 namespace hansa {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "hansa/types/resources.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -14,11 +14,11 @@
 #include "src/backends/shared/environment/job_commands.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/sandbox.hpp"
-#include "src/backends/wrapper/image/image_layer.hpp"
-#include "src/backends/wrapper/root/new_root.hpp"
-#include "src/backends/wrapper/root/private_view.hpp"
-#include "src/backends/wrapper/sandbox/sandbox_trial.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/subprocess.hpp"
+#include "src/node/shim/image/image_layer.hpp"
+#include "src/node/shim/root/new_root.hpp"
+#include "src/node/shim/root/private_view.hpp"
+#include "src/node/shim/sandbox/sandbox_trial.hpp"
 
 namespace hansa {
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 
 #include "src/backends/process/run_supervisor.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/shared/run/sign_of_life.hpp"
-#include "src/backends/wrapper/limits/guest_disk.hpp"
-#include "src/backends/wrapper/remnants.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/subprocess.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/run/sign_of_life.hpp"
+#include "src/node/shim/limits/guest_disk.hpp"
+#include "src/node/shim/remnants.hpp"
 
 namespace hansa {
 

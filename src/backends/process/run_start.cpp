@@ -8,9 +8,9 @@
 #include "src/backends/process/played_nodes.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/shared/run/short_tmp.hpp"
-#include "src/os/process_limits.hpp"
+#include "src/base/os/process_limits.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/run/short_tmp.hpp"
 
 namespace hansa {
 

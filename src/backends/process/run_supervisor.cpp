@@ -8,12 +8,12 @@
 
 #include "messages/streams.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/wrapper/exec/exec_server.hpp"
-#include "src/backends/wrapper/run_steps.hpp"
-#include "src/os/pattern.hpp"
-#include "src/os/step_log.hpp"
-#include "src/os/unix_socket.hpp"
+#include "src/base/os/step_log.hpp"
+#include "src/base/os/unix_socket.hpp"
+#include "src/base/text/pattern.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/shim/exec/exec_server.hpp"
+#include "src/node/shim/run_steps.hpp"
 
 namespace hansa {
 

@@ -27,7 +27,7 @@
 #include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/shim_backend.hpp"
-#include "src/os/machine_name.hpp"
+#include "src/base/os/machine_name.hpp"
 
 namespace hansa {
 

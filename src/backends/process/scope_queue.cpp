@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "src/backends/shared/run/process_handle.hpp"
+#include "src/node/run/process_handle.hpp"
 
 namespace hansa {
 

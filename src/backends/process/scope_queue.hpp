@@ -8,7 +8,7 @@
 #include <string>
 
 #include "src/backends/process/systemd_scope.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
 
 namespace hansa {
 

@@ -4,8 +4,8 @@
 #include "hansa/types/utf8.hpp"
 #include "messages/guests.hpp"
 #include "src/backends/process/run_supervisor.hpp"
-#include "src/os/find_program.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/base/os/subprocess.hpp"
 
 namespace hansa {
 namespace {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "src/backends/shared/run/process_origin.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/process_origin.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 namespace {

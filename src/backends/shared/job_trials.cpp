@@ -9,8 +9,8 @@
 #include "messages/health.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/disk/sweeper.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/os/nearest_existing.hpp"
+#include "src/base/os/nearest_existing.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

@@ -9,7 +9,7 @@
 #include "hansa/ports/backend.hpp"
 #include "messages/health.hpp"
 #include "src/backends/shared/account.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
 
 namespace hansa {
 

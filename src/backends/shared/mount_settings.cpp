@@ -7,9 +7,9 @@
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/allowed.hpp"
-#include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/sandbox.hpp"
-#include "src/os/find_program.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 namespace {

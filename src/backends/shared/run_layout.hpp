@@ -10,8 +10,8 @@
 #include "src/backends/shared/account.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "src/backends/shared/guest_ids.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

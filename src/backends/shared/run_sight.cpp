@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "src/backends/shared/disk/disk_use.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
+#include "src/node/run/disk_use.hpp"
+#include "src/node/run/process_handle.hpp"
 
 namespace hansa {
 

@@ -5,10 +5,10 @@
 #include <optional>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/run/run_files.hpp"
+#include "src/node/run/run_spec.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa {
 

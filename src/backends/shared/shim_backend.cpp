@@ -10,11 +10,11 @@
 #include <variant>
 
 #include "src/backends/shared/guests/sandboxed_command.hpp"
-#include "src/backends/shared/run/run_signs.hpp"
-#include "src/backends/shared/run/short_tmp.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
 #include "src/backends/shared/run_sight.hpp"
-#include "src/os/step_log.hpp"
+#include "src/base/os/step_log.hpp"
+#include "src/node/run/run_signs.hpp"
+#include "src/node/run/short_tmp.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa {
 

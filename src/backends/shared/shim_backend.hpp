@@ -18,14 +18,14 @@
 #include "src/backends/shared/disk/sweeper.hpp"
 #include "src/backends/shared/guests/guest_room.hpp"
 #include "src/backends/shared/job_trials.hpp"
-#include "src/backends/shared/run/notice.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/shared/run_layout.hpp"
 #include "src/backends/shared/settings.hpp"
 #include "src/backends/shared/stray_runs.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
+#include "src/node/run/notice.hpp"
+#include "src/node/run/run_files.hpp"
+#include "src/node/run/run_spec.hpp"
+#include "src/node/run/stop_request.hpp"
 
 namespace hansa {
 

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "hansa/ports/backend.hpp"
-#include "src/os/live_folder.hpp"
+#include "src/base/os/live_folder.hpp"
 
 namespace hansa {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/run/boot_timer.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/boot_timer.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

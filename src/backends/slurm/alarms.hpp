@@ -6,7 +6,7 @@
 #include <map>
 
 #include "hansa/types/time.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
 
 namespace hansa {
 

@@ -9,9 +9,9 @@
 #include <cstring>
 
 #include "hansa/types/utf8.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/wrapper/job_launch.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/subprocess.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/shim/job_launch.hpp"
 
 namespace hansa {
 namespace {

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "hansa/types/time.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
 #include "src/backends/slurm/alarms.hpp"
-#include "src/os/event_loop.hpp"
+#include "src/base/os/event_loop.hpp"
+#include "src/node/run/process_handle.hpp"
 
 namespace hansa {
 

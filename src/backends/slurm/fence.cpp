@@ -8,7 +8,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 

@@ -13,7 +13,7 @@
 #include <string>
 
 #include "hansa/types/time.hpp"
-#include "src/os/fd.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa {
 

@@ -1,8 +1,8 @@
 #include "src/backends/slurm/known_cluster.hpp"
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 namespace {

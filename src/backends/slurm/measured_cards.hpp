@@ -6,9 +6,9 @@
 #include <map>
 #include <string>
 
-#include "src/backends/shared/accelerators/use_file.hpp"
 #include "src/backends/shared/settings.hpp"
 #include "src/backends/slurm/slurm_pools.hpp"
+#include "src/node/accelerators/use_file.hpp"
 
 namespace hansa {
 

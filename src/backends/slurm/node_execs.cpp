@@ -8,9 +8,9 @@
 #include <cstring>
 
 #include "messages/streams.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/wrapper/exec/exec_server.hpp"
-#include "src/streams/frames/port_names.hpp"
+#include "src/api/stream_frames/port_names.hpp"
+#include "src/node/run/start_claim.hpp"
+#include "src/node/shim/exec/exec_server.hpp"
 
 namespace hansa {
 namespace {

@@ -1,5 +1,5 @@
 // NodeExecs: connections from the wrappers on Slurm's nodes, one for each stream
-// (src/backends/wrapper/exec/exec_server.hpp).
+// (src/node/shim/exec/exec_server.hpp).
 //
 // As for srun, the node dials. A run has a port here only while it has streams and for a short time after, and proves
 // itself by its secret. Meanwhile its wrapper keeps a connection waiting, so a service's requests cost Slurm no signal.
@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "hansa/types/result.hpp"
-#include "src/backends/shared/channel/channel.hpp"
+#include "src/node/channel/channel.hpp"
 
 namespace hansa {
 

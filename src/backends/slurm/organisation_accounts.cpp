@@ -4,10 +4,10 @@
 #include <cstring>
 
 #include "messages/guests.hpp"
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/os/open_volume.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/open_volume.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/node/run/run_files.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

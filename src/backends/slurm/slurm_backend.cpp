@@ -15,16 +15,16 @@
 #include "src/backends/shared/guests/guest_shares.hpp"
 #include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/sandbox.hpp"
 #include "src/backends/slurm/known_cluster.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
 #include "src/backends/slurm/slurm_trial.hpp"
-#include "src/os/find_program.hpp"
-#include "src/os/nearest_existing.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/base/os/nearest_existing.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/node/run/process_origin.hpp"
 
 namespace hansa {
 namespace {

@@ -9,10 +9,10 @@
 
 #include "hansa/types/option_texts.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
-#include "src/backends/shared/run/batch_environment.hpp"
 #include "src/backends/slurm/slurm_request.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
-#include "src/backends/wrapper/batch_script.hpp"
+#include "src/node/run/batch_environment.hpp"
+#include "src/node/shim/batch_script.hpp"
 
 namespace hansa {
 namespace {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/shell_quoted.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_settings.hpp"
-#include "src/backends/wrapper/exec_as.hpp"
+#include "src/base/text/shell_quoted.hpp"
+#include "src/node/shim/exec_as.hpp"
 
 namespace hansa {
 

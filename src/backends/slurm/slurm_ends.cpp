@@ -2,9 +2,9 @@
 // and what is told of those that a new daemon asks about.
 #include <algorithm>
 
-#include "src/backends/shared/run/process_origin.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
+#include "src/node/run/process_origin.hpp"
 
 namespace hansa {
 

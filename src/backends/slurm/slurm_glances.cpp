@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/backends/wrapper/user_wrapper.hpp"
+#include "src/node/shim/user_wrapper.hpp"
 
 namespace hansa {
 

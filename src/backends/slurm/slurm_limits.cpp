@@ -3,7 +3,7 @@
 #include <cctype>
 #include <sstream>
 
-#include "src/os/process_limits.hpp"
+#include "src/base/os/process_limits.hpp"
 
 namespace hansa {
 

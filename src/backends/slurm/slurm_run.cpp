@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "src/backends/shared/run/notice.hpp"
-#include "src/backends/wrapper/user_wrapper.hpp"
+#include "src/node/run/notice.hpp"
+#include "src/node/shim/user_wrapper.hpp"
 
 namespace hansa {
 

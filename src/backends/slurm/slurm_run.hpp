@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/run/run_signs.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
-#include "src/backends/shared/run/stop_request.hpp"
 #include "src/backends/slurm/command_runner.hpp"
 #include "src/backends/slurm/slurm_access.hpp"
 #include "src/backends/slurm/slurm_text.hpp"
+#include "src/node/run/run_signs.hpp"
+#include "src/node/run/run_spec.hpp"
+#include "src/node/run/start_claim.hpp"
+#include "src/node/run/stop_request.hpp"
 
 namespace hansa {
 

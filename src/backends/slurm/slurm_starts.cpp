@@ -10,11 +10,11 @@
 #include "messages/preemption.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
-#include "src/backends/shared/run/process_origin.hpp"
-#include "src/backends/shared/run/short_tmp.hpp"
 #include "src/backends/slurm/slurm_limits.hpp"
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/os/process_limits.hpp"
+#include "src/base/os/process_limits.hpp"
+#include "src/node/run/process_origin.hpp"
+#include "src/node/run/short_tmp.hpp"
 
 namespace hansa {
 namespace {

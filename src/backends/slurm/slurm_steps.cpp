@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/os/step_log.hpp"
+#include "src/base/os/step_log.hpp"
 
 namespace hansa {
 

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/backends/wrapper/job_launch.hpp"
-#include "src/backends/wrapper/user_wrapper.hpp"
+#include "src/node/shim/job_launch.hpp"
+#include "src/node/shim/user_wrapper.hpp"
 
 namespace hansa {
 

@@ -1,5 +1,5 @@
 #include "src/backends/slurm/slurm_supervisor.hpp"
-#include "src/backends/shared/run/sign_of_life.hpp"
+#include "src/node/run/sign_of_life.hpp"
 
 #include <algorithm>
 

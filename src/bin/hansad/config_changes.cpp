@@ -1,10 +1,10 @@
 #include "src/bin/hansad/config_changes.hpp"
 
 #include "messages/health.hpp"
-#include "src/config/advice.hpp"
-#include "src/config/inventory.hpp"
-#include "src/os/file_start.hpp"
-#include "src/os/file_version.hpp"
+#include "src/base/os/file_start.hpp"
+#include "src/base/os/file_version.hpp"
+#include "src/site/config/advice.hpp"
+#include "src/site/config/inventory.hpp"
 
 namespace hansa {
 namespace {

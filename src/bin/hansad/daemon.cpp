@@ -9,15 +9,15 @@
 #include "actors/controller_client.hpp"
 #include "hansa/ports/charge_reader.hpp"
 #include "messages/health.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/log/log.hpp"
+#include "src/base/os/start_mark.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
-#include "src/config/advice.hpp"
-#include "src/config/tuning.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/os/start_mark.hpp"
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/site/config/advice.hpp"
+#include "src/site/config/tuning.hpp"
 
 namespace hansa {
 namespace {

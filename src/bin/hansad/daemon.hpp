@@ -7,7 +7,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
-#include "src/config/site_config.hpp"
+#include "src/site/config/site_config.hpp"
 
 namespace hansa {
 

@@ -1,15 +1,15 @@
 // The parts of the public platform, made from [platform] and handed to the gateway.
 #include "actors/controller_client.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
-#include "src/config/client_secret.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
 #include "src/platform/changes/change_log.hpp"
 #include "src/platform/orgs/directory.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 #include "src/platform/sign_in/passwords.hpp"
 #include "src/platform/sign_in/provider.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/config/client_secret.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa {
 

@@ -6,10 +6,10 @@
 #include "messages/policy.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
-#include "src/config/advice.hpp"
-#include "src/config/known_names.hpp"
-#include "src/config/policy_advice.hpp"
-#include "src/config/tuning.hpp"
+#include "src/site/config/advice.hpp"
+#include "src/site/config/known_names.hpp"
+#include "src/site/config/policy_advice.hpp"
+#include "src/site/config/tuning.hpp"
 
 namespace hansa {
 

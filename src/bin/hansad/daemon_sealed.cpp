@@ -1,11 +1,11 @@
-// Connects what takes rights away with src/sealed, so that it returns from peers after a restore.
+// Connects what takes rights away with src/site/backup/peer_copies, so that it returns from peers after a restore.
 #include "actors/controller_client.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/billing/charges/awaited_changes.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/platform/changes/change_log.hpp"
-#include "src/sealed/dataset_changes.hpp"
-#include "src/sealed/trust_changes.hpp"
+#include "src/site/backup/peer_copies/dataset_changes.hpp"
+#include "src/site/backup/peer_copies/trust_changes.hpp"
 
 namespace hansa {
 

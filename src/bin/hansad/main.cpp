@@ -15,17 +15,17 @@
 
 #include "messages/health.hpp"
 #include "messages/restore.hpp"
+#include "src/base/log/log.hpp"
+#include "src/base/os/heap.hpp"
+#include "src/base/os/standard_output.hpp"
+#include "src/base/os/time_slice.hpp"
 #include "src/bin/hansad/daemon.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/bin/hansad/preflight.hpp"
 #include "src/bin/hansad/verdict.hpp"
-#include "src/clock/heap.hpp"
-#include "src/clock/time_slice.hpp"
-#include "src/config/advice.hpp"
-#include "src/config/inventory.hpp"
-#include "src/home/folder_access.hpp"
-#include "src/os/standard_output.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/site/config/advice.hpp"
+#include "src/site/config/inventory.hpp"
+#include "src/site/local_users/folder_access.hpp"
 
 namespace {
 

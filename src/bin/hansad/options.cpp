@@ -4,10 +4,10 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "src/config/addresses.hpp"
-#include "src/config/tuning.hpp"
+#include "src/files/images/unpack.hpp"
 #include "src/gateway/site/front_page.hpp"
-#include "src/images/unpack.hpp"
+#include "src/site/config/addresses.hpp"
+#include "src/site/config/tuning.hpp"
 
 namespace hansa {
 namespace {

@@ -4,13 +4,13 @@
 #include "protocol/controller/options.hpp"
 #include "protocol/membership/member.hpp"
 #include "src/backends/shared/settings.hpp"
-#include "src/config/site_config.hpp"
+#include "src/base/keys/site_keys.hpp"
+#include "src/base/log/log.hpp"
 #include "src/gateway/gateway.hpp"
-#include "src/identity/site_keys.hpp"
-#include "src/staging/options.hpp"
-#include "src/staging/volumes/options.hpp"
-#include "src/telemetry/log.hpp"
-#include "src/transport/zmq_transport.hpp"
+#include "src/site/config/site_config.hpp"
+#include "src/site/staging/options.hpp"
+#include "src/site/staging/volumes/options.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa {
 

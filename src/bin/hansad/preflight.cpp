@@ -1,8 +1,8 @@
 #include "src/bin/hansad/preflight.hpp"
 
 #include "src/bin/hansad/options.hpp"
-#include "src/config/policy_file.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/site/config/policy_file.hpp"
 
 namespace hansa {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "src/config/site_config.hpp"
+#include "src/site/config/site_config.hpp"
 
 namespace hansa {
 

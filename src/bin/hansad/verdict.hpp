@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "src/config/policy_verdict.hpp"
-#include "src/config/site_config.hpp"
-#include "src/templates/catalogue_file.hpp"
+#include "src/platform/templates/catalogue_file.hpp"
+#include "src/site/config/policy_verdict.hpp"
+#include "src/site/config/site_config.hpp"
 
 namespace hansa {
 

@@ -1,4 +1,4 @@
-// What the gateway asks the daemon about a submission's account and folder (src/home/local_accounts.hpp).
+// What the gateway asks the daemon about a submission's account and folder (src/site/local_users/local_accounts.hpp).
 #pragma once
 
 #include <functional>

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "hansa/types/api.hpp"
-#include "src/history/question.hpp"
+#include "src/site/history/question.hpp"
 
 namespace hansa {
 

@@ -5,9 +5,9 @@
 #include <sstream>
 
 #include "hansa/types/letter_case.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/text/base64.hpp"
 #include "src/gateway/callers/callers.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/os/base64.hpp"
 
 namespace hansa::gateway {
 namespace {

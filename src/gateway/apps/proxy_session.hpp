@@ -8,7 +8,7 @@
 
 #include "src/gateway/apps/app_heads.hpp"
 #include "src/gateway/session.hpp"
-#include "src/streams/stream_access.hpp"
+#include "src/site/streams/stream_access.hpp"
 
 namespace hansa::gateway {
 

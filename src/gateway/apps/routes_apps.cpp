@@ -3,13 +3,13 @@
 
 #include "messages/sessions.hpp"
 #include "messages/streams.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_job.hpp"
-#include "src/bundle/files.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/files/files.hpp"
 #include "src/gateway/apps/app_origins.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/streams/stream_access.hpp"
+#include "src/site/streams/stream_access.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -8,7 +8,7 @@
 #include <array>
 #include <cerrno>
 
-#include "src/gateway/callers/tokens.hpp"
+#include "src/platform/tokens/tokens.hpp"
 
 namespace hansa::gateway {
 

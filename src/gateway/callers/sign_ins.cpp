@@ -6,9 +6,9 @@
 
 #include "messages/access.hpp"
 #include "messages/limits.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
 #include "src/gateway/callers/callers.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
 
 namespace hansa::gateway {
 namespace {

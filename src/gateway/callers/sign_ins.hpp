@@ -11,7 +11,7 @@
 
 #include "hansa/types/api.hpp"
 #include "src/gateway/callers/sign_outs.hpp"
-#include "src/gateway/callers/tokens.hpp"
+#include "src/platform/tokens/tokens.hpp"
 
 namespace hansa::gateway {
 

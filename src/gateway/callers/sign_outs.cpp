@@ -7,9 +7,9 @@
 
 #include "messages/access.hpp"
 #include "messages/limits.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/os/replace_file.hpp"
 
 namespace hansa::gateway {
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "messages/transfers.hpp"
-#include "src/api/json_job.hpp"
-#include "src/bundle/chunk.hpp"
-#include "src/bundle/tar.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/files/chunk.hpp"
+#include "src/files/tar.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

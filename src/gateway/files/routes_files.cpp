@@ -1,9 +1,9 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/requests.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_job.hpp"
-#include "src/api/json_manifest.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/api/json/json_manifest.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -1,12 +1,12 @@
 // Saved images. These routes block, on the workers of volumes.
 #include "hansa/types/datasets.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_volume.hpp"
-#include "src/gateway/access/image_access.hpp"
-#include "src/gateway/access/template_access.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_volume.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/image_fetch/image_access.hpp"
+#include "src/platform/templates/template_access.hpp"
 
 namespace hansa::gateway {
 namespace {

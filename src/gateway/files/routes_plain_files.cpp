@@ -3,8 +3,8 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "messages/requests.hpp"
-#include "src/api/json_common.hpp"
-#include "src/bundle/chunk.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/files/chunk.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

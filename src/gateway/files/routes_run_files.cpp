@@ -2,9 +2,9 @@
 
 #include "messages/gateway.hpp"
 #include "messages/run_files.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_job.hpp"
-#include "src/api/json_run_files.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/api/json/json_run_files.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -8,7 +8,7 @@
 #include "hansa/volume_handler.hpp"
 #include "messages/platform.hpp"
 #include "messages/sessions.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 #include "src/platform/orgs/directory.hpp"

@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "src/os/shares.hpp"
+#include "src/base/os/shares.hpp"
 
 namespace hansa::gateway {
 

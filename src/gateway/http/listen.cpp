@@ -1,7 +1,7 @@
 #include "src/gateway/http/listen.hpp"
 
-#include "src/os/replace_file.hpp"
-#include "src/os/socket_machine.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/base/os/socket_machine.hpp"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

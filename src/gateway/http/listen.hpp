@@ -5,7 +5,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
-#include "src/os/fd.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa::gateway {
 

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/limits.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 
 namespace hansa::gateway {
 namespace {

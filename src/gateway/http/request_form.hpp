@@ -2,7 +2,7 @@
 #pragma once
 
 #include "messages/requests.hpp"
-#include "src/api/json_fields.hpp"
+#include "src/api/json/json_fields.hpp"
 #include "src/gateway/http/http.hpp"
 
 namespace hansa::gateway {

@@ -16,8 +16,8 @@
 #include <mutex>
 
 #include "messages/health.hpp"
-#include "src/os/file_version.hpp"
-#include "src/telemetry/log.hpp"
+#include "src/base/log/log.hpp"
+#include "src/base/os/file_version.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "src/os/ip_range.hpp"
+#include "src/base/os/ip_range.hpp"
 
 namespace hansa::gateway {
 

@@ -4,8 +4,8 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "messages/mounts.hpp"
-#include "src/bundle/files.hpp"
-#include "src/bundle/mounts/mount_files.hpp"
+#include "src/files/files.hpp"
+#include "src/files/mounts/mount_files.hpp"
 
 namespace hansa::gateway {
 namespace {

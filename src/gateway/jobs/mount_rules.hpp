@@ -1,7 +1,7 @@
 // What a site makes of the mounts of a new job.
 #pragma once
 
-#include "src/api/json_job.hpp"
+#include "src/api/json/json_job.hpp"
 
 namespace hansa::gateway {
 

@@ -1,8 +1,8 @@
 // The routes of development machines. A machine's job passes all checks of POST /v1/jobs.
-#include "src/gateway/access/machine_access.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/dev_machines/machine_access.hpp"
 
 namespace hansa::gateway {
 namespace {

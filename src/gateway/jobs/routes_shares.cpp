@@ -1,7 +1,7 @@
 // GET /v1/shares. The controller decides which accounts a caller sees.
 #include <nlohmann/json.hpp>
 
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -3,9 +3,9 @@
 
 #include "messages/requests.hpp"
 #include "messages/run_files.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_job.hpp"
-#include "src/api/json_use.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/api/json/json_use.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

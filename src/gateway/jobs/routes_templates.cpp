@@ -3,10 +3,10 @@
 
 #include "messages/gateway.hpp"
 #include "messages/limits.hpp"
-#include "src/bundle/chunk.hpp"
-#include "src/gateway/access/template_access.hpp"
+#include "src/files/chunk.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/templates/template_access.hpp"
 
 namespace hansa::gateway {
 namespace {

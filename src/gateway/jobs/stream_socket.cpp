@@ -7,9 +7,9 @@
 #include <boost/asio/write.hpp>
 
 #include "messages/streams.hpp"
-#include "src/api/json_job.hpp"
+#include "src/api/json/json_job.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/streams/stream_access.hpp"
+#include "src/site/streams/stream_access.hpp"
 
 namespace hansa::gateway {
 

@@ -3,9 +3,9 @@
 // Each direction reads only when its last write is done. Lives on the gateway's loop.
 #pragma once
 
+#include "src/api/stream_frames/websocket.hpp"
+#include "src/base/os/fd.hpp"
 #include "src/gateway/server.hpp"
-#include "src/os/fd.hpp"
-#include "src/streams/frames/websocket.hpp"
 
 namespace hansa::gateway {
 

@@ -1,7 +1,7 @@
 // The rules for a new job that runs in the copy of a workspace.
 #pragma once
 
-#include "src/api/json_job.hpp"
+#include "src/api/json/json_job.hpp"
 
 namespace hansa::gateway {
 

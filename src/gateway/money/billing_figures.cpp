@@ -2,7 +2,7 @@
 
 #include "hansa/types/billing_api.hpp"
 #include "src/gateway/routing/routes_common.hpp"
-#include "src/telemetry/metric_text.hpp"
+#include "src/site/metrics/metric_text.hpp"
 
 namespace hansa::gateway {
 namespace {

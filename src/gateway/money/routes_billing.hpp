@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "hansa/types/billing_api.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"

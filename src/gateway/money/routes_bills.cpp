@@ -2,9 +2,9 @@
 #include <sstream>
 
 #include "messages/billing.hpp"
-#include "src/api/json_job.hpp"
-#include "src/billing/bill_file.hpp"
-#include "src/billing/json_billing.hpp"
+#include "src/api/bills/bill_file.hpp"
+#include "src/api/bills/json_billing.hpp"
+#include "src/api/json/json_job.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
 namespace hansa::gateway {

@@ -1,7 +1,7 @@
 // /v1/budgets. The controller decides which budgets a caller sees.
 #include "messages/requests.hpp"
-#include "src/api/json_job.hpp"
-#include "src/billing/json_billing.hpp"
+#include "src/api/bills/json_billing.hpp"
+#include "src/api/json/json_job.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
 namespace hansa::gateway {

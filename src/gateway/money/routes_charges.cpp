@@ -8,10 +8,10 @@
 #include "messages/billing.hpp"
 #include "messages/gateway.hpp"
 #include "messages/requests.hpp"
-#include "src/api/json_job.hpp"
-#include "src/billing/json_billing.hpp"
-#include "src/billing/period_usage.hpp"
-#include "src/billing/sold_charges.hpp"
+#include "src/api/bills/json_billing.hpp"
+#include "src/api/bills/period_usage.hpp"
+#include "src/api/bills/sold_charges.hpp"
+#include "src/api/json/json_job.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 
 namespace hansa::gateway {

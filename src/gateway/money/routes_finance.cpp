@@ -4,9 +4,9 @@
 #include "messages/billing.hpp"
 #include "messages/gateway.hpp"
 #include "messages/requests.hpp"
-#include "src/api/csv.hpp"
-#include "src/billing/lending_report.hpp"
-#include "src/billing/paper.hpp"
+#include "src/api/bills/lending_report.hpp"
+#include "src/api/bills/paper.hpp"
+#include "src/api/json/csv.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 #include "src/gateway/money/routes_money.hpp"
 

@@ -4,8 +4,8 @@
 
 #include "hansa/types/money.hpp"
 #include "messages/requests.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_fields.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_fields.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -2,13 +2,13 @@
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
 #include "protocol/billing/records/voucher_rules.hpp"
-#include "src/billing/claim_file.hpp"
-#include "src/billing/json_billing.hpp"
-#include "src/billing/json_vouchers.hpp"
-#include "src/billing/signed_json.hpp"
+#include "src/api/bills/claim_file.hpp"
+#include "src/api/bills/json_billing.hpp"
+#include "src/api/bills/json_vouchers.hpp"
+#include "src/api/bills/signed_json.hpp"
+#include "src/base/keys/key_text.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 #include "src/gateway/money/routes_money.hpp"
-#include "src/identity/key_text.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -2,7 +2,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "messages/access.hpp"
 #include "messages/requests.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/routes_common.hpp"

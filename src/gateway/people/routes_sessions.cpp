@@ -3,7 +3,7 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/people/routes_organisations.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/routes.hpp"

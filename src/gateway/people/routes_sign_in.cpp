@@ -6,7 +6,7 @@
 #include "messages/access.hpp"
 #include "messages/platform.hpp"
 #include "messages/sign_in.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 #include "src/platform/orgs/directory.hpp"

@@ -5,8 +5,8 @@
 #pragma once
 
 #include "hansa/types/job_rights.hpp"
+#include "src/base/os/fair_workers.hpp"
 #include "src/gateway/routing/routes.hpp"
-#include "src/os/fair_workers.hpp"
 
 namespace hansa::gateway {
 

@@ -16,13 +16,13 @@
 #include "src/gateway/access/billing_access.hpp"
 #include "src/gateway/access/home_access.hpp"
 #include "src/gateway/access/page_access.hpp"
-#include "src/gateway/access/platform_access.hpp"
-#include "src/gateway/access/policy_access.hpp"
 #include "src/gateway/callers/sign_ins.hpp"
-#include "src/gateway/callers/tokens.hpp"
 #include "src/gateway/files/upload_parts.hpp"
 #include "src/gateway/http/http.hpp"
 #include "src/gateway/site/card_access.hpp"
+#include "src/platform/platform_access.hpp"
+#include "src/platform/tokens/tokens.hpp"
+#include "src/site/config/policy_access.hpp"
 
 namespace hansa {
 class ImageAccess;

@@ -1,11 +1,11 @@
 // The routes of services and of their keys. A service is created and updated by POST /v1/jobs.
 #include "messages/services.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_service.hpp"
-#include "src/gateway/access/service_access.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_service.hpp"
 #include "src/gateway/http/request_form.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/services/service_access.hpp"
 
 namespace hansa::gateway {
 namespace {

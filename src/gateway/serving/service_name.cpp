@@ -2,7 +2,7 @@
 #include <cctype>
 
 #include "hansa/types/job_rights.hpp"
-#include "src/gateway/access/service_access.hpp"
+#include "src/platform/services/service_access.hpp"
 
 namespace hansa {
 

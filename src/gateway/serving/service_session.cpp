@@ -4,8 +4,8 @@
 
 #include "messages/limits.hpp"
 #include "messages/services.hpp"
-#include "src/api/json_common.hpp"
-#include "src/gateway/access/service_access.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/platform/services/service_access.hpp"
 
 namespace hansa::gateway {
 namespace {

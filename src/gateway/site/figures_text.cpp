@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "src/telemetry/metric_text.hpp"
+#include "src/site/metrics/metric_text.hpp"
 
 namespace hansa::gateway {
 namespace {

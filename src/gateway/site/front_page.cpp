@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/gateway.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/requests.hpp"
-#include "src/api/json_fields.hpp"
+#include "src/api/json/json_fields.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -1,6 +1,6 @@
 // The site's accelerators, and the results of `hansa check`.
-#include "src/api/json_common.hpp"
-#include "src/api/json_use.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_use.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

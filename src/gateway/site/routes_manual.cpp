@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "messages/manual.hpp"
-#include "src/bundle/files.hpp"
+#include "src/base/os/helper_path.hpp"
+#include "src/files/files.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/routing/routes.hpp"
-#include "src/os/helper_path.hpp"
 
 namespace hansa::gateway {
 namespace {

@@ -3,8 +3,8 @@
 #include <map>
 #include <set>
 
-#include "src/api/json_common.hpp"
-#include "src/api/json_use.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_use.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

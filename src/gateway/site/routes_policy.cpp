@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/requests.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_fields.hpp"
-#include "src/api/json_job.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_fields.hpp"
+#include "src/api/json/json_job.hpp"
 #include "src/gateway/http/reading_budget.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"

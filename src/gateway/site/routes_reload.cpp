@@ -1,5 +1,5 @@
 // POST /v1/site/reload: puts the site's files in force, and answers with the daemon's verdict on them.
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -2,8 +2,8 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/federation.hpp"
-#include "src/api/json_common.hpp"
-#include "src/api/json_trust.hpp"
+#include "src/api/json/json_common.hpp"
+#include "src/api/json/json_trust.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 

@@ -1,7 +1,7 @@
 #include "src/platform/changes/change_log.hpp"
 
 #include "src/platform/orgs/records.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "src/sealed/records/changes.hpp"
+#include "src/site/backup/peer_copies/records/changes.hpp"
 
 namespace hansa::platform {
 

@@ -1,6 +1,6 @@
 #include "src/platform/orgs/directory.hpp"
 
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 

@@ -1,9 +1,9 @@
 // Directory: links of invitation. The store keeps only the hash of a link's secret.
 #include "messages/platform.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 namespace {

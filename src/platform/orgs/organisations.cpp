@@ -1,11 +1,11 @@
 // Directory: registrations, and the operator's decisions on them.
 #include "hansa/types/platform_user.hpp"
 #include "messages/platform.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
 #include "src/platform/orgs/directory.hpp"
 #include "src/platform/orgs/similar_names.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "src/os/folded_text.hpp"
+#include "src/base/text/folded_text.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "messages/access.hpp"
 #include "messages/platform.hpp"
-#include "src/identity/key_text.hpp"
-#include "src/identity/sodium.hpp"
+#include "src/base/keys/key_text.hpp"
+#include "src/base/keys/sodium.hpp"
 #include "src/platform/sign_in/mail_addresses.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <cctype>
 
-#include "src/os/folded_text.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/base/text/folded_text.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 

@@ -7,8 +7,8 @@
 
 #include "messages/limits.hpp"
 #include "messages/sign_in.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/os/folded_text.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/text/folded_text.hpp"
 
 namespace hansa::platform {
 

@@ -5,7 +5,7 @@
 #include "messages/platform.hpp"
 #include "messages/sign_in.hpp"
 #include "src/platform/sign_in/password_hash.hpp"
-#include "src/platform/store/platform_store.hpp"
+#include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <mutex>
 
-#include "src/os/adapter.hpp"
-#include "src/os/throttle.hpp"
+#include "src/base/os/adapter.hpp"
+#include "src/base/os/throttle.hpp"
 #include "src/platform/sign_in/credentials.hpp"
 
 namespace hansa::platform {

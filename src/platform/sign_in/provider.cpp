@@ -9,9 +9,9 @@
 #include <nlohmann/json.hpp>
 
 #include "messages/access.hpp"
-#include "src/os/fd.hpp"
-#include "src/os/helper_path.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/fd.hpp"
+#include "src/base/os/helper_path.hpp"
+#include "src/base/os/subprocess.hpp"
 
 namespace hansa::platform {
 namespace {

@@ -1,4 +1,4 @@
-// Provider: the platform's identity provider, asked through the program hansa-oidc (src/oidc/flows.hpp).
+// Provider: the platform's identity provider, asked through the program hansa-oidc (src/platform/oidc/flows.hpp).
 //
 // Each step of a sign-in is one run of that program. So the daemon loads no library for it, parses nothing that the
 // provider sends, and keeps nothing for visitors who have not signed in.
@@ -12,7 +12,7 @@
 #include <string>
 
 #include "hansa/types/result.hpp"
-#include "src/os/adapter.hpp"
+#include "src/base/os/adapter.hpp"
 
 namespace hansa::platform {
 

@@ -1,4 +1,4 @@
-"""Finds the site as the command does (src/client/http/logins.cpp)."""
+"""Finds the site as the command does (src/clients/command/http/logins.cpp)."""
 from __future__ import annotations
 
 import os

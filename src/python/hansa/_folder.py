@@ -1,4 +1,4 @@
-"""Which files of a folder travel. The rules are those of src/bundle/inputs."""
+"""Which files of a folder travel. The rules are those of src/files/inputs."""
 from __future__ import annotations
 
 import os

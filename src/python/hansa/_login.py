@@ -1,4 +1,4 @@
-"""Signs in as `hansa login` does (src/client/verbs/login.cpp), and shares its file of sign-ins."""
+"""Signs in as `hansa login` does (src/clients/command/verbs/login.cpp), and shares its file of sign-ins."""
 from __future__ import annotations
 
 import os

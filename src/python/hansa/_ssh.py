@@ -1,4 +1,4 @@
-"""OpenSSH through a stream, to an sshd that runs in the job as its user (src/client/reach/ssh_config.cpp)."""
+"""OpenSSH through a stream, to an sshd that runs in the job as its user (src/clients/command/reach/ssh_config.cpp)."""
 from __future__ import annotations
 
 import asyncio

@@ -1,11 +1,11 @@
-set(contract_sources starts_and_ends_test.cpp claims_and_stops_test.cpp restart_test.cpp real_jobs_test.cpp)
-hansa_test(backend_contract_test
-  SOURCES sites.cpp ${contract_sources} process_job_test.cpp process_devices_test.cpp
-    process_view_test.cpp process_wrapper_test.cpp process_full_disk_test.cpp exec_as_test.cpp
-  LINKS hansa_backends hansa_wire
-  LABELS contract)
-target_compile_definitions(backend_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
-add_dependencies(backend_contract_test hansa-shim)
+# The suite that every backend passes.
+add_library(backend_contract OBJECT starts_and_ends_test.cpp claims_and_stops_test.cpp restart_test.cpp real_jobs_test.cpp)
+hansa_compile(test backend_contract)
+target_link_libraries(backend_contract PUBLIC hansa_backends)
+target_compile_definitions(backend_contract PUBLIC HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
+add_dependencies(backend_contract hansa-shim)
+
+hansa_test(backend_contract_test SOURCES sites process_* exec_as_test LINKS backend_contract LABELS contract)
 
 # Integration tests use them too.
 add_executable(old_kernel ../../support/old_kernel.cpp)
@@ -14,21 +14,14 @@ set_target_properties(old_kernel without_namespaces PROPERTIES RUNTIME_OUTPUT_DI
 
 # The same against a real Kubernetes. It runs among the integration tests, which share a cluster.
 if(HANSA_OPTIMISED)
-  hansa_test_program(kubernetes_contract_test
-    SOURCES kubernetes_site.cpp ${contract_sources}
-    LINKS hansa_backends hansa_wire)
-  target_compile_definitions(kubernetes_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>")
-  add_dependencies(kubernetes_contract_test hansa-shim hansa-pod hansa-loader hansa)
+  hansa_test_program(kubernetes_contract_test SOURCES kubernetes_site LINKS backend_contract)
+  add_dependencies(kubernetes_contract_test hansa-pod hansa-loader hansa)
 endif()
 
 # The same against a real Slurm, which it starts itself, without slurmdbd and with one. One Slurm does for many tests, but
 # not behind those that have it lose its state.
-hansa_test_program(slurm_contract_test
-  SOURCES slurm_site.cpp ${contract_sources} slurm_test.cpp slurm_loss_test.cpp slurm_accounting_test.cpp
-  LINKS hansa_backends hansa_wire)
-target_compile_definitions(slurm_contract_test PRIVATE HANSA_SHIM_PATH="$<TARGET_FILE:hansa-shim>"
-  HANSA_SLURM_TESTBED="${CMAKE_SOURCE_DIR}/deploy/slurm-testbed")
-add_dependencies(slurm_contract_test hansa-shim)
+hansa_test_program(slurm_contract_test SOURCES slurm_* LINKS backend_contract)
+target_compile_definitions(slurm_contract_test PRIVATE HANSA_SLURM_TESTBED="${CMAKE_SOURCE_DIR}/deploy/slurm-testbed")
 
 # The process backend once more, on a machine that lets it make no namespaces.
 hansa_add_test(backend.without_namespaces without_namespaces $<TARGET_FILE:backend_contract_test>

@@ -15,8 +15,8 @@
 #include <string>
 
 #include "protocol/wire/codec.hpp"
-#include "src/backends/shared/run/run_files.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_files.hpp"
 #include "tests/contract/backend/event_log.hpp"
 #include "tests/support/temporary_folder.hpp"
 

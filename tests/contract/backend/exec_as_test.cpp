@@ -1,4 +1,4 @@
-#include "src/backends/wrapper/exec_as.hpp"
+#include "src/node/shim/exec_as.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,7 @@
 
 #include "src/backends/kubernetes/cluster/api_client.hpp"
 #include "src/backends/registry.hpp"
-#include "src/os/find_program.hpp"
+#include "src/base/os/find_program.hpp"
 #include "tests/contract/backend/contract.hpp"
 
 namespace hansa {

@@ -1,6 +1,6 @@
 // The devices of the machine are shared among its pools, and no two jobs have the same one.
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/wrapper/root/private_view.hpp"
+#include "src/node/shim/root/private_view.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {

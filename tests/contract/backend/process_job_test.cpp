@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "src/backends/registry.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/run_spec.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {

@@ -7,8 +7,8 @@
 
 #include "src/backends/process/process_settings.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
-#include "src/backends/shared/run/process_handle.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
+#include "src/node/run/process_handle.hpp"
+#include "src/node/run/start_claim.hpp"
 #include "tests/contract/backend/backend_site.hpp"
 
 namespace hansa {

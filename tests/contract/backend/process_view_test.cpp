@@ -1,5 +1,5 @@
 // What a job sees of the site it runs at: its own folders, and nothing of the site's or of other jobs'.
-#include "src/backends/wrapper/root/private_view.hpp"
+#include "src/node/shim/root/private_view.hpp"
 
 #include <sched.h>
 #include <sys/wait.h>

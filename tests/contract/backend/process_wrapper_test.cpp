@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include "src/backends/registry.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/wrapper/remnants.hpp"
-#include "src/backends/wrapper/wrapper.hpp"
+#include "src/node/run/run_spec.hpp"
+#include "src/node/shim/remnants.hpp"
+#include "src/node/shim/wrapper.hpp"
 #include "tests/contract/backend/process_site_test.hpp"
 
 namespace hansa {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "src/backends/shared/run/start_claim.hpp"
+#include "src/node/run/start_claim.hpp"
 #include "tests/contract/backend/slurm_fixture.hpp"
 
 namespace hansa {

@@ -1,4 +1,4 @@
-#include "src/staging/store/holders.hpp"
+#include "src/site/staging/store/holders.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 
 namespace hansa::staging {

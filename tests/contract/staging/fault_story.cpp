@@ -2,7 +2,7 @@
 
 #include <random>
 
-#include "src/bundle/paths.hpp"
+#include "src/files/paths.hpp"
 #include "tests/contract/staging/mortal_site.hpp"
 
 namespace hansa::staging {

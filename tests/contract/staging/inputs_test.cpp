@@ -1,6 +1,6 @@
 #include <atomic>
 #include <thread>
-#include "src/staging/store/holders.hpp"
+#include "src/site/staging/store/holders.hpp"
 
 #include "tests/contract/staging/two_sites.hpp"
 

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "src/staging/service.hpp"
+#include "src/site/staging/service.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 #include "tests/support/fault_disk.hpp"
 

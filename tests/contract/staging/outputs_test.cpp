@@ -1,5 +1,5 @@
 #include "hansa/types/reason.hpp"
-#include "src/staging/store/holders.hpp"
+#include "src/site/staging/store/holders.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 #include "tests/support/failing_sync.hpp"
 

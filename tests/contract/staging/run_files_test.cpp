@@ -1,6 +1,6 @@
 #include <thread>
 
-#include "src/staging/run_files/run_folder.hpp"
+#include "src/site/staging/run_files/run_folder.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 
 namespace hansa::staging {

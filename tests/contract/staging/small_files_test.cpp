@@ -1,4 +1,4 @@
-#include "src/bundle/shared_chunks.hpp"
+#include "src/files/shared_chunks.hpp"
 #include "tests/contract/staging/two_sites.hpp"
 
 namespace hansa::staging {

@@ -18,11 +18,11 @@
 #include "actors/runtime.hpp"
 #include "hansa/types/ids.hpp"
 #include "protocol/wire/codec.hpp"
-#include "src/bundle/chunk.hpp"
-#include "src/bundle/inputs/pack_inputs.hpp"
-#include "src/staging/service.hpp"
+#include "src/files/chunk.hpp"
+#include "src/files/inputs/pack_inputs.hpp"
+#include "src/site/staging/service.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "tests/unit/staging/noise.hpp"
+#include "tests/unit/files/noise.hpp"
 
 namespace hansa::staging {
 

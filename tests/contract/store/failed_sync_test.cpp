@@ -1,8 +1,8 @@
 // After a failed sync nobody knows what is on the disk, and the next sync succeeds whatever is.
 #include <gtest/gtest.h>
 
-#include "src/store/journal_file.hpp"
-#include "src/store/sqlite_store.hpp"
+#include "src/site/store/journal_file.hpp"
+#include "src/site/store/sqlite_store.hpp"
 #include "tests/support/failing_sync.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"

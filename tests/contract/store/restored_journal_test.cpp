@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "src/store/sqlite_store.hpp"
+#include "src/site/store/sqlite_store.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"
 

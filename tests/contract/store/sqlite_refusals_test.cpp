@@ -8,8 +8,8 @@
 #include <fstream>
 #include <iterator>
 
-#include "src/store/sqlite.hpp"
-#include "src/store/sqlite_store.hpp"
+#include "src/site/store/sqlite.hpp"
+#include "src/site/store/sqlite_store.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"
 

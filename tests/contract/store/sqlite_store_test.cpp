@@ -1,5 +1,5 @@
 // What a journal on a real disk must do beyond the contract: survive kill -9, and a disk that is really full.
-#include "src/store/sqlite_store.hpp"
+#include "src/site/store/sqlite_store.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

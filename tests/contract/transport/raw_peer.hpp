@@ -8,8 +8,8 @@
 
 #include <zmq.hpp>
 
-#include "src/transport/envelope.hpp"
-#include "src/transport/zmq_transport.hpp"
+#include "src/site/transport/envelope.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa::test {
 

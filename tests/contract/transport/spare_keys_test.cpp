@@ -1,5 +1,5 @@
 // A site whose peer expects another transport key.
-#include "src/identity/site_keys.hpp"
+#include "src/base/keys/site_keys.hpp"
 #include "tests/contract/transport/zmq_site.hpp"
 
 namespace hansa::test {

@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "src/transport/zmq_transport.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 #include "tests/contract/transport/transport_network.hpp"
 
 namespace hansa::test {

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "src/transport/zmq_transport.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 #include "tests/contract/transport/raw_peer.hpp"
 #include "tests/contract/transport/transport_network.hpp"
 

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("federation", "slurm")]
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("support", "slurm")]
 from homes import may_mount  # noqa: E402
 from images import Image, needs_image_tools, with_c_library  # noqa: E402
 from nodes import CARD_GROUP, own_machine, write  # noqa: E402

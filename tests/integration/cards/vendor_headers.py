@@ -9,7 +9,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-CALLS = Path(__file__).resolve().parents[3] / "src/bin/probe/vendor_calls.hpp"
+CALLS = Path(__file__).resolve().parents[3] / "src/node/probe/vendor_calls.hpp"
 # Two functions are called alike if each value has the same size, and is a pointer in both or in neither.
 COMPARISON = """
 #include <type_traits>

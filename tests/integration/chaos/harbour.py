@@ -15,7 +15,7 @@ import time
 
 from charges import PRICE
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "federation"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from sites import PROGRAMS, Site, UnixConnection, wait_until  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
 
 DISK_MIB = 48

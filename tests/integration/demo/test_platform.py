@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 from urllib.parse import urlsplit
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
 from companies import Member, until_stored  # noqa: E402
 from sites import PROGRAMS, wait_until  # noqa: E402

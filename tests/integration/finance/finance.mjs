@@ -1,7 +1,7 @@
 // Top-ups, papers and lending on the page. test_finance.py describes the sites and people in $WORLD.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { arrive, confirm, downloaded, examine, open, page, press, run, sees, world } from "../federation/browser.mjs";
+import { arrive, confirm, downloaded, examine, open, page, press, run, sees, world } from "../support/browser.mjs";
 
 async function visit(token, port, device, locale) {
   const ask = { method: "POST", headers: { Authorization: `Bearer ${token}` } };

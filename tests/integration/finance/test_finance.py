@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from decimal import ROUND_HALF_UP, Decimal
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 from companies import PlatformSite  # noqa: E402
 from paying_sites import answer, charge_of, must, set_policy, total  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, free_port_pair, wait_until  # noqa: E402

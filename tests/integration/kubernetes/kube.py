@@ -10,7 +10,7 @@ import uuid
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/integration/federation"))
+sys.path.insert(0, str(ROOT / "tests/integration/support"))
 import sites  # noqa: E402
 
 CLUSTER = Path(os.environ["HANSA_TEST_CLUSTER"])

@@ -13,10 +13,10 @@
 
 #include "protocol/wire/session.hpp"
 #include "protocol/wire/urgency.hpp"
-#include "src/config/site_config.hpp"
-#include "src/identity/sodium.hpp"
-#include "src/identity/sodium_signatures.hpp"
-#include "src/transport/zmq_transport.hpp"
+#include "src/base/keys/sodium.hpp"
+#include "src/base/keys/sodium_signatures.hpp"
+#include "src/site/config/site_config.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa {
 namespace {

@@ -13,7 +13,7 @@ import threading
 import time
 import unittest
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "federation"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from sites import Federation, UnixConnection, wait_until  # noqa: E402  pylint: disable=wrong-import-position
 
 FLOOD_PEER = os.environ.get("HANSA_FLOOD_PEER", "build/tests/flood_peer")
@@ -21,7 +21,7 @@ POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
 FLOOD_S = 12
 MEMORY_MIB_MORE = 400
 PATIENCE_S = 300  # for what must come in the end, however slow the machine is
-JOBS_AT_ONCE = 20_000  # of all users, until they are in the journal (src/service/request_limit.hpp)
+JOBS_AT_ONCE = 20_000  # of all users, until they are in the journal (src/site/requests/request_limit.hpp)
 CALLS_PER_S = 1_000  # what a site thinks about, of one caller (protocol/market/call_quota.hpp)
 CALLS_SAVED = 2_000  # and beyond that at first
 

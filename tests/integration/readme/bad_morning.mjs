@@ -1,6 +1,6 @@
 // What the operator of the tutorial sees on the page, in both languages.
 import { readFileSync } from "node:fs";
-import { arrive, examine, page, run, sees, world } from "../federation/browser.mjs";
+import { arrive, examine, page, run, sees, world } from "../support/browser.mjs";
 
 const scenes = {
   async failing(language, say) {

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests" / "integration" / "federation"))
+sys.path[:0] = [str(ROOT / "tests/integration" / folder) for folder in ("support", "operations")]
 from nginx import NGINX, listens  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, free_ports, wait_until  # noqa: E402
 from test_manual import Block  # noqa: E402

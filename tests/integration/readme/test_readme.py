@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "tests" / "integration" / "federation"), str(ROOT / "docs")]
+sys.path[:0] = [str(ROOT / "tests" / "integration" / "support"), str(ROOT / "docs")]
 import generate  # noqa: E402
 from companies import PlatformSite  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, free_ports  # noqa: E402

@@ -1,6 +1,6 @@
 // A company starts a service from a template, gives it a key, resizes it and stops it.
 import assert from "node:assert/strict";
-import { api, confirm, examine, fill, inspect, open, page, press, run, sees, world } from "../federation/browser.mjs";
+import { api, confirm, examine, fill, inspect, open, page, press, run, sees, world } from "../support/browser.mjs";
 
 const row = () => page.getByRole("region", { name: "shop" });
 const valueOf = (label) => row().getByRole("textbox", { name: label }).inputValue();

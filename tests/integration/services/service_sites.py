@@ -7,7 +7,7 @@ import threading
 from pathlib import Path
 from urllib.parse import urlsplit
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "federation"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from companies import PlatformSite  # noqa: E402
 from sites import DEADLINE_S, wait_until  # noqa: E402
 

@@ -2,7 +2,7 @@
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "federation"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from companies import Member, PlatformSite, refusal  # noqa: E402
 from person import AtHome, Person  # noqa: E402
 from sites import DEADLINE_S, PROGRAMS, Federation, wait_until  # noqa: E402

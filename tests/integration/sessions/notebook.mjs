@@ -1,6 +1,6 @@
 // A person of a company works in a notebook, stops it, and goes on at another owner's site.
 import assert from "node:assert/strict";
-import { api, confirm, examine, navigate, open, page, press, run, sees, show, world } from "../federation/browser.mjs";
+import { api, confirm, examine, navigate, open, page, press, run, sees, show, world } from "../support/browser.mjs";
 
 let job, tab;
 

@@ -1,7 +1,7 @@
 // A new company starts a machine, writes a training, stops, goes on at another owner, and runs it as a job.
 import assert from "node:assert/strict";
-import { api, arrive, confirm, examine, fill, follow, inspect, navigate } from "../federation/browser.mjs";
-import { page, press, run, sees, world } from "../federation/browser.mjs";
+import { api, arrive, confirm, examine, fill, follow, inspect, navigate } from "../support/browser.mjs";
+import { page, press, run, sees, world } from "../support/browser.mjs";
 
 const say = (english, chinese) => (world.language === "zh" ? chinese : english);
 const picture = (name) => examine(`machine-${name}-${world.language}`);

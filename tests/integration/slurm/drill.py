@@ -4,7 +4,7 @@ import signal
 import unittest
 
 from drill_day import PRICE, Day, sites
-from test_backup import RestoredSite
+from restored_site import RestoredSite
 
 
 class Undisturbed(Day):

@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "federation"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 import sites  # noqa: E402
 
 SSHD = "/usr/sbin/sshd"

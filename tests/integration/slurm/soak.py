@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests/integration/federation"))
+sys.path.insert(0, str(ROOT / "tests/integration/support"))
 import sites  # noqa: E402
 
 TESTBED = ROOT / "deploy/slurm-testbed"

@@ -2,7 +2,7 @@
 import unittest
 
 from drill_day import Day, sites
-from test_backup import RestoredSite
+from restored_site import RestoredSite
 
 
 class BothAtOnce(Day):

@@ -7,7 +7,7 @@ from decimal import Decimal
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / folder) for folder in ("federation", "slurm", "kubernetes", "services")]
+sys.path += [str(HERE.parent / folder) for folder in ("support", "slurm", "kubernetes", "services")]
 sys.path.append(str(HERE.parents[2] / "src/python"))
 import hansa  # noqa: E402
 from companies import PlatformSite, until_stored, upload_image  # noqa: E402

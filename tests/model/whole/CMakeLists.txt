@@ -1,21 +1,7 @@
-# Billing, compiled a second time with rules that can be taken out. The linker takes these objects before the library's.
-get_target_property(billing_sources hansa_billing SOURCES)
-list(TRANSFORM billing_sources PREPEND ${CMAKE_SOURCE_DIR}/protocol/billing/)
-add_library(model_billing OBJECT ${billing_sources})
-target_compile_definitions(model_billing PUBLIC HANSA_PLANTED_MONEY_FAULTS)
-target_link_libraries(model_billing PUBLIC hansa_charges hansa_copies hansa_handoff)
-
-# Likewise the planner.
-get_target_property(planner_sources hansa_planner SOURCES)
-list(TRANSFORM planner_sources PREPEND ${CMAKE_SOURCE_DIR}/src/scheduling/planner/)
-add_library(model_planner OBJECT ${planner_sources})
-target_compile_definitions(model_planner PUBLIC HANSA_PLANTED_CLAIM_FAULTS)
-target_link_libraries(model_planner PUBLIC hansa_planner)
-
 # Two whole controllers through every run with a bounded number of twists.
-add_executable(model_whole model_whole.cpp scene.cpp story.cpp $<TARGET_OBJECTS:model_handoff>)
-target_link_libraries(model_whole PRIVATE model_billing model_planner model_handoff sim_checks)
-hansa_compile(light model_billing model_planner model_whole)
+add_executable(model_whole model_whole.cpp scene.cpp story.cpp ../taken_out.cpp)
+target_link_libraries(model_whole PRIVATE sim_checks)
+hansa_compile(light model_whole)
 set_target_properties(model_whole PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 if(NOT HANSA_OPTIMISED)

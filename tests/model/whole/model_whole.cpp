@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <unordered_set>
 
+#include "tests/model/taken_out.hpp"
 #include "tests/model/whole/lending_faults.hpp"
 #include "tests/model/whole/money_faults.hpp"
 #include "tests/model/whole/story.hpp"
@@ -179,7 +180,7 @@ bool is_found(const char* fault, const std::string& scene, const std::string& wo
 int find_money_faults(const Options& options) {
   bool all_found = true;
   for (const auto& fault : money_faults) {
-    hansa::billing::money_rule_taken_out = fault.rule;
+    hansa::taken_out.of_billing = fault.rule;
     all_found &= is_found(fault.name, fault.scene, "money " + std::to_string(fault.invariant), options);
   }
   return all_found ? 0 : 1;
@@ -188,8 +189,8 @@ int find_money_faults(const Options& options) {
 int find_lending_faults(const Options& options) {
   bool all_found = true;
   for (const auto& fault : lending_faults) {
-    hansa::claim_rule_taken_out = fault.of_planner;
-    hansa::rule_taken_out() = fault.of_handoff;
+    hansa::taken_out.of_planner = fault.of_planner;
+    hansa::taken_out.of_handoff = fault.of_handoff;
     all_found &= is_found(fault.name, "reclaim", fault.breaks, options);
   }
   return all_found ? 0 : 1;

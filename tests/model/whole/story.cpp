@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "src/simulation/event_text.hpp"
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/event_text.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/model/whole/lender.hpp"
 #include "tests/sim/clone.hpp"
 #include "tests/sim/renters.hpp"

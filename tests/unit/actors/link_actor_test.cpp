@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/system.hpp"
-#include "src/clock/boot_clock.hpp"
+#include "src/base/os/boot_clock.hpp"
 #include "tests/support/loopback_transport.hpp"
 
 namespace hansa {

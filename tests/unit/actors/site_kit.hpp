@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "actors/system.hpp"
-#include "src/clock/boot_clock.hpp"
+#include "src/base/os/boot_clock.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
-#include "src/simulation/fake_signatures.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/support/memory_store.hpp"
 
 namespace hansa::test {

@@ -59,7 +59,7 @@ class BuiltManual(unittest.TestCase):
     def test_a_broken_link_fails_only_a_strict_build(self):
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "docs", root / "docs", ignore=shutil.ignore_patterns("*.md"))
-        shutil.copytree(ROOT / "src/web", root / "src/web")
+        shutil.copytree(ROOT / "src/clients/web", root / "src/clients/web")
         (root / "docs/README.md").write_text("# Manual\n\n## Users\n\n- [Gone](gone.md)\n")
         self.assertEqual(build(root, root / "site").returncode, 0)
         strict = build(root, root / "site", "--strict")

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "hansa/run_files_handler.hpp"
-#include "src/bundle/glob.hpp"
+#include "src/files/glob.hpp"
 
 namespace hansa {
 

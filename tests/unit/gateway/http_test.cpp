@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "src/gateway/callers/callers.hpp"
 #include "src/gateway/routing/routes.hpp"
 

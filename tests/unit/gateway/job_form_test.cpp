@@ -4,8 +4,8 @@
 
 #include "messages/jobs.hpp"
 #include "messages/requests.hpp"
-#include "src/api/json_job.hpp"
-#include "src/api/json_manifest.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/api/json/json_manifest.hpp"
 
 namespace hansa::gateway {
 namespace {

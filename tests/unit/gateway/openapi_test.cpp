@@ -4,8 +4,8 @@
 #include <regex>
 
 #include "hansa/types/reason.hpp"
-#include "src/api/json_job.hpp"
-#include "src/bundle/chunk.hpp"
+#include "src/api/json/json_job.hpp"
+#include "src/files/chunk.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

@@ -2,7 +2,7 @@
 
 #include "messages/jobs.hpp"
 #include "protocol/wire/codec.hpp"
-#include "src/api/json_common.hpp"
+#include "src/api/json/json_common.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

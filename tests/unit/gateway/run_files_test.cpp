@@ -1,4 +1,4 @@
-#include "src/api/json_run_files.hpp"
+#include "src/api/json/json_run_files.hpp"
 #include "tests/unit/gateway/gateway_fixture.hpp"
 
 namespace hansa {

@@ -1,5 +1,5 @@
 // Tokens: made once, kept as hashes, good for what they were made for and no longer.
-#include "src/gateway/callers/tokens.hpp"
+#include "src/platform/tokens/tokens.hpp"
 
 #include <gmock/gmock.h>
 #include <sys/stat.h>

@@ -6,7 +6,7 @@
 
 #include "src/backends/kubernetes/cluster/cluster_load.hpp"
 #include "src/backends/kubernetes/cluster/list_watch.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa::kubernetes {
 

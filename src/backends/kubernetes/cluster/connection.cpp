@@ -5,7 +5,7 @@
 #include <netinet/tcp.h>
 
 #include "src/backends/kubernetes/cluster/transfer_problem.hpp"
-#include "src/os/system_authorities.hpp"
+#include "src/base/os/system_authorities.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -4,7 +4,7 @@
 #include <ctime>
 
 #include "hansa/types/utf8.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/subprocess.hpp"
 
 namespace hansa::kubernetes {
 namespace {

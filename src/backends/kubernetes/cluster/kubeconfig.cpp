@@ -5,8 +5,8 @@
 #include <sstream>
 
 #include "src/backends/kubernetes/cluster/yaml_json.hpp"
-#include "src/os/base64.hpp"
-#include "src/os/find_program.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/base/text/base64.hpp"
 
 namespace hansa::kubernetes {
 namespace {

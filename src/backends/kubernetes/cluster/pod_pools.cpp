@@ -11,7 +11,7 @@
 #include "src/backends/kubernetes/cluster/pool_discovery.hpp"
 #include "src/backends/kubernetes/cluster/pool_settings.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
-#include "src/os/replace_file.hpp"
+#include "src/base/os/replace_file.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "hansa/types/result.hpp"
-#include "src/os/fd.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa::kubernetes {
 

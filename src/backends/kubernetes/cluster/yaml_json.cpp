@@ -9,7 +9,7 @@
 #include <map>
 
 #include "hansa/types/letter_case.hpp"
-#include "src/os/fd.hpp"
+#include "src/base/os/fd.hpp"
 
 namespace hansa::kubernetes {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/accelerators/vendors.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/node/accelerators/vendors.hpp"
 
 namespace hansa {
 

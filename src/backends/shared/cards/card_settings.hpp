@@ -6,8 +6,8 @@
 
 #include "hansa/types/resources.hpp"
 #include "src/backends/shared/backend_key.hpp"
-#include "src/backends/shared/run/run_cards.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_cards.hpp"
 
 namespace hansa {
 

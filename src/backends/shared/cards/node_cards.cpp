@@ -1,7 +1,7 @@
 #include "src/backends/shared/cards/node_cards.hpp"
 
 #include "messages/cards.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 namespace {

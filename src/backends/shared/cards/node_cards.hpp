@@ -12,8 +12,8 @@
 
 #include "hansa/types/card_state.hpp"
 #include "hansa/types/ids.hpp"
-#include "src/backends/shared/accelerators/use_file.hpp"
 #include "src/backends/shared/cards/card_streaks.hpp"
+#include "src/node/accelerators/use_file.hpp"
 
 namespace hansa {
 

@@ -8,8 +8,8 @@
 #include <cerrno>
 
 #include "src/backends/shared/disk/sweeper.hpp"
-#include "src/bundle/files.hpp"
-#include "src/bundle/glob.hpp"
+#include "src/files/files.hpp"
+#include "src/files/glob.hpp"
 
 namespace hansa {
 namespace {

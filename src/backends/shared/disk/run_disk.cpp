@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "src/backends/shared/disk/disk_use.hpp"
 #include "src/backends/shared/disk/other_files.hpp"
 #include "src/backends/shared/disk/sweeper.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
+#include "src/node/run/disk_use.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 namespace {

@@ -1,6 +1,6 @@
 #include "src/backends/shared/disk/run_folders.hpp"
 #include "hansa/types/reason.hpp"
-#include "src/backends/shared/run/run_files.hpp"
+#include "src/node/run/run_files.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -12,7 +12,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "src/os/spread_folders.hpp"
+#include "src/base/os/spread_folders.hpp"
 
 namespace hansa {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/accelerators/cards.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/node/accelerators/cards.hpp"
 
 namespace hansa {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "src/backends/shared/accelerators/vendors.hpp"
+#include "src/node/accelerators/vendors.hpp"
 
 namespace hansa {
 

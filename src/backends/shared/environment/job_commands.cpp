@@ -4,15 +4,15 @@
 
 #include <filesystem>
 
-#include "src/backends/shared/run/run_files.hpp"
-#include "src/os/replace_file.hpp"
-#include "src/os/slurm_commands.hpp"
+#include "src/base/os/replace_file.hpp"
+#include "src/base/os/slurm_commands.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 
 // Slurm runs it before each task of a step: there the job has its one number again, and the vendor's variables get
 // the task's devices. The first task tells the srun stand-in which step this is
-// (src/client/slurm/steps/slurm_step.cpp).
+// (src/clients/command/slurm/steps/slurm_step.cpp).
 static constexpr std::string_view task_prolog = R"(#!/bin/sh
 echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
 echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"

@@ -6,13 +6,13 @@
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
-#include "src/backends/shared/run/batch_environment.hpp"
-#include "src/backends/shared/run/notice.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
-#include "src/backends/shared/run/search_paths.hpp"
-#include "src/backends/shared/run/short_tmp.hpp"
-#include "src/os/slurm_commands.hpp"
-#include "src/os/step_log.hpp"
+#include "src/base/os/slurm_commands.hpp"
+#include "src/base/os/step_log.hpp"
+#include "src/node/run/batch_environment.hpp"
+#include "src/node/run/notice.hpp"
+#include "src/node/run/run_spec.hpp"
+#include "src/node/run/search_paths.hpp"
+#include "src/node/run/short_tmp.hpp"
 
 namespace hansa {
 

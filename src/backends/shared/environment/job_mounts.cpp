@@ -11,9 +11,9 @@
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
-#include "src/backends/shared/run/search_paths.hpp"
 #include "src/backends/shared/sandbox.hpp"
-#include "src/os/open_volume.hpp"
+#include "src/base/os/open_volume.hpp"
+#include "src/node/run/search_paths.hpp"
 
 namespace hansa {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "src/backends/shared/environment/job_environment.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -8,7 +8,7 @@
 #include "hansa/types/modules.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/utf8.hpp"
-#include "src/backends/shared/shell_quoted.hpp"
+#include "src/base/text/shell_quoted.hpp"
 
 namespace hansa {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace_copy.hpp"
-#include "src/bundle/files.hpp"
-#include "src/bundle/mounts/mount_layout.hpp"
-#include "src/bundle/paths.hpp"
+#include "src/files/files.hpp"
+#include "src/files/mounts/mount_layout.hpp"
+#include "src/files/paths.hpp"
 
 namespace hansa {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/run/run_mounts.hpp"
+#include "src/node/run/run_mounts.hpp"
 
 namespace hansa {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "src/backends/shared/disk/disk_use.hpp"
 #include "src/backends/shared/guests/guest_shares.hpp"
-#include "src/backends/shared/run/start_claim.hpp"
+#include "src/node/run/disk_use.hpp"
+#include "src/node/run/start_claim.hpp"
 
 namespace hansa {
 

@@ -15,8 +15,8 @@
 
 #include "hansa/ports/backend.hpp"
 #include "src/backends/shared/disk/run_disk.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "hansa/ports/backend.hpp"
-#include "src/backends/shared/run/run_spec.hpp"
 #include "src/backends/shared/settings.hpp"
+#include "src/node/run/run_spec.hpp"
 
 namespace hansa {
 

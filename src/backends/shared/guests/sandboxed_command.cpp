@@ -9,8 +9,8 @@
 #include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/run_layout.hpp"
 #include "src/backends/shared/run_sight.hpp"
-#include "src/os/open_volume.hpp"
-#include "src/os/subprocess.hpp"
+#include "src/base/os/open_volume.hpp"
+#include "src/base/os/subprocess.hpp"
 
 namespace hansa {
 namespace {

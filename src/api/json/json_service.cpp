@@ -1,0 +1,89 @@
+#include "src/api/json/json_service.hpp"
+
+#include <csignal>
+
+#include "hansa/types/dataset_choice.hpp"
+#include "hansa/types/service.hpp"
+#include "hansa/types/sessions/workspace.hpp"
+#include "messages/services.hpp"
+#include "messages/streams.hpp"
+#include "src/api/stream_frames/port_names.hpp"
+
+namespace hansa::gateway {
+namespace {
+
+struct ServiceForm {
+  std::string name;
+  std::uint32_t replicas = 0;  // not named
+  std::string health_path;
+};
+
+// It becomes the target of a request as it is.
+Complaint read_health_path(const json& value, std::string& path) {
+  if (auto complaint = read_word(value, path); !complaint.empty()) return complaint;
+  const auto is_plain = [](unsigned char c) { return c > ' ' && c < 0x7f; };
+  if (path.starts_with('/') && std::ranges::all_of(path, is_plain)) return {};
+  return {ReasonCode::health_path_invalid, {{"text", path}}};
+}
+
+const FormField<ServiceForm> service_fields[] = {
+    {"name", [](const json& v, ServiceForm& s) { return read_word(v, s.name); }},
+    {"replicas", [](const json& v, ServiceForm& s) { return read_replicas(v, s.replicas); }},
+    {"health_path", [](const json& v, ServiceForm& s) { return read_health_path(v, s.health_path); }},
+};
+
+// The option that its user wrote. Null if there is none.
+const char* option_against_service(const JobForm& form) {
+  const auto& request = form.request;
+  if (!form.array.empty()) return "--array";
+  if (workspace_in(request.volumes) != nullptr) return "--workspace";
+  if (!request.checkpoint.empty()) return "--checkpoint";
+  if (!request.datasets->outputs.empty()) return "--output-dataset";
+  return request.wishes.deadline.known() ? "--deadline" : nullptr;
+}
+
+Complaint add_service_port(LaunchOptions& launch) {
+  if (std::ranges::count(streams::port_names_in(launch.ports.value_or("")), service_port) > 0) return {};
+  launch.ports = service_port + (launch.ports ? "," + *launch.ports : "");
+  if (!streams::port_names_in(*launch.ports).empty()) return {};
+  return {ReasonCode::port_names_invalid, {{"detail", *launch.ports}}};
+}
+
+void add_service_defaults(const json& job, JobForm& form) {
+  auto& request = form.request;
+  if (!std::exchange(form.names_time_limit, true)) request.resources.time_limit = std::chrono::hours(24);
+  // A replica whose origin is gone serves nobody, so its lease ends it. Slurm holds none for several nodes.
+  if (!job.contains("on_partition") && request.resources.nodes == 1) request.on_partition = OnPartition::rerun;
+  // A limit for all terms together would end the service one day.
+  if (auto& home = request.home.edit(); !home.cost_caps.empty())
+    home.run_cost_max = std::min(home.run_cost_max, std::exchange(home.cost_caps, {}).front().amount);
+  auto& passed = form.payload.passed_through;
+  passed.idle_s.reset();
+  // TERM at a notice would end the server before its successor is ready. CONT does nothing to it.
+  if (!passed.signal) passed.signal = WarningSignal{.number = SIGCONT, .to_script = true};
+}
+
+}  // namespace
+
+Complaint read_replicas(const json& value, std::uint32_t& into) {
+  if (read_count(value, into, replicas_max).empty() && into > 0) return {};
+  return {ReasonCode::must_be_count, {{"least", 1}, {"most", replicas_max}}};
+}
+
+Complaint make_service(const json& job, JobForm& form) {
+  ServiceForm service;
+  if (auto complaint = read_form(job["service"], service, service_fields); !complaint.empty())
+    return in_field("service", std::move(complaint));
+  if (service.name.empty()) return ReasonCode::service_name_missing;
+  if (!is_dataset_name(service.name) || service.name.starts_with('.'))
+    return {ReasonCode::service_name_invalid, {{"text", service.name}}};
+  if (const auto* option = option_against_service(form)) return {ReasonCode::service_excludes, {{"option", option}}};
+  auto& options = form.request.home.edit().options.edit();
+  options.service = service.name;
+  options.health_path = service.health_path;
+  form.array = {.tasks = {1}, .parallel_max = service.replicas};
+  add_service_defaults(job, form);
+  return add_service_port(form.payload.passed_through);
+}
+
+}  // namespace hansa::gateway

@@ -1,0 +1,15 @@
+// The field "service" of a job, and what it makes of the job.
+#pragma once
+
+#include "src/api/json/json_fields.hpp"
+#include "src/api/json/json_job.hpp"
+
+namespace hansa::gateway {
+
+Complaint read_replicas(const json& value, std::uint32_t& into);
+
+// `form` has been read from `job`. Makes it an array of replicas, with the defaults of a service where `job` names
+// nothing else.
+Complaint make_service(const json& job, JobForm& form);
+
+}  // namespace hansa::gateway

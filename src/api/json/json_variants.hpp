@@ -1,0 +1,14 @@
+// A job's variants and architectures in the API.
+#pragma once
+
+#include "src/api/json/json_job.hpp"
+
+namespace hansa::gateway {
+
+// Each returns what is wrong, if anything.
+Reason read_architectures(const nlohmann::json& value, std::vector<std::string>& into);
+Reason read_variants(const nlohmann::json& value, JobForm& into);
+// Gives each acceptable model a variant, and keeps the job to the architectures of its images.
+Reason complete_variants(JobForm& form);
+
+}  // namespace hansa::gateway

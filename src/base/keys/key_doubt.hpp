@@ -1,0 +1,35 @@
+// KeyDoubt: a note in the state folder that peers may expect another transport key, after a restore or a rotation.
+#pragma once
+
+#include <fstream>
+#include <string>
+
+#include "src/base/os/replace_file.hpp"
+
+namespace hansa {
+
+class KeyDoubt {
+ public:
+  explicit KeyDoubt(const std::string& state_folder) : path_(state_folder + "/key_in_doubt") {}
+
+  void note_restore() const { replace_file(path_, "restored\n", {.is_synced = true}); }
+  void note_rotation() const { replace_file(path_, "rotated\n", {.is_synced = true}); }
+  void note_settled() const { replace_file(path_, "settled\n", {}); }
+
+  bool exists() const { return !cause().empty(); }
+  // Some peer accepts the key. Others may still lack it.
+  bool is_settled() const { return cause() == "settled"; }
+  // Only then a peer's word makes this site change its key.
+  bool may_be_retired() const { return cause() == "restored"; }
+
+ private:
+  std::string cause() const {
+    std::string word;
+    std::ifstream(path_) >> word;
+    return word;
+  }
+
+  std::string path_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,106 @@
+// How plain classes ask an adapter that runs as a supervised actor
+// (docs/contributors/decisions/0020-actors-are-shells.md).
+//
+// Any thread may ask, and never waits. The answer comes once: the adapter's, or an error when that is late or failed.
+// All answers share one thread, so they must be quick. Once the host stops, questions are dropped.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "hansa/types/time.hpp"
+#include "src/base/os/shared_resources.hpp"
+
+namespace hansa {
+
+template <class T>
+using AnswerTo = std::function<void(Result<T>)>;
+
+// What an adapter keeps between calls. Its actor alone touches it, and begins with a new one after a failure.
+class AdapterState {
+ public:
+  virtual ~AdapterState() = default;
+  // Called `tick_every` after a call, and again as long as it returns true.
+  virtual bool tick() = 0;
+};
+
+// With `make_state`, one actor takes the calls in order. Without, each call gets an actor, as `sharing` allows.
+struct AdapterOptions {
+  std::string name;
+  std::function<std::unique_ptr<AdapterState>()> make_state = {};
+  Duration tick_every{0};
+  SharingRule sharing = {};
+};
+
+struct AdapterTimeout {
+  Duration after{0};
+  Error error;
+};
+
+struct AdapterCall {
+  using Value = std::shared_ptr<void>;
+  std::shared_ptr<const AdapterOptions> adapter;
+  std::function<void(AdapterState*, AnswerTo<Value>)> run;
+  AnswerTo<Value> answer = {};  // empty: nobody waits
+  AdapterTimeout timeout = {};
+  ShareHolder user = {};
+};
+
+// It stops before anything is destroyed that calls refer to.
+class AdapterHost {
+ public:
+  virtual ~AdapterHost() = default;
+  virtual void call(AdapterCall call) = 0;
+  // The stop waits for calls that run, so long ones watch this.
+  virtual const std::atomic<bool>& stopping() const = 0;
+};
+
+template <class State = AdapterState>
+class Adapter {
+ public:
+  Adapter(AdapterHost& host, AdapterOptions options)
+      : host_(host), options_(std::make_shared<const AdapterOptions>(std::move(options))) {}
+
+  // `question` may keep its reply, and call it later from any thread.
+  template <class T>
+  void ask(AdapterTimeout timeout, std::function<void(State*, AnswerTo<T>)> question, AnswerTo<T> answer,
+           ShareHolder user = {}) const {
+    using Value = AdapterCall::Value;
+    auto run = [question = std::move(question)](AdapterState* state, const AnswerTo<Value>& reply) {
+      question(static_cast<State*>(state),
+               [reply](Result<T> result) { reply(Value(std::make_shared<Result<T>>(std::move(result)))); });
+    };
+    auto unpack = [answer = std::move(answer)](const Result<Value>& value) {
+      value ? answer(std::move(*static_cast<Result<T>*>(value->get()))) : answer(value.error());
+    };
+    host_.call({options_, std::move(run), std::move(unpack), std::move(timeout), std::move(user)});
+  }
+
+  // For work that blocks. Work that still waits for its turn at the timeout never begins.
+  template <class T>
+  void ask_for(AdapterTimeout timeout, std::function<Result<T>()> work, AnswerTo<T> answer,
+               ShareHolder user = {}) const {
+    auto question = [work = std::move(work)](State*, const AnswerTo<T>& reply) { reply(work()); };
+    ask<T>(std::move(timeout), std::move(question), std::move(answer), std::move(user));
+  }
+
+  void tell(std::function<void(State&)> news) const {
+    host_.call(
+        {options_, [news = std::move(news)](AdapterState* state, const auto&) { news(*static_cast<State*>(state)); }});
+  }
+  // Likewise, for what a peer sends: dropped when too much of that peer waits already.
+  void offer(const SiteName& from, std::function<void(State&)> news) {
+    if (const auto place = offered_.take({.party = from.value}))
+      tell([place, news = std::move(news)](State& state) { news(state); });
+  }
+
+ private:
+  AdapterHost& host_;
+  const std::shared_ptr<const AdapterOptions> options_;
+  Shares offered_{shared_by_users(4'096)};
+};
+
+}  // namespace hansa

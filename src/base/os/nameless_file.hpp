@@ -1,0 +1,27 @@
+// A small file without a name, which goes with its last descriptor.
+#pragma once
+
+#include <fcntl.h>
+#include <sys/mman.h>
+
+#include <cstdlib>
+#include <string>
+
+#include "src/base/os/fd.hpp"
+
+namespace hansa {
+
+// memfd_create() came with Linux 3.17.
+inline Fd make_nameless_file() {
+  Fd file(::memfd_create("hansa", MFD_CLOEXEC));
+  const char* const own_folder = std::getenv("TMPDIR");
+  for (const char* folder : {"/dev/shm", "/tmp", own_folder}) {
+    if (file.valid() || folder == nullptr) break;
+    auto path = std::string(folder) + "/hansa-XXXXXX";
+    file = Fd(::mkostemp(path.data(), O_CLOEXEC));
+    if (file.valid()) ::unlink(path.c_str());
+  }
+  return file;
+}
+
+}  // namespace hansa

@@ -1,0 +1,111 @@
+#include "src/clients/command/check/probe_run.hpp"
+
+#include <cstring>
+#include <thread>
+
+#include "hansa/types/translation.hpp"
+#include "src/api/job_options/gather_form.hpp"
+#include "src/base/os/subprocess.hpp"
+#include "src/clients/command/check/probe_files.hpp"
+#include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/submit/submit_job.hpp"
+#include "src/clients/command/text/json_read.hpp"
+
+namespace hansa::client {
+namespace {
+
+using Steady = std::chrono::steady_clock;
+
+// The jobs get none of this process's variables, as a guest would not.
+Result<std::string> submit_probe(Context& context, const ProbeOptions& options, std::vector<std::string> words) {
+  words.insert(words.begin(), std::string("./") + probe_name);
+  const Work work{.script = "", .arguments = std::move(words), .default_name = "hansa-check"};
+  const auto form = gather_form(work, [&](SubmitForm& into) -> Status {
+    for (const auto& list : {ProbeOptions{{"input", probe_name}, {"time", "5m"}, {"export", "NONE"}}, options}) {
+      for (const auto& [name, value] : list) {
+        if (auto applied = apply_submit_option(name, value, into); !applied) return applied;
+      }
+    }
+    into.manner.quiet = true;
+    return success();
+  });
+  const auto reply = form ? send_job(context, work, *form) : form.error();
+  const auto answer = reply ? parse_answer(reply->body) : reply.error();
+  return answer ? Result<std::string>(text_of(*answer, "id")) : answer.error();
+}
+
+// A vendor's library may print lines of its own.
+std::optional<ProbeResult> result_in(const std::string& printed) {
+  const auto begin = printed.rfind("{\"passed\":"), end = printed.find('\n', begin);
+  if (end == std::string::npos) return std::nullopt;
+  const auto line = nlohmann::json::parse(printed.substr(begin, end - begin), nullptr, false);
+  if (!line.is_object()) return std::nullopt;
+  ProbeResult result{.text = text_of(line, "text"),
+                     .call = text_of(line, "call"),
+                     .code = static_cast<int>(number_of(line, "code")),
+                     .ids = text_of(line, "ids")};
+  if (flag_of(line, "passed")) return result.verdict = ProbeResult::passed, result;
+  result.text = result.text.empty() ? tr("{} returned the error {}", result.call, std::to_string(result.code))
+                                    : result.call + ": " + result.text;
+  return result;
+}
+
+std::string last_line_of(std::string text) {
+  text.erase(text.find_last_not_of(" \r\n") + 1);
+  return text.substr(text.rfind('\n') + 1, 300);
+}
+
+// The job waits again after a host could not start it.
+bool was_not_started(const nlohmann::json& job) {
+  return object_of(job, "reason_values").dump().find("start_failed") != std::string::npos;
+}
+
+}  // namespace
+
+ProbeJob::ProbeJob(Context& context, const ProbeOptions& options, const std::vector<std::string>& words)
+    : daemon_(context.daemon), id_(submit_probe(context, options, words)), holds_(words.size() > 1) {}
+
+ProbeJob::~ProbeJob() {
+  if (id_ && (holds_ || must_be_cancelled_))
+    static_cast<void>(daemon_.ask({.method = "POST", .target = "/v1/jobs/" + *id_ + "/cancel"}));
+}
+
+ProbeResult ProbeJob::result(std::chrono::seconds patience, const Interruptions& interruptions) {
+  if (!id_) return {.text = id_.error().text, .call = "submit"};
+  for (const auto deadline = Steady::now() + patience;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+    if (interruptions.has_come()) return must_be_cancelled_ = true, ProbeResult();
+    const auto job = read_json(daemon_, "/v1/jobs/" + *id_);
+    if (!job) return must_be_cancelled_ = true, ProbeResult{.text = job.error().text, .job = *id_};
+    const bool is_pending = text_of(*job, "state") == "PENDING", has_ended = !object_of(*job, "outcome").empty();
+    if (is_pending && (was_not_started(*job) || Steady::now() > deadline)) {
+      must_be_cancelled_ = true;
+      if (was_not_started(*job)) return {.text = text_of(*job, "reason"), .call = "start", .job = *id_};
+      return {.verdict = ProbeResult::skipped,
+              .text = tr("it did not start in time: {}", text_of(*job, "reason")),
+              .call = "wait",
+              .job = *id_};
+    }
+    if (!has_ended && (is_pending || !holds_)) continue;
+    const auto log = daemon_.ask({.target = "/v1/jobs/" + *id_ + "/logs" + (has_ended ? "?wait=30" : "")});
+    auto result = result_in(log ? log->body : "");
+    if (!result && !has_ended) continue;
+    if (!result) result = {.text = text_of(*job, "reason") + ": " + last_line_of(log ? log->body : ""), .call = "job"};
+    result->job = *id_;
+    result->where = text_of(*job, "where");
+    return *result;
+  }
+}
+
+ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> environment) {
+  const auto deadline = Steady::now() + std::chrono::minutes(2);
+  const auto end =
+      run_without_waiting({.words = {std::string("./") + probe_name, runtime}, .environment = std::move(environment)},
+                          [&](pid_t) { return Steady::now() < deadline; });
+  const std::string why = end.was_stopped ? tr("the probe did not end within two minutes")
+                          : end.start_error != 0
+                              ? std::strerror(end.start_error)
+                              : tr("the probe ended with {}: {}", std::to_string(end.code), last_line_of(end.err));
+  return result_in(end.out).value_or(ProbeResult{.text = why, .call = "job"});
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,13 @@
+// Lists the objects of a data set that is to be linked, with the user's rclone and only the key that hosts will get.
+#pragma once
+
+#include "hansa/types/dataset_link.hpp"
+#include "hansa/types/volume.hpp"
+#include "src/clients/command/http/daemon.hpp"
+
+namespace hansa::client {
+
+// Uploads the list as a volume. No object is read.
+Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access, bool with_checksums);
+
+}  // namespace hansa::client

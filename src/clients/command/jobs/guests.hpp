@@ -1,0 +1,34 @@
+// The jobs of other sites that wait or run at this one, for the verbs that close the site to them: drain, ban, leave.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <set>
+#include <string>
+
+#include "hansa/types/result.hpp"
+#include "src/clients/command/http/daemon.hpp"
+#include "src/clients/command/jobs/cancel_jobs.hpp"
+
+namespace hansa::client {
+
+// An empty `origin` means all sites. `filters` are those of filters_of().
+Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters = "");
+
+Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how);
+
+// Waits a minute at most until these have ended, and connected origins have their results. False if any is not home.
+bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);
+
+// Waits until `origin` has all the charges of this site, as long as it is connected or may still connect. False if it
+// lacks some.
+bool wait_until_charged(Daemon& daemon, const std::string& origin);
+
+std::set<std::string> origins_of(const nlohmann::json& guests);
+
+// After a cancel: says which of these sites can't learn of it now. False if all can.
+bool warn_of_absent(Daemon& daemon, const std::set<std::string>& origins);
+
+// A table of the first ones.
+std::string guests_text(const nlohmann::json& guests);
+
+}  // namespace hansa::client

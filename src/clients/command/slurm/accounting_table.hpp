@@ -1,0 +1,23 @@
+// The tables of sacct, sstat and sacctmgr: columns of fixed width, or with -p and -P between bars.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/api/job_options/args.hpp"
+
+namespace hansa::client {
+
+struct AccountingColumn {
+  std::string name;
+  int width = 0;  // below 0: to the left; 0: not given
+};
+
+// "JobID,State%20,User%-8".
+std::vector<AccountingColumn> parse_accounting_columns(std::string list);
+
+void print_accounting_header(const std::vector<AccountingColumn>& columns, const Args& args);
+void print_accounting_line(const std::vector<AccountingColumn>& columns, const std::vector<std::string>& cells,
+                           const Args& args);
+
+}  // namespace hansa::client

@@ -1,0 +1,25 @@
+// squeue --steps: the steps of running jobs, which their hosts are asked for.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/clients/command/http/daemon.hpp"
+#include "src/clients/command/slurm/squeue_columns.hpp"
+
+namespace hansa::client {
+
+struct StepRow {
+  JobRow of_job;
+  nlohmann::json step;  // as the API has it; the script is the step "batch"
+};
+
+Listing<StepRow>::Columns step_columns();
+
+// Those of a job that are `wanted`: "1042.0", "1042_7.batch"; empty: all. A host that does not answer is named on
+// standard error, and its job shown with the script alone.
+Result<std::vector<StepRow>> steps_of(Daemon& daemon, const JobRow& job, const std::set<std::string>& wanted);
+
+}  // namespace hansa::client

@@ -1,0 +1,275 @@
+#include "src/clients/command/submit/project_plan.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "hansa/types/job_home.hpp"
+#include "hansa/types/modules.hpp"
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "hansa/types/translation.hpp"
+#include "src/api/job_options/submit_json.hpp"
+#include "src/api/json/job_remarks.hpp"
+#include "src/api/json/secret_variables.hpp"
+#include "src/base/os/find_program.hpp"
+#include "src/clients/command/submit/brought_modules.hpp"
+#include "src/clients/command/submit/mount_groups.hpp"
+#include "src/clients/command/submit/submit_environment.hpp"
+#include "src/clients/command/submit/submit_mounts.hpp"
+#include "src/clients/command/submit/travel_option.hpp"
+#include "src/clients/command/text/json_read.hpp"
+#include "src/files/files.hpp"
+#include "src/files/inputs/submission_folder.hpp"
+#include "src/files/paths.hpp"
+
+namespace hansa::client {
+namespace {
+
+bool includes_mount(const MountForm& outer, const MountForm& inner) {
+  return path_is_within(inner.path, outer.path) && (outer.writable || !inner.writable || outer.source != outer.path);
+}
+
+class ProjectPlanner {
+ public:
+  ProjectPlanner(Context& context, const Work& work, SubmitForm form, bool sends_modules)
+      : context_(context),
+        work_(work),
+        form_(std::move(form)),
+        sends_modules_(sends_modules),
+        sites_(known_sites(context.daemon)) {}
+
+  Result<ProjectPlan> plan(const Project& project) && {
+    constexpr int rounds_max = 24;
+    const auto declared = form_.mounts;
+    evidence_ = Evidence::of(project);
+    evidence_.is_prepared = true;
+    auto lacking = project.check_consent(form_);
+    refuse_new_keys(project.settings_with_new_keys(), lacking);
+    const bool stays = is_asked_to_stay(form_);
+    form_.travel.clear();
+    for (int round = 0; round < rounds_max; ++round) {
+      const auto before = form_.mounts.size();
+      if (auto looked = look(); !looked) return looked.error();
+      if (round == 0) propose_declared(declared, lacking);
+      if (form_.mounts.size() == before) break;
+    }
+    check_limits();
+    check_secrets();
+    plan_.obstacles.merge(lasting_);
+    if (stays) plan_.obstacles.insert(tr("was asked to stay"));
+    if (declared.size() + static_cast<std::size_t>(std::ranges::count_if(plan_.mounts, &ProposedMount::is_new)) >
+        mounts_per_job_max)
+      return refusal(tr("the job needs more than {} mounts: name a folder that holds several of its paths with --mount",
+                        std::to_string(mounts_per_job_max)));
+    return std::move(plan_);
+  }
+
+ private:
+  Status look() {
+    const SubmitFolder folder(form_);
+    nlohmann::ordered_json unused;
+    const auto survey = survey_job(context_, {work_, form_, folder, Bundle(), evidence_}, unused);
+    if (!survey) return survey.error();
+    folder_ = survey->around.folder;
+    kept_ = KeptModules(own_site(sites_), survey->needs);
+    plan_.obstacles.clear();
+    plan_.environment = survey->environment.parts;
+    plan_.needs_apptainer = survey->needs.host_labels.contains(apptainer_label);
+    if (folder.stays()) plan_.obstacles.insert(tr("has a folder that {}", tr(folder.obstacle())));
+    plan_.host_programs = survey->host_programs;
+    plan_.unknown_programs = survey->unknown_programs.empty() ? "" : calls_unknown_programs(*survey);
+    plan_.unwatched_parts = uses_unwatched_parts(*survey);
+    plan_.was_watched = survey->was_watched;
+    for (const auto* findings : {&survey->needs.findings, &survey->mounted}) {
+      for (const auto& finding : *findings) {
+        if (finding.is_watched)
+          (finding.access == PathAccess::written ? seen_written_ : seen_read_).insert(finding.path);
+      }
+    }
+    propose_targets_of(folder.links_outside());
+    if (!survey->needs.modules.empty()) propose_modules(*survey);
+    propose_for(survey->needs.findings, plan_.obstacles);
+    for (const auto& finding : survey->mounted) {
+      if (const auto mount = allowed_mount_for(finding);
+          mount && finding.access == PathAccess::written && mount->writable)
+        propose(*mount, finding.text);
+    }
+    return success();
+  }
+
+  void propose_targets_of(const std::vector<std::string>& links) {
+    std::vector<Finding> findings;
+    findings.reserve(links.size());
+    for (const auto& link : links)
+      findings.push_back({NeedKind::path, tr("uses the link {}, which leaves the folder", staging::in_quotes(link)),
+                          real_path(folder_ + "/" + link),
+                          suggests_output(link) ? PathAccess::may_be_written : PathAccess::read});
+    propose_for(findings, plan_.obstacles);
+  }
+
+  // As a submission would, once its user has agreed.
+  void check_limits() {
+    form_.manner.test_only = true;
+    for (auto& mount : form_.mounts) mount.has_consent = true;
+    SubmitMounts mounts(context_.daemon, form_);
+    if (!mounts.ask_site()) return;
+    const SubmitFolder folder(form_);
+    const auto told = context_.daemon.ask({.target = "/v1/version"});
+    const auto limit = number_of(object_of(nlohmann::json::parse(told ? told->body : "{}", nullptr, false), "limits"),
+                                 "folder_bytes_max");
+    if (limit > 0 && static_cast<double>(folder.bytes()) > limit)
+      plan_.obstacles.insert(tr("has a folder that {}", folder.obstacle()));
+    std::string tie;
+    nlohmann::ordered_json job;
+    const auto looked = mounts.look_at_files(folder);
+    if (looked) mounts.add_to(job, tie);
+    if (!looked) tie = tr("would be refused: {}", to_local_text(reason_of(looked.error())));
+    if (!tie.empty()) plan_.obstacles.insert(tie);
+  }
+
+  void check_secrets() {
+    JobPayload payload;
+    payload.script = work_.script;
+    payload.arguments = work_.arguments;
+    payload.environment = variables_to_send(work_, form_);
+    const auto secrets = gateway::unnamed_secrets(payload, Withholding::credentials);
+    if (const auto name = gateway::secrets_named_by(payload, secrets); !name.empty())
+      plan_.obstacles.insert(tr("names the secret {} (to send it, {})", name, gateway::how_to_send_secrets(name)));
+  }
+
+  Status check_allowed(const std::string& path) const {
+    const auto name = kept_.touched_by(path);
+    return name.empty() ? success() : refusal(tr("the operator keeps the module {} at this site", name));
+  }
+
+  // After a watched run, a guess makes nothing writable but a folder of results.
+  bool is_for_results(const std::string& path) const {
+    if (!plan_.was_watched || is_within_any(path, seen_written_)) return true;
+    const bool was_only_read = seen_read_.contains(path) || has_path_below(seen_read_, path);
+    return !is_setting_or_library(path, folder_) && (!was_only_read || suggests_output(path.substr(path.rfind('/'))));
+  }
+
+  Result<MountForm> allowed_mount_for(const Finding& finding) const {
+    auto mount = mount_for(finding);
+    if (auto allowed = mount ? check_allowed(mount->source) : mount.error(); !allowed) return allowed.error();
+    mount->writable = mount->writable && (is_for_results(mount->path) || !path_exists(mount->path));
+    return mount;
+  }
+
+  void propose_for(const std::vector<Finding>& findings, std::set<std::string>& obstacles) {
+    UsedPaths used{.paths_min = 5, .may_be_mounted = [&](const std::string& folder) {
+                     return may_stand_for_its_files(folder, folder_) && !path_is_within(folder, folder_) &&
+                            check_allowed(folder).ok();
+                   }};
+    std::map<std::string, std::string> reasons;
+    for (const auto& finding : findings) {
+      const auto mount = allowed_mount_for(finding);
+      if (!mount) {
+        obstacles.insert(finding.text + ": " + mount.error().text);
+      } else if (mount->writable || finding.is_watched) {
+        propose(*mount, finding.text);
+      } else if (finding.kind != NeedKind::software && mount->path == staging::parent_of(finding.path) &&
+                 std::filesystem::path(finding.path).has_extension() && path_exists(finding.path)) {
+        // Its folder was chosen for its companions, and may hold much else.
+        used.listed.insert(mount->path);
+        reasons.emplace(finding.path, finding.text);
+        for (const auto& path : companions_of(finding.path)) {
+          if (check_mountable(path)) reasons.emplace(path, finding.text);
+        }
+      } else {
+        reasons.emplace(mount->path, finding.text);
+      }
+    }
+    for (const auto& each : reasons) used.whole.insert(each.first);
+    for (const auto& path : group_into_mounts(used))
+      propose({.source = path, .path = path}, reasons.lower_bound(reasons.contains(path) ? path : path + "/")->second);
+  }
+
+  void refuse_new_keys(const std::set<std::string>& paths, std::vector<MountForm>& lacking) {
+    std::erase_if(lacking, [&](const MountForm& mount) {
+      if (!paths.contains(real_path(mount.source))) return false;
+      lasting_.insert(tr("mounts {}, which now holds keys: take them out, or agree to send them with --mount",
+                         staging::in_quotes(mount.source)));
+      return true;
+    });
+  }
+
+  // Those of the command line go into the project's file.
+  void propose_declared(const std::vector<MountForm>& declared, std::vector<MountForm> mounts) {
+    std::ranges::copy_if(declared, std::back_inserter(mounts), &MountForm::has_consent);
+    for (const auto& mount : mounts) {
+      const auto why = tr("names {}", staging::in_quotes(mount.source + mount.dataset));
+      const bool is_private =
+          mount.dataset.empty() && !staging::why_folder_stays(mount.source, from_environment("HOME")).empty();
+      const auto allowed = is_private ? check_mountable(mount.source) : check_allowed(mount.source);
+      if (allowed) add({mount, why, mount.has_consent && !mount.is_of_pyxis});
+      if (!allowed) lasting_.insert(why + ": " + allowed.error().text);
+    }
+  }
+
+  // All or none.
+  void propose_modules(const JobSurvey& survey) {
+    const auto& modules = survey.needs.modules;
+    if (!sends_modules_ && is_announced_elsewhere(modules, sites_)) return;
+    const auto why = gateway::with_modules("", modules);
+    const auto give_up = [&](const std::string& text) { plan_.obstacles.insert(why + ": " + text); };
+    const auto files = files_of_modules(survey.needs, survey.around.variables);
+    if (!files) return give_up(tr("their folders were not found in MODULEPATH, or belong to the system"));
+    for (const auto& path : files->paths) {
+      for (const auto& allowed : {check_allowed(path), check_mountable(path)}) {
+        if (!allowed) return give_up(staging::in_quotes(path) + ": " + allowed.error().text);
+      }
+    }
+    for (const auto& path : files->paths) propose({.source = path, .path = path}, tr("needs it for its modules"));
+  }
+
+  void propose(MountForm mount, const std::string& why) {
+    if (plan_.mounts.size() > 8 * mounts_per_job_max) return;  // it will be refused
+    if (std::ranges::any_of(form_.mounts, [&](const auto& old) { return includes_mount(old, mount); })) return;
+    std::erase_if(plan_.mounts, [&](const auto& old) {
+      return !old.mount.has_consent && old.is_new && includes_mount(mount, old.mount);
+    });
+    form_.mounts.push_back(mount);
+    add({std::move(mount), why});
+  }
+
+  void add(ProposedMount proposed) {
+    const auto source = proposed.mount.source;
+    if (plan_.mounts.size() <= mounts_per_job_max)
+      proposed.size = files_below(source, filter_of({.folder = source, .is_editable = true}, folder_));
+    plan_.mounts.push_back(proposed);
+    std::vector<Finding> targets;
+    for (const auto& target : proposed.size.outside) {
+      if (!path_is_within(target, folder_))
+        targets.push_back({NeedKind::path,
+                           tr("reaches {} by a link in {}", staging::in_quotes(target), staging::in_quotes(source)),
+                           target});
+    }
+    propose_for(targets, lasting_);
+  }
+
+  Context& context_;
+  const Work& work_;
+  SubmitForm form_;
+  const bool sends_modules_;
+  const nlohmann::json sites_;
+  KeptModules kept_{nlohmann::json::object(), {}};
+  std::string folder_;
+  Evidence evidence_;
+  std::set<std::string> seen_read_, seen_written_;  // by watched runs
+  std::set<std::string> lasting_;                   // obstacles that a later round does not find again
+  ProjectPlan plan_;
+};
+
+}  // namespace
+
+// Only the site knows which modules must stay.
+Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
+                                 bool sends_modules) {
+  if (!from_environment("MODULEPATH").empty() || !modules_loaded_by(work.script).empty()) {
+    if (const auto reply = context.daemon.ask({.target = "/v1/sites"}); !reply) return reply.error();
+  }
+  return ProjectPlanner(context, work, std::move(form), sends_modules).plan(project);
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,222 @@
+#include "src/clients/command/submit/submit_needs.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/mount_path.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
+#include "src/api/json/job_remarks.hpp"
+#include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/submit/brought_modules.hpp"
+#include "src/clients/command/submit/job_survey.hpp"
+#include "src/clients/command/submit/mount_proposal.hpp"
+#include "src/clients/command/submit/project.hpp"
+#include "src/clients/command/submit/submit_environment.hpp"
+#include "src/clients/command/submit/travel_option.hpp"
+#include "src/clients/command/text/json_read.hpp"
+#include "src/files/files.hpp"
+
+namespace hansa::client {
+namespace {
+
+class NeedsOfSubmission {
+ public:
+  NeedsOfSubmission(Context& context, const SubmitParts& parts, JobSurvey& survey, nlohmann::ordered_json& job)
+      : context_(context), parts_(parts), form_(parts.form), survey_(survey), job_(job) {}
+
+  JobTies add() {
+    auto advice = can_be_prepared() ? advice_to_prepare() : "";
+    if (!survey_.environment.parts.empty()) bring_environment();
+    for (const auto& [name, value] : needs_.variables) job_["environment"].emplace(name, shown_as_utf8(value));
+    write_findings();
+    if (write_programs()) {
+      need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
+      advice = tr("to let Hansa watch what the job uses, and send that along, run: {}", command_to_watch());
+    }
+    if (advice.empty()) advice = warning_of_unwatched_parts();
+    write_system_files();
+    keep_user_for_mounts();
+    write_machine();
+    return {gateway::with_modules(need_, needs_.modules), advice};
+  }
+
+ private:
+  // The script of a workflow's step is a temporary file.
+  std::string command_to_watch() const {
+    return needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
+                                   : prepare_command(parts_.work, options_to_watch(form_));
+  }
+
+  std::string advice_to_prepare() const {
+    const auto command =
+        needs_.is_workflow_step && around_.is_prepared ? command_to_watch() : prepare_command(parts_.work);
+    return form_.is_remote
+               ? tr("the job goes without files of this machine that it names; to send them next time, run: {}",
+                    command)
+               : tr("to see what keeps the job here, and to send that along, run: {}", command);
+  }
+
+  bool can_be_prepared() const {
+    if (!form_.unagreed_path.empty()) return true;
+    if (is_asked_to_stay(form_) || parts_.folder.is_of_parent()) return false;
+    if (!std::ranges::all_of(form_.mounts, &MountForm::has_consent)) return true;
+    if (form_.travel == "always") return false;
+    if (!parts_.folder.links_outside().empty()) return true;
+    auto findings = needs_.findings;
+    std::erase_if(findings, [](const Finding& finding) { return !mount_for(finding); });
+    const auto modules = needs_.modules.empty() ? std::nullopt : files_of_modules(needs_, around_.variables);
+    if (findings.empty() && !modules) return false;
+    const auto sites = known_sites(context_.daemon);
+    const KeptModules kept(own_site(sites), needs_);
+    const auto may_go = [&](const std::string& path) { return kept.touched_by(path).empty(); };
+    return std::ranges::any_of(findings, may_go, &Finding::path) ||
+           (modules && std::ranges::all_of(modules->paths, may_go) && !is_announced_elsewhere(needs_.modules, sites));
+  }
+
+  // Conda's base goes along only to activate another one.
+  std::string main_environment() const {
+    for (const auto& folder : survey_.environments) {
+      if (path_exists(folder + "/conda-meta") && !path_exists(folder + "/bin/conda")) return folder;
+    }
+    return survey_.environment.parts.front().folder;
+  }
+
+  void bring_environment() {
+    const auto& environment = survey_.environment;
+    const auto name = staging::in_quotes(main_environment());
+    need_ = tr("uses the environment {}", name);
+    // A copy of the folder lacks an environment inside it, also at home.
+    const bool is_inside = std::ranges::any_of(survey_.environments,
+                                               [&](const auto& f) { return path_is_within(f, survey_.folder_sent); });
+    if (is_inside || form_.is_remote ||
+        (!parts_.folder.is_of_parent() && may_leave(context_.daemon, form_, needs_.findings))) {
+      const auto sent =
+          send_environment(context_.daemon, environment, survey_.folder_sent, form_.manner.test_only, job_);
+      if (sent) return;
+      remark(tr("the environment {} can't travel: {}", name, sent.error().text));
+    }
+    if (overrules_findings(form_) && (form_.travel == "always" || needs_.named_environments.empty())) return;
+    for (const auto& part : environment.parts) needs_.findings.push_back({NeedKind::software, need_, part.folder});
+  }
+
+  void write_findings() {
+    if (needs_.same_path && need_.empty())
+      need_ = tr("names its folder by the path {}", staging::in_quotes(around_.folder));
+    for (const auto& finding : needs_.findings) {
+      if (finding.path.empty() || (finding.kind == NeedKind::home && !survey_.keeps_home)) {
+        job_["needs"]["home"] = true;
+      } else {
+        job_["needs"]["paths"].push_back(shown_as_utf8(finding.path));
+      }
+      needs_.same_path = needs_.same_path || finding.kind == NeedKind::parent;
+    }
+    if (needs_.findings.empty()) return;
+    need_ = needs_.findings.front().text;
+    for (std::size_t i = 1; i < std::min<std::size_t>(3, needs_.findings.size()); ++i) {
+      if (need_.find(needs_.findings[i].text) == need_.npos) need_.append(", ").append(needs_.findings[i].text);
+    }
+  }
+
+  // True if the site will keep the job for lack of evidence. Release 0.4.0 knows neither the setting nor these fields.
+  bool write_programs() {
+    if (is_asked_to_stay(form_) || (survey_.host_programs.empty() && survey_.unknown_programs.empty())) return false;
+    const auto version = read_json(context_.daemon, "/v1/version");
+    if (!version || !version->contains("travel_needs_evidence")) return false;
+    for (const auto& name : survey_.host_programs) job_["needs"]["programs"].push_back(shown_as_utf8(name));
+    if (form_.is_remote && form_.travel != "always")
+      warn_laptop(survey_.unknown_programs.empty() ? uses_unwatched_parts(survey_) : calls_unknown_programs(survey_));
+    if (parts_.folder.stays() || survey_.unknown_programs.empty() ||
+        !waits_for_evidence(context_.daemon, *version, form_))
+      return false;
+    job_["needs"]["lacks_evidence"] = true;
+    return true;
+  }
+
+  // What is not printed stays with the job.
+  void warn_laptop(const std::string& unknown) {
+    if (unknown.empty()) return;
+    const auto warning = tr("warning: the job {}; to see them, run: {}", unknown, command_to_watch());
+    if (!form_.manner.parsable && !form_.manner.quiet) return remark(warning);
+    job_["remarks"]["lines"].push_back(warning);
+  }
+
+  // A program of the job's folder is no installed one, so the job may leave.
+  std::string warning_of_unwatched_parts() const {
+    const auto unwatched = uses_unwatched_parts(survey_);
+    if (unwatched.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};
+    const auto version = read_json(context_.daemon, "/v1/version");
+    if (!version || !waits_for_evidence(context_.daemon, *version, form_)) return {};
+    return tr("warning: the job {}; to see them, run: {}", unwatched, command_to_watch());
+  }
+
+  // A host gives USER its own value, and the job would then look for /scratch/$USER in vain.
+  void keep_user_for_mounts() {
+    const auto user = around_.variables.find("USER");
+    const auto has_name = [&](const MountForm& mount) {
+      return !path_is_within(mount.path, around_.home) &&
+             (mount.path + "/").find("/" + user->second + "/") != std::string::npos;
+    };
+    if (user == around_.variables.end() || std::ranges::none_of(form_.mounts, has_name)) return;
+    auto& named = job_["environment"]["HANSA_EXPORT"];
+    named = (named.is_string() ? named.get<std::string>() + "," : "") + "USER,LOGNAME";
+  }
+
+  // One file of each font and package goes first, should there be no room for all.
+  void write_system_files() {
+    constexpr std::size_t bytes_max = 32U << 10;
+    std::map<std::string, std::string> lines;
+    std::size_t bytes = 0;
+    for (const bool only_first : {true, false}) {
+      std::string_view last;
+      for (const auto& [whole, path] : survey_.system_files) {
+        if ((std::exchange(last, whole) != whole) == only_first && (bytes += whole.size() + path.size()) < bytes_max)
+          lines[whole].append(whole).append("\t").append(path).append("\n");
+      }
+    }
+    std::string text;
+    for (const auto& each : lines) text += each.second;
+    if (!text.empty()) job_["environment"][system_files_variable] = shown_as_utf8(text);
+  }
+
+  void write_machine() {
+    if (needs_.same_path && !is_system_path(around_.folder)) labels_.insert(mounts_folder_label);
+    if (needs_.same_path && is_system_path(around_.folder) && form_.travel != "always") job_["needs"]["home"] = true;
+    if (form_.architectures) needs_.architectures.clear();
+    if (needs_.glibc_minor > 0 && (survey_.has_own_folder || job_.contains("volumes"))) {
+      const auto version = "2." + std::to_string(needs_.glibc_minor);
+      labels_.insert(glibc_label + (">=" + version));
+      if (need_.empty()) need_ = tr("has programs that need glibc {}", version);
+    }
+    if (need_.empty() && labels_.contains(apptainer_label)) need_ = tr("uses {}", "Apptainer");
+    if (!labels_.empty()) job_["needs"]["host_labels"] = labels_;
+    if (!needs_.architectures.empty()) job_["needs"]["architectures"] = needs_.architectures;
+  }
+
+  Context& context_;
+  const SubmitParts& parts_;
+  const SubmitForm& form_;
+  JobSurvey& survey_;
+  nlohmann::ordered_json& job_;
+  const Surroundings& around_ = survey_.around;
+  JobNeeds& needs_ = survey_.needs;
+  std::set<std::string>& labels_ = needs_.host_labels;
+  std::string need_;
+};
+
+}  // namespace
+
+bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form) {
+  const bool is_at_site = text_of(version, "files") == "read" && !form.is_remote &&
+                          (form.in_folder || !daemon.address().socket_path.empty());
+  return is_at_site && flag_of(version, "travel_needs_evidence") && form.travel != "always" && form.workspace.empty() &&
+         form.sites != std::vector{text_of(version, "site")};
+}
+
+Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job) {
+  auto survey = survey_job(context, parts, job);
+  if (!survey) return survey.error();
+  return NeedsOfSubmission(context, parts, *survey, job).add();
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,33 @@
+// What a submission tells its site of where the job can run: its findings, its programs and its Python environment.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "src/api/job_options/work.hpp"
+#include "src/clients/command/files/bundle.hpp"
+#include "src/clients/command/shared/verb.hpp"
+#include "src/clients/command/submit/evidence.hpp"
+#include "src/clients/command/submit/submit_folder.hpp"
+
+namespace hansa::client {
+
+struct SubmitParts {
+  const Work& work;
+  const SubmitForm& form;
+  const SubmitFolder& folder;
+  const Bundle& bundle;
+  const Evidence& evidence;
+};
+
+struct JobTies {
+  std::string need;    // the first thing that ties the job to its home, as words that follow "the job"; empty: nothing
+  std::string advice;  // how to free it; empty: none
+};
+
+// Whether an unknown program would keep such a job at this site. `version` is the site's answer to /v1/version.
+bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form);
+
+// Adds the needs, the scripts of variants and the environment's volumes, which it uploads.
+Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
+
+}  // namespace hansa::client

@@ -1,0 +1,137 @@
+#include "src/clients/command/verbs/capacity_history.hpp"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "hansa/types/time.hpp"
+#include "hansa/types/translation.hpp"
+#include "src/api/json/csv.hpp"
+#include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/text/listed_period.hpp"
+#include "src/clients/command/text/table.hpp"
+#include "src/clients/command/text/times.hpp"
+
+namespace hansa::client {
+namespace {
+
+// What nobody reported is "?", never 0.
+Cell reported_figure(const nlohmann::json& row, const char* field, int decimals = 1, double factor = 1) {
+  if (!row.contains(field) || !row[field].is_number()) return Cell::number("?");
+  char text[48];
+  std::snprintf(text, sizeof text, "%.*f", decimals, number_of(row, field) * factor);
+  return Cell::number(text);
+}
+
+Cell reported_money(const nlohmann::json& row, const char* field) {
+  auto cell = reported_figure(row, field, 2);
+  if (cell.text != "?" && !text_of(row, "currency").empty()) cell.text += " " + text_of(row, "currency");
+  return cell;
+}
+
+std::vector<Cell> capacity_history_row(const nlohmann::json& row, const std::string& by) {
+  const auto model = text_of(row, "model"), place = text_of(row, by.c_str());
+  std::vector<Cell> cells{model.empty() ? tr("all cards") : model,
+                          reported_figure(row, "units"),
+                          reported_figure(row, "pflops"),
+                          reported_figure(row, "used"),
+                          reported_figure(row, "utilisation", 0, 100),
+                          reported_figure(row, "unavailable"),
+                          reported_figure(row, "waiting"),
+                          reported_figure(row, "seen", 0, 100),
+                          model.empty() ? Cell::number("-") : reported_money(row, "list_price")};
+  if (by == "model") {
+    cells.push_back(model.empty() ? Cell::number("-") : reported_figure(row, "short_hours"));
+  } else {
+    cells.emplace(cells.begin(), place.empty() ? "-" : place);
+  }
+  return cells;
+}
+
+Table capacity_history_table(const nlohmann::json& report, const std::string& by) {
+  Table table{.header = {N_("MODEL"), N_("UNITS"), "PFLOPS", N_("USED"), N_("USED%"), N_("UNAVAILABLE"), N_("WAITING"),
+                         N_("SEEN%"), N_("PRICE/H")},
+              .rows = {}};
+  for (const auto& row : list_of(report, (by + "s").c_str())) table.rows.push_back(capacity_history_row(row, by));
+  if (by == "model") {
+    table.header.emplace_back(N_("HOURS SHORT"));
+  } else {
+    table.header.emplace(table.header.begin(), by == "site" ? N_("SITE") : N_("REGION"));
+  }
+  return table;
+}
+
+void print_capacity_spending(const nlohmann::json& report, bool coloured) {
+  Table table{.header = {N_("REGION"), N_("MODEL"), N_("UNIT-HOURS"), N_("COST")}, .rows = {}};
+  for (const auto& row : list_of(report, "spending")) {
+    const auto region = text_of(row, "region");
+    table.rows.push_back({region.empty() ? "-" : region, text_of(row, "model"), reported_figure(row, "unit_hours"),
+                          reported_money(row, "cost")});
+  }
+  if (!table.rows.empty()) print("\n" + tr("Bought through this site:") + "\n" + table.text(coloured));
+  if (const auto share = reported_figure(report, "west_share", 0, 100).text; share != "?")
+    print(tr("Share of the card-hours that ran in the west: {}", share + "%") + "\n");
+}
+
+bool has_cards_without_speed(const nlohmann::json& row) {
+  return text_of(row, "model") != "cpu" && number_of(row, "units") > 0 && number_of(row, "pflops") <= 0;
+}
+
+void print_capacity_report(const nlohmann::json& report, const std::string& by, bool only_rows, bool coloured) {
+  if (flag_of(report, "simulated")) complain(tr("these figures are simulated, not measured"));
+  auto table = capacity_history_table(report, by);
+  if (table.rows.empty()) complain(tr("this site has recorded no capacity in that period"));
+  if (std::ranges::any_of(list_of(report, "sites"), has_cards_without_speed))
+    complain(tr("PFLOPS leave out the cards whose site declares no speed: --by site shows them with '?'"));
+  if (only_rows) {
+    table.header.clear();
+    return print(table.text(coloured));
+  }
+  const auto moment = [&](const char* field) { return show_moment(number_of(report, field) / 1'000); };
+  print(tr("Means from {} to {}:", moment("from_ms"), moment("until_ms")) + "\n");
+  if (!table.rows.empty()) table.rows.push_back(capacity_history_row(object_of(report, "total"), by));
+  print(table.text(coloured));
+  print_capacity_spending(report, coloured);
+}
+
+// The site's steps begin at its own midnight, so it gets a month, a day or an age as typed. Other times are sent in
+// UTC.
+Result<std::string> capacity_time_parameter(const Args& args, const std::string& option) {
+  auto text = args.last(option).value_or("");
+  if (text.empty()) return text;
+  const auto named = parse_named_time(text, std::int64_t{std::time(nullptr)} * 1000);
+  if (!named) return usage_error("--" + option + ": " + named.error().text);
+  const auto begin = std::max<std::int64_t>(named->from_ms, 0);
+  std::erase(text, ' ');
+  if (text == "today" || text == "yesterday") text = show_time(static_cast<double>(begin) / 1000).substr(0, 10);
+  if (text == "now" || text.find(':') != std::string::npos) text = format_utc_seconds({begin});
+  return "&" + option + "=" + escape(text);
+}
+
+Result<std::string> capacity_history_target(const Args& args, bool as_csv) {
+  const auto since = capacity_time_parameter(args, "since");
+  const auto until = capacity_time_parameter(args, "until");
+  if (!since || !until) return (since ? until : since).error();
+  return std::string("/v1/capacity/history?format=") + (as_csv ? "csv" : "json") + *since + *until;
+}
+
+}  // namespace
+
+Outcome show_capacity_history(Context& context, const Args& args) {
+  const std::string by = args.last("by").value_or("model");
+  const bool as_csv = args.has("csv") || args.has("excel");
+  if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
+  if (by != "model" && by != "region" && by != "site")
+    return usage_error("--by: " + tr("'{}' is unknown: choose one of {}", by, "model, region, site"));
+  if (as_csv && args.has("json")) return usage_error(tr("give either --json or --csv, not both"));
+  const auto target = capacity_history_target(args, as_csv);
+  const auto reply = target ? context.daemon.ask({.target = *target}) : target.error();
+  if (!reply) return reply.error();
+  if (as_csv) return print(reply->body.substr(args.has("excel") ? 0 : excel_mark.size())), 0;
+  if (args.has("json")) return print(reply->body + "\n"), 0;
+  const auto report = parse_answer(reply->body);
+  if (!report) return report.error();
+  print_capacity_report(*report, by, args.has("noheader"), context.coloured);
+  return 0;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,97 @@
+// logs.
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <thread>
+
+#include "hansa/types/translation.hpp"
+#include "src/clients/command/http/patience.hpp"
+#include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/jobs/missing_report.hpp"
+#include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/verbs/verbs.hpp"
+
+namespace hansa::client {
+namespace {
+
+struct Piece {
+  std::uint64_t next = 0;  // offset behind its bytes
+  bool complete = false;
+  bool empty = true;
+  bool is_unwanted = false;  // the reader has closed the pipe
+};
+
+// False: the pipe is closed, as whoever read this has enough. Anything else that hinders would cut the log off
+// unnoticed.
+Result<bool> print_now(const std::string& bytes) {
+  print(bytes);
+  const int lost = flush_output();
+  if (lost == 0) return true;
+  forget_output_error();
+  if (lost == EPIPE) return false;
+  return internal_error(tr("the log is incomplete: can't write to standard output: {}", std::strerror(lost)));
+}
+
+// Prints what there is from `offset` on.
+Result<Piece> print_piece(Daemon& daemon, const std::string& log, std::uint64_t offset, bool wait) {
+  auto reply = ask_for_news(daemon, log + "&offset=" + std::to_string(offset), wait ? "&wait=30" : "");
+  if (!reply) return reply.error();
+  const auto& told = reply->headers["x-hansa-offset"];
+  std::uint64_t at = offset;
+  std::from_chars(told.data(), told.data() + told.size(), at);
+  const auto wants_more = print_now(reply->body);
+  if (!wants_more) return wants_more.error();
+  return Piece{.next = at + reply->body.size(),
+               .complete = !*wants_more || reply->headers["x-hansa-complete"] == "true",
+               .empty = !*wants_more || reply->body.empty(),
+               .is_unwanted = !*wants_more};
+}
+
+// A log that is missing reads as an empty one.
+void say_if_missing(const nlohmann::json& job) {
+  MissingReport missing;
+  missing.add(job);
+  missing.say();
+}
+
+// The runs of a reclaimable job belong together, and a job between two runs has only the logs of earlier ones.
+bool usually_shows_all_runs(Daemon& daemon, const std::string& name) {
+  const auto job = read_json(daemon, "/v1/jobs/" + escape(name));
+  return job && (object_of(*job, "request").contains("reclaimable") ||
+                 (number_of(*job, "epoch") > 0 && job->value("started", nlohmann::json()).is_null()));
+}
+
+}  // namespace
+
+Outcome run_logs(Context& context, const Args& args) {
+  if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
+  if (auto named = check_jobs(args.words); !named) return named.error();
+  const bool all_runs = args.has("all-runs") || usually_shows_all_runs(context.daemon, args.words.front());
+  const auto log = "/v1/jobs/" + escape(args.words.front()) +
+                   "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout") + (all_runs ? "&all_runs=1" : "");
+  const bool follow = args.has("follow");
+  std::uint64_t offset = 0;
+  bool has_ended = false;
+  while (true) {
+    const auto piece = print_piece(context.daemon, log, offset, follow);
+    if (!piece) return piece.error();
+    offset = piece->next;
+    if (!piece->empty || (!piece->complete && follow)) continue;
+    if (offset > 0 && (!follow || !all_runs || piece->is_unwanted)) return 0;
+    const auto reply = context.daemon.ask({.target = "/v1/jobs/" + escape(args.words.front())});
+    if (!reply) return reply.error();
+    const auto job = parse_answer(reply->body);
+    if (!job) return job.error();
+    if (offset > 0 && (has_ended || !flag_of(object_of(*job, "request"), "requeue")))
+      return 0;  // else a run may follow
+    if ((!follow || has_ended) && !object_of(*job, "array_counts").empty())
+      remark(tr("an array has no log of its own: name a task, as in hansa logs {}_INDEX", args.words.front()));
+    if (!piece->complete) return 0;
+    if (!follow || has_ended) return say_if_missing(*job), 0;
+    // A run that moved before its start leaves a complete and empty log. The job's own is still to come.
+    has_ended = job->contains("outcome") && job->at("outcome").is_object();
+    if (!has_ended) std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+}
+
+}  // namespace hansa::client

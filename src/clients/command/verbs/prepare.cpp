@@ -1,0 +1,210 @@
+// prepare: lists what keeps a job at home, and lets it go along if its user agrees.
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "hansa/types/translation.hpp"
+#include "src/api/job_options/sbatch_options.hpp"
+#include "src/api/job_options/shell_words.hpp"
+#include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/shared/terminal.hpp"
+#include "src/clients/command/submit/project_plan.hpp"
+#include "src/clients/command/submit/submit_job.hpp"
+#include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/text/table.hpp"
+#include "src/clients/command/verbs/verbs.hpp"
+#include "src/clients/command/watch/new_evidence.hpp"
+#include "src/files/files.hpp"
+
+namespace hansa::client {
+namespace {
+
+// Also behind the script's name, but not behind "--".
+bool take_own_flag(std::string_view spellings, std::vector<std::string>& words) {
+  const auto dashes = std::ranges::find(words, "--");
+  const auto flag = std::find_if(words.begin(), dashes, [&](const auto& word) { return is_among(word, spellings); });
+  if (flag == dashes) return false;
+  words.erase(flag);
+  return true;
+}
+
+struct PrepareOptions {
+  bool agrees = false, sends_modules = false, vouches = false;
+  std::optional<WatchOptions> watch = {};
+};
+
+// --yes and --modules have always counted behind the script's name too. The later ones may be the script's own there.
+Result<PrepareOptions> take_prepare_options(std::vector<std::string>& words) {
+  PrepareOptions options{.agrees = take_own_flag(" --yes ", words),
+                         .sends_modules = take_own_flag(" --modules ", words)};
+  WatchOptions watch;
+  bool runs = false;
+  const auto given = std::exchange(words, {});
+  const auto is_behind_script = [&] {
+    SubmitForm unused;
+    std::span<const std::string> rest = words;
+    return std::ranges::count(words, "--") > 0 || (apply_sbatch_words(rest, unused).ok() && !rest.empty());
+  };
+  for (auto word = given.begin(); word != given.end(); ++word) {
+    const bool is_time = *word == "--for" || word->starts_with("--for=");
+    if ((!is_time && !is_among(*word, " --run --here --vouch ")) || (!runs && is_behind_script()) ||
+        std::ranges::count(words, "--") > 0) {
+      words.push_back(*word);
+    } else if (is_time) {
+      const auto seconds = parse_time(*word != "--for" ? word->substr(6) : word + 1 != given.end() ? *++word : "");
+      if (!seconds || *seconds == 0) return usage_error(tr("--for needs a time, such as 90s or 5m"));
+      watch.seconds = *seconds;
+    } else {
+      (*word == "--run" ? runs : *word == "--here" ? watch.is_here : options.vouches) = true;
+    }
+  }
+  if (!runs && (watch.is_here || watch.seconds)) return usage_error(tr("--here and --for need --run"));
+  if (runs && options.vouches) return usage_error(tr("give either --run or --vouch, not both"));
+  if (runs) options.watch = watch;
+  return options;
+}
+
+// Without a script, only the project's file is looked at.
+Result<Work> work_to_prepare(const std::vector<std::string>& words) {
+  SubmitForm form;
+  std::span<const std::string> rest = words;
+  if (auto read = apply_sbatch_words(rest, form); !read) return read.error();
+  if (rest.empty()) return wrapped_command(form.manner.wrap);
+  if (rest.size() < words.size() && rest.data()[-1] == "--") return Work{.arguments = {rest.begin(), rest.end()}};
+  return read_script(rest.front(), {rest.begin() + 1, rest.end()});
+}
+
+std::vector<Cell> plan_row(const std::string& path, const FilesBelow& size, const std::string& how,
+                           const std::string& why) {
+  const std::string more = size.is_whole ? "" : "> ";
+  const auto real = real_path(path);
+  return {staging::shown_path(real == path ? path : path + " -> " + real, 8'192),
+          Cell::number(more + format_bytes(static_cast<double>(size.bytes))),
+          Cell::number(more + std::to_string(size.files)), how, why};
+}
+
+void print_plan(const ProjectPlan& plan, const std::string& folder, bool coloured) {
+  Table table{.header = {N_("PATH"), N_("SIZE"), N_("FILES"), N_("GOES ALONG"), N_("BECAUSE THE JOB")}, .rows = {}};
+  for (const auto& each : plan.mounts)
+    table.rows.push_back(plan_row(each.mount.source + each.mount.dataset, each.size,
+                                  each.mount.writable ? tr("writable") : tr("read-only"), each.why));
+  for (const auto& part : plan.environment)
+    table.rows.push_back(plan_row(part.folder, files_below(part.folder, filter_of(part, folder)), tr("unasked"),
+                                  tr("uses it for Python")));
+  if (!table.rows.empty()) print(table.text(coloured) + "\n");
+  for (const auto& text : plan.obstacles) print(tr("the job still stays at home: it {}\n", text));
+  if (plan.needs_apptainer) print(tr("the job goes only to hosts where Apptainer works\n"));
+  std::string programs;
+  for (const auto& name : plan.host_programs)
+    programs.append(programs.empty() ? "" : ", ").append(staging::shown_path(name));
+  if (!programs.empty()) print(tr("a host must have these programs: {}\n", programs));
+}
+
+// For the Python client, whose job gets no mount and no environment.
+void print_needs_as_json(const ProjectPlan& plan) {
+  std::vector needs(plan.obstacles.begin(), plan.obstacles.end());
+  for (const auto& each : plan.mounts) needs.push_back(each.why);
+  for (const auto& part : plan.environment)
+    needs.push_back(tr("uses the environment {}", staging::in_quotes(part.folder)));
+  if (!plan.unknown_programs.empty()) needs.push_back(plan.unknown_programs);
+  print(nlohmann::json{{"needs", needs}}.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+}
+
+bool agrees_at_terminal() {
+  if (::isatty(STDIN_FILENO) == 0) return false;
+  print(tr("let this project's jobs send these files to other sites? [y/N] "));
+  flush_output();
+  return reads_yes();
+}
+
+Status write_plan(const Project& project, const ProjectPlan& plan) {
+  std::vector<MountForm> added, agreed;
+  for (auto each : plan.mounts) {
+    each.mount.has_consent = false;
+    if (each.is_new && std::ranges::count(project.file().mounts, each.mount) == 0) added.push_back(each.mount);
+    if (each.mount.dataset.empty()) agreed.push_back(each.mount);
+  }
+  const auto written = add_to_project_file(project.file(), added);
+  return written ? project.record_consent(agreed) : written;
+}
+
+// False if its user does not agree.
+Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool agrees) {
+  if (!plan.mounts.empty()) {
+    if (!agrees && !agrees_at_terminal()) return false;
+    if (auto written = write_plan(project, plan); !written) return written.error();
+    print(tr("{} is ready, and your consent is recorded\n", staging::shown_path(project.file().path())));
+  }
+  auto evidence = Evidence::of(project);
+  if (std::exchange(evidence.is_prepared, true)) return true;
+  if (const auto recorded = evidence.record(project); !recorded) remark(recorded.error().text);
+  return true;
+}
+
+void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
+  const auto watch = prepare_command(work, options_to_watch(form));
+  if (!plan.unwatched_parts.empty())
+    print(tr("warning: the job {}; to see them, run: {}", plan.unwatched_parts, watch) + "\n");
+  if (!plan.unknown_programs.empty()) {
+    const auto version = read_json(daemon, "/v1/version");
+    const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);
+    print(stays ? tr("the job still stays at home: it {}\n", plan.unknown_programs)
+                : tr("warning: the job {}\n", plan.unknown_programs));
+    if (plan.was_watched)
+      print(tr("the last watched run of this job has not shown that: watch it with other inputs, or another task\n"));
+    print(tr("to let Hansa watch what the job uses, and send that along, run: {}", watch) + "\n");
+    print(tr("if you know that it needs nothing more, say so: {}\n", prepare_command(work, "--vouch")));
+  } else if (plan.obstacles.empty() && plan.was_watched) {
+    print(tr("the job can leave, with all that the watched run used\n"));
+  } else if (plan.obstacles.empty()) {
+    print(tr("the job can leave, as far as its texts show; only a watched run (--run) shows what it really uses\n"));
+  }
+}
+
+}  // namespace
+
+Outcome run_prepare(Context& context, const Args& args) {
+  auto words = args.words;
+  const auto options = take_prepare_options(words);
+  if (!options) return options.error();
+  const auto project = Project::of_current_folder();
+  if (!project) return project.error();
+  if (words == std::vector<std::string>{"--forget"}) {
+    project->forget_consent();
+    return print(tr("your consent for {} is withdrawn\n", staging::shown_path(project->file().folder))), 0;
+  }
+  const auto work = work_to_prepare(words);
+  if (!work) return work.error();
+  auto form = gather_form(*work, [&](SubmitForm& into) {
+    std::span<const std::string> all = words;
+    return apply_sbatch_words(all, into);
+  });
+  if (!form) return form.error();
+  form->in_folder = true;
+  const auto as_given = *form;
+  if (auto completed = complete_form(context.daemon, *project, *work, *form); !completed) return completed.error();
+  const JobToPrepare job{context, *project, *work, *form};
+  const auto learned = options->watch     ? learn_from_run(job, as_given, *options->watch)
+                       : options->vouches ? vouch_for_programs(job)
+                                          : success();
+  if (!learned) return learned.error();
+  const auto plan = plan_project(context, *project, *work, *form, options->sends_modules);
+  if (!plan) return plan.error();
+  if (form->manner.json && !options->agrees) return print_needs_as_json(*plan), 0;
+  print_plan(*plan, project->file().folder, context.coloured);
+  const auto agreed = offer_plan(*project, *plan, options->agrees);
+  if (!agreed) return agreed.error();
+  if (*agreed) {
+    print_verdict(context.daemon, *plan, *work, *form);
+  } else if (options->watch) {
+    print(
+        tr("these files stay here until you agree, which needs no second run: {}\n", prepare_command(*work, "--yes")));
+  } else {
+    print(tr("nothing was changed; to agree, run this again with --yes\n"));
+  }
+  return 0;
+}
+
+}  // namespace hansa::client

@@ -1,0 +1,21 @@
+// Turns the paths that a watched run used into the mounts and the software that it needs elsewhere.
+#pragma once
+
+#include "src/clients/command/submit/job_survey.hpp"
+#include "src/clients/command/watch/watched_run.hpp"
+
+namespace hansa::client {
+
+struct RunFindings {
+  RunEvidence evidence;
+  std::set<std::string> programs;         // that ran, and need evidence
+  std::set<std::string> refused_writes;   // proposed mounts that the run changed, and that stay read-only
+  std::set<std::string> partial_folders;  // of which only the files that were used are proposed
+  std::set<std::string> unsent_listings;  // folders that the run listed, and that are too wide for a mount
+  std::pair<std::string, std::string> crossing_rename;  // from one mount to another; empty: the run had none
+};
+
+// `survey` is what the job's texts say, without evidence.
+RunFindings find_needs_of_run(const WatchedRun& run, const JobSurvey& survey);
+
+}  // namespace hansa::client

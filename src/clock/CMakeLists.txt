@@ -1,1 +1,0 @@
-hansa_library(hansa_clock SOURCES boot_clock.cpp LINKS hansa_types)

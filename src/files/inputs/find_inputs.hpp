@@ -1,0 +1,55 @@
+// What a submission sends of a folder, and what becomes of the links in it.
+//
+// Problem: elsewhere a link that leaves the folder leads to nothing, or to another file. Manifests name no such link.
+// Idea: a link to something that travels too stays a link, if need be with a relative target. Any other one is
+// followed, as the policy says: its place in the bundle takes the file or folder that it leads to. A folder that holds
+// the link itself, or more than the bundle has room for, is left out.
+//
+// This reads whatever the user may read, so it is for the user's own command. A daemon collects with walk_tree().
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "hansa/types/bundle.hpp"
+#include "hansa/types/result.hpp"
+#include "src/files/glob.hpp"
+#include "src/files/manifest_check.hpp"
+#include "src/files/tree_walk.hpp"
+
+namespace hansa::staging {
+
+enum class LinkPolicy : std::uint8_t {
+  follow,
+  keep,  // those that stay inside; others are left out
+  skip,  // all are left out
+};
+
+struct InputOptions {
+  BundleLimits limits;
+  LinkPolicy links = LinkPolicy::follow;
+  bool strict = false;     // follow no link, and refuse instead of leaving something out
+  bool may_share = false;  // small files may share chunks
+  bool in_use = false;     // others write here: files are taken as they are found, and those that went are left out
+  std::function<bool(const std::string& path, bool is_folder)> stays = {};  // whatever the ignore files say
+  bool reads_ignore_files = true;
+  // Is asked about each selected file, with its path in the bundle and its real path.
+  std::function<bool(const std::string& path, const std::string& real)> withholds = {};
+};
+
+struct FoundInputs {
+  std::vector<ManifestEntry> entries;           // without chunks, in the order of a walk
+  std::map<std::string, std::string> followed;  // files that a link led to: their path in the bundle and on disk
+  std::vector<std::string> links_followed;
+  std::vector<Refused> left_out;
+  std::vector<std::string> ignored;  // by .hansaignore or by `stays`; these are not in `left_out`
+};
+
+// Empty `globs` select everything. Refuses what can't be read, and more than the limits allow.
+Result<FoundInputs> find_inputs(const std::string& folder, const std::vector<Glob>& globs, const InputOptions& options);
+
+}  // namespace hansa::staging

@@ -1,0 +1,123 @@
+// The stages of a write-back (write_back.hpp), each in its file merge_*.cpp, and what they share.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/files/merge/file_edits.hpp"
+#include "src/files/merge/open_files.hpp"
+#include "src/files/merge/self_running_files.hpp"
+#include "src/files/merge/target_folder.hpp"
+
+namespace hansa::staging {
+
+enum class MergeAction : std::uint8_t { none, remove, make_folder, put, append, rewrite };
+
+// What the job did at one path, and what follows from it at home.
+struct PathChange {
+  std::string path;
+  const ManifestEntry* sent = nullptr;
+  std::optional<ManifestEntry> result{};  // nothing: deleted
+  const ManifestEntry* source = nullptr;  // the same file as it was sent, perhaps under another name
+
+  MergeAction action = MergeAction::none;
+  std::string draft{};    // what takes the path waits here
+  std::string old{};      // what had the path waits here
+  bool is_final = false;  // mode and time need no further step
+  std::string lost{};     // a sent file or folder that this change builds on, and that is not there any more
+
+  const ManifestEntry* left() const { return result ? &*result : nullptr; }
+  bool changes_content() const { return sent == nullptr || !result || !same_content(*sent, *result); }
+  bool changes_kind() const { return sent != nullptr && result && sent->kind != result->kind; }
+  bool is_edit() const { return action == MergeAction::append || action == MergeAction::rewrite; }
+  // The path still names the file that was sent there.
+  bool keeps_file() const {
+    return source != nullptr && sent != nullptr &&
+           (source == sent || (sent->link_group != 0 && sent->link_group == source->link_group));
+  }
+  const std::string& edit_key() const { return keeps_file() ? source->path : path; }
+};
+
+enum class GroupKind : std::uint8_t { single, database, tree };
+
+// Paths that change together or not at all. Each begins with `root`.
+struct MergeGroup {
+  std::string root;
+  GroupKind kind = GroupKind::single;
+  std::vector<PathChange*> changes{};
+  Status status = success();  // why nothing of it changes
+};
+
+struct Merge {
+  Merge(const WriteBack& order, Fd root, ChunkSource& source);
+
+  const ManifestEntry* sent_at(const std::string& path) const;
+  // As the job left it.
+  const ManifestEntry* left_at(const std::string& path) const;
+  void miss(const std::string& path, const Error& why);
+  void miss_deletion(const std::string& path, const Error& why);
+
+  const WriteBack& plan;
+  TargetFolder home;
+  EntryReader reader;
+  FileEdits edits{plan, reader};
+  Writers writers{plan.list_open_files};
+  SelfRunningFiles self_running{plan.folder, plan.is_strict};
+  std::map<std::string, const ManifestEntry*> sent;
+  std::map<std::string, PathChange> changes;
+  std::set<std::string> undeletable;              // the job renamed them, and the new name is refused
+  std::optional<std::set<FileId>> guarded_files;  // those with several names
+  WrittenBack written;
+};
+
+// --- merge_changes.cpp ---
+
+// Fills Merge::changes with what the host may change.
+void list_changes(Merge& merge);
+// Refuses keys, and what runs by itself.
+Status check_harmless(Merge& merge, const std::string& path, EntryKind kind);
+// The same for the other names of a file at home.
+Status check_other_names(Merge& merge, const FoundFile& file);
+
+// --- merge_groups.cpp ---
+
+std::vector<MergeGroup> form_groups(Merge& merge);
+bool is_in_group(const MergeGroup& group, const std::string& path);
+// The group's paths that exist at home now.
+std::set<std::string> paths_at_home(Merge& merge, const MergeGroup& group);
+// Those that were sent, or that the job made.
+std::set<std::string> paths_of_job(const Merge& merge, const MergeGroup& group);
+// Whether the folder holds something that would have been sent, had it been there.
+bool has_new_names(const Merge& merge, const std::string& folder);
+
+// --- merge_decision.cpp ---
+
+// Sets the actions, and changes nothing at home.
+Status decide(Merge& merge, MergeGroup& group);
+// Two equal transactions or additions give equal bytes, and one of them would be lost. `file` holds the result.
+bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file);
+Status check_writers(Merge& merge, const std::string& path, Writing allowed = Writing::none);
+
+// --- merge_drafts.cpp ---
+
+// Writes all new content under other names.
+void write_drafts(Merge& merge, std::vector<MergeGroup>& groups);
+// The mode at home with the bits that the job changed.
+mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const ManifestEntry& result, mode_t at_home);
+
+// --- merge_commit.cpp ---
+
+void commit(Merge& merge, std::vector<MergeGroup>& groups);
+void set_modes_and_times(Merge& merge, const std::vector<MergeGroup>& groups);
+
+// --- merge_conflicts.cpp ---
+
+// Of a group that did not change: puts the job's version beside it, and tells of it.
+void report_unmerged(Merge& merge, const MergeGroup& group);
+// Of one that did change: tells where the outcome is one that the job could not have had at home.
+void report_merged(Merge& merge, const MergeGroup& group);
+
+}  // namespace hansa::staging

@@ -1,0 +1,96 @@
+#include "src/files/merge/open_files.hpp"
+
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <thread>
+
+namespace hansa::staging {
+namespace {
+
+Writing writing_by(const std::filesystem::path& info_file) {
+  std::ifstream info(info_file);
+  std::string word;
+  while (info >> word && word != "flags:") {
+  }
+  unsigned flags = 0;
+  if (!(info >> std::oct >> flags)) return Writing::none;
+  return (flags & O_APPEND) != 0 ? Writing::at_end : Writing::anywhere;
+}
+
+// AT_STATX_DONT_SYNC: another user's file system may hang. Before Linux 4.11 the C library refuses the flag.
+bool look_at_open_file(int folder, const std::string& number, struct statx& file) {
+  const auto look = [&](int flags) {
+    return ::statx(folder, number.c_str(), flags, STATX_TYPE | STATX_INO, &file) == 0;
+  };
+  return look(AT_STATX_DONT_SYNC) || (errno == EINVAL && look(0));
+}
+
+void add_open_files(const std::filesystem::path& process, OpenFiles& open) {
+  const auto files = open_folder(process / "fd");
+  if (!files) return;
+  for (const auto& number : names_in(files->get())) {
+    struct stat link {};
+    struct statx file {};
+    if (::fstatat(files->get(), number.c_str(), &link, AT_SYMLINK_NOFOLLOW) != 0 || (link.st_mode & S_IWUSR) == 0 ||
+        !look_at_open_file(files->get(), number, file) || !S_ISREG(file.stx_mode))
+      continue;
+    auto& writing = open[{makedev(file.stx_dev_major, file.stx_dev_minor), file.stx_ino}];
+    writing = std::max(writing, writing_by(process / "fdinfo" / number));
+  }
+}
+
+enum class Lease : std::uint8_t { granted, refused, unknown };
+
+Lease try_lease(int file) {
+  constexpr std::uint32_t remote_types[] = {NFS_SUPER_MAGIC, 0xff534d42, 0xfe534d42};  // with CIFS and SMB 2
+  ::fcntl(file, F_SETSIG, SIGURG);  // is ignored, where SIGIO would end this process
+  if (::fcntl(file, F_SETLEASE, F_RDLCK) == 0) return ::fcntl(file, F_SETLEASE, F_UNLCK), Lease::granted;
+  struct statfs facts {};
+  if (errno != EAGAIN || ::fstatfs(file, &facts) != 0) return Lease::unknown;
+  return std::ranges::count(remote_types, static_cast<std::uint32_t>(facts.f_type)) > 0 ? Lease::unknown
+                                                                                        : Lease::refused;
+}
+
+}  // namespace
+
+OpenFiles list_open_files() {
+  OpenFiles open;
+  const auto processes = open_folder("/proc");
+  if (!processes) return open;
+  for (const auto& name : names_in(processes->get())) {
+    if (name.front() >= '1' && name.front() <= '9') add_open_files("/proc/" + name, open);
+  }
+  return open;
+}
+
+Writing Writers::listed(int file) {
+  if (!listed_at_ || std::chrono::steady_clock::now() - *listed_at_ > std::chrono::seconds(1)) {
+    open_ = list_();
+    listed_at_ = std::chrono::steady_clock::now();
+  }
+  struct stat facts {};
+  ::fstat(file, &facts);
+  const auto found = open_.find({facts.st_dev, facts.st_ino});
+  return found == open_.end() ? Writing::none : found->second;
+}
+
+Writing Writers::of(int file) {
+  auto lease = try_lease(file);
+  for (int waits = 0; lease == Lease::refused && waits < 10 && waits_left_ > 0; ++waits, --waits_left_) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    lease = try_lease(file);
+  }
+  if (lease == Lease::granted) return Writing::none;
+  const auto writing = listed(file);
+  return writing == Writing::none && try_lease(file) == Lease::refused ? Writing::anywhere : writing;
+}
+
+}  // namespace hansa::staging

@@ -1,0 +1,28 @@
+// Reads a job's folder and its mounts. It takes whatever this process may read, so it runs as their user.
+#pragma once
+
+#include <string>
+
+#include "hansa/types/job.hpp"
+#include "src/files/inputs/pack_inputs.hpp"
+#include "src/files/mounts/mount_layout.hpp"
+#include "src/files/volumes/volume_walk.hpp"
+
+namespace hansa::staging {
+
+// Refuses a home folder, keys, and a source that is not what it was at the submission.
+Status check_mount_source(const Mount& mount, const std::string& users_home);
+
+// Both leave out keys, what .hansaignore names, and other roots. Neither follows a link.
+InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits);
+VolumeSource source_for_volume(const FileRoot& root);
+
+// The folder, if it travels, and the copied mounts. `followed` says where the files of mounts are.
+Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, ChunkSink& sink);
+
+// Once these are among the inputs: makes their changes results of the job.
+void ask_for_changes(const JobHome& home, JobPayload& payload);
+// At the host: a link that names a file of its own mount by an absolute path becomes a relative one.
+void make_mount_links_relative(const std::map<std::string, std::string>& options, std::vector<ManifestEntry>& found);
+
+}  // namespace hansa::staging

@@ -1,0 +1,81 @@
+#include "src/files/shared_chunks.hpp"
+
+#include <utility>
+
+#include "hansa/types/ids.hpp"
+#include "messages/transfers.hpp"
+#include "src/files/chunk.hpp"
+
+namespace hansa::staging {
+
+constexpr std::size_t small_file_bytes = 64u << 10;
+constexpr std::size_t shared_chunk_bytes = 1u << 20;  // and the file that crosses this mark
+
+bool is_worth_sharing(const std::vector<ManifestEntry>& found) {
+  constexpr std::size_t small_files_min = 64;
+  constexpr std::size_t entry_bytes = 29, chunk_name_bytes = 34;  // in the encoded list
+  std::uint64_t small_files = 0, list_bytes = 0;
+  for (const auto& entry : found) {
+    small_files += entry.size_bytes > 0 && entry.size_bytes <= small_file_bytes ? 1 : 0;
+    list_bytes +=
+        entry_bytes + entry.path.size() + entry.target.size() + chunk_count(entry.size_bytes) * chunk_name_bytes;
+  }
+  return small_files >= small_files_min && list_bytes <= chunk_bytes_max;
+}
+
+void unshare(Manifest& manifest) {
+  manifest.shared_chunks.clear();
+  for (auto& entry : manifest.entries) entry.shared_chunk = entry.shared_offset = 0;
+}
+
+void append_entries(const Manifest& further, Manifest& manifest) {
+  auto& shared = manifest.shared_chunks;
+  for (auto entry : further.entries) {
+    entry.shared_chunk = further.is_shared(entry) ? entry.shared_chunk + static_cast<std::uint32_t>(shared.size()) : 0;
+    manifest.entries.push_back(std::move(entry));
+  }
+  shared.insert(shared.end(), further.shared_chunks.begin(), further.shared_chunks.end());
+}
+
+Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, std::uint64_t size,
+                                 const ContentHash& hash) {
+  const bool fits = shared.size() <= shared_chunk_bytes + small_file_bytes && offset <= shared.size() &&
+                    size <= shared.size() - offset;
+  if (fits && chunk_hash(shared.substr(offset, size)) == hash) return shared.substr(offset, size);
+  return refusal({ReasonCode::chunk_not_shared, {{"hash", to_hex(hash)}}});
+}
+
+Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {
+  const auto offset = bytes_.size();
+  at_first_chunk_ = true;
+  auto read = pack_file(file, entry, *this, may_change);
+  if (!read.ok()) bytes_.resize(offset);
+  if (bytes_.size() == offset) return read;
+  entry.shared_offset = static_cast<std::uint32_t>(offset);
+  members_.push_back(&entry);
+  return bytes_.size() >= shared_chunk_bytes || entry.chunks.front().bytes[0] == 0 ? finish() : success();
+}
+
+// A first chunk that is small is the whole file.
+Status FilePacker::put(const ContentHash& hash, std::string_view bytes) {
+  const bool is_small_file = std::exchange(at_first_chunk_, false) && bytes.size() <= small_file_bytes;
+  if (!shares_ || !is_small_file) return sink_.put(hash, bytes);
+  bytes_ += bytes;
+  return success();
+}
+
+Status FilePacker::finish() {
+  if (members_.empty()) return success();
+  auto& chunks = tree_.manifest.shared_chunks;
+  chunks.push_back(chunk_hash(bytes_));
+  auto stored = sink_.put(chunks.back(), bytes_);
+  if (!stored.ok() && stored.error().kind != ErrorKind::refused) return stored;
+  bytes_.clear();
+  for (auto* entry : std::exchange(members_, {})) {
+    entry->shared_chunk = static_cast<std::uint32_t>(chunks.size());
+    if (!stored.ok()) tree_.refused.push_back({entry->path, reason_of(stored.error())});
+  }
+  return success();
+}
+
+}  // namespace hansa::staging

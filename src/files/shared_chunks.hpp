@@ -1,0 +1,49 @@
+// Small files share chunks: a chunk costs a request, a file in each store and a sync, whatever its size.
+//
+// A shared chunk holds whole files, one after the other. It ends after a file whose hash begins with a zero byte, so
+// that a changed file changes one chunk, and the others need not travel again.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "src/files/pack.hpp"
+
+namespace hansa::staging {
+
+// Whether these have many small files, and their list has room to say where each lies.
+bool is_worth_sharing(const std::vector<ManifestEntry>& found);
+
+// Every file is stored by its own chunks again.
+void unshare(Manifest& manifest);
+
+// With the shared chunks that they lie in.
+void append_entries(const Manifest& further, Manifest& manifest);
+
+// The bytes of a file in its shared chunk, checked against the file's own hash.
+Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, std::uint64_t size,
+                                 const ContentHash& hash);
+
+// Reads the files of one manifest into a sink.
+class FilePacker final : private ChunkSink {
+ public:
+  FilePacker(PackedTree& tree, ChunkSink& sink, bool shares) : tree_(tree), sink_(sink), shares_(shares) {}
+
+  // As pack_file(). `entry` is one of the tree's, and they stay in their places until finish().
+  Status pack(int file, ManifestEntry& entry, bool may_change = false);
+  // Files whose shared chunk the sink refused are named in the tree's `refused`.
+  Status finish();
+
+ private:
+  Status put(const ContentHash& hash, std::string_view bytes) override;
+
+  PackedTree& tree_;
+  ChunkSink& sink_;
+  const bool shares_;
+  bool at_first_chunk_ = false;  // of the file that is being read
+  std::string bytes_;            // of the shared chunk that is being filled
+  std::vector<ManifestEntry*> members_;
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,38 @@
+#include "src/files/volumes/known_chunks.hpp"
+
+#include <cstring>
+
+#include "src/base/os/replace_file.hpp"
+#include "src/files/chunk.hpp"
+#include "src/files/files.hpp"
+
+namespace hansa::staging {
+
+std::string known_chunks_path(const std::string& cache_folder, const std::string& source) {
+  std::error_code ignored;
+  return cache_folder + "/hansa/volumes/" + to_hex(chunk_hash(std::filesystem::canonical(source, ignored).native()));
+}
+
+// The file holds pairs of a key and a chunk's hash.
+KnownChunks load_known_chunks(const std::string& file) {
+  KnownChunks known;
+  const auto bytes = read_file(file, 1u << 30);
+  ContentHash pair[2];
+  for (std::size_t at = 0; bytes && at + sizeof pair <= bytes->size(); at += sizeof pair) {
+    std::memcpy(pair, bytes->data() + at, sizeof pair);
+    known[pair[0]].push_back(pair[1]);
+  }
+  return known;
+}
+
+void save_known_chunks(const std::filesystem::path& file, const KnownChunks& known) {
+  if (file.empty() || !make_folder(file.parent_path())) return;
+  std::string bytes;
+  for (const auto& [key, hashes] : known) {
+    for (const auto& hash : hashes)
+      bytes.append(key.bytes.begin(), key.bytes.end()).append(hash.bytes.begin(), hash.bytes.end());
+  }
+  replace_file(file, bytes, {.draft = Draft::unique});
+}
+
+}  // namespace hansa::staging

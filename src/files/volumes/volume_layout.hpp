@@ -1,0 +1,49 @@
+// VolumeLayout: writes the files of a volume into an empty folder, part by part, readable by all and writable by none.
+//
+// A link may lead anywhere, because only jobs follow it. Each entry is created anew, by its last name, in a folder that
+// this layout has made and still holds open. So no list can write through a link.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <vector>
+
+#include "hansa/types/volume.hpp"
+#include "src/base/os/fd.hpp"
+#include "src/files/volumes/file_content.hpp"
+
+namespace hansa::staging {
+
+class VolumeLayout {
+ public:
+  // The daemon itself reads an image's files, and removes them: they have no links, and their folders stay writable.
+  VolumeLayout(Fd folder, VolumeKind kind, ReadChunk read);
+  ~VolumeLayout();
+
+  // Before the first add(): the copy is a user's own, with the usual modes.
+  void leave_writable(mode_t umask) { mode_ = 0777 & ~umask; }
+  // Before the first add(). If it returns true, it has made the file as a hard link to an equal one.
+  using LinkFile = std::function<bool(const VolumeEntry&, const FileContent&, int folder, const char* name)>;
+  void share_files(LinkFile link) { link_ = std::move(link); }
+  Status add(const VolumePart& part);
+
+ private:
+  struct OpenFolder {
+    std::string path;
+    Fd fd;
+  };
+  void close_folder();
+  Status create(const VolumeEntry& entry, const FileContent& content);
+  Status write_content(int file, const VolumeEntry& entry, const FileContent& content);
+
+  const bool is_image_;
+  const ReadChunk read_;
+  mode_t mode_ = 0555;
+  std::vector<OpenFolder> open_;  // from the top down
+  LinkFile link_;
+  const SizedChunk* last_read_ = nullptr;  // in the part that is being added
+  std::string chunk_;                      // its bytes
+};
+
+}  // namespace hansa::staging

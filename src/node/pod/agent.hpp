@@ -1,0 +1,82 @@
+// Agent: a pod's side of messages.hpp. Each purpose has a thread, which dials again until its work is done.
+#pragma once
+
+#include <sys/eventfd.h>
+
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "src/base/os/find_program.hpp"
+#include "src/node/channel/channel.hpp"
+#include "src/node/pod_link/messages.hpp"
+#include "src/node/pod_link/pod_layout.hpp"
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa::kubernetes {
+
+class Agent {
+ public:
+  [[noreturn]] void run();
+
+ private:
+  // agent.cpp
+  void keep_in_touch();
+  void exchange(Channel& channel);
+  void obey(const Orders& orders);
+  void await_termination();
+  void start_job();
+  void await_end();
+  void carry_to_exec() const;
+  void tell_init(char word) const;
+  std::optional<Channel> dial(Purpose purpose) const;
+  // Until `work` says that it is done.
+  void persist(Purpose purpose, const std::function<bool(Channel&)>& work) const;
+  void change(const std::function<void(Report&)>& edit);
+  void wait_until(const std::function<bool()>& is_so);
+  // Waits so long, or for the job's end. True once it has ended.
+  bool has_ended_within(std::chrono::milliseconds time);
+
+  // agent_files.cpp
+  bool pull_inputs(Channel& channel);
+  bool pull_into_claim(Channel& channel);
+  bool send_logs(Channel& channel);
+  void keep_checkpoints();
+  void mirror_workspace();
+  bool send_workspace(std::string& sent_stamp) const;
+  struct CheckpointStamp {
+    std::string with_logs, without_logs;
+  };
+  CheckpointStamp stamp_of_checkpoint() const;
+  bool send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const;
+  void confirm_checkpoint(std::int64_t round) const;
+  // Of another pod than the first, only what has changed since then is its own.
+  std::int64_t own_since() const;
+  bool send_results(Channel& channel) const;
+  void serve_calls(const Fd& listener);
+
+  const std::string name_ = from_environment("HANSA_POD_NAME");
+  const std::string secret_ = from_environment("HANSA_POD_SECRET");
+  const bool is_first_ = from_environment("HANSA_POD_INDEX") == "0";
+  const std::string instance_ = random_name();
+  const Fd control_ = open_folder(in_pod::control);
+  const Fd report_changed_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+
+  // Set before the pod is ready.
+  Fd init_;
+  RunSpec spec_;
+  std::set<std::string> mount_points_;
+  std::string checkpoint_;  // its folder; empty: none
+  CheckpointStamp first_stamp_;
+  std::int64_t laid_out_at_ = 0;
+
+  std::mutex mutex_;  // what follows
+  std::condition_variable changed_;
+  Report report_;
+  Orders orders_;
+};
+
+}  // namespace hansa::kubernetes

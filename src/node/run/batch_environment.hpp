@@ -1,0 +1,27 @@
+// The environment of a job under Slurm: the spec's, joined with what Slurm gave the wrapper.
+//
+// Slurm's releases, plugins and prologs each set variables of their own, so the job gets all that the wrapper has,
+// except what describes the account that called sbatch. Where both have a variable, the one wins that would win after
+// plain sbatch, unless Hansa sets it (docs/contributors/internals/slurm.md).
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+// Over ssh, sbatch hands on the environment of a login. This variable lists its names, separated by spaces.
+inline constexpr std::string_view login_variables = "HANSA_LOGIN_VARIABLES";
+
+// `of_wrapper` and the result are lists of "NAME=value".
+std::vector<std::string> batch_environment(const RunSpec& spec, const std::vector<std::string>& of_wrapper);
+
+// A job that was submitted from within a job has what that one's sbatch set for MPI launchers. An older srun refuses
+// it.
+void drop_launcher_variables_of_sbatch(std::map<std::string, std::string>& environment);
+
+}  // namespace hansa

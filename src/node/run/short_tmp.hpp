@@ -1,0 +1,23 @@
+// A TMPDIR that leaves room for sockets, however long the path of the run's folder is.
+//
+// A socket's path has 107 bytes. Below TMPDIR, Python's multiprocessing and PyTorch need up to 35 of them, and Ray 67.
+// So the job reaches its temporary folder through a link in /tmp. A job with a /var/tmp of its own gets that instead.
+#pragma once
+
+#include <cstddef>
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+// The longest TMPDIR with which PyTorch works.
+inline constexpr std::size_t usable_tmp_bytes_max = 72;
+
+// Call it once the spec has its mounts and its isolation. A link would be missing on `other_machines` of the run.
+void shorten_tmp(RunSpec& spec, bool other_machines);
+
+// Makes the link if the run needs one, or keeps it young for the cleaners of /tmp.
+void keep_tmp_link(const RunSpec& spec);
+void remove_tmp_link(const RunSpec& spec);
+
+}  // namespace hansa

@@ -1,0 +1,42 @@
+// Execs: how a job's user gets into the running job. An exec is a process in the job that serves one stream.
+//
+// No exec exists until a stream asks for it. On the daemon's machine and in a pod that is a connection to the socket
+// `door` in the control folder. Under a batch system `door` is a file with the daemon's addresses, which a child dials.
+// The wrapper only forks: it reads nothing of a stream and waits for none.
+#pragma once
+
+#include <vector>
+
+#include "src/node/run/run_spec.hpp"
+#include "src/node/shim/memory_kills.hpp"
+
+namespace hansa {
+
+inline constexpr const char* exec_file = "door";  // the wrappers of running jobs from release 0.4.0 use this name
+inline constexpr const char* exec_process_name = "hansa-exec";
+
+class ExecServer {
+ public:
+  ExecServer(int control_folder, const RunSpec& spec, MemoryKills& kills);
+  ~ExecServer();
+
+  // To wait at; -1 while there is no room for another exec.
+  int listener();
+  void accept(pid_t leader);
+  // Under a batch system: dials the daemon if that has asked anew.
+  void answer_call(pid_t leader);
+  // Call this when the job has ended, before its remaining processes are killed.
+  void job_ended();
+
+ private:
+  bool reap(pid_t child);
+
+  int control_;
+  const RunSpec& spec_;
+  MemoryKills& kills_;
+  Fd listener_;
+  std::string last_call_;
+  std::vector<pid_t> children_;
+};
+
+}  // namespace hansa

@@ -1,0 +1,172 @@
+#include "src/node/shim/exec/exec_stream.hpp"
+
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <cstring>
+
+#include "messages/streams.hpp"
+
+namespace hansa {
+
+using streams::FrameKind;
+
+bool ExecStream::receive() {
+  char piece[65'536];
+  const auto count = ::recv(connection_, piece, sizeof piece, 0);
+  if (count > 0) received_.append(piece, static_cast<std::size_t>(count));
+  return count > 0;
+}
+
+bool ExecStream::flush() {
+  if (connection_ < 0) return true;
+  const auto count =
+      unsent_.empty() ? 0 : ::send(connection_, unsent_.data(), unsent_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (count > 0) unsent_.erase(0, static_cast<std::size_t>(count));
+  return count >= 0 || errno == EAGAIN;
+}
+
+std::optional<streams::StreamRequest> ExecStream::read_request() {
+  while (receive() && !streams::begins_oversized(received_)) {
+    std::string_view rest = received_;
+    const auto first = streams::take_frame(rest);
+    if (!first) continue;
+    auto request = first->kind == FrameKind::open ? streams::StreamRequest::from_text(first->payload) : std::nullopt;
+    received_.erase(0, received_.size() - rest.size());
+    return request;
+  }
+  return std::nullopt;
+}
+
+// A command for which no socket can be made still runs, but does not outlive a break.
+void ExecStream::begin_or_resume(const streams::StreamRequest& request, const std::string& tmp_folder) {
+  if (request.lasting_name.empty() && !request.resumes_at) return;
+  resumption_ = ExecResumption(tmp_folder, request.lasting_name);
+  if (!request.resumes_at && (resumption_.listen() || errno != EADDRINUSE)) return;
+  if (!resumption_.pass_on(connection_, request.resumes_at.value_or(0))) fail(ReasonCode::stream_command_gone);
+  ::_exit(0);
+}
+
+void ExecStream::say_opened(std::uint64_t output_offset) {
+  const streams::StreamOffsets offsets{input_offset_, std::max(output_offset, sent_.first_offset())};
+  unsent_ =
+      frame_of(FrameKind::opened, resumption_.is_listening() ? offsets.to_text() : "") + sent_.since(output_offset);
+}
+
+void ExecStream::send(FrameKind kind, std::string_view payload) {
+  unsent_ += frame_of(kind, payload);
+  if (resumption_.is_listening()) sent_.add({kind, payload});
+}
+
+// The connection has broken. False if that ends the stream.
+bool ExecStream::await_client() {
+  if (!resumption_.is_listening()) return false;
+  resumption_.listen();  // the job may have emptied its temporary folder
+  ::shutdown(std::exchange(connection_, -1), SHUT_RDWR);
+  broke_at_ = std::chrono::steady_clock::now();
+  return true;
+}
+
+bool ExecStream::is_client_overdue() const {
+  return connection_ < 0 && std::chrono::steady_clock::now() - broke_at_ > streams::break_max;
+}
+
+// The client may notice a break before this exec does.
+void ExecStream::take_client_back() {
+  auto returned = resumption_.accept();
+  if (!returned) return;
+  ::shutdown(connection_, SHUT_RDWR);
+  later_connection_ = std::move(returned->connection);
+  connection_ = later_connection_.get();
+  received_.clear();
+  say_opened(returned->offset);
+}
+
+bool ExecStream::read_output(Fd& source, FrameKind kind) {
+  char piece[streams::piece_bytes];
+  const auto count = ::read(source.get(), piece, sizeof piece);
+  if (count > 0) return send(kind, {piece, static_cast<std::size_t>(count)}), true;
+  if (!source.valid() || (count < 0 && errno == EAGAIN)) return false;
+  was_output_reset_ = count < 0 && errno == ECONNRESET;
+  if (kind == FrameKind::data && !was_output_reset_) send(FrameKind::end);
+  source.reset();
+  return false;
+}
+
+void ExecStream::deliver(ExecTarget& target) {
+  std::string_view rest = received_;
+  while (const auto frame = streams::take_frame(rest)) {
+    if (frame->kind != FrameKind::failed) input_offset_ += frame->size();  // a daemon adds that one
+    if (frame->kind == FrameKind::data) input_ += frame->payload;
+    if (frame->kind == FrameKind::end) input_ends_ = true;
+    if (frame->kind == FrameKind::resize || frame->kind == FrameKind::signal) target.on_control(*frame);
+  }
+  received_.erase(0, received_.size() - rest.size());
+  const auto count = input_.empty() ? 0 : ::write(target.input.get(), input_.data(), input_.size());
+  if (count > 0) input_.erase(0, static_cast<std::size_t>(count));
+  if (count < 0 && errno != EAGAIN) {
+    input_.clear();
+    target.input.reset();
+  }
+  if (!input_.empty() || !std::exchange(input_ends_, false)) return;
+  target.on_control({FrameKind::end, {}});
+  target.input.reset();
+}
+
+// While input is stuck, the user's leaving shows only when something is sent. In a break the command may
+// print some more, and then waits as it does for a slow reader.
+bool ExecStream::move(ExecTarget& target) {
+  constexpr std::size_t bytes_in_break_max = 2U << 20U;
+  const bool is_connected = connection_ >= 0, takes_input = is_connected && input_.size() < streams::piece_bytes;
+  const bool takes_output = is_connected ? unsent_.empty() : unsent_.size() < bytes_in_break_max;
+  const auto events = static_cast<short>(POLLRDHUP | (takes_input ? POLLIN : 0) | (takes_output ? 0 : POLLOUT));
+  pollfd waits[] = {{.fd = connection_, .events = events},
+                    {.fd = takes_output ? target.output.get() : -1, .events = POLLIN},
+                    {.fd = takes_output ? target.error.get() : -1, .events = POLLIN},
+                    {.fd = input_.empty() ? -1 : target.input.get(), .events = POLLOUT},
+                    {.fd = target.wake.get(), .events = POLLIN},
+                    {.fd = resumption_.listener(), .events = POLLIN}};
+  if (::poll(waits, std::size(waits), takes_input ? -1 : 1'000) == 0 && is_connected && takes_output)
+    send(FrameKind::alive);
+  if (waits[5].revents != 0) return take_client_back(), true;
+  if ((waits[0].revents & ~(POLLIN | POLLOUT)) != 0 || ((waits[0].revents & POLLIN) != 0 && !receive()))
+    return await_client();
+  if (waits[1].revents != 0) read_output(target.output, FrameKind::data);
+  if (waits[2].revents != 0) read_output(target.error, FrameKind::error_data);
+  if ((waits[3].revents & POLLHUP) != 0) target.input.reset();
+  deliver(target);
+  return (flush() || await_client()) && !is_client_overdue() && !streams::begins_oversized(received_);
+}
+
+// The daemon closes first. A close from here, with input under way, could overtake the last frames.
+// Nothing tells a lasting stream whether its client got them, so it waits as in a break.
+void ExecStream::linger(int exit_code) {
+  for (; !is_client_overdue() && (flush() || await_client()); received_.clear()) {
+    pollfd waits[] = {{.fd = connection_, .events = static_cast<short>(POLLIN | (unsent_.empty() ? 0 : POLLOUT))},
+                      {.fd = resumption_.listener(), .events = POLLIN}};
+    ::poll(waits, std::size(waits), connection_ < 0 ? 1'000 : -1);
+    if (waits[1].revents != 0) {
+      take_client_back();
+    } else if ((waits[0].revents & ~POLLOUT) != 0 && !receive() && !await_client()) {
+      break;
+    }
+  }
+  ::_exit(exit_code);
+}
+
+void ExecStream::exit(int code) {
+  send(FrameKind::exit, std::string(1, static_cast<char>(code)));
+  linger(code);
+}
+
+void ExecStream::fail(ReasonId why, std::string_view detail) {
+  send(FrameKind::failed, streams::failure_text(why, detail));
+  linger(0);
+}
+
+void ExecStream::fail_at(const char* step) {
+  const std::string error = std::strerror(errno);
+  fail(ReasonCode::stream_not_entered, step + (": " + error));
+}
+
+}  // namespace hansa

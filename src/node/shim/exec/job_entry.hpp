@@ -1,0 +1,22 @@
+// Makes a child of the wrapper a part of the running job, with the job's rights and no others.
+//
+// It joins what the job's leader has. A job may have shaped that, so nothing in it is opened before root is given up.
+#pragma once
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+bool is_login_shell(std::string_view path);
+
+// Those of its spec, then the leader's, which the site's lines and the setup step have completed. Before enter_job().
+std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader);
+
+// A connection to a port runs none of the job's code. It needs no filter of system calls, and stays outside the job's
+// cgroups, so that a server's load does not count against its limit of processes.
+enum class EntryFor { command, sshd, port };
+
+// Null, or the step that failed, with errno. The job's PID namespace holds for children only.
+const char* enter_job(const RunSpec& spec, pid_t leader, EntryFor purpose);
+
+}  // namespace hansa

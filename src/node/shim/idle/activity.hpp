@@ -1,0 +1,37 @@
+// Activity: what a run's wrapper can see of its job being used. All of it may block. Times are wall_ms().
+#pragma once
+
+#include <map>
+#include <string_view>
+
+#include "src/node/shim/remnants.hpp"
+
+namespace hansa {
+
+class Activity {
+ public:
+  Activity(int control_folder, const RunSpec& spec, RunMarks marks)
+      : control_(control_folder), spec_(spec), marks_(std::move(marks)) {}
+
+  // Since the last call: 5 % of a core, a process that was kept waiting, or an accelerator that is busy or can't be
+  // measured.
+  bool has_worked();
+  // On any terminal of the processes that has_worked() found.
+  std::int64_t last_input() const;
+  void tell_terminals(std::string_view text) const;
+  // Walks the whole workspace.
+  std::int64_t last_change() const;
+
+ private:
+  bool accelerators_are_busy() const;
+  std::vector<Fd> terminals() const;
+
+  const int control_;
+  const RunSpec& spec_;
+  const RunMarks marks_;
+  std::map<pid_t, ProcessFacts> processes_;
+  const std::int64_t started_us_ = boottime_us();
+  std::int64_t looked_us_ = started_us_;
+};
+
+}  // namespace hansa

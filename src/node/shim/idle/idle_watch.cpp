@@ -1,0 +1,108 @@
+#include "src/node/shim/idle/idle_watch.hpp"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "hansa/types/sessions/notice.hpp"
+#include "messages/sessions.hpp"
+#include "src/node/shim/idle/activity.hpp"
+
+namespace hansa {
+namespace {
+
+// Warns of the time limit and of the idle stop, in the log and on the job's terminals.
+class SessionWatch {
+ public:
+  SessionWatch(Activity activity, const RunSpec& spec, int log)
+      : activity_(std::move(activity)),
+        log_(log),
+        idle_ms_(std::int64_t{spec.launch.idle_s.value_or(0)} * 1'000),
+        limit_ms_(spec.time_limit_us / 1'000) {}
+
+  void wait_until_idle() {
+    const auto shortest_ms = std::min(idle_ms_ > 0 ? idle_ms_ : INT64_MAX, limit_ms_ > 0 ? limit_ms_ : INT64_MAX);
+    for (;;) {
+      ::poll(nullptr, 0, static_cast<int>(std::clamp<std::int64_t>(shortest_ms / 10, 1'000, 30'000)));
+      const auto now = wall_ms();
+      active_ = activity_.has_worked() ? now : std::max(active_, activity_.last_input());
+      warn_of_limit(now);
+      if (idle_ms_ > 0 && is_over(now)) return;
+    }
+  }
+
+ private:
+  // The wrapper does not know its user's language.
+  void tell(const Reason& news, bool on_terminals = true) const {
+    for (const auto language : {Language::en, Language::zh}) {
+      const auto line = "hansa: " + to_text(news, language);
+      write_all(log_, line + "\n");
+      if (on_terminals) activity_.tell_terminals((language == Language::en ? "\r\n" : "") + line + "\r\n");
+    }
+  }
+
+  void warn_of_limit(std::int64_t now) {
+    const auto left_ms = started_ + limit_ms_ - now;
+    if (limit_ms_ > 0 && left_ms <= session_notice_ms(limit_ms_) && !std::exchange(has_told_limit_, true))
+      tell({ReasonCode::session_ending, {{"left_s", std::max<std::int64_t>(0, left_ms / 1'000)}}});
+  }
+
+  // The workspace is walked only from the time at which a warning is due.
+  bool is_over(std::int64_t now) {
+    const auto notice_ms = std::min<std::int64_t>(idle_ms_ / 3, 300'000);
+    const auto is_due = [&] { return now >= active_ + idle_ms_ - notice_ms; };
+    if (is_due()) active_ = std::max(active_, activity_.last_change());
+    if (!is_due()) {
+      if (std::exchange(warned_, 0) != 0) tell(ReasonCode::session_in_use, /*on_terminals=*/false);
+      return false;
+    }
+    if (warned_ > active_) return now >= warned_ + notice_ms;
+    warned_ = now;
+    tell({ReasonCode::session_idle, {{"left_s", (notice_ms + 999) / 1'000}}});
+    return false;
+  }
+
+  Activity activity_;
+  const int log_;
+  const std::int64_t idle_ms_;   // 0: never idle
+  const std::int64_t limit_ms_;  // 0: none
+  const std::int64_t started_ = wall_ms();
+  std::int64_t active_ = started_;
+  std::int64_t warned_ = 0;  // of the idle stop
+  bool has_told_limit_ = false;
+};
+
+}  // namespace
+
+IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, int log) : idle_s_(spec.launch.idle_s.value_or(0)) {
+  if (!spec.launch.idle_s || std::strtol(spec.variable("SLURM_JOB_NUM_NODES").c_str(), nullptr, 10) > 1) return;
+  const ProcessIdentity wrapper{::getpid(), process_facts(::getpid()).value_or(ProcessFacts{}).start_ticks,
+                                read_boot_id()};
+  watcher_ = ::fork();
+  if (watcher_ != 0) return;
+  ::setsid();  // it is no process of the job
+  if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != wrapper.pid) ::_exit(1);
+  SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, spec, log).wait_until_idle();
+  ::_exit(0);
+}
+
+bool IdleWatch::is_over() {
+  int how = 0;
+  if (watcher_ <= 0 || ::waitpid(watcher_, &how, WNOHANG) != watcher_) return false;
+  watcher_ = 0;
+  return has_stopped_ = how == 0;
+}
+
+void IdleWatch::settle(RunStatus& status) {
+  if (watcher_ > 0) ::kill(watcher_, SIGKILL);
+  if (!has_stopped_ || status.ending != RunEnding::exited) return;
+  status.code = status.signal = 0;
+  status.reason = Reason(ReasonCode::stopped_when_idle, {{"idle_s", idle_s_}});
+}
+
+}  // namespace hansa

@@ -1,0 +1,38 @@
+// Lets the programs of an image find the driver's libraries through the image's ld.so.cache.
+//
+// LD_LIBRARY_PATH can't do that well. A script may set it anew, and it overrides the libraries that a program bundles.
+// It remains for images without a cache, such as those with musl.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+// `driver` is what the image gets of the host, and `folders` are where its libraries lie in the image.
+void make_libraries_known(const std::vector<Bind>& driver, const std::vector<std::string>& folders, RunSpec& spec);
+
+// NVIDIA's images bring a libcuda for older drivers. Returns whether this one's is newer than `driver_version`, and
+// then puts it first.
+bool prefer_compat(const std::string& driver_version, RunSpec& spec);
+
+class LibraryCache {
+ public:
+  // Before the image is entered. `scratch` is a folder that the image can read.
+  LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer);
+
+  const std::vector<Bind>& mounts() const { return mounts_; }
+  // Within the image, as the job's user. Empty, or what went wrong.
+  std::string rebuild() const;
+
+ private:
+  std::vector<Bind> mounts_;
+  std::string settings_;  // empty: the cache stays as it is
+  std::string output_;
+  Fd program_;
+  Fd copy_;  // mounted over the cache of an image without a layer
+};
+
+}  // namespace hansa

@@ -1,0 +1,59 @@
+// GuestDisk: a file system of its own for all that a guest writes, so that the kernel bounds it.
+//
+// The disk has the layout of the run's folder: work, tmp, and the logs in control. Only the wrapper and its job have it
+// mounted, so it does not depend on the daemon and can't outlast the run. The daemon reads it through `live_link`.
+// Before the wrapper writes the status, the results are back in the run's folder and the loop file is gone.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "src/node/run/run_spec.hpp"
+#include "src/node/shim/limits/folder_copy.hpp"
+
+namespace hansa {
+
+class GuestDisk {
+ public:
+  explicit GuestDisk(const RunSpec& spec);
+  ~GuestDisk() { leave(); }
+
+  // Does nothing for a run that has no such disk.
+  Reason enter();
+  // Brings the results back; nothing of the job may be alive. False if a full host has lost them.
+  bool leave();
+  // Whether leave() may take noticeable time.
+  bool holds_much() const;
+  // Where the logs are written; -1: as for any run.
+  int logs_folder() const { return logs_.get(); }
+  // Empty while the job has room.
+  Reason why_full() const;
+  // A full host refuses the writes to the loop file after the job was told that they worked.
+  bool has_lost_writes();
+  // Takes over the disk of a wrapper that was killed.
+  void recover();
+
+ private:
+  std::string make();
+  std::string mount();
+  bool fill();
+  bool bring_back();
+
+  const RunSpec& spec_;
+  const std::string run_;      // its folder
+  const std::string mounted_;  // the disk
+  FolderCopy copy_;
+  Fd root_;
+  Fd logs_;
+  bool has_results_ = false;
+  bool has_left_ = false;
+  bool has_lost_writes_ = false;
+  std::int64_t complaints_ = 0;
+  std::uint64_t free_bytes_min_ = 0;
+};
+
+// hansa-shim --recover-disk CONTROL-FOLDER
+inline constexpr std::string_view recover_disk_option = "--recover-disk";
+int recover_guest_disk(const char* control_path);
+
+}  // namespace hansa

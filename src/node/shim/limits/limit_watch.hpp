@@ -1,0 +1,36 @@
+// LimitWatch: notices that a guest has run into its limit of processes or of disk space.
+//
+// The kernel only refuses the call, and a script may go on as if nothing had happened. So the run fails with that
+// reason whatever its exit code, and is ended if it does not end by itself. A disk that lost writes is a failure of
+// the node.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "src/node/shim/limits/guest_disk.hpp"
+
+namespace hansa {
+
+class LimitWatch {
+ public:
+  LimitWatch(const RunSpec& spec, GuestDisk& disk) : spec_(spec), disk_(disk) {}
+
+  // Looks, and says whether the job has had its time to end by itself.
+  bool must_end(pid_t leader);
+  // Makes a limit that was passed the run's ending.
+  void blame(RunStatus& status) const;
+
+ private:
+  bool has_too_many_processes(pid_t leader) const;
+
+  const RunSpec& spec_;
+  GuestDisk& disk_;
+  Reason passed_;
+  std::int64_t passed_at_us_ = 0;
+};
+
+// In the job's process, where no cgroup counts its processes.
+void limit_processes(const RunSpec& spec);
+
+}  // namespace hansa

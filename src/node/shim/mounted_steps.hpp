@@ -1,0 +1,22 @@
+// Steps under Slurm, of a job that has mounts.
+//
+// Slurm starts tasks outside the job's mounts. So the srun stand-in puts this program before each task's command, and
+// it mounts the same on the task's node. An image lacks Slurm's own srun: a server outside the image runs that.
+#pragma once
+
+#include <string_view>
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+// As the job's user, before it enters its image. The wrapper adopts the server and ends it. False with errno set.
+bool start_step_server(const RunSpec& spec);
+
+inline constexpr std::string_view task_option = "--task";
+
+// `words`: the control folder, the folder to start in, the umask, the limits, the command, and a null. Returns only
+// when it fails, with an exit code.
+int become_task(char** words);
+
+}  // namespace hansa

@@ -1,0 +1,18 @@
+// From a run's spec to the layers of its view. The wrapper decides this, because looking at a home folder can hang.
+#pragma once
+
+#include "src/node/run/run_spec.hpp"
+#include "src/node/shim/root/private_view.hpp"
+
+namespace hansa {
+
+// Makes, in the run's temporary folder, what replaces folders and files of the machine. False with errno set.
+bool make_replacements(const RunSpec& spec);
+
+// Once the run's cgroups exist.
+ViewChoice view_of(const RunSpec& spec);
+
+// Where this machine has mounted cgroups.
+std::vector<std::string> cgroup_mounts();
+
+}  // namespace hansa

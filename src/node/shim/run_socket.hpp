@@ -1,0 +1,31 @@
+// RunSocket: the socket by which a job's commands reach the API of its origin, as $HANSA_SOCKET.
+//
+// It is the wrapper's, so it outlives a daemon and works on any node. A child of the wrapper serves each connection and
+// passes its requests on (run_call.hpp). Only the run's own processes are served: others may have the same user.
+#pragma once
+
+#include <vector>
+
+#include "src/node/run/run_spec.hpp"
+
+namespace hansa {
+
+// Serves one connection of the run until it ends.
+void pass_calls_on(int connection, const RunSpec& spec);
+
+class RunSocket {
+ public:
+  // Before the run's folder is given to its user. A job runs also without a socket.
+  explicit RunSocket(const RunSpec& spec);
+
+  // To wait at; -1 while there is no room for another connection.
+  int listener();
+  void accept();
+
+ private:
+  const RunSpec& spec_;
+  Fd listener_;
+  std::vector<pid_t> children_;
+};
+
+}  // namespace hansa

@@ -1,1 +1,0 @@
-hansa_library(hansa_platform_changes LIGHT SOURCES change_log.cpp LINKS hansa_sealed_records hansa_types hansa_platform_store)

@@ -1,0 +1,26 @@
+// FailureMail: reads the log of a replica that failed, and mails its end to the service's submitter.
+#pragma once
+
+#include "src/platform/services/surroundings.hpp"
+
+namespace hansa::serving {
+
+class FailureMail {
+ public:
+  FailureMail(JobView replica, Instant now) : replica_(std::move(replica)), begun_(now) {}
+
+  // False once the mail is sent. After a minute it goes with what has been read.
+  bool tick(Instant now, const Surroundings& around);
+
+ private:
+  JobView replica_;
+  Instant begun_;
+  Awaited<LogPiece> piece_;
+  std::uint64_t offset_ = 0;
+  std::string end_of_log_;
+};
+
+// Each line begins with "> ", since mailers obey some characters at the start of a line.
+std::string quoted_lines(std::string_view text);
+
+}  // namespace hansa::serving

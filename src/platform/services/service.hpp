@@ -1,0 +1,67 @@
+// What the supervisor knows of a service. All of it comes from the journal or from health checks, so none is stored.
+#pragma once
+
+#include "src/platform/services/failure_mail.hpp"
+#include "src/platform/services/health.hpp"
+#include "src/platform/services/traffic.hpp"
+
+namespace hansa::serving {
+
+struct Replica {
+  JobView job;
+  Instant first_seen{};            // in this run of its job
+  std::optional<Instant> started;  // or when this daemon first saw it run
+  Instant ends = end_of_time;      // its term
+  Health health;
+  bool is_leaving = false;         // it needs a successor
+  std::optional<Instant> retired;  // it gets no more requests
+  Instant next_cancel{};
+  bool has_lasted = false;  // it was ready for long enough to count as a good start
+  std::uint64_t last_turn = 0;
+  Share place = std::make_shared<char>();  // each open request holds a copy
+
+  JobName name() const { return {job.origin, job.id.number, job.id.task}; }
+  std::uint64_t open_requests() const { return static_cast<std::uint64_t>(place.use_count() - 1); }
+  bool has_notice() const;
+  bool lacks_money() const { return job.reason.code == ReasonCode::budget; }
+  bool stays_ready() const { return takes_requests() && !is_leaving; }
+  bool takes_requests() const { return health.is_ready() && !retired && job.state != "COMPLETING"; }
+};
+
+struct Version {
+  RunIndex::ServiceArray array;
+  bool may_work = false;  // as in PlannedVersion
+  std::optional<Instant> first_ready;
+  std::map<JobId, Replica> replicas;
+  std::optional<std::int32_t> next_task;
+
+  Awaited<ApiAnswer> list;
+  std::optional<JobView> view;  // of the array, from the latest list
+  Awaited<ApiAnswer> quote;     // for the next start
+  Awaited<ApiAnswer> start;
+  bool is_list_outdated = true;  // a replica has started since it was asked for
+
+  unsigned failures = 0;  // in a row
+  std::string last_failure;
+  std::map<SiteName, Instant> failed_at;  // the latest at each site
+  Instant next_start{};
+};
+
+struct Service {
+  std::map<std::uint64_t, Version> versions;  // by the number of the array; never empty
+  std::shared_ptr<Traffic> traffic = std::make_shared<Traffic>();
+  std::optional<FailureMail> failure_mail;
+  std::optional<double> days_left;  // that its budget pays for
+  bool is_warned_of_money = false;
+  bool is_suspended = false;          // its organisation
+  std::optional<Instant> last_ready;  // nothing again once its users are told that it is down
+
+  const Version& newest() const { return versions.rbegin()->second; }
+  const JobRequest& request() const { return *newest().array.request; }
+  Replica* find(const JobId& replica);
+  std::size_t count(bool (Replica::*is)() const) const;
+};
+
+using ServiceMap = std::map<ServiceName, Service>;
+
+}  // namespace hansa::serving

@@ -1,0 +1,37 @@
+// ServiceKeys: the keys that open services. They have a book of their own, so no route of the API knows them.
+//
+// A key belongs to the organisation or user whose service it opens. It outlasts the service and the person who made it.
+// Any thread.
+#pragma once
+
+#include "src/platform/services/service_access.hpp"
+#include "src/platform/tokens/tokens.hpp"
+
+namespace hansa::serving {
+
+struct ServiceKey {
+  std::string id;
+  ServiceName service;
+  std::string maker;
+  std::string name;
+  WallTime created;
+  WallTime expires;  // not known: never
+};
+
+class ServiceKeys {
+ public:
+  explicit ServiceKeys(TokenBook& book) : book_(book) {}
+
+  // With the text that its holder sends.
+  Result<std::pair<ServiceKey, std::string>> create(const Caller& caller, const NewServiceKey& key);
+  // The caller's own, and for an administrator those of the organisation.
+  std::vector<ServiceKey> list(const Caller& caller) const;
+  bool has_keys_of_others(const Caller& caller, const ServiceName& service) const;
+  Status revoke(const Caller& caller, const std::string& id);
+  Result<ServiceKey> find(std::string_view text) const;
+
+ private:
+  TokenBook& book_;
+};
+
+}  // namespace hansa::serving

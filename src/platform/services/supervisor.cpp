@@ -1,0 +1,347 @@
+#include "src/platform/services/supervisor.hpp"
+
+#include "hansa/types/service.hpp"
+#include "messages/lending.hpp"
+#include "messages/services.hpp"
+#include "src/platform/services/costs.hpp"
+
+namespace hansa::serving {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration start_time_max = 20min;  // until a replica that runs is ready
+constexpr Duration good_start = 10min;      // a replica that ends sooner has failed
+constexpr Duration drain_time_max = 15min;
+constexpr Duration wait_apart_max = 20min;  // of a replica that keeps away from the sites of its siblings
+
+void update(Now now, const JobView& job, Replica& replica) {
+  if (job.epoch != replica.job.epoch || replica.job.state.empty()) {
+    replica.first_seen = now.instant;
+    replica.started.reset();
+    replica.ends = end_of_time;
+    replica.health = {};
+    replica.is_leaving = false;
+  }
+  replica.job = job;
+  if (!job.started.known()) return;
+  if (!replica.started) replica.started = now.instant;
+  replica.ends = now.instant + job.time_limit - std::chrono::milliseconds(now.wall.unix_ms - job.started.unix_ms);
+}
+
+bool is_ending(const Replica& replica) {
+  return replica.retired || replica.job.state == "COMPLETING";
+}
+
+void mark_leaving(Instant now, Version& version) {
+  std::vector<Replica*> running;
+  for (auto& [id, replica] : version.replicas) {
+    if (replica.started && !is_ending(replica)) running.push_back(&replica);
+  }
+  std::ranges::sort(running, {}, [](const Replica* each) { return each->job.id; });
+  std::vector<Instant> ends;
+  for (const auto* replica : running) ends.push_back(replica->ends);
+  const auto renewals = renewal_times(ends, version.array.request->resources.time_limit);
+  for (std::size_t i = 0; i < running.size(); ++i)
+    running[i]->is_leaving = running[i]->is_leaving || now >= renewals[i] || running[i]->has_notice();
+}
+
+// After a restart, a silent host has a minute to be heard again.
+bool is_lost(Instant now, const Replica& replica) {
+  const bool is_unheard = replica.job.state == "UNKNOWN" && !replica.health.is_ready();
+  return replica.health.is_failing(now) || (is_unheard && now > replica.first_seen + 1min);
+}
+
+PlannedVersion planned(Instant now, const Version& version) {
+  PlannedVersion planned{version.array.replicas, version.may_work};
+  planned.is_failing = version.failures > 0;
+  planned.is_on_trial = planned.is_failing || now < version.first_ready.value_or(now) + good_start;
+  for (const auto& [id, replica] : version.replicas) {
+    if (is_ending(replica)) continue;
+    planned.replicas.push_back(
+        {id, replica.health.is_ready(), replica.is_leaving || is_lost(now, replica), replica.started.has_value()});
+  }
+  return planned;
+}
+
+// A site at which a replica has just failed counts as fuller than any other. Otherwise it would get every next one.
+std::map<SiteName, unsigned> siblings_by_site(Instant now, const Version& version) {
+  std::map<SiteName, unsigned> siblings;
+  for (const auto& [site, failed] : version.failed_at) {
+    if (now < failed + 1h) siblings[site] = replicas_max;
+  }
+  for (const auto& replica : planned(now, version).replicas) {
+    const auto& host = version.replicas.at(replica.id).job.host;
+    if (!replica.is_leaving && !host.empty()) ++siblings[host];
+  }
+  return siblings;
+}
+
+// The next replica can keep away from it only when it has a site.
+bool is_being_placed(Instant now, const Version& version) {
+  return std::ranges::any_of(version.replicas, [now](const auto& each) {
+    return each.second.job.host.empty() && now < each.second.first_seen + 5s;
+  });
+}
+
+}  // namespace
+
+bool Replica::has_notice() const {
+  return job.reason.code == ReasonCode::leaves_after_notice;
+}
+
+Replica* Service::find(const JobId& replica) {
+  const auto version = versions.find(replica.number);
+  if (version == versions.end()) return nullptr;
+  const auto found = version->second.replicas.find(replica);
+  return found == version->second.replicas.end() ? nullptr : &found->second;
+}
+
+std::size_t Service::count(bool (Replica::*is)() const) const {
+  std::size_t found = 0;
+  for (const auto& [number, version] : versions) {
+    for (const auto& [id, replica] : version.replicas) found += (replica.*is)() ? 1 : 0;
+  }
+  return found;
+}
+
+Supervisor::Supervisor(const Surroundings& around, Entrance::Post post)
+    : around_(around), entrance_(around, services_, std::move(post)) {}
+
+bool Supervisor::tick() {
+  const auto now = around_.clock();
+  const bool looks = now.instant >= next_look_ || services_.empty();
+  if (looks) {
+    next_look_ = now.instant + 500ms;
+    look_at_arrays();
+  }
+  for (auto& [name, service] : services_) {
+    if (looks) service.is_suspended = around_.is_suspended(service.request().user);
+    for (auto& [number, version] : service.versions) {
+      follow_tasks(now, service, version, looks);
+      check_replicas(now.instant, service, version);
+    }
+    follow_plan(now.instant, service);
+    tell_if_down(now.instant, service);
+    if (service.failure_mail && !service.failure_mail->tick(now.instant, around_)) service.failure_mail.reset();
+  }
+  follow_budgets(now.instant);
+  tell_of_operators_stops();
+  end_stray_replicas(now.instant);
+  return entrance_.tick(now.instant) || !services_.empty() || has_stray_replicas_ || !stopped_.empty();
+}
+
+// An array that is older than this supervisor may have served well.
+void Supervisor::look_at_arrays() {
+  std::set<JobId> arrays;
+  for (auto& array : around_.jobs.service_arrays()) {
+    arrays.insert(array.id);
+    auto& version = services_[service_of(*array.request)].versions[array.id.number];
+    version.array = std::move(array);
+    version.may_work = version.may_work || !has_looked_;
+  }
+  has_looked_ = true;
+  has_stray_replicas_ = !around_.jobs.stray_replicas().empty();
+  forget_versions_except(arrays);
+}
+
+void Supervisor::forget_versions_except(const std::set<JobId>& arrays) {
+  for (auto& [name, service] : services_) {
+    auto last_replica = name_of(service.newest());
+    last_replica.task = service.newest().next_task.value_or(1) - 1;
+    std::erase_if(service.versions, [&](const auto& each) { return !arrays.contains(each.second.array.id); });
+    if (service.versions.empty())
+      around_.controller({.is_operator = true}, GetJob{last_replica, 1min}, stopped_.emplace_back().ask());
+  }
+  std::erase_if(services_, [](const auto& each) { return each.second.versions.empty(); });
+}
+
+// They would cost money, and nobody could reach them. A cancel of only the pending jobs leaves such replicas, and so
+// does a restore from a backup that is older than their array.
+void Supervisor::end_stray_replicas(Instant now) {
+  if (!has_stray_replicas_ || now < next_stray_cancel_) return;
+  next_stray_cancel_ = now + 10s;
+  for (const auto& [id, request] : around_.jobs.stray_replicas()) {
+    around_.controller({.user = request->user, .is_operator = true},
+                       ActOnJob{.act = JobAct::cancel, .job = {around_.site, id.number, id.task}},
+                       [](const ApiReply&) {});
+  }
+}
+
+// A list that was asked for before a start was answered lacks the new replica, so it is dropped.
+void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool asks) {
+  if (version.start.take()) version.list = {};
+  if (version.start.is_open()) return;
+  if (const auto list = version.list.take(); list && *list)
+    take_list(now, service, version, std::get<JobList>(**list).jobs);
+  if (version.list.is_open() || !asks) return;
+  const ListJobs tasks{.guests = false, .number = version.array.id.number};
+  around_.controller(submitter_of(*version.array.request), tasks, version.list.ask());
+}
+
+// A replica may have ended before any list shows it. The number of the array's waiting task tells that it existed.
+void Supervisor::add_new_replicas(const JobView& array, Version& version) const {
+  const auto waiting = parse_array(array.array_waiting);
+  if (!waiting || waiting->empty()) return;
+  const auto next = waiting->tasks.front();
+  for (auto task = std::exchange(version.next_task, next).value_or(next); task < next; ++task) {
+    const JobId id{.store = array.id.store, .number = array.id.number, .task = task};
+    auto& job = version.replicas[id].job;
+    job = {.id = id, .id_text = format_job(around_.site, id), .origin = around_.site, .request = array.request};
+  }
+}
+
+void Supervisor::take_list(Now now, Service& service, Version& version, const std::vector<JobView>& jobs) {
+  std::set<JobId> listed;
+  for (const auto& job : jobs) {
+    if (job.id.task == JobId::no_task) {
+      version.view = job;
+      add_new_replicas(job, version);
+    } else if (!job.outcome) {
+      listed.insert(job.id);
+      update(now, job, version.replicas[job.id]);
+    }
+  }
+  std::erase_if(version.replicas, [&](const auto& each) {
+    const auto& [id, replica] = each;
+    if (listed.contains(id)) return false;
+    const bool was_meant_to_end = replica.retired || replica.job.reason.code == ReasonCode::cancelling ||
+                                  (replica.is_leaving && replica.health.was_ready());
+    if (!was_meant_to_end && !replica.has_lasted) note_failure(now.instant, service, version, replica);
+    return true;
+  });
+  version.is_list_outdated = false;
+  mark_leaving(now.instant, version);
+}
+
+void Supervisor::check_replicas(Instant now, Service& service, Version& version) {
+  const auto& request = *version.array.request;
+  for (auto& [id, replica] : version.replicas) {
+    if (replica.retired) end_retired(now, version, replica);
+    if (is_ending(replica)) continue;
+    if (service.is_suspended) replica.retired = now;  // its address is closed, so it would cost money for nothing
+    const bool waits_apart = replica.job.request->wishes.excluded != request.wishes.excluded && !replica.started;
+    if (waits_apart && replica.job.state == "PENDING" && now > replica.first_seen + wait_apart_max)
+      replica.retired = now;
+    if (!replica.started) continue;
+    auto& health = replica.health;
+    health.tick(now, request.home->options->health_path, [&, name = replica.name()](AnswerTo<PortStream> answer) {
+      around_.streams.connect(submitter_of(request), name, service_port, std::move(answer));
+    });
+    version.may_work = version.may_work || health.is_ready();
+    if (health.is_ready() && !version.first_ready) version.first_ready = now;
+    const bool has_lasted = health.is_ready() && (now > *replica.started + good_start || replica.is_leaving);
+    if (has_lasted && !std::exchange(replica.has_lasted, true)) version.failures = 0;
+    if (health.is_dead(now) || (!health.was_ready() && now > *replica.started + start_time_max)) {
+      replica.retired = now;
+      if (!replica.has_lasted) note_failure(now, service, version, replica);
+    }
+  }
+}
+
+void Supervisor::note_failure(Instant now, Service& service, Version& version, const Replica& replica) const {
+  version.last_failure = replica.job.id_text;
+  if (const auto placed = around_.jobs.find(replica.job.id); placed && !placed->host.empty())
+    version.failed_at[placed->host] = now;
+  version.next_start = now + pause_after(++version.failures);
+  if (version.failures == failures_until_pause) service.failure_mail.emplace(replica.job, now);
+}
+
+void Supervisor::follow_plan(Instant now, Service& service) {
+  std::vector<PlannedVersion> versions;
+  for (const auto& [number, version] : service.versions) {
+    if (!version.view) return;
+    versions.push_back(planned(now, version));
+  }
+  auto plans = plan_versions(versions);
+  auto plan = plans.begin();
+  for (auto& [number, version] : service.versions) {
+    for (const auto& id : plan->surplus) version.replicas.at(id).retired = now;
+    if (plan->starts_one && !service.is_suspended) start_replica(now, version);
+    if (!plan->starts_one) version.quote = {};
+    if (plan->is_replaced && version.replicas.empty() && !std::exchange(version.is_list_outdated, true))
+      cancel(version, name_of(version));
+    ++plan;
+  }
+}
+
+// With siblings, a quote first shows whether another site can start it.
+void Supervisor::start_replica(Instant now, Version& version) {
+  const bool is_free_to_start = version.view->reason.code == ReasonCode::array_task_limit;
+  if (version.is_list_outdated || !is_free_to_start || now < version.next_start || is_being_placed(now, version))
+    return;
+  const auto& request = version.array.request;
+  const auto siblings = siblings_by_site(now, version);
+  const auto quote = version.quote.take();
+  if (!quote && version.quote.is_open()) return;
+  if (!quote && !siblings.empty())
+    return around_.controller(submitter_of(*request), QuoteJob{request}, version.quote.ask());
+  JobChange change;
+  change.new_replica_avoids =
+      quote && *quote ? sites_to_avoid(std::get<Quote>(**quote), siblings) : std::vector<SiteName>();
+  version.is_list_outdated = true;
+  around_.controller(submitter_of(*request), ActOnJob{.act = JobAct::update, .job = name_of(version), .change = change},
+                     version.start.ask());
+}
+
+// A replica under notice is left to its host: a run that the host ends costs less than one that is cancelled.
+void Supervisor::end_retired(Instant now, const Version& version, Replica& replica) const {
+  if (now < replica.next_cancel || replica.job.state == "COMPLETING") return;
+  if (now < *replica.retired + drain_time_max && (replica.open_requests() > 0 || replica.has_notice())) return;
+  replica.next_cancel = now + 10s;
+  cancel(version, replica.name());
+}
+
+void Supervisor::cancel(const Version& version, const JobName& job) const {
+  around_.controller(submitter_of(*version.array.request), ActOnJob{.act = JobAct::cancel, .job = job},
+                     [](const ApiReply&) {});
+}
+
+void Supervisor::tell_if_down(Instant now, Service& service) const {
+  if (service.count(&Replica::takes_requests) > 0) service.last_ready = now;
+  if (service.last_ready.value_or(now) == now || service.is_suspended) return;
+  const bool lacks_money = service.count(&Replica::lacks_money) > 0;
+  if (!lacks_money && now < *service.last_ready + 1min) return;
+  service.last_ready.reset();
+  around_.mail({.user = service.request().user,
+                .subject = ReasonCode::mail_service_down_subject,
+                .text = {lacks_money ? ReasonCode::mail_service_unpaid : ReasonCode::mail_service_down,
+                         {{"service", service.request().home->options->service}}},
+                .is_about_money = lacks_money});
+}
+
+// An array shows only the counts of its tasks, so the operator's reason is read from a replica.
+void Supervisor::tell_of_operators_stops() {
+  for (auto& stopped : stopped_) {
+    const auto answer = stopped.take();
+    if (!answer || !*answer) continue;
+    const auto& replica = std::get<JobView>(**answer);
+    if (replica.reason.code != ReasonCode::cancelled_by_operator) continue;
+    around_.mail({.user = replica.request->user,
+                  .subject = ReasonCode::mail_service_down_subject,
+                  .text = concerning(replica.request->home->options->service, refusal(replica.reason))});
+  }
+  std::erase_if(stopped_, [](const auto& each) { return !each.is_open(); });
+}
+
+// A warning comes again only after the budget has lasted for a day longer than it warns of.
+void Supervisor::follow_budgets(Instant now) {
+  if (const auto answer = budgets_.take(); answer && *answer) {
+    note_days_left(std::get<BillingAnswer>(**answer).report->budgets, services_);
+    for (auto& [name, service] : services_) {
+      if (service.days_left > days_of_warning + 1) service.is_warned_of_money = false;
+      if (service.days_left.value_or(days_of_warning) >= days_of_warning) continue;
+      if (std::exchange(service.is_warned_of_money, true)) continue;
+      around_.mail({.user = service.request().user,
+                    .subject = ReasonCode::mail_service_money_subject,
+                    .text = {ReasonCode::mail_service_money, {{"service", name.name}}},
+                    .is_about_money = true});
+    }
+  }
+  if (services_.empty() || budgets_.is_open() || now < next_budgets_) return;
+  next_budgets_ = now + 10s;
+  around_.controller({.is_operator = true},
+                     BillingCall{std::make_shared<BillingRequest>(BillingRequest{ListBudgets{}})}, budgets_.ask());
+}
+
+}  // namespace hansa::serving

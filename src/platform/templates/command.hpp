@@ -1,0 +1,26 @@
+// The command of a template: a list of arguments, of which some end with the value of a field.
+//
+// Values travel as the job's arguments. No shell and no reader of directives parses them.
+#pragma once
+
+#include <map>
+
+#include "src/api/job_options/work.hpp"
+#include "src/platform/templates/fields.hpp"
+
+namespace hansa::templates {
+
+struct Argument {
+  std::string text;
+  std::optional<Field> field{};  // whose value follows the text
+};
+
+using Command = std::vector<Argument>;
+using Values = std::map<std::string, std::string>;  // checked, by the field's name
+
+// A field stands as "{name}" or "--option={name}". Refuses a text in the place of a program.
+Result<Command> parse_command(const std::vector<std::string>& words, const std::vector<Field>& fields);
+// A field without a value adds nothing to its argument.
+client::Work fill_command(const Command& command, const Values& values);
+
+}  // namespace hansa::templates

@@ -1,0 +1,15 @@
+// Who earned, paid, emitted and waited: the charges and waits of replays, summed by site, by wish and by user.
+#pragma once
+
+#include "src/simulator/replay/figures.hpp"
+
+namespace hansa::replay {
+
+// Fields for the figures of one mode, as means over its repeats. What the trace does not tell is null.
+Json accounts_of(const Trace& trace, const std::vector<Replayed>& runs, Mode mode);
+
+// With their titles. `isolated` gives columns to compare with, unless it is the mode that is shown.
+std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json& shown, const Json& isolated,
+                                                                      std::size_t users_max);
+
+}  // namespace hansa::replay

@@ -1,0 +1,39 @@
+// HistoryRecording: the capacity history that the first site of a replay would keep, from the gossip that reaches it.
+// In the central mode, each pool counts for the site that brought it, and all waiting work for the first site.
+#pragma once
+
+#include <string>
+
+#include "src/simulator/replay/trace.hpp"
+#include "src/site/history/history_store.hpp"
+
+namespace hansa {
+class Membership;
+}
+
+namespace hansa::replay {
+
+// It covers the time from the first submission to the last, and is moved so that it ends at `now`. Throws BadInput.
+class HistoryRecording {
+ public:
+  HistoryRecording(const std::string& path, const Trace& trace, WallTime now);
+
+  // In seconds of the trace.
+  double next_sample_s() const { return static_cast<double>(next_s_); }
+  void sample(const Membership& membership);
+  void sample_central(const CapacityDigest& digest);
+  void save();
+
+ private:
+  static constexpr std::int64_t every_s = history::resolutions.front().step_s;
+
+  void add(SiteList list);
+
+  const Trace& trace_;
+  history::HistoryStore store_;
+  std::map<std::string, std::string> currencies_;  // by site
+  std::int64_t first_s_;                           // since 1970
+  std::int64_t next_s_ = every_s / 2;
+};
+
+}  // namespace hansa::replay

@@ -1,0 +1,30 @@
+// What the readers of single formats share.
+#pragma once
+
+#include "hansa/types/translation.hpp"
+#include "src/simulator/replay/trace.hpp"
+
+namespace hansa::replay {
+
+inline constexpr double pool_nodes_max = 200'000;
+inline constexpr double node_gpus_max = 1'024;
+inline constexpr double mbit_s_max = 1e7;
+inline constexpr double rtt_ms_max = 10'000;
+
+inline constexpr const char* how_to_get_jobs =
+    N_("; write the columns site,job,submit_s,run_s,gpus,cpus, or use: sacct --allusers --allocations --parsable2 "
+       "--starttime now-30days --format JobID,User,Submit,Elapsed,Timelimit,AllocTRES,JobName");
+inline constexpr const char* how_to_get_sites =
+    N_("; write the columns site,nodes,gpus_per_node,cpus, or use: sinfo --Node --format '%N|%D|%c|%m|%G'");
+
+// Whether it found a header with the time of submission.
+bool find_job_header(Records& table);
+std::vector<TraceJob> jobs_by_header(Records& table, Notes& notes);
+void sites_of_sinfo(Records& table, const std::string& site, Trace& trace);
+
+// Equal nodes without a pool's name are one pool.
+TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool pool);
+// Throws unless the factor is from 0.01 to 100.
+void set_speed(Speeds& speeds, const std::string& model, double factor, const std::string& where);
+
+}  // namespace hansa::replay

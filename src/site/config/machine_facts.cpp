@@ -1,0 +1,47 @@
+#include "src/site/config/machine_facts.hpp"
+
+#include <gnu/libc-version.h>
+#include <sys/utsname.h>
+
+#include <filesystem>
+#include <set>
+
+#include "hansa/types/architecture.hpp"
+#include "hansa/types/modules.hpp"
+#include "hansa/types/site_abilities.hpp"
+
+namespace hansa {
+
+static std::set<std::string> labels_of_this_machine() {
+  std::set<std::string> labels{std::string(glibc_label) + "=" + gnu_get_libc_version()};
+  for (const auto* folder : {"/bin", "/usr/bin", "/usr/local/bin"}) {
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+      if (const auto name = entry.path().filename(); !is_python_name(name.native()) && name != "micromamba") continue;
+      const auto real = std::filesystem::canonical(entry.path(), error);
+      if (!error) labels.insert(interpreter_label(entry.path().native(), real.filename().native()));
+    }
+  }
+  labels.insert({environment_files_label, brought_modules_label, makes_links_label});
+  for (const std::string home : usual_module_homes) {
+    if (std::error_code error; std::filesystem::exists(home + "/init/bash", error))
+      labels.insert(interpreter_label(home, "module"));
+  }
+  return labels;
+}
+
+void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here) {
+  auto found = runs_jobs_here ? labels_of_this_machine() : std::set<std::string>();
+  found.insert({merges_label, hands_on_label, sponsor_votes_label, variants_label});
+  for (const auto& label : found) {
+    if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
+  }
+  if (!runs_jobs_here) return;
+  utsname machine{};
+  ::uname(&machine);
+  for (auto& pool : pools) {
+    if (pool.architecture.empty() && machine.machine != usual_architecture) pool.architecture = machine.machine;
+  }
+}
+
+}  // namespace hansa

@@ -1,0 +1,115 @@
+#include "src/site/config/site_watch.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <future>
+
+#include "hansa/types/guests/denial.hpp"
+#include "hansa/types/site_abilities.hpp"
+#include "messages/health.hpp"
+#include "src/base/log/log.hpp"
+#include "src/site/config/advice.hpp"
+#include "src/site/config/known_names.hpp"
+#include "src/site/config/policy_verdict.hpp"
+
+namespace hansa {
+
+struct SiteWatch::Timer final : AdapterState {
+  explicit Timer(SiteWatch& of) : watch(of) {}
+  bool tick() override {
+    watch.note_own_files();
+    watch.note_names();
+    watch.look_at_provided_files();
+    return true;
+  }
+  SiteWatch& watch;
+};
+
+SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters)
+    : config_(std::move(config)),
+      inventory_(config_),
+      backend_(backend),
+      controller_(std::move(controller)),
+      adapter_(adapters, {.name = "watch",
+                          .make_state = [this] { return std::make_unique<Timer>(*this); },
+                          .tick_every = std::chrono::seconds(10)}) {
+  look_at_protections();
+}
+
+// Opening and closing a database's file here would drop SQLite's locks.
+static ino_t inode_of(const std::string& path) {
+  struct stat facts {};
+  return ::stat(path.c_str(), &facts) == 0 ? facts.st_ino : 0;
+}
+
+void SiteWatch::start() {
+  for (const char* name : {"/journal.db", "/journal.db-wal", "/platform.db"}) {
+    const auto path = config_.state + name;
+    if (const auto inode = inode_of(path); inode != 0) open_databases_[path] = inode;
+  }
+  note_own_files();
+  adapter_.tell([](AdapterState& timer) { timer.tick(); });
+}
+
+void SiteWatch::note_own_files() const {
+  auto files = own_files_of(config_);
+  files.push_back({policy_in_inventory, last_policy_path(config_)});
+  inventory_.note_present(files);
+  for (const auto& setting : working_protections_) inventory_.note(setting);
+}
+
+// An operator who turns a setting off has chosen the loss.
+void SiteWatch::look_at_protections() {
+  for (const auto& [setting, label] :
+       {std::pair{"backend.sandbox_guests", sandbox_label}, std::pair{"backend.isolate_guests", isolates_label}}) {
+    if (!is_turned_on(setting, config_)) continue;
+    if (std::ranges::count(config_.labels, label) > 0) {
+      working_protections_.emplace_back(setting);
+    } else if (inventory_.lists(setting)) {
+      lost_protections_.push_back(
+          {ReasonCode::protection_lost, {{"setting", setting}, {"inventory", inventory_.path()}}});
+      log_event(LogSeverity::error, "protection_lost", {{"text", to_text(lost_protections_.back())}});
+    }
+  }
+}
+
+void SiteWatch::look_at_provided_files() {
+  const auto provided = provided_files_of(config_);
+  inventory_.note_present(provided);
+  const auto whole = inventory_.check(provided);
+  const std::lock_guard lock(mutex_);
+  if (!whole && lost_provided_files_.empty())
+    log_event(LogSeverity::error, "files_gone", {{"text", whole.error().text}});
+  lost_provided_files_ = whole ? Reason() : reason_of(whole.error());
+  is_looking_ = false;
+}
+
+void SiteWatch::note_names() const {
+  const auto answered = std::make_shared<std::promise<ApiReply>>();
+  auto answer = answered->get_future();
+  controller_({}, ListSites{}, [answered](ApiReply reply) { answered->set_value(std::move(reply)); });
+  if (answer.wait_for(std::chrono::seconds(2)) != std::future_status::ready) return;
+  const auto reply = answer.get();
+  const auto* list = reply ? std::get_if<SiteList>(&*reply) : nullptr;
+  if (list == nullptr) return;
+  KnownNames names;
+  for (const auto& site : list->sites) names.sites.insert(site.record.value.site.value);
+  for (const auto& site : list->not_heard) names.sites.insert(site.value);
+  names.pools = names_of(backend_.abilities().pools);
+  save_known_names(names, config_.state);
+}
+
+std::vector<Reason> SiteWatch::losses() {
+  if (!is_looking_.exchange(true)) adapter_.tell([this](AdapterState&) { look_at_provided_files(); });
+  auto found = lost_protections_;
+  for (const auto& [path, inode] : open_databases_) {
+    if (inode_of(path) != inode) found.push_back({ReasonCode::database_replaced, {{"path", path}}});
+  }
+  if (const auto whole = inventory_.check(own_files_of(config_)); !whole) found.push_back(reason_of(whole.error()));
+  const std::lock_guard lock(mutex_);
+  if (!lost_provided_files_.empty()) found.push_back(lost_provided_files_);
+  return found;
+}
+
+}  // namespace hansa

@@ -1,0 +1,63 @@
+// HistoryStore: capacity.db, the figures of each series summed over steps of time. No job depends on this file.
+//
+// Every sample is added to a step of each resolution, so nothing is converted as it ages. A resolution keeps its newest
+// steps by their number and not by their age: a clock that jumps ahead deletes nothing. One thread at a time.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "src/site/history/period.hpp"
+#include "src/site/history/sample.hpp"
+#include "src/site/store/sqlite.hpp"
+
+namespace hansa::history {
+
+inline constexpr const char* file_name = "capacity.db";
+
+// Figures times seconds, by the place of their series in HistoryStore::series().
+using Sums = std::map<std::size_t, Figures>;
+
+class HistoryStore {
+ public:
+  // Creates the file if it is missing. The error for a damaged file is of the kind `corrupt`, here and below.
+  static Result<HistoryStore> open(const std::string& path, std::int32_t utc_offset_minutes);
+  static Result<HistoryStore> create_simulated(const std::string& path, std::int32_t utc_offset_minutes);
+
+  // The sample stands for `seconds`. It stays in memory until a save() succeeds.
+  void add(std::int64_t at_s, std::int64_t seconds, const Sample& sample);
+  Status save();
+  // The saved steps of the period, the oldest first.
+  Status read(const Period& period, const std::function<void(std::int64_t start_s, const Sums&)>& take);
+  // The whole file, also while a daemon writes to it.
+  Result<std::string> snapshot();
+
+  const std::vector<Series>& series() const { return series_; }
+  bool is_simulated() const { return is_simulated_; }
+
+ private:
+  HistoryStore(sqlite::Database database, std::string path, std::int32_t utc_offset_minutes)
+      : database_(std::move(database)), path_(std::move(path)), utc_offset_minutes_(utc_offset_minutes) {}
+
+  int load();
+  std::size_t enter(const Series& series);
+  std::size_t place_of(const Series& series, const Figures& figures);
+  int save_series();
+  int save_steps(const Resolution& resolution);
+  int prune(const Resolution& resolution);
+  Error failure(ReasonId what, int code) const;
+
+  sqlite::Database database_;
+  std::string path_;
+  std::int32_t utc_offset_minutes_;
+  bool is_simulated_ = false;
+  std::vector<Series> series_;
+  std::size_t series_saved_ = 0;
+  std::map<Series, std::size_t> places_;
+  std::map<std::string, std::size_t> series_of_site_;
+  std::map<std::int64_t, std::map<std::int64_t, Sums>> unsaved_;  // by the length and the start of their step
+};
+
+}  // namespace hansa::history

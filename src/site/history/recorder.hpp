@@ -1,0 +1,68 @@
+// Recorder: adds what this site knows of the federation to its history every ten seconds, and answers questions about
+// that history. Any thread.
+//
+// The site works without its history. A file that can't be opened or written is tried again, and a damaged one is set
+// aside.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "src/base/os/adapter.hpp"
+#include "src/site/history/history_store.hpp"
+#include "src/site/history/question.hpp"
+#include "src/site/history/spending.hpp"
+
+namespace hansa::history {
+
+struct RecorderOptions {
+  std::string path;
+  SiteName site;
+  std::int32_t utc_offset_minutes = 0;
+  std::function<WallTime()> clock;
+  std::function<void(std::function<void(ApiReply)>)> list_sites;
+};
+
+class Recorder {
+ public:
+  // The adapters stop before this or `charges` is destroyed.
+  Recorder(RecorderOptions options, const ChargeReader& charges, AdapterHost& adapters);
+  ~Recorder();
+  Recorder(const Recorder&) = delete;
+  Recorder& operator=(const Recorder&) = delete;
+
+  // Call it once the controller runs.
+  void start();
+  // Waits for the disk.
+  Result<std::string> answer(const Question& question);
+  // Of the last sample. Returns at once.
+  std::string metrics(bool with_money) const;
+  // A warning for as long as the damaged file is there, because the backups with the old history will be deleted in
+  // time.
+  std::optional<SiteProblem> damage() const;
+
+ private:
+  class Ticker;
+
+  void ask_for_sample();
+  void record(Sample sample);
+  Status open_store();
+  std::string damaged_path() const { return options_.path + ".damaged"; }
+  void note(const Status& outcome);
+
+  const RecorderOptions options_;
+  std::mutex store_mutex_;  // for the next five members
+  std::optional<HistoryStore> store_;
+  Spending spending_;
+  std::int64_t sampled_s_ = 0;
+  std::uint64_t samples_ = 0;
+  std::string last_failure_;
+  mutable std::mutex latest_mutex_;  // for the next two
+  Sample latest_;
+  SpentAt spent_;
+  Adapter<Ticker> adapter_;
+};
+
+}  // namespace hansa::history

@@ -1,0 +1,127 @@
+#include "src/site/history/report.hpp"
+
+namespace hansa::history {
+namespace {
+
+bool is_asked_for(const Series& series, const Question& question) {
+  const bool model_fits = question.model.empty() || series.model.empty() ||
+                          names_model(question.model, {.name = series.model, .model = series.model});
+  if (series.site.empty()) return model_fits;
+  return model_fits && (question.site.empty() || series.site == question.site) &&
+         (question.region.empty() || within_region(series.region, question.region));
+}
+
+class ReportMaker {
+ public:
+  ReportMaker(const std::vector<Series>& series, const Question& question, Report& report)
+      : series_(series), report_(report) {
+    for (const auto& each : series) is_wanted_.push_back(is_asked_for(each, question));
+  }
+
+  void add_step(std::int64_t start_s, const Sums& step) {
+    auto sites = sites_in(step);
+    if (sites.empty()) return;
+    auto& point = report_.points[start_s];
+    point.sites = sites.size();
+    for (const auto& [place, sums] : step) {
+      if (!is_wanted_[place]) continue;
+      const auto& series = series_[place];
+      whole_[place].add(sums);
+      point.knows_waiting |= sums.tells_waiting > 0;
+      if (!series.model.empty())
+        point.models[series.model].add(sums, series.site.empty() ? 1 : per_second(sites[series.site]));
+    }
+  }
+
+  void add_rows() {
+    auto sites = sites_in(whole_);
+    for (const auto& [place, sums] : whole_) {
+      const auto& series = series_[place];
+      if (series.site.empty() || series.model.empty()) continue;
+      const auto& site = sites[series.site];
+      add_to(report_.sites[{series.site, series.region, series.model}], series, sums, site);
+      add_to(report_.regions[{.region = series.region, .model = series.model}], series, sums, site);
+      add_to(report_.models[{.model = series.model}], series, sums, site);
+      if (series.model != cores_model) add_to(report_.total, series, sums, site);
+    }
+    for (const auto& [start_s, point] : report_.points) add_shortages(point);
+  }
+
+  SpentAt use_at_list_prices() const {
+    SpentAt spent;
+    for (const auto& [place, sums] : whole_) {
+      if (sums.used > 0)
+        spent[series_[place]].add({sums.used / hour_s * sums.list_price / sums.units, sums.used / hour_s});
+    }
+    return spent;
+  }
+
+  // A site that has since changed its region counts where it was in the period.
+  std::vector<Series> series_with_those_of_period_last() const {
+    auto all = series_;
+    for (const auto& [place, sums] : whole_) all.push_back(series_[place]);
+    return all;
+  }
+
+ private:
+  static double per_second(const Figures& site) { return site.seen > 0 ? 1 / site.seen : 0; }
+
+  std::map<std::string_view, Figures> sites_in(const Sums& step) const {
+    std::map<std::string_view, Figures> sites;
+    for (const auto& [place, sums] : step) {
+      if (is_wanted_[place] && sums.seen > 0) sites[series_[place].site].add(sums);
+    }
+    return sites;
+  }
+
+  static void add_to(Row& row, const Series& series, const Figures& sums, const Figures& site) {
+    row.sums.add(sums);
+    row.means.add(sums, per_second(site));
+    row.seen_s[series.site] = site.seen;
+    row.knows_waiting |= site.tells_waiting > 0;
+    if (sums.list_price > 0) row.currencies.insert(series.currency);
+  }
+
+  // Any site may wait for a model, also one that has none of it.
+  void add_shortages(const Point& point) {
+    report_.total.knows_waiting |= point.knows_waiting;
+    for (auto& [series, row] : report_.models) {
+      row.knows_waiting |= point.knows_waiting;
+      if (point.models.contains(series.model)) row.sums.shortage += point.models.at(series.model).shortage;
+    }
+  }
+
+  const std::vector<Series>& series_;
+  Report& report_;
+  std::vector<bool> is_wanted_;
+  Sums whole_;
+};
+
+}  // namespace
+
+SpentAt by_region(const SpentAt& spent, const std::vector<Series>& known, const Question& question) {
+  std::map<std::string, std::string> regions;
+  for (const auto& series : known) {
+    if (!series.region.empty()) regions[series.site] = series.region;
+  }
+  SpentAt sums;
+  for (const auto& [at, sum] : spent) {
+    const auto& region = regions[at.site];
+    if (is_asked_for({at.site, region, at.model}, question))
+      sums[{.region = region, .model = at.model, .currency = at.currency}].add(sum);
+  }
+  return sums;
+}
+
+Result<Report> make_report(HistoryStore& store, const Period& period, const Question& question, const SpentAt& spent) {
+  Report report{.period = period, .is_simulated = store.is_simulated(), .hides_spending = !question.sees_spending};
+  ReportMaker maker(store.series(), question, report);
+  if (auto read = store.read(period, std::bind_front(&ReportMaker::add_step, &maker)); !read) return read.error();
+  maker.add_rows();
+  if (question.sees_spending)
+    report.spending = by_region(store.is_simulated() ? maker.use_at_list_prices() : spent,
+                                maker.series_with_those_of_period_last(), question);
+  return report;
+}
+
+}  // namespace hansa::history

@@ -1,0 +1,86 @@
+#include "src/site/history/sample.hpp"
+
+#include <algorithm>
+#include <span>
+
+#include "hansa/types/utf8.hpp"
+
+namespace hansa::history {
+namespace {
+
+std::string bounded_name(std::string_view name) {
+  return cut_to_bytes(shown_as_utf8(name), 128);
+}
+
+// A member's nonsense must not turn the sums of all into infinity.
+double plausible(double figure) {
+  return figure >= 0 && figure <= 1e9 ? figure : 0;
+}
+
+std::string currency_in(const SiteRecord& record) {
+  for (const auto& label : record.labels) {
+    if (label.starts_with(currency_label)) return bounded_name(standard_currency(label.substr(currency_label.size())));
+  }
+  return {};
+}
+
+Figures figures_of(const Pool& pool, const std::vector<PoolDigest>& digests) {
+  const auto units = plausible(static_cast<double>(pool.units()));
+  const auto speed = plausible(pool.tflops_per_unit);
+  Figures figures{.units = units, .tflops = units * speed, .list_price = units * plausible(pool.price_per_unit_hour)};
+  const auto digest = std::ranges::find(digests, pool.name, &PoolDigest::pool);
+  if (digest == digests.end() || !digest->counts) return figures;
+  figures.known_units = units;
+  figures.used = std::min(units, static_cast<double>(digest->counts->used));
+  figures.unavailable = std::min(units - figures.used, static_cast<double>(digest->counts->unavailable));
+  figures.used_tflops = figures.used * speed;
+  return figures;
+}
+
+void add_site(const SiteView& site, Sample& sample) {
+  const auto& record = site.record.value;
+  Series series{.site = record.site.value, .region = bounded_name(record.region), .currency = currency_in(record)};
+  sample[series] = {.seen = 1, .tells_waiting = site.waiting ? 1.0 : 0.0};
+  const auto of_model = [&](const std::string& model) -> Figures& {
+    series.model = bounded_name(model.empty() ? other_model : model);
+    return sample[series];
+  };
+  for (const auto& pool : record.pools) of_model(counted_model(pool)).add(figures_of(pool, site.pools));
+  if (!site.waiting) return;
+  for (const auto& each : std::span(*site.waiting).first(std::min(site.waiting->size(), WaitingUnits::models_max)))
+    of_model(each.model).waiting += plausible(static_cast<double>(each.units));
+}
+
+// Decided for each moment, because a day's means would hide a shortage of some hours.
+void add_shortages(Sample& sample) {
+  std::map<std::string, Figures> models;
+  double idle_accelerators = 0;
+  for (const auto& [series, figures] : sample) {
+    models[series.model].add(figures);
+    if (series.model != cores_model) idle_accelerators += figures.idle();
+  }
+  for (const auto& [model, sum] : models) {
+    if (sum.waiting > (model == any_model ? idle_accelerators : sum.idle())) sample[{.model = model}].shortage = 1;
+  }
+}
+
+}  // namespace
+
+void Figures::add(const Figures& other, double factor) {
+  for (const auto figure : all_figures) this->*figure += other.*figure * factor;
+}
+
+// A site that reaches nobody accuses nobody, so the states in its list say nothing then.
+Sample sample_of(const SiteList& list) {
+  const bool hears_others =
+      std::ranges::any_of(list.sites, [](const auto& site) { return site.connected && !site.self; });
+  Sample sample;
+  for (const auto& site : list.sites) {
+    const bool is_seen = site.self || (hears_others && site.state == MemberState::alive);
+    if (is_seen && !site.record.value.site.empty()) add_site(site, sample);
+  }
+  add_shortages(sample);
+  return sample;
+}
+
+}  // namespace hansa::history

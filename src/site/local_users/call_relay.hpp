@@ -1,0 +1,77 @@
+// CallRelay: takes the requests of running jobs to the API of their origins.
+//
+// A run's wrapper leaves each request as a file (node/shim/run_socket.hpp), with the run's secret. The host
+// checks the secret and sends the request on. The origin checks that the run is at that host, and answers with the
+// rights of a job (src/gateway/routing/rights.hpp).
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+
+#include "src/backends/shared/disk/run_folders.hpp"
+#include "src/base/os/fd.hpp"
+#include "src/site/local_users/call_shares.hpp"
+#include "src/site/local_users/local_accounts.hpp"
+#include "src/site/requests/run_index.hpp"
+
+namespace hansa {
+
+class CallRelay final : public staging::RunCalls {
+ public:
+  // Answers an HTTP request, from any thread.
+  using Serve = std::function<void(Caller, std::string request, std::function<void(std::string response)>)>;
+
+  // `other_machines`: runs write from there, which no notification tells.
+  CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs, staging::BulkSender& sender)
+      : self_(std::move(self)),
+        folders_(std::move(folders)),
+        other_machines_(other_machines),
+        runs_(runs),
+        sender_(sender) {}
+
+  // Jobs at `trusted_hosts` speak for all jobs of their users; "*" stands for every site.
+  void start(Serve serve, const std::vector<std::string>& trusted_hosts);
+  void stop() { thread_ = {}; }
+
+  void on_get(const SiteName& from, ApiGet get) override;
+  void on_data(const SiteName& from, ApiData data) override;
+
+ private:
+  // It keeps no descriptor, which all users share.
+  struct Call {
+    std::string file;
+    uid_t owner = 0;
+    Share share;
+    SiteName origin;
+    std::chrono::steady_clock::time_point until;
+  };
+  void watch(const std::stop_token& stop);
+  void look();
+  void take(const Fd& file, const std::string& name, uid_t owner);
+  void answer(const Call& call, const std::string& response) const;
+  void drop_abandoned_calls();
+  void give_up_late_calls();
+  CallFrom place_of(const SiteName& host) const;
+  void reply(const SiteName& to, ApiData data);
+
+  const SiteName self_;
+  const RunFolders folders_;
+  const bool other_machines_;
+  RunIndex& runs_;
+  staging::BulkSender& sender_;
+  std::set<std::string> seen_;  // files; of the thread alone
+
+  std::mutex mutex_;
+  Serve serve_;
+  std::set<std::string> trusted_hosts_;
+  std::map<std::uint64_t, Call> calls_;
+  CallShares as_host_;
+  CallShares as_origin_;
+  std::jthread thread_;
+};
+
+}  // namespace hansa

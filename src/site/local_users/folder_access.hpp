@@ -1,0 +1,64 @@
+// Submission folders are entered only by a process that has become their user.
+//
+// The daemon starts its own program under another name. That process takes the account, and reads or writes the folder.
+// Chunks pass through a socket, so it needs no rights to the site's state. No thread of the daemon touches a folder:
+// one whose file system hangs would keep that thread for ever.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string_view>
+
+#include "src/base/os/shared_resources.hpp"
+#include "src/site/local_users/helper_process.hpp"
+#include "src/site/staging/seams.hpp"
+
+namespace hansa {
+
+inline constexpr std::string_view folder_helper_name = "hansa-folder";
+
+// The daemon's side.
+class FolderAccess final : public staging::UserFolders {
+ public:
+  // Before the first write(): see WriteBack::is_strict.
+  void allow_start_files() { is_strict_ = false; }
+
+  Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
+  Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
+                                     staging::ChunkSource& source) override;
+  Result<ContentHash> pack(const JobHome& home, const std::string& path, const staging::VolumeLimits& limits,
+                           staging::ChunkSink& sink) override;
+  Result<ContentHash> read_mount(const JobHome& home, const std::string& path,
+                                 const staging::VolumeReading& reading) override;
+  void stop() override { stopping_ = true; }
+  bool is_gone(const JobHome& home) override;
+  // For JobHome::folder_id. An error when the folder is gone, or its file system is silent for some seconds.
+  Result<std::string> identify(const JobHome& home);
+  // Whether the account `writer` may write in the folder. An error when its file system is silent for some seconds.
+  Result<bool> is_writable_by(const std::string& writer, const JobHome& home);
+
+ private:
+  struct Helper {
+    std::unique_ptr<HelperProcess> process;
+    std::chrono::steady_clock::time_point started;
+  };
+  // An account, and whether the helper only looks at permissions and processes. Such a one keeps the daemon's user.
+  using Purpose = std::pair<std::string, bool>;
+  Result<Helper> helper_for(const Purpose& purpose);
+  template <class Serve>
+  Result<FieldText> ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks = false,
+                               bool is_urgent = false);
+
+  bool is_strict_ = true;
+  std::mutex mutex_;
+  std::map<Purpose, Helper> idle_;
+  Shares processes_{rule_of(SharedResource::folder_helpers).limits};
+  std::atomic<bool> stopping_{false};
+};
+
+// The other side: its exit code.
+int run_folder_helper();
+
+}  // namespace hansa

@@ -1,0 +1,24 @@
+// ImageNeeds: the driver that the images of jobs need, read from their volumes at the origin. Any thread.
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "hansa/types/job.hpp"
+#include "src/site/staging/volumes/user_volumes.hpp"
+
+namespace hansa {
+
+class ImageNeeds {
+ public:
+  // For a job that asks for accelerators. An image that can't be read needs nothing: its host checks again.
+  void add_to(JobRequest& request, const staging::UserVolumes& store);
+
+ private:
+  CudaNeed need_of(const ContentHash& image, const staging::UserVolumes& store);
+
+  std::mutex mutex_;
+  std::map<ContentHash, CudaNeed> known_;
+};
+
+}  // namespace hansa

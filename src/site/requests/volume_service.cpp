@@ -1,0 +1,185 @@
+#include "src/site/requests/volume_service.hpp"
+
+#include <algorithm>
+#include <future>
+
+#include "hansa/types/sessions/workspace_copy.hpp"
+#include "messages/datasets.hpp"
+#include "messages/limits.hpp"
+#include "messages/platform.hpp"
+#include "messages/sessions.hpp"
+#include "src/site/requests/uploaders.hpp"
+
+namespace hansa {
+namespace {
+
+bool names_volume(const JobRequest& request, const ContentHash& hash) {
+  return std::any_of(request.volumes.begin(), request.volumes.end(),
+                     [&](const auto& each) { return each.hash == hash; });
+}
+
+ContentHash mounted_at(const JobRequest& request, const std::string& path) {
+  const auto found = std::ranges::find(request.volumes, path, &Volume::mount);
+  return found == request.volumes.end() ? ContentHash{} : found->hash;
+}
+
+}  // namespace
+
+VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
+    : parts_(std::move(parts)),
+      catalogue_(options.store_folder),
+      volumes_(std::move(options),
+               {.directory = parts_.directory,
+                .sender = parts_.sender,
+                .handler = parts_.handler,
+                .needed = std::bind_front(&VolumeService::needed_by, this),
+                .job_names = [this](const JobId& job,
+                                    const ContentHash& hash) { return names_volume(*request_of(job), hash); },
+                .admits = std::bind_front(&VolumeService::admits, this),
+                .request_of = std::bind_front(&VolumeService::request_of, this),
+                .owner_of = volume_owner_of_job,
+                .add_version = std::bind_front(&VolumeService::add_made_version, this),
+                .workspaces = &workspaces_,
+                .current_folder_of = parts_.current_folder_of,
+                .may_go_on = std::bind_front(&VolumeService::may_go_on, this)}) {}
+
+Status VolumeService::may_go_on(const std::string& user) const {
+  return parts_.is_suspended(user) ? refusal(ReasonCode::organisation_suspended) : success();
+}
+
+Status VolumeService::restore(const std::vector<RunRecord>& runs) {
+  for (const auto& run : runs) {
+    volumes_.cache().pin(run.key, run.request->volumes);
+    if (!run.outputs_kept) continue;
+    for (const auto& made : *run.outcome->datasets) volumes_.outputs().keep(run.key, made);
+  }
+  return catalogue_.load();
+}
+
+staging::UserVolumes& VolumeService::store_of(const Caller& caller) {
+  return volumes_.store().of(volume_owner_of(caller));
+}
+
+// Of this site's own jobs: the copy of another site's job may name any hash.
+Shared<JobRequest> VolumeService::request_of(const JobId& job) const {
+  const auto placed = parts_.directory.owner_of(job) ? parts_.directory.find(job) : std::nullopt;
+  return placed ? placed->request : Shared<JobRequest>();
+}
+
+// The jobs of all users count, because an operator may submit one for another user.
+std::set<ContentHash> VolumeService::needed_by(const ContentHash& user) const {
+  std::set<ContentHash> needed;
+  for (const auto& request : parts_.directory.requests_with_volumes()) {
+    for (const auto& volume : request->volumes) needed.insert(volume.hash);
+  }
+  for (const auto& dataset : catalogue_.list(user)) {
+    for (const auto& version : dataset.versions) needed.insert(version.hash);
+  }
+  return needed;
+}
+
+ApiReply VolumeService::ask(ApiCall call) const {
+  const auto answered = std::make_shared<std::promise<ApiReply>>();
+  auto answer = answered->get_future();
+  parts_.controller({.user = "", .is_operator = true}, std::move(call),
+                    [answered](ApiReply reply) { answered->set_value(std::move(reply)); });
+  if (answer.wait_for(std::chrono::seconds(10)) == std::future_status::ready) return answer.get();
+  return unreachable({ReasonCode::site_not_ready, {{"site", self().value}}});
+}
+
+Reason VolumeService::warning_of_copy(const Caller& caller, const JobRequest& request) const {
+  const auto name = copied_workspace_in(request.volumes);
+  const auto writer = name.empty() || caller.family_only ? std::nullopt : workspaces_.ended_writer_of(caller, name);
+  if (!writer) return {};
+  const auto reply = ask(GetJob{{self(), writer->number, writer->task}});
+  const auto* job = reply ? std::get_if<JobView>(&*reply) : nullptr;
+  if (job == nullptr || !job->outcome ||
+      std::ranges::count(job->outcome->missing.named, workspace_files, &MissingResult::path) == 0)
+    return {};
+  return {ReasonCode::workspace_copy_is_older, {{"workspace", name}, {"job", job->id_text}}};
+}
+
+VolumeQuota VolumeService::quota(const Caller& caller) {
+  const auto& options = volumes_.options();
+  return {options.limits.bytes_max, options.limits.files_max, options.quota_bytes,
+          caller.family_only ? 0 : store_of(caller).used_bytes()};
+}
+
+std::vector<ContentHash> VolumeService::missing_chunks(const Caller& caller, std::vector<ContentHash> hashes) {
+  return caller.family_only ? std::vector<ContentHash>() : store_of(caller).missing(std::move(hashes));
+}
+
+Status VolumeService::put_chunk(const Caller& caller, const ContentHash& hash, std::string_view zstd) {
+  return store_of(caller).put(hash, zstd);
+}
+
+Result<Volume> VolumeService::commit(const Caller& caller, const ContentHash& hash) {
+  return caller.family_only ? find(caller, hash) : store_of(caller).commit(hash);
+}
+
+// Not a job's data set: named by its hash, it would lose its list of sites.
+Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash) {
+  const auto parent = request_of(caller.job);
+  for (const auto& volume : parent->volumes) {
+    if (volume.hash == hash && (volume.kind != VolumeKind::dataset || is_mount_volume(volume))) return volume;
+  }
+  if (workspaces_.hides(caller, hash)) return staging::volume_gone(hash);
+  return caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).find(hash);
+}
+
+Result<std::string> VolumeService::get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) {
+  if (workspaces_.hides(caller, volume)) return staging::volume_gone(volume);
+  auto chunk = caller.family_only ? not_found(ReasonCode::volume_not_of_job) : store_of(caller).read(volume, hash);
+  if (!chunk) return chunk.error();
+  return std::move(chunk->zstd);
+}
+
+Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::VolumeSource& source,
+                                         const OnChunk& on_chunk) {
+  staging::UserVolumesSink own(store_of(caller), on_chunk);
+  staging::NullSink none;
+  staging::KnownChunks known;
+  auto& sink = caller.family_only ? static_cast<staging::ChunkSink&>(none) : own;
+  const auto hash = staging::pack_volume(source, volumes_.options().limits, sink, known);
+  auto volume = hash ? commit(caller, *hash) : hash.error();
+  if (volume) volume->kind = source.kind;
+  return volume;
+}
+
+Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
+  for (auto& volume : request.volumes) {
+    if (is_home_volume(volume)) continue;
+    if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read when the job is about to leave
+    if (is_mount_volume(volume) && caller.confined_to) volume.hash = mounted_at(*request_of(caller.job), volume.mount);
+    auto stored = find(caller, volume.hash);
+    if (!stored && is_quote) continue;
+    if (!stored) return usage_error(reason_of(stored.error()));
+    volume.bytes = stored->bytes;
+    volume.files = stored->files;
+    volume.samples = std::move(stored->samples);
+  }
+  image_needs_.add_to(request, store_of(caller));
+  if (auto settled = settle_outputs(caller, request); !settled) return settled.error();
+  if (workspace_in(request.volumes) != nullptr) {
+    if (auto settled = workspaces_.settle(caller, *request_of(caller.job), request); !settled) return settled.error();
+  }
+  if (!copied_workspace_in(request.volumes).empty()) {
+    auto settled = workspaces_.settle_copy(caller, *request_of(caller.job), request, is_quote);
+    if (!settled) return settled.error();
+  }
+  auto notes = settle_datasets(caller, request);
+  if (const auto warning = warning_of_copy(caller, request); notes && !warning.empty())
+    notes->push_back(to_text(warning));
+  const auto* home = home_volume_in(request.volumes);
+  if (const auto remark = home ? workspaces_.remark_on(request, *home) : Reason(); notes && !remark.empty()) {
+    notes->push_back(to_text(remark));
+    // A copy has its version now. Other jobs get theirs, with this remark, when it is their turn.
+    if (is_workspace_copy(*home)) request.home.edit().options.edit().remarks.push_back(notes->back());
+  }
+  if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);
+  const auto is_linked = [&](const Volume& volume) { return store_of(caller).key_of(volume.hash).ok(); };
+  if (std::ranges::any_of(request.volumes, is_linked)) request.wishes.host_labels.emplace_back(object_stores_label);
+  return notes;
+}
+
+}  // namespace hansa

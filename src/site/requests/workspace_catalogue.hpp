@@ -1,0 +1,64 @@
+// WorkspaceCatalogue: the workspaces among the data sets. Any thread.
+//
+// Each lies with the data sets of its person's party, under a name that no data set can have. Its writer is stored with
+// it, so a late save is refused also after a restart.
+#pragma once
+
+#include "src/site/requests/dataset_catalogue.hpp"
+#include "src/site/requests/run_index.hpp"
+#include "src/site/staging/volumes/volumes.hpp"
+
+namespace hansa {
+
+class WorkspaceCatalogue final : public staging::WorkspaceVersions {
+ public:
+  WorkspaceCatalogue(DatasetCatalogue& datasets, const RunIndex& jobs, staging::Volumes* volumes,
+                     std::function<WallTime()> clock)
+      : datasets_(datasets), jobs_(jobs), volumes_(volumes), clock_(std::move(clock)) {}
+
+  static bool is_workspace_entry(const Dataset& dataset);
+
+  Result<Volume> open(const OpenWorkspace& command) override;
+  std::map<RunKey, SiteName> running() const override;
+  bool may_save(const RunKey& run) const override;
+  Result<Volume> add(const RunKey& run, Volume volume) override;
+  bool drop_older_versions(const RunKey& run) override;
+  Reason remark_on(const JobRequest& request, const Volume& volume) const override;
+
+  // Once after a restore of the site, before any job starts. `jobs` are those of the restored journal.
+  Status note_restore(const std::vector<JobRecord>& jobs);
+
+  // Checks a new job's workspace, and gives it today's size for policy and quotes.
+  Status settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const;
+  // Gives a new job the newest version for its copy. A workspace that a run has is saved first, unless for a quote.
+  Status settle_copy(const Caller& caller, const JobRequest& parent, JobRequest& request, bool is_quote) const;
+  // Whether the volume is only in the workspaces of the caller's colleagues.
+  bool hides(const Caller& caller, const ContentHash& volume) const;
+  std::vector<Workspace> list(const Caller& caller, bool of_organisation) const;
+  Status remove(const Caller& caller, const std::string& which, const std::string& owner);
+  // Waits until its newest version has what its job has written so far.
+  Status save(const Caller& caller, const std::string& name) const;
+  // The job that had it last, if that has ended.
+  std::optional<JobId> ended_writer_of(const Caller& caller, const std::string& name) const;
+  Status keep_machine(const Caller& caller, const std::string& name, const MachineRecord& machine);
+
+ private:
+  // Its writer, unless that has ended.
+  std::optional<RunIndex::Placed> job_of(const Dataset& entry) const;
+  // The job that has the workspace, or the job of its machine that waits for it.
+  std::optional<JobId> job_that_needs(const Dataset& entry) const;
+  Status add_if_missing(const ContentHash& party, const std::string& user, const std::string& entry);
+  Result<Volume> newest_for_copy(const Caller& caller, const std::string& name, bool saves_first) const;
+  Result<Volume> store(const JobRequest& request, Volume volume, const std::optional<RunKey>& writer);
+  // Whether it dropped any.
+  bool keep_newest(const ContentHash& party, const Dataset& entry, std::size_t versions);
+  Status drop(const ContentHash& party, const DatasetChoice& choice);
+
+  DatasetCatalogue& datasets_;
+  const RunIndex& jobs_;
+  staging::Volumes* volumes_;
+  const std::function<WallTime()> clock_;
+  std::mutex mutex_;  // from a look at the writer to the change that depends on it
+};
+
+}  // namespace hansa

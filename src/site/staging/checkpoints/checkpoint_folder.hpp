@@ -1,0 +1,89 @@
+// The checkpoint folder of one run, packed whole or not at all.
+//
+// While the run goes on, look() is called now and then. It compares names, sizes and times with those of the last look:
+// a state is finished when nothing changed in between. Then it is packed, and of its files only those are read that
+// changed since the last packing. Whatever can't travel, or changes while it is read, makes the state no checkpoint.
+// Only logs may grow meanwhile.
+//
+// Threading: every method may be called from any thread; packing goes on in one at a time.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "hansa/types/bundle.hpp"
+#include "hansa/types/result.hpp"
+#include "hansa/types/time.hpp"
+#include "src/files/pack.hpp"
+#include "src/site/staging/store/chunk_store.hpp"
+
+namespace hansa::staging {
+
+struct WholeState {
+  Manifest files;  // with the folder itself, by their paths in the run's folder
+  ManifestEntry list;
+  WallTime written;  // the latest time of a file
+};
+
+class CheckpointFolder {
+ public:
+  // Asked before files are read: how many bytes the state has, and how many of them may be new.
+  using MakeRoom = std::function<Status(std::uint64_t bytes, std::uint64_t fresh)>;
+
+  CheckpointFolder(std::string name, std::size_t files_max, ChunkStore& chunks, MakeRoom make_room);
+
+  // A new whole state, if one is finished. `run_folder`: the run's own, which `name` lies in.
+  std::optional<WholeState> look(const std::string& run_folder);
+  // As it is now, as nobody writes to it any more. An Error says why it is not whole. Once `cancelled` is set it ends
+  // soon, however much is left to read.
+  Result<WholeState> pack(const std::string& run_folder, const std::atomic<bool>* cancelled = nullptr);
+  // Ends a look() that is under way, and all later ones.
+  void stop_looking() { stopped_ = true; }
+  // False for a job that saves so often that the last ten looks all found a change.
+  bool comes_to_rest() const { return restless_looks_ < 10; }
+
+ private:
+  struct Facts {
+    std::uint64_t device = 0, inode = 0, size = 0;
+    std::int64_t modified_ns = 0, changed_ns = 0;
+    bool operator==(const Facts&) const = default;
+  };
+  using Listing = std::map<std::string, Facts>;
+  struct Found {
+    Fd folder;
+    std::uint32_t mode = 0;  // of the folder itself
+    WalkedTree tree;
+    Listing listing;
+  };
+  struct PackedFile {
+    Facts facts;
+    std::vector<ContentHash> chunks;
+  };
+  class Sink;
+
+  Result<Found> find(const std::string& run_folder) const;
+  static Listing list(int folder, const WalkedTree& tree);
+  static bool only_logs_grew(const Listing& before, const Listing& after);
+  Result<WholeState> pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink);
+  Error why_not_whole(const Refused& first) const;
+  Manifest take_unchanged(const Listing& listing, WalkedTree& tree);
+  Result<WholeState> finish(Manifest files, std::uint32_t mode, const Listing& listing, ChunkSink& sink) const;
+
+  const std::string name_;
+  const std::size_t files_max_;
+  ChunkStore& chunks_;
+  const MakeRoom make_room_;
+  std::atomic<bool> stopped_{false};
+  std::atomic<int> restless_looks_{0};
+  std::mutex mutex_;                          // what follows
+  Listing seen_;                              // at the last look
+  Listing tried_;                             // when it was packed last, whole or not
+  std::map<std::string, PackedFile> packed_;  // files that were read, by their paths in this folder
+};
+
+}  // namespace hansa::staging

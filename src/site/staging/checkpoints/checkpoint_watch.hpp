@@ -1,0 +1,46 @@
+// What a host knows of the checkpoints of one run: its folder, and where the next whole state may be held.
+//
+// Two states are held at most: the newest, and the one that the origin is fetching, which may take longer than the job
+// takes to write the next. Which one that is shows in its questions: it asks for a state's list first.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <mutex>
+#include <optional>
+
+#include "hansa/types/crypto.hpp"
+#include "src/site/staging/checkpoints/checkpoint_folder.hpp"
+
+namespace hansa::staging {
+
+class StateSlots {
+ public:
+  std::size_t newest() const { return newest_; }
+  std::size_t next() const { return fetched_ == 1 - newest_ ? newest_ : 1 - newest_; }
+  // `list`: the first chunk of the state's list.
+  void fill(std::size_t slot, const ContentHash& list) {
+    lists_.at(slot) = list;
+    newest_ = slot;
+    if (fetched_ == slot) fetched_.reset();
+  }
+  void asked_for(const ContentHash& chunk) {
+    for (std::size_t slot = 0; slot < lists_.size(); ++slot) {
+      if (lists_.at(slot) == chunk) fetched_ = slot;
+    }
+  }
+
+ private:
+  std::array<ContentHash, 2> lists_;
+  std::size_t newest_ = 1;
+  std::optional<std::size_t> fetched_;
+};
+
+struct CheckpointWatch {
+  CheckpointFolder folder;
+  std::mutex mutex{};  // what follows, and what is held in the slots
+  StateSlots slots{};
+  bool run_is_over = false;
+};
+
+}  // namespace hansa::staging

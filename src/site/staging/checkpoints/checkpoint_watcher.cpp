@@ -1,0 +1,148 @@
+#include "src/site/staging/checkpoints/checkpoint_watcher.hpp"
+
+#include <algorithm>
+
+#include "messages/transfers.hpp"
+#include "src/files/paths.hpp"
+#include "src/site/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/site/staging/checkpoints/torn_state.hpp"
+#include "src/site/staging/clock.hpp"
+#include "src/site/staging/store/holders.hpp"
+
+namespace hansa::staging {
+
+// The run's files are laid out: what was held to do so may go, or is held again by its first state.
+void CheckpointWatcher::start(const WatchCheckpoint& command) {
+  context_.bundles.drop(run_inputs_holder(command.run));
+  if (context_.options.checkpoint_every <= Duration{0} || watches_.contains(command.run)) return;
+  watches_[command.run] = make_watch(command.run, command.folder);
+  look_later(command.run, context_.options.checkpoint_every);
+}
+
+// After a restart the states of before are still held: the newer one counts as the newest.
+std::shared_ptr<CheckpointWatch> CheckpointWatcher::make_watch(const RunKey& run, const std::string& folder) const {
+  auto& held = context_.checkpoints;
+  const auto holders = checkpoint_state_holders(run);
+  auto make_room = [&context = context_, run, holder = holders[0]](std::uint64_t bytes, std::uint64_t fresh) {
+    return context.make_room_for_checkpoint(holder, run, bytes, fresh);
+  };
+  std::shared_ptr<CheckpointWatch> watch(new CheckpointWatch{
+      .folder = {folder, context_.options.input_limits.entries_max, context_.chunks, std::move(make_room)}});
+  std::vector<std::tuple<WallTime, std::size_t, ContentHash>> known;
+  for (std::size_t slot = 0; slot < holders.size(); ++slot) {
+    if (const auto state = held.state_of(holders.at(slot)))
+      known.emplace_back(state->written, slot, state->list.front());
+  }
+  std::sort(known.begin(), known.end());
+  for (const auto& [written, slot, list] : known) watch->slots.fill(slot, list);
+  return watch;
+}
+
+void CheckpointWatcher::look_later(const RunKey& run, Duration wait) {
+  context_.workers.after(wait, [this, run] {
+    const auto watch = watches_.find(run);
+    if (watch != watches_.end()) look(run, watch->second);
+  });
+}
+
+void CheckpointWatcher::look(const RunKey& run, const std::shared_ptr<CheckpointWatch>& watch) {
+  context_.workers.checkpoints_of(context_.seams.directory.holder_of_run(run)).submit([this, run, watch] {
+    const auto begun = boot_now();
+    auto kept = keep_new_state(run, *watch);
+    const auto wait = std::max<Duration>(context_.options.checkpoint_every, 9 * (boot_now() - begun));
+    context_.workers.post([this, run, watch, kept = std::move(kept), wait] {
+      const auto found = watches_.find(run);
+      if (found == watches_.end() || found->second != watch) return;
+      if (kept.ok()) context_.seams.handler.on_event(CheckpointMade{run, *kept});
+      look_later(run, wait);
+    });
+  });
+}
+
+Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, CheckpointWatch& watch) const {
+  const auto folder = context_.seams.folders.folder_of(run);
+  const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
+  if (!whole) return not_found(ReasonCode::checkpoint_not_new);
+  const std::lock_guard lock(watch.mutex);
+  // A torn file is at rest too, once its writer is dead.
+  if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
+    return not_found(ReasonCode::checkpoint_after_run);
+  return hold_state(run, watch, *whole);
+}
+
+// With the watch's mutex.
+Result<CheckpointState> CheckpointWatcher::hold_state(const RunKey& run, CheckpointWatch& watch,
+                                                      const WholeState& whole) const {
+  const auto slot = watch.slots.next();
+  auto held = context_.checkpoints.put(checkpoint_state_holders(run).at(slot), whole.files, whole.list);
+  if (!held.ok()) return held.error();
+  context_.count_checkpoint(checkpoint_state_holders(run).at(slot), run, whole.files);
+  watch.slots.fill(slot, whole.list.chunks.front());
+  context_.rights.forget(run);
+  return CheckpointState{.list = whole.list.chunks,
+                         .list_bytes = whole.list.size_bytes,
+                         .bytes = whole.files.size_bytes(),
+                         .written = whole.written};
+}
+
+void CheckpointWatcher::asked_for(const ChunkGet& get) {
+  const auto watch = get.side == BundleSide::outputs ? watches_.find(get.run) : watches_.end();
+  if (watch == watches_.end()) return;
+  const std::lock_guard lock(watch->second->mutex);
+  watch->second->slots.asked_for(get.hash);
+}
+
+// --- When the run is over -------------------------------------------------------------------------------------------
+
+std::shared_ptr<CheckpointWatch> CheckpointWatcher::end(const RunKey& run) {
+  const auto found = watches_.extract(run);
+  if (!found) return nullptr;
+  found.mapped()->folder.stop_looking();
+  const std::lock_guard lock(found.mapped()->mutex);
+  found.mapped()->run_is_over = true;
+  return found.mapped();
+}
+
+// With the watch's mutex.
+Status CheckpointWatcher::check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
+                                         const Manifest& inputs) const {
+  constexpr Duration rest_max = std::chrono::seconds(5);
+  const auto at = context_.seams.folders.killed_at(run);
+  if (!at.known()) return success();
+  const auto every = context_.options.checkpoint_every;
+  auto whole = context_.checkpoints.files_of(checkpoint_state_holders(run).at(watch.slots.newest()));
+  const KilledRun killed{.at = at,
+                         .rest = every > Duration{0} ? std::min(every, rest_max) : rest_max,
+                         .has_recent_copy = whole.ok() && watch.folder.comes_to_rest()};
+  if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
+  const auto* torn = find_torn_file(left, whole.ok() ? *whole : inputs, killed);
+  if (torn == nullptr) return success();
+  return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
+}
+
+LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
+                                        const Manifest& inputs) const {
+  const auto folder = context_.seams.folders.folder_of(run);
+  if (folder.ok() && folder->empty()) return {};  // a backend that keeps files itself
+  auto whole = folder.ok() ? watch.folder.pack(*folder, &cancelled) : Result<WholeState>(folder.error());
+  const std::lock_guard lock(watch.mutex);
+  const auto sound = whole.ok() ? check_not_torn(run, watch, whole->files, inputs) : Status(whole.error());
+  auto kept = sound.ok() ? hold_state(run, watch, *whole) : Result<CheckpointState>(sound.error());
+  if (kept.ok()) return {.state = std::move(kept).value(), .files = std::move(whole->files)};
+  const auto holder = checkpoint_state_holders(run).at(watch.slots.newest());
+  LastState last{.state = context_.checkpoints.state_of(holder).value_or(CheckpointState{}), .files = {}};
+  if (auto files = context_.checkpoints.files_of(holder); last.state.exists() && files.ok())
+    last.files = std::move(*files);
+  last.state.problem = reason_of(kept.error());
+  return last;
+}
+
+void CheckpointWatcher::drop_states(const RunKey& run) const {
+  for (const auto& holder : checkpoint_state_holders(run)) context_.checkpoints.drop(holder);
+}
+
+void CheckpointWatcher::cancel_all() {
+  for (auto& [run, watch] : watches_) watch->folder.stop_looking();
+}
+
+}  // namespace hansa::staging

@@ -1,0 +1,72 @@
+// InputFetcher: at the host, fetches the chunks that a run's inputs lack, and lays the files out in the run's folder.
+//
+// Chunks are asked for in the order in which they are laid out, and each go of laying out ends at the first that is not
+// here. A worker is never held by a chunk that is still to come.
+//
+// Threading: of the loop alone.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "hansa/ports/staging.hpp"
+#include "src/files/unpack.hpp"
+#include "src/site/staging/context.hpp"
+#include "src/site/staging/operations.hpp"
+#include "src/site/staging/transfer/chunk_listener.hpp"
+#include "src/site/staging/transfer/progress.hpp"
+
+namespace hansa::staging {
+
+class InputFetcher final : public ChunkListener {
+ public:
+  InputFetcher(const Context& context, Downloads& downloads);
+
+  void start(const FetchInputs& command);
+  void drop(const RunKey& run) { fetches_.drop(run); }
+  bool is_idle() const { return fetches_.empty(); }
+  void cancel_all() { fetches_.cancel_all(); }
+
+  void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;
+  void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) override;
+  void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override;
+
+ private:
+  struct Fetch : Operation {
+    FetchInputs command;
+    Manifest manifest;  // once known
+    bool has_manifest = false;
+    bool is_folder_copy = false;
+    TransferProgress progress;
+    Unpacking layout;               // how far it is
+    int rounds = 0;                 // how often a chunk went bad between coming and being laid out
+    bool arrivals = false;          // chunks came while a worker laid out those before
+    ChunkSizes unread;              // chunks that came and are not laid out yet
+    std::set<ContentHash> read;     // those that are; a worker may be faster than the news of their coming
+    std::optional<Reason> failure;  // why it fails as soon as the worker is done
+
+    TransferKey transfer() const { return {run, BundleSide::inputs}; }
+  };
+  using Op = std::shared_ptr<Fetch>;
+  using Missing = std::vector<ContentHash>;
+
+  void volumes_staged(const Op& op, const std::optional<InputsFailed>& failure);
+  void ask_for_missing(const Op& op);
+  Result<Missing> plan(Fetch& fetch) const;
+  void fetch_or_lay_out(const Op& op, const Missing& missing);
+  void lay_out(const Op& op);
+  Result<bool> unpack(const Op& op, bool all_came);
+  void count_backlog(const Op& op);
+  void laid_out(const Op& op, const Result<bool>& done);
+  void lay_out_again(const Op& op, const Reason& problem);
+  void finish(const Op& op);
+  void fail(const Op& op, const Reason& why);
+
+  const Context& context_;
+  Downloads& downloads_;
+  Operations<Fetch> fetches_;
+};
+
+}  // namespace hansa::staging

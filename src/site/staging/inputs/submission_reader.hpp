@@ -1,0 +1,26 @@
+// SubmissionReader: at the origin, makes the files of a job's submission folder its inputs.
+//
+// Threading: of the loop alone.
+#pragma once
+
+#include <vector>
+
+#include "hansa/ports/staging.hpp"
+#include "src/site/staging/context.hpp"
+
+namespace hansa::staging {
+
+class SubmissionReader {
+ public:
+  explicit SubmissionReader(const Context& context) : context_(context) {}
+
+  // Answers once the files are on disk.
+  void start(const ReadFolder& command);
+
+ private:
+  Result<EncodedPayload> read(const ReadFolder& command, std::vector<ContentHash>& chunks) const;
+
+  const Context& context_;
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,48 @@
+#include "src/site/staging/results/log_lines.hpp"
+
+#include <algorithm>
+
+#include "hansa/types/missing_results.hpp"
+#include "src/files/files.hpp"
+#include "src/files/paths.hpp"
+
+namespace hansa::staging {
+namespace {
+
+// One line, whatever a host put into a name or a reason.
+std::string as_log_line(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return c < ' '; }, ' ');
+  return text.empty() ? text : "hansa: " + text + "\n";
+}
+
+}  // namespace
+
+Reason remark_on_home(const SiteName& host, const WriteBack& plan) {
+  const auto& entries = plan.results.entries;
+  // The last by name is seldom a hidden file of settings.
+  const auto shown = std::find_if(entries.rbegin(), entries.rend(),
+                                  [](const ManifestEntry& entry) { return entry.path.starts_with(home_entries); });
+  if (shown == entries.rend()) return {};
+  return {ReasonCode::home_returned,
+          {{"site", host.value},
+           {"path", in_quotes("~/" + shown->path.substr(home_entries.size()))},
+           {"folder", in_quotes(plan.home_folder)}}};
+}
+
+std::string log_lines_of(const SiteName& self, const PullOutputs& command, const WriteBack& plan,
+                         const MissingResults& lost) {
+  // A log that grows has the remarks on earlier runs already.
+  auto lines = plan.appends_streams ? std::string() : as_log_line(to_text(command.earlier_remark));
+  lines += as_log_line(to_text(remark_on_home(command.host, plan)));
+  auto missing = command.missing;
+  missing.add_all(lost);
+  if (!missing.empty()) lines += as_log_line("missing: " + to_text(missing));
+  // At home a job is a guest only because it, or the job that submitted it, travelled.
+  const auto& home = *command.request->home;
+  if (command.failed && (command.host != self || home.family_only))
+    lines += as_log_line(to_text(Reason{ReasonCode::failed_in_copy, {{"site", command.host.value}}}));
+  return lines;
+}
+
+}  // namespace hansa::staging

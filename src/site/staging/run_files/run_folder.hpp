@@ -1,0 +1,32 @@
+// Reads the folder of a run for the run's origin: a listing in pages, and slices of files.
+//
+// Both are stateless: nothing is copied or kept, so files of any size can be had, also from a disk that is full and
+// from a job that runs. A page ends after a while of looking, so that even a folder of millions of files is answered in
+// time. What the job may have planted (links that lead out, pipes, other users' files) is not followed or opened.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "hansa/types/result.hpp"
+#include "hansa/types/run_files.hpp"
+#include "hansa/types/time.hpp"
+#include "src/site/staging/seams.hpp"
+
+namespace hansa::staging {
+
+struct PageLimits {
+  std::size_t files_max = 5'000;
+  std::size_t text_bytes_max = 1u << 20;
+  Duration look_max = std::chrono::seconds(1);  // then the page ends, whatever it holds
+};
+
+// What `patterns` select behind `after`; empty patterns select everything. The streams come first.
+Result<RunFilePage> list_folder(RunFolders& folders, const RunKey& run, const std::vector<std::string>& patterns,
+                                const std::string& after, const PageLimits& limits = {});
+
+// Each slice is of one moment: a file that changes while a slice is read is read again, and in the end given up with an
+// error. Beyond slices_max and slice_bytes_max nothing is read.
+Result<FileSlices> read_slices(RunFolders& folders, const RunKey& run, const std::vector<FileSlice>& slices);
+
+}  // namespace hansa::staging

@@ -1,0 +1,39 @@
+// For whom a chunk may count as present.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "hansa/types/ids.hpp"
+#include "src/files/chunk.hpp"
+
+namespace hansa::staging {
+
+struct ChunkOwner {
+  enum class Kind : char { user = 'u', job = 'j', site = 's' };  // part of file names
+
+  Kind kind = Kind::user;
+  ContentHash id;
+  std::optional<ContentHash> group{};  // of users who have one share of the disk, though each has their own claims
+
+  static ChunkOwner user(std::string_view identity) { return {Kind::user, chunk_hash(identity)}; }
+  static ChunkOwner job(const JobId& number) { return {Kind::job, chunk_hash(file_name(number))}; }
+  static ChunkOwner site(const SiteName& name) { return {Kind::site, chunk_hash(name.value)}; }
+
+  ChunkOwner share_holder() const { return {kind, group.value_or(id)}; }
+  // Checkpoints have a share of their own, since only the disk bounds them.
+  ChunkOwner for_checkpoints() const { return {Kind::job, group.value_or(id)}; }
+  auto operator<=>(const ChunkOwner&) const = default;
+};
+
+// Who uploads chunks, or names them in a submission.
+struct Uploader {
+  ChunkOwner user;
+  bool is_operator = false;
+  // A run that lacks its user's rights. It owns its inputs and its uploads, which count towards the user's share.
+  std::optional<JobId> job{};
+
+  ChunkOwner owner() const { return job ? ChunkOwner::job(*job) : user; }
+};
+
+}  // namespace hansa::staging

@@ -1,0 +1,140 @@
+// VolumeCache: the volumes that jobs read at this site, within a limit of bytes.
+//
+// Each lies in a folder with a random name, which only the daemon may enter (os/open_volume.hpp):
+//
+//   about     which volume it is, who sent it, and whether it is whole
+//   files/    what jobs see
+//   chunks/   its list, and the layers of an image, as they came
+//
+// Other chunks are read from the files (cached_files.hpp). Versions share equal files by hard links.
+//
+// A volume counts as present only for the origin that sent it, unless the operator made it public. The least recently
+// used goes first, and none goes that a run needs.
+//
+// Threading: any thread. estimate() never waits for the disk.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "hansa/types/volume.hpp"
+#include "src/site/staging/volumes/cached_files.hpp"
+#include "src/site/staging/volumes/disk_space.hpp"
+#include "src/site/staging/volumes/options.hpp"
+
+namespace hansa::staging {
+
+class VolumeCache final : public VolumeEstimator {
+ public:
+  struct Entry {
+    std::string folder;
+    std::string origin;
+    ContentHash hash;
+    bool is_image = false;
+    std::string name;
+    std::string organisation{};  // of that origin, which brought it; empty: another user did
+
+    // Under the cache's lock.
+    std::string whole_in = "-";  // "-": unfinished; "always": synced; else the boot in which it was written
+    bool is_filling = false;
+    std::uint64_t file_bytes = 0;
+    std::uint64_t chunk_bytes = 0;
+    std::int64_t used_ns = 0;
+    std::unordered_set<std::uint64_t> chunks;  // in chunks/, by sample_of()
+    std::shared_ptr<const ChunkPlaces> places = std::make_shared<ChunkPlaces>();
+    std::string base{};              // the folder of an earlier version, which counts for the files that they share
+    std::uint64_t shared_bytes = 0;  // of those files
+    std::size_t readers = 0;         // volumes that are being filled from it
+
+    bool is_whole() const { return whole_in != "-"; }
+    std::string files_folder() const { return folder + "/files"; }
+    std::string objects_folder() const { return folder + "/objects"; }  // of a linked data set, while it is fetched
+    std::string chunks_folder() const { return folder + "/chunks"; }
+    std::string chunk_path(const ContentHash& chunk) const { return chunks_folder() + "/" + to_hex(chunk); }
+  };
+  using Slot = std::shared_ptr<Entry>;
+
+  // Takes up what an earlier daemon left.
+  VolumeCache(const VolumeOptions& options, std::function<bool(const RunKey&)> is_alive);
+
+  // They stay as long as the run is alive.
+  void pin(const RunKey& run, const std::vector<Volume>& volumes);
+  // Empty when it is not here whole. Counts as a use.
+  std::string folder_of(const SiteName& origin, const Volume& volume);
+  Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const override;
+  void note_speed(const SiteName& origin, double bytes_per_second);
+
+  // --- Filling. begin() takes up an unfinished entry without files, or makes one; complete() or abandon() gives it
+  // back.
+  Result<Slot> begin(const SiteName& origin, const Volume& volume, const std::string& organisation);
+  // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
+  Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
+  Error no_room() const;
+  // Drops what no run needs, until the disk has so much to spare. False if nothing went.
+  bool free_disk(std::uint64_t bytes);
+  // The same for uploads, jobs and results, if they lie on the same disk.
+  void yield_disk(std::uint64_t bytes);
+  std::uint64_t idle_bytes() const override;
+  // True when the entry has the chunk now, from an earlier attempt or from another volume.
+  bool take_chunk(Entry& entry, const ContentHash& hash);
+  void note_chunk(Entry& entry, const ContentHash& hash);
+  Status complete(Entry& entry, std::uint64_t file_bytes);
+  void abandon(Entry& entry);
+
+  // --- Filling from other volumes, in volume_relatives.cpp.
+  struct Relative {
+    Slot entry;
+    CachedFiles files;
+    bool is_base = false;      // whole, and mostly a part of the new volume
+    bool is_replaced = false;  // it belongs to the new volume's filler, which may take its space
+  };
+  // Those with some of the wanted chunks, the closest first.
+  std::vector<Relative> borrow_relatives(const Entry& entry, const ChunkPlaces& wanted);
+  // Makes room for the entry, of whose bytes `shared` are files of its base. Earlier attempts are replaced, and so is
+  // an idle base where both don't fit.
+  Status reserve_beside(Entry& entry, std::vector<Relative>& relatives, std::uint64_t file_bytes, std::uint64_t shared);
+  // Those that were replaced go if the new volume `is_written`.
+  void return_relatives(const std::vector<Relative>& relatives, bool is_written);
+
+  // Syncs what is new, and keeps to the limit.
+  void tidy();
+
+ private:
+  void take_up(const std::string& folder);
+  bool counts_for(const Entry& entry, const std::string& origin) const;
+  Slot find_whole(const SiteName& origin, const Volume& volume) const;
+  std::uint64_t missing_bytes(const SiteName& origin, const Volume& volume) const;
+  std::uint64_t used_bytes() const;
+  std::uint64_t own_file_bytes(const Entry& entry) const;
+  bool replace(const Entry& entry, Relative& relative);
+  void measure_unfinished(Entry& entry);
+  void forget_ended_runs();
+  std::set<ContentHash> pinned_volumes() const;
+  Status keep_to_share(const Entry& entry, std::uint64_t bytes, std::uint64_t unwritten);
+  std::string take_victim();
+  bool make_room(std::uint64_t bytes, std::uint64_t unwritten);
+
+  const VolumeOptions& options_;
+  const std::function<bool(const RunKey&)> is_alive_;
+  const bool is_beside_store_ = on_one_disk(options_.cache_folder, options_.store_folder);
+  std::mutex room_mutex_;  // one thread makes room at a time; taken first
+  mutable std::mutex mutex_;
+  std::vector<Slot> entries_;
+  std::map<RunKey, std::vector<ContentHash>> pins_;
+  std::map<SiteName, double> speeds_;
+};
+
+// `whole_in` as in the entry.
+Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes,
+                   bool is_synced = false);
+
+// What a volume takes on a disk, roughly, once its files are written.
+std::uint64_t laid_out_bytes(const Volume& volume);
+
+}  // namespace hansa::staging

@@ -1,0 +1,58 @@
+// VolumeStore: the uploaded volumes of all users of this site, a folder for each. Any thread.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "src/site/staging/volumes/disk_space.hpp"
+#include "src/site/staging/volumes/user_volumes.hpp"
+
+namespace hansa::staging {
+
+class VolumeStore {
+ public:
+  using NeededBy = std::function<std::set<ContentHash>(const ContentHash& user)>;
+
+  VolumeStore(const VolumeOptions& options, NeededBy needed) : options_(options), needed_(std::move(needed)) {
+    for_each_name(options.store_folder, [this](const std::string& name) {
+      if (const auto user = parse_hash(name)) of(*user);
+    });
+  }
+
+  // `user` is ChunkOwner::id.
+  UserVolumes& of(const ContentHash& user) {
+    const std::lock_guard lock(mutex_);
+    const auto folder = options_.store_folder + "/" + to_hex(user);
+    return users_.try_emplace(user, options_, folder, std::bind_front(needed_, user)).first->second;
+  }
+
+  // For jobs on record, whose right to the volume was checked at their submission. Null: nobody has it.
+  UserVolumes* holder_of(const ContentHash& volume) {
+    for (auto* user : all()) {
+      if (user->has(volume)) return user;
+    }
+    return nullptr;
+  }
+
+  void collect_garbage() {
+    for (auto* user : all()) user->collect_garbage();
+  }
+
+ private:
+  std::vector<UserVolumes*> all() {
+    const std::lock_guard lock(mutex_);
+    std::vector<UserVolumes*> users;
+    users.reserve(users_.size());
+    for (auto& user : users_) users.push_back(&user.second);
+    return users;
+  }
+
+  const VolumeOptions& options_;
+  const NeededBy needed_;
+  std::mutex mutex_;
+  std::map<ContentHash, UserVolumes> users_;
+};
+
+}  // namespace hansa::staging

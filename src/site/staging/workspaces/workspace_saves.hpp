@@ -1,0 +1,71 @@
+// WorkspaceSaves: at the origin, makes new versions of the workspaces that runs have, here or at any host.
+//
+// A run has one save at a time, so its last save is never overtaken. A host that is away is waited for, until a later
+// run gets the workspace.
+//
+// Threading: any thread. Contract: docs/contributors/protocol/09-volumes.md.
+#pragma once
+
+#include <condition_variable>
+
+#include "src/site/staging/volumes/output_volumes.hpp"
+#include "src/site/staging/workspaces/workspace_folder.hpp"
+
+namespace hansa::staging {
+
+class WorkspaceSaves {
+ public:
+  // The version is 0 for a run that never got its workspace.
+  using Done = std::function<void(Result<Volume>)>;
+
+  WorkspaceSaves(const VolumeOptions& options, const VolumeSeams& seams, VolumeStore& users, OutputVolumes& outputs)
+      : options_(options), seams_(seams), users_(users), outputs_(outputs) {}
+
+  void open(const OpenWorkspace& command);
+  void save_running();
+  // With `done`, the run has ended. It is called once, also after give_up().
+  void save(const RunKey& run, const SiteName& host, Done done = {});
+  // Waits until the newest version has what the run has written so far. `host` is empty once the run has ended: then
+  // it only waits for a save that is under way.
+  Status catch_up(const RunKey& run, const SiteName& host, Duration patience);
+  void give_up(const RunKey& run);
+  // Why its latest save failed.
+  Reason problem_of(const RunKey& run);
+  void on_data(const SiteName& from, const WorkspaceData& data);
+  void stop();
+
+ private:
+  struct Saving : WorkspacePacker {
+    RunKey run;
+    SiteName host;
+    Volume saved;  // its chunks need not come again
+    // Under the mutex.
+    bool is_busy = false;
+    Done done;
+    std::uint64_t awaited = 0;  // counts the calls of catch_up()
+    std::uint64_t served = 0;   // so many of them came before the latest save began
+    std::uint64_t request = 0;
+    std::optional<WorkspaceData> answer;
+    Reason problem;
+  };
+  // These two are called under the mutex.
+  std::shared_ptr<Saving> saving_of(const RunKey& run, const SiteName& host);
+  void begin(const std::shared_ptr<Saving>& saving);
+  void work(Saving& saving);
+  Result<Volume> save_once(Saving& saving);
+  Result<ContentHash> ask_host(Saving& saving);
+  void give_up_outdated();
+
+  const VolumeOptions& options_;
+  const VolumeSeams& seams_;
+  VolumeStore& users_;
+  OutputVolumes& outputs_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::map<RunKey, std::shared_ptr<Saving>> savings_;
+  std::atomic<bool> is_stopping_ = false;
+  FairWorkers openers_{SharedResource::workspace_openings};
+  FairWorkers workers_{SharedResource::workspace_saves};
+};
+
+}  // namespace hansa::staging

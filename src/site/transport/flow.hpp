@@ -1,0 +1,99 @@
+// Flow: what leaves next on one lane to one peer, and what the messages that come mean. No I/O; time is an argument.
+//
+// On every lane but control, messages travel in pieces within a window, and the outbox's lines take turns: a log waits
+// for a piece, not for a chunk. A cap on what comes in delays receipts, so that it looks like a thin link to the
+// sender.
+//
+// A peer shows that it knows pieces and pings by a message without frames, which releases up to 0.3.0 take and never
+// send. Those get whole messages, and a cap on what they send delays the requests for more.
+#pragma once
+
+#include <set>
+
+#include "src/site/transport/outbox.hpp"
+#include "src/site/transport/send_window.hpp"
+#include "src/site/transport/silence_watch.hpp"
+
+namespace hansa::transport {
+
+class Flow {
+ public:
+  struct Message {
+    std::string bytes;
+    std::size_t frames = 0;  // that it completes
+  };
+
+  Flow(Lane lane, SiteName peer, Outbox& outbox, Bandwidth& bandwidth, Clock::duration silence_max)
+      : lane_(lane), peer_(std::move(peer)), outbox_(outbox), bandwidth_(bandwidth), watch_(silence_max) {}
+
+  // Another connection is in use from now on.
+  void begin(Run peer_run, Via via, Clock::time_point now);
+  // The link is lost. Returns how many frames were dropped.
+  std::size_t end();
+
+  // Nothing while nothing may leave: ask again after hear() and tick().
+  std::optional<Message> next(Clock::time_point now);
+  // Returns the message that a piece completes.
+  std::optional<std::string> hear(const Unpacked& message, std::size_t bytes, Clock::time_point now);
+
+  // Asks the peer for a sign of life, or to test another lane.
+  void ping(Lane lane);
+  // Tests the connection now.
+  void doubt(Clock::time_point now);
+  // Until when requests for files must be taken to wait behind others.
+  Clock::time_point busy_until() const { return busy_until_; }
+
+  SilenceWatch::Verdict tick(Clock::time_point now);
+  Clock::time_point deadline() const;
+
+ private:
+  struct Line {
+    Message leaving;
+    std::size_t sent = 0;
+    std::string coming;
+  };
+  struct DelayedReceipt {
+    std::uint64_t number = 0;
+    Clock::time_point due;
+  };
+
+  std::optional<Message> next_signal();
+  std::optional<Message> next_of_control(Clock::time_point now);
+  std::optional<Message> next_in_turn(Clock::time_point now);
+  Message cut_piece(Haste haste, Clock::time_point now);
+  bool waits_for(Clock::time_point moment, Clock::time_point now);
+  void charge_incoming(const Unpacked& message, std::size_t bytes, Clock::time_point now);
+  std::optional<std::string> assemble(const Piece& piece);
+  void release_receipts(Clock::time_point now);
+  bool is_in_mid_transfer() const;
+  Clock::time_point keep_alive_at() const;
+
+  const Lane lane_;
+  const SiteName peer_;
+  Outbox& outbox_;
+  Bandwidth& bandwidth_;
+  SilenceWatch watch_;
+  SendWindow window_;
+  std::array<Line, haste_count> lines_;
+  std::size_t turn_ = 0;
+
+  struct {
+    std::optional<Via> via;
+    Run peer_run = 0;
+    Term peer_term = 0;
+    bool knows_pieces = false;
+    Clock::time_point heard_at{}, sent_at{};
+  } connection_;
+  struct Owed {
+    bool sign_of_life = false;
+    std::set<Lane> pings;
+    std::optional<Receipt> receipt;
+    std::deque<DelayedReceipt> later;
+  } owed_;
+  struct {
+    Clock::time_point send_at{}, ask_at{}, wake_at = never;
+  } caps_;
+  Clock::time_point busy_until_{};
+};
+
+}  // namespace hansa::transport

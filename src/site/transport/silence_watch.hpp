@@ -1,0 +1,48 @@
+// SilenceWatch: notices a dead connection soon after its use, and costs nothing while it is idle. Time is an argument.
+//
+// TCP's own timeout sees no further than the next proxy. So a peer that stays silent after a message is pinged.
+#pragma once
+
+#include "src/site/transport/bandwidth.hpp"
+
+namespace hansa::transport {
+
+class SilenceWatch {
+ public:
+  enum class Verdict : std::uint8_t { none, ping, dead };
+
+  explicit SilenceWatch(Clock::duration silence_max) : before_ping_(silence_max / 6) {}
+
+  // `on_the_way`: how long the message may keep a ping waiting behind it.
+  void expect_answer(Clock::time_point now, Clock::duration on_the_way = {}) {
+    if (due_ == never) due_ = now + before_ping_;
+    if (has_pinged_)
+      due_ += on_the_way;
+    else
+      extra_ += on_the_way;
+  }
+  void doubt(Clock::time_point now) {
+    if (!has_pinged_) due_ = now;
+  }
+  void heard() {
+    due_ = never;
+    has_pinged_ = false;
+    extra_ = {};
+  }
+
+  Verdict tick(Clock::time_point now) {
+    if (now < due_) return Verdict::none;
+    const bool was_paused = now - due_ > std::chrono::seconds(1);  // the answer may wait unread
+    if (std::exchange(has_pinged_, true) && !was_paused) return Verdict::dead;
+    due_ = now + 5 * before_ping_ + extra_;
+    return Verdict::ping;
+  }
+  Clock::time_point deadline() const { return due_; }
+
+ private:
+  Clock::duration before_ping_, extra_{};
+  Clock::time_point due_ = never;
+  bool has_pinged_ = false;
+};
+
+}  // namespace hansa::transport

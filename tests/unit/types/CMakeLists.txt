@@ -1,1 +1,0 @@
-hansa_test(types_test SOURCES ids_test.cpp store_id_test.cpp array_test.cpp datasets_test.cpp missing_results_test.cpp reason_test.cpp resources_test.cpp translation_test.cpp utf8_test.cpp host_list_test.cpp modules_test.cpp feature_choices_test.cpp LINKS hansa_types LABELS unit)
