@@ -5,6 +5,7 @@
 
 #include "hansa/types/reason.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -35,13 +36,7 @@ Status check_path(std::string_view path, std::size_t bytes_max) {
 }
 
 std::vector<std::string> split_path(std::string_view path) {
-  std::vector<std::string> parts;
-  for (std::size_t begin = 0;;) {
-    const auto end = path.find('/', begin);
-    parts.emplace_back(path.substr(begin, end == std::string_view::npos ? end : end - begin));
-    if (end == std::string_view::npos) return parts;
-    begin = end + 1;
-  }
+  return split_keeping_empty(path, "/");
 }
 
 bool leads_out(std::string_view path) {

@@ -81,7 +81,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& choice : feature_choices_in(text)) fuzz::promise(!choice.empty(), "a choice has a feature");
   read_as_image(text);
   read_as_mount(std::string(text));
-  const auto step = client::parse_srun(client::split(text, ' '));
+  const auto step = client::parse_srun(split(text, ' '));
   fuzz::promise(step.ok() || !step.error().text.empty(), "a bad option of srun is named");
   const auto directives = client::read_directives(text, "job.sh");
   if (!directives) {

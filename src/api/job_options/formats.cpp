@@ -37,9 +37,7 @@ std::optional<std::pair<double, std::string_view>> number_and_unit(std::string_v
 
 // " +16G " as "16G": Slurm reads its numbers so.
 std::string_view without_spaces_and_plus(std::string_view text) {
-  constexpr std::string_view spaces = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
-  text = text.substr(0, text.find_last_not_of(spaces) + 1);
+  text = trimmed(text);
   if (text.starts_with('+')) text.remove_prefix(1);
   return text;
 }
@@ -124,16 +122,6 @@ Result<GpuWord> parse_gpus(std::string_view text) {
   if (!count || (colon == 0)) return usage_error({ReasonCode::not_accelerators, {{"text", quoted(text)}}});
   word.count = *count;
   return word;
-}
-
-std::vector<std::string> split(std::string_view text, char mark) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto end = text.find(mark);
-    if (end != 0) parts.emplace_back(text.substr(0, end));
-    text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
-  }
-  return parts;
 }
 
 namespace {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "hansa/types/result.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::client {
 
@@ -43,7 +44,6 @@ struct DependencyWord {
 // "afterok:1041:1042,afterany:wujiang-7,singleton", "after:7+10", "afterok:1?afterok:2"; "1041" alone is afterany.
 Result<std::vector<DependencyWord>> parse_dependencies(std::string_view text);
 
-std::vector<std::string> split(std::string_view text, char mark);  // without empty parts
 std::string in_capitals(std::string_view text);
 
 }  // namespace hansa::client

@@ -138,15 +138,6 @@ bool is_among(std::string_view word, std::string_view words) {
          words.find(std::string(" ").append(word).append(" ")) != words.npos;
 }
 
-std::vector<std::string> split_at_any(std::string_view text, std::string_view marks) {
-  std::vector<std::string> parts;
-  for (auto at = text.find_first_not_of(marks); at != text.npos; at = text.find_first_not_of(marks, at)) {
-    parts.emplace_back(text.substr(at, text.find_first_of(marks, at) - at));
-    at += parts.back().size();
-  }
-  return parts;
-}
-
 std::size_t name_length(std::string_view text) {
   const auto end = std::ranges::find_if(text, [](unsigned char c) { return c != '_' && std::isalnum(c) == 0; });
   return static_cast<std::size_t>(end - text.begin());

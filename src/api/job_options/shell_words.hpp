@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "src/base/text/split.hpp"
+
 namespace hansa::client {
 
 // Words are without their quotes, and not expanded. `a` is written as $(a).
@@ -25,7 +27,6 @@ std::size_t closing_bracket(std::string_view text, std::size_t open);
 // Whether `word` is one of `words`, which stand between spaces: " cd ls ".
 bool is_among(std::string_view word, std::string_view words);
 // The parts between any of the `marks`, without empty ones.
-std::vector<std::string> split_at_any(std::string_view text, std::string_view marks);
 // Of the variable's name at the beginning of `text`.
 std::size_t name_length(std::string_view text);
 

@@ -2,12 +2,9 @@
 
 #include <algorithm>
 
-namespace hansa {
+#include "src/base/text/split.hpp"
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
+namespace hansa {
 
 // A quote without a partner is text, as in the title `5" disks; May`.
 char csv_separator_of(std::string_view line) {
@@ -28,7 +25,7 @@ CsvRecord take_csv_record(std::string_view& rest, char separator, bool takes_quo
   std::string cell;
   bool is_quoted = false, is_blank = true;
   const auto end_cell = [&] {
-    const auto text = without_blanks(cell);
+    const auto text = trimmed(cell);
     if (separator != ' ' || !text.empty()) record.cells.emplace_back(text);
     cell.clear();
     is_blank = true;

@@ -25,6 +25,4 @@ char csv_separator_of(std::string_view line);
 // line breaks and doubled quotes. With a space as the separator, each run of blanks separates two cells.
 CsvRecord take_csv_record(std::string_view& rest, char separator, bool takes_quotes = true);
 
-std::string_view without_blanks(std::string_view text);
-
 }  // namespace hansa

@@ -5,6 +5,8 @@
 #include <sstream>
 #include <vector>
 
+#include "src/base/text/split.hpp"
+
 namespace hansa {
 namespace {
 
@@ -20,13 +22,6 @@ std::vector<std::string> commands_of(const JobPayload& payload) {
   for (std::string line; std::getline(lines, line);)
     if (!line.empty() && line.front() != '#') commands.push_back(line);
   return commands;
-}
-
-std::vector<std::string> words_of(const std::string& command) {
-  std::istringstream in(command);
-  std::vector<std::string> words;
-  for (std::string word; in >> word;) words.push_back(word);
-  return words;
 }
 
 void echo(const std::vector<std::string>& words, FakeScript& script) {
@@ -60,7 +55,7 @@ bool run_command(const std::vector<std::string>& words, FakeScript& script) {
 FakeScript read_fake_script(const JobPayload& payload) {
   FakeScript script;
   for (const auto& command : commands_of(payload)) {
-    const auto words = words_of(command);
+    const auto words = split_at_any(command, " \t\r\n");
     if (!words.empty() && !run_command(words, script)) break;
   }
   return script;

@@ -3,6 +3,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/backends/kubernetes/cluster/pod_marks.hpp"
 #include "src/backends/kubernetes/pod_manifest.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -26,7 +27,7 @@ std::string text_at(const Json& object, std::initializer_list<const char*> path)
 // "Evicted: The node was low on resource: memory."
 std::string reason_and_message(const Json& object) {
   auto message = shown_as_utf8(cut_to_bytes(text_at(object, {"message"}), 400));
-  message.erase(message.find_last_not_of(" \n") + 1);
+  message.resize(trimmed_at_end(message).size());
   const auto reason = text_at(object, {"reason"});
   return reason + (reason.empty() || message.empty() ? "" : ": ") + message;
 }

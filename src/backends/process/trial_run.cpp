@@ -6,13 +6,14 @@
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa {
 namespace {
 
 std::string last_line_printed(const Fd& control) {
   auto text = read_file_at(control.get(), "stdout", 1u << 20).value_or("");
-  text.erase(text.find_last_not_of(" \r\n") + 1);
+  text.resize(trimmed_at_end(text).size());
   text = text.substr(text.rfind('\n') + 1, 300);
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');

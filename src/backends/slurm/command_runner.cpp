@@ -10,6 +10,7 @@
 
 #include "hansa/types/utf8.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/text/split.hpp"
 #include "src/node/run/process_handle.hpp"
 #include "src/node/shim/job_launch.hpp"
 
@@ -44,7 +45,7 @@ bool take(const Fd& stream, std::string& text) {
 std::string CommandResult::problem() const {
   if (timed_out) return "no answer in time";
   auto text = err.empty() ? out : err;
-  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
+  text.resize(trimmed_at_end(text).size());
   for (auto& c : text)
     if (c == '\n') c = ';';
   text = cut_to_bytes(text, 400);

@@ -13,7 +13,7 @@ using NameSet = std::set<std::string>;
 
 NameSet names_in(std::string_view list) {
   if (list.empty() || in_lower_case(list) == "all" || list == "(null)") return {};
-  const auto names = split(list, ',');
+  const auto names = trimmed_cells(list, ',');
   return {names.begin(), names.end()};
 }
 
@@ -116,7 +116,7 @@ void AccessRules::read_partitions(std::string_view text) {
 void AccessRules::read_configuration(std::string_view text) {
   preemption = parse_preemption(text);
   for (const auto line : lines_of(text)) {
-    const auto sides = split(line, '=');
+    const auto sides = trimmed_cells(line, '=');
     const auto key = sides.front(), value = sides.back();
     if (key == "ClusterName") cluster = value;
     if (key == "SLURM_VERSION") std::from_chars(value.data(), value.data() + value.size(), year);
@@ -148,7 +148,7 @@ void AccessRules::read_reservations(std::string_view text) {
 void AccessRules::read_default_qos(std::string_view text) {
   const auto lower = in_lower_case(text);
   for (const auto line : lines_of(lower)) {
-    const auto cells = split(line, '|');
+    const auto cells = trimmed_cells(line, '|');
     if (cells.size() != 5) continue;
     const std::string_view otherwise = names_in(cells[4]).size() == 1 ? cells[4] : "normal";
     for (auto& each : associations) {

@@ -18,7 +18,7 @@ struct Grant {
 };
 
 bool lists_word(std::string_view list, std::string_view word) {
-  return std::ranges::count(split(list, ','), word) > 0;
+  return std::ranges::count(trimmed_cells(list, ','), word) > 0;
 }
 
 std::int64_t number_in(std::string_view line, std::string_view name) {
@@ -46,7 +46,7 @@ std::optional<Grant> grant_of_qos(const LendingCluster& cluster, const std::stri
   std::optional<Grant> grant;
   bool has_preemptor = false;
   for (const auto line : lines_of(cluster.qos)) {
-    const auto cells = split(line, '|');
+    const auto cells = trimmed_cells(line, '|');
     if (cells.size() < 4) continue;
     has_preemptor = has_preemptor || lists_word(cells[3], name);
     if (cells[0] == name)
@@ -70,7 +70,7 @@ std::vector<Reason> shortfalls(const Grant& grant, const std::string& pool, cons
 Preemption parse_preemption(std::string_view configuration) {
   Preemption found;
   for (const auto line : lines_of(configuration)) {
-    const auto sides = split(line, '=');
+    const auto sides = trimmed_cells(line, '=');
     const auto key = sides.front(), value = sides.back();
     if (key == "PreemptMode") {
       found.is_on = value != "OFF";
@@ -90,7 +90,7 @@ std::vector<std::string> lend_options(const std::vector<std::string>& lend_argum
     return lend_options(lend_arguments, derived_from.front(), {derived_from.begin() + 1, derived_from.end()});
   std::vector<std::string> options;
   for (const auto& line : lend_arguments) {
-    auto words = split(line, ' ');
+    auto words = trimmed_cells(line, ' ');
     std::erase(words, "");
     const bool names_pool = !line.starts_with("--");
     if (words.empty() || (names_pool && words.front() != pool && words.front() != "*")) continue;

@@ -63,7 +63,7 @@ std::map<std::string, NodeResources> listed_use_of(const SlurmState& state) {
 bool options_choose_partition(const SlurmSettings& settings) {
   auto words = settings.arguments;
   for (const auto& line : settings.origin_arguments) {
-    for (const auto word : slurm::split(line, ' ')) words.emplace_back(word);
+    for (const auto word : trimmed_cells(line, ' ')) words.emplace_back(word);
   }
   return !slurm::option_among(words, "--partition", "-p").empty();
 }

@@ -15,12 +15,6 @@
 namespace hansa::slurm {
 namespace {
 
-std::string_view trim(std::string_view text) {
-  const auto begin = text.find_first_not_of(" \t\r");
-  if (begin == text.npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t\r") - begin + 1);
-}
-
 template <class Number>
 Number number(std::string_view text) {
   Number value = 0;
@@ -49,18 +43,8 @@ std::vector<std::string> strings(const std::vector<std::string_view>& views) {
 
 // --- Small forms ----------------------------------------------------------------------------------------------------
 
-std::vector<std::string_view> split(std::string_view text, char mark) {
-  std::vector<std::string_view> parts;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const auto end = std::min(text.find(mark, begin), text.size());
-    parts.push_back(trim(text.substr(begin, end - begin)));
-    begin = end + 1;
-  }
-  return parts;
-}
-
 std::vector<std::string_view> lines_of(std::string_view text) {
-  auto lines = split(text, '\n');
+  auto lines = trimmed_cells(text, '\n');
   std::erase_if(lines, [](std::string_view line) { return line.empty(); });
   return lines;
 }
@@ -87,7 +71,7 @@ std::int64_t parse_span_s(std::string_view text) {
   const auto dash = text.find('-');
   const auto days = dash == text.npos ? 0 : number<std::uint32_t>(text.substr(0, dash));
   std::uint32_t span = 0;
-  for (const auto part : split(text.substr(dash == text.npos ? 0 : dash + 1), ':'))
+  for (const auto part : trimmed_cells(text.substr(dash == text.npos ? 0 : dash + 1), ':'))
     span = span * 60 + number<std::uint32_t>(part);
   return std::int64_t{std::min(days, 36'500u)} * 86'400 + span;
 }
@@ -110,7 +94,7 @@ std::uint64_t parse_memory_mib(std::string_view text) {
 std::uint32_t count_accelerators(std::string_view tres) {
   std::uint32_t untyped = 0, typed = 0;
   for (auto item : split_items(tres)) {
-    item = trim(item);
+    item = trimmed(item);
     if (item.starts_with("gres:") || item.starts_with("gres/")) item.remove_prefix(5);
     const auto gres = parse_gres(item);
     if (!is_accelerator(gres.name)) continue;
@@ -134,7 +118,7 @@ std::optional<std::int64_t> parse_test_only(std::string_view text) {
 
 std::optional<std::int64_t> parse_up_since(std::string_view text) {
   const auto value = text.find('=', std::min(text.find("BOOT_TIME"), text.size()));
-  return value == text.npos ? std::nullopt : parse_utc(trim(text.substr(value + 1, 20)));
+  return value == text.npos ? std::nullopt : parse_utc(trimmed(text.substr(value + 1, 20)));
 }
 
 // --- squeue ---------------------------------------------------------------------------------------------------------
@@ -170,7 +154,7 @@ JobPhase Job::phase() const {
 static std::uint32_t count_array_tasks(std::string_view text) {
   if (text.find('%') != text.npos) return 1;
   std::uint64_t count = 0;
-  for (const auto range : split(text, ',')) {
+  for (const auto range : trimmed_cells(text, ',')) {
     const auto after = [&](char sign) {
       const auto at = range.find(sign);
       return at == range.npos ? 0 : number<std::uint32_t>(range.substr(at + 1));
@@ -183,7 +167,7 @@ static std::uint32_t count_array_tasks(std::string_view text) {
 
 // While a job waits, its sums lack what it asks for by the task or by the GPU.
 static void read_job_wishes(const std::vector<std::string_view>& in, Job& job) {
-  auto wishes = split(in[7], ';');
+  auto wishes = trimmed_cells(in[7], ';');
   wishes.resize(9);
   // Before Slurm 26.05, OverSubscribe=NO marks an exclusive job. Later versions print NO for ordinary jobs too.
   job.is_exclusive = wishes[8].empty() ? wishes[1] == "NO" : is_one_of(wishes[8], {"NODE", "TOPO"});
@@ -211,7 +195,7 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.cpus = number<std::uint32_t>(in[4]);
   job.start_s = parse_utc(in[5]).value_or(0);
   job.end_s = parse_utc(in[6]).value_or(0);
-  if (const auto times = split(in[6], ';'); times.size() == 3) {
+  if (const auto times = trimmed_cells(in[6], ';'); times.size() == 3) {
     job.preempted_s = parse_utc(times[1]).value_or(0);
     if (times[2].find(':') != std::string_view::npos) job.used_s = parse_span_s(times[2]);
   }
@@ -220,7 +204,7 @@ static Job read_job(const std::vector<std::string_view>& in) {
   job.reason = in[12];
   job.name = in[13];
   for (const auto item : split_items(in[8])) {
-    if (trim(item).starts_with("mem=")) job.memory_mib = parse_memory_mib(trim(item).substr(4));
+    if (trimmed(item).starts_with("mem=")) job.memory_mib = parse_memory_mib(trimmed(item).substr(4));
   }
   job.accelerators = count_accelerators(in[8]);
   if (job.accelerators == 0) job.accelerators = count_accelerators(in[9]) * std::max(1u, job.node_count);
@@ -233,7 +217,7 @@ std::vector<Job> parse_jobs(std::string_view text) {
   constexpr std::size_t columns = 14;
   std::vector<Job> jobs;
   for (const auto line : lines_of(text)) {
-    const auto fields = split(line, '|');
+    const auto fields = trimmed_cells(line, '|');
     if (fields.size() < columns) continue;
     auto job = read_job(fields);
     if (job.id > 0) jobs.push_back(std::move(job));
@@ -249,7 +233,7 @@ RunSteps parse_steps(std::string_view text) {
   constexpr std::size_t columns = 6;
   RunSteps steps;
   for (const auto line : lines_of(text)) {
-    const auto in = split(line, '|');
+    const auto in = trimmed_cells(line, '|');
     const auto step = in[0].substr(in[0].find('.') + 1);
     if (in.size() < columns || step.empty() || step.find_first_not_of("0123456789") != step.npos) continue;
     steps.push_back({.number = number<std::uint32_t>(step),
@@ -269,7 +253,7 @@ std::string accounted_step_columns() {
 // ExitCode is "3:0", and TotalCPU below an hour "01:02.345".
 static StepEnd read_accounted_end(const std::vector<std::string_view>& in) {
   const bool lacked_memory = base_state(in[2]) == "OUT_OF_MEMORY";
-  const auto exit = split(in[3], ':'), cpu = split(in[4], '.');
+  const auto exit = trimmed_cells(in[3], ':'), cpu = trimmed_cells(in[4], '.');
   const auto signal = lacked_memory ? SIGKILL : number<std::uint8_t>(exit.back());
   return {.at = WallTime{parse_utc(in[1]).value_or(0) * 1'000},
           .code = signal > 0 ? 128 + signal : number<std::uint8_t>(exit.front()),
@@ -284,7 +268,7 @@ bool read_accounted_steps(std::string_view text, RunSteps& steps) {
   constexpr std::size_t columns = 7;
   std::size_t found = 0;
   for (const auto line : lines_of(text)) {
-    const auto in = split(line, '|');
+    const auto in = trimmed_cells(line, '|');
     if (in.size() < columns || !parse_utc(in[1])) continue;
     const auto is_meant = [&](const RunStep& step) { return in[0].ends_with("." + std::to_string(step.number)); };
     const auto step = std::find_if(steps.begin(), steps.end(), is_meant);
@@ -309,7 +293,7 @@ bool Node::usable(bool is_reservation_known) const {
   if (state.find_first_of(is_reservation_known ? "*@^" : "*$@^") != state.npos) return false;
   auto plain = std::string_view(state).substr(0, state.find_first_of("~#!%-$"));
   if (plain.ends_with('+')) plain.remove_suffix(1);
-  for (const auto word : split(plain, '+')) {
+  for (const auto word : trimmed_cells(plain, '+')) {
     std::string lower(word);
     std::transform(lower.begin(), lower.end(), lower.begin(), [](unsigned char c) { return std::tolower(c); });
     const bool known = is_one_of(
@@ -344,13 +328,13 @@ static std::uint32_t most_nodes_in(std::string_view sizes) {
 std::vector<Node> parse_nodes(std::string_view text) {
   std::vector<Node> nodes;
   for (const auto line : lines_of(text)) {
-    const auto in = split(line, '|');
+    const auto in = trimmed_cells(line, '|');
     if (in.size() < 7) continue;
     Node node{.name = std::string(in[0]), .partition = std::string(in[1]), .state = std::string(in[2])};
     node.cpus = number<std::uint32_t>(in[3]);
     node.memory_mib = number<std::uint64_t>(in[4]);
     read_node_gres(in[5], node);
-    if (in[6] != "(null)") node.features = strings(split(in[6], ','));
+    if (in[6] != "(null)") node.features = strings(trimmed_cells(in[6], ','));
     if (in.size() > 7) node.time_limit_usual_s = parse_span_s(in[7]);
     node.partition_is_default = node.partition.ends_with('*');
     if (node.partition_is_default) node.partition.pop_back();
@@ -424,7 +408,7 @@ std::vector<Accounted> parse_accounted(std::string_view text) {
   std::vector<Accounted> jobs;
   const auto lines = lines_of(text);
   if (lines.empty()) return jobs;
-  const auto names = split(lines.front(), '|');
+  const auto names = trimmed_cells(lines.front(), '|');
   const auto column = [&](std::initializer_list<std::string_view> words) {
     const auto found = std::find_if(names.begin(), names.end(), [&](auto name) { return is_one_of(name, words); });
     return static_cast<std::size_t>(found - names.begin());
@@ -432,7 +416,7 @@ std::vector<Accounted> parse_accounted(std::string_view text) {
   const auto id = column({"JobIDRaw", "JobID"}), name = column({"JobName", "Name"}),
              state = column({"State", "JobState"}), start = column({"Start"}), end = column({"End"});
   for (std::size_t i = 1; i < lines.size(); ++i) {
-    const auto fields = split(lines[i], '|');
+    const auto fields = trimmed_cells(lines[i], '|');
     if (std::max({id, name, state}) >= fields.size()) continue;
     const auto time = [&](std::size_t at) { return at < fields.size() ? parse_utc(fields[at]).value_or(0) : 0; };
     jobs.push_back({.id = number<std::uint64_t>(fields[id]),

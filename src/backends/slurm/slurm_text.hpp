@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "hansa/types/run_steps.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::slurm {
 
@@ -140,8 +141,7 @@ std::uint32_t count_accelerators(std::string_view tres);
 // When the controller came up, in "scontrol show config".
 std::optional<std::int64_t> parse_up_since(std::string_view text);
 
-// The parts have no blanks around them, and no line is empty.
-std::vector<std::string_view> split(std::string_view text, char mark);
+// The lines are trimmed, and empty ones are left out.
 std::vector<std::string_view> lines_of(std::string_view text);
 // In a line of scontrol; `name` ends with "=".
 std::string_view value_in(std::string_view line, std::string_view name);

@@ -20,9 +20,9 @@ std::vector<SiteName> origins_to_try(const BackendSettings& settings) {
 Reason verdict_on(const CommandResult& failure, bool over_ssh) {
   const bool is_missing = failure.code < 0 && !failure.timed_out;
   const auto says = [&](const char* words) { return failure.err.find(words) != std::string::npos; };
-  const bool may_pass = is_passing_failure(failure, over_ssh) || says("not available") || says("busy");
+  const bool is_transient = is_passing_failure(failure, over_ssh) || says("not available") || says("busy");
   const auto why = said("Slurm: " + failure.problem());
-  return may_pass && !is_missing ? incomplete_trial(why) : failed_trial(why);
+  return is_transient && !is_missing ? incomplete_trial(why) : failed_trial(why);
 }
 
 // The site has failed only if every question is refused for good.

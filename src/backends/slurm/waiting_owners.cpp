@@ -34,12 +34,12 @@ std::vector<const slurm::Job*> line_from(std::span<const slurm::Job> jobs) {
 // An expression other than "a&b" is taken to hold everywhere.
 bool has_features(const slurm::Node& node, const std::string& wanted) {
   if (wanted.empty() || wanted.find_first_of("[(*,") != std::string::npos) return true;
-  return std::ranges::all_of(slurm::split(wanted, '&'),
+  return std::ranges::all_of(trimmed_cells(wanted, '&'),
                              [&](std::string_view each) { return std::ranges::count(node.features, each) > 0; });
 }
 
 std::set<std::string_view> nodes_open_to(const slurm::Job& job, const SlurmState& state) {
-  const auto partitions = slurm::split(job.partition, ',');
+  const auto partitions = trimmed_cells(job.partition, ',');
   const bool names_all = !job.wanted_nodes.empty() && job.wanted_nodes.size() >= job.node_count;
   std::set<std::string_view> names;
   for (const auto& node : state.nodes) {
@@ -121,7 +121,7 @@ bool needs_excluded_nodes(const SlurmState& state) {
 
 void read_excluded_nodes(std::string_view text, SlurmState& state) {
   state.excluded_nodes.clear();
-  for (const auto line : slurm::split(text, '\n')) {
+  for (const auto line : trimmed_cells(text, '\n')) {
     const auto bar = line.find('|');
     std::uint64_t id = 0;
     if (bar != line.npos && std::from_chars(line.data(), line.data() + bar, id).ec == std::errc())

@@ -12,6 +12,7 @@
 #include "messages/site_files.hpp"
 #include "src/base/os/fd.hpp"
 #include "src/base/os/sync_folder.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa {
 namespace {
@@ -33,9 +34,7 @@ Status check_private(int fd, const std::string& path) {
 // Without what an editor or a paste adds: a byte order mark, blanks and CR.
 std::string first_line_of_secret(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  std::string line(text.substr(0, text.find_first_of("\r\n")));
-  line.erase(line.find_last_not_of(" \t") + 1);
-  return line.erase(0, line.find_first_not_of(" \t"));
+  return std::string(trimmed(text.substr(0, text.find_first_of("\r\n"))));
 }
 
 }  // namespace

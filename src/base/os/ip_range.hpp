@@ -5,6 +5,7 @@
 
 #include <array>
 #include <charconv>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -35,7 +36,17 @@ struct IpRange {
   unsigned bits = 128;
 
   bool has(const IpAddress& address) const { return prefix_of(address, bits) == first; }
+  // Only for a range of IPv4: its first address in the machine's byte order, and the length of its prefix.
+  std::uint32_t first_ipv4() const { return first[12] << 24U | first[13] << 16U | first[14] << 8U | first[15]; }
+  std::uint8_t ipv4_bits() const { return bits - 96; }
+  auto operator<=>(const IpRange&) const = default;
 };
+
+// `first` is in the machine's byte order.
+constexpr IpRange ipv4_range(std::uint32_t first, unsigned bits = 32) {
+  const auto byte = [&](unsigned shift) { return static_cast<std::uint8_t>(first >> shift); };
+  return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, byte(24), byte(16), byte(8), byte(0)}, bits + 96};
+}
 
 // Nothing for "10.1.2.3/8", which may mean one address or millions.
 inline std::optional<IpRange> parse_ip_range(std::string_view text) {
@@ -48,6 +59,10 @@ inline std::optional<IpRange> parse_ip_range(std::string_view text) {
   const IpRange range{*address, bits + (text.find(':') == std::string_view::npos ? 96U : 0U)};
   if (error != std::errc() || end != text.end() || range.bits > 128 || !range.has(*address)) return std::nullopt;
   return range;
+}
+
+inline std::optional<IpRange> parse_ipv4_range(std::string_view text) {
+  return text.find(':') == std::string_view::npos ? parse_ip_range(text) : std::nullopt;
 }
 
 }  // namespace hansa

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "messages/links.hpp"
-#include "src/base/os/address_range.hpp"
+#include "src/base/os/ip_range.hpp"
 #include "src/base/text/base64.hpp"
 
 namespace hansa {

@@ -4,6 +4,7 @@
 
 #include "hansa/types/utf8.hpp"
 #include "messages/values.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa {
 namespace {
@@ -12,16 +13,6 @@ constexpr std::size_t hosts_max = 100'000;
 constexpr std::size_t host_bytes_max = 255;
 constexpr std::size_t expanded_bytes_max = 6u << 20;
 constexpr std::string_view decimal_digits = "0123456789";
-
-std::vector<std::string> filled_parts(std::string_view text, char mark) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto part = text.substr(0, text.find(mark));
-    if (!part.empty()) parts.emplace_back(part);
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-  }
-  return parts;
-}
 
 bool is_host_number(std::string_view text) {
   return !text.empty() && text.size() < 10 && text.find_first_not_of(decimal_digits) == std::string_view::npos;
@@ -42,7 +33,7 @@ bool expand_host(std::string done, std::string_view rest, std::vector<std::strin
   if (done.size() > host_bytes_max || hosts.size() >= hosts_max) return false;
   if (open == std::string_view::npos) return hosts.push_back(done), close == std::string_view::npos;
   if (close == std::string_view::npos || close < open) return false;
-  const auto ranges = filled_parts(rest.substr(open + 1, close - open - 1), ',');
+  const auto ranges = split(rest.substr(open + 1, close - open - 1), ',');
   for (const auto& range : ranges) {
     const auto first = range.substr(0, range.find('-'));
     const auto last = range.substr(range.find('-') + 1);
@@ -66,7 +57,7 @@ Result<std::vector<std::string>> expand_host_list(std::string_view list) {
   }
   std::vector<std::string> hosts;
   auto bytes_left = expanded_bytes_max;
-  for (const auto& word : filled_parts(words, ' ')) {
+  for (const auto& word : split(words, ' ')) {
     if (!expand_host("", word, hosts, bytes_left))
       return usage_error({ReasonCode::host_list_invalid, {{"text", cut_to_bytes(word, 80)}}});
   }

@@ -335,7 +335,7 @@ std::string take_time_zone(InitOptions& options) {
 
 // Returns how many there are.
 std::size_t find_modules_of_shell(InitOptions& options) {
-  for (const auto& folder : client::split_at_any(from_environment("MODULEPATH"), ":")) {
+  for (const auto& folder : split_at_any(from_environment("MODULEPATH"), ":")) {
     if (folder.starts_with('/') && is_utf8(folder) && !client::list_modules({folder}).empty())
       options.module_paths.push_back(client::plain_path(folder));
   }

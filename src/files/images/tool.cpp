@@ -7,6 +7,7 @@
 
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/text/split.hpp"
 #include "src/files/files.hpp"
 
 namespace hansa::images {
@@ -45,7 +46,7 @@ uid_t user_without_account() {
 }
 
 std::string last_message(std::string_view errors) {
-  errors = errors.substr(0, errors.find_last_not_of(" \n") + 1);
+  errors = trimmed_at_end(errors);
   std::string line(errors.substr(errors.rfind('\n') + 1));
   if (const auto field = line.find(" msg=\""); field != std::string::npos)
     std::istringstream(line.substr(field + 5)) >> std::quoted(line);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "hansa/types/letter_case.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -26,11 +27,6 @@ constexpr std::pair<std::string_view, std::string_view> harmless_keys[] = {
     {"submodule", " active branch url "},
     {"user", " email name "}};
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r") + 1);
-}
-
 bool is_literal(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; });
 }
@@ -52,8 +48,8 @@ std::string_view keys_below(std::string_view header) {
 // "ext::COMMAND" is an address that starts a program, and "-oProxyCommand=…" an option of ssh.
 bool is_harmless_setting(std::string_view line, std::string_view keys) {
   const auto equals = line.find('=');
-  const auto key = in_lower_case(without_blanks(line.substr(0, equals)));
-  const auto value = equals == line.npos ? std::string_view() : without_blanks(line.substr(equals + 1));
+  const auto key = in_lower_case(trimmed(line.substr(0, equals)));
+  const auto value = equals == line.npos ? std::string_view() : trimmed(line.substr(equals + 1));
   return key.find(' ') == key.npos && keys.find(" " + key + " ") != keys.npos && is_literal(value) &&
          value.find("::") == value.npos && (!value.starts_with('-') || key == "tagopt");
 }
@@ -66,7 +62,7 @@ GitSettings harmless_git_settings(std::string_view config) {
   if (config.starts_with("\xEF\xBB\xBF")) config.remove_prefix(3);
   while (!config.empty()) {
     const auto end = std::min(config.find('\n'), config.size() - 1) + 1;
-    const auto line = without_blanks(config.substr(0, config[end - 1] == '\n' ? end - 1 : end));
+    const auto line = trimmed(config.substr(0, config[end - 1] == '\n' ? end - 1 : end));
     config.remove_prefix(end);
     if (line.empty() || line.front() == '#' || line.front() == ';') continue;
     const bool is_header = line.front() == '[';

@@ -7,21 +7,17 @@
 
 #include "hansa/types/letter_case.hpp"
 #include "src/base/text/pattern.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa {
 namespace {
 
 using Cells = std::vector<std::string>;
 
-std::string without_spaces_around(const std::string& text) {
-  const auto begin = text.find_first_not_of(" \t\r");
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r") + 1 - begin);
-}
-
 Cells cells_of(const std::string& text, char separator) {
   Cells cells;
   std::istringstream in(text);
-  for (std::string cell; std::getline(in, cell, separator);) cells.push_back(without_spaces_around(cell));
+  for (std::string cell; std::getline(in, cell, separator);) cells.emplace_back(trimmed(cell));
   return cells;
 }
 

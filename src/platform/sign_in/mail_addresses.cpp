@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "src/base/text/folded_text.hpp"
+#include "src/base/text/split.hpp"
 #include "src/site/store/platform_store.hpp"
 
 namespace hansa::platform {
@@ -10,8 +11,7 @@ namespace hansa::platform {
 static constexpr const char* address_letters = "abcdefghijklmnopqrstuvwxyz0123456789@._+-";
 
 std::string mail_address(const std::string& typed) {
-  auto text = folded_text(typed);
-  text.erase(text.find_last_not_of(' ') + 1).erase(0, text.find_first_not_of(' '));
+  const std::string text(trimmed(folded_text(typed)));
   const auto at = text.find('@');
   if (at == text.npos || at != text.rfind('@') || text.find_first_not_of(address_letters) != text.npos) return {};
   const bool is_whole = std::isalnum(text.front()) != 0 && std::isalnum(text.back()) != 0;

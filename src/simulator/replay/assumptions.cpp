@@ -33,7 +33,7 @@ std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, double&
   std::vector<std::pair<Wish, double>> shares;
   double sum = 0;
   for (const auto& [name, list] : args.given) {
-    for (const auto& item : client::split(name == "wish" ? list : "", ',')) {
+    for (const auto& item : split(name == "wish" ? list : "", ',')) {
       const auto [wish, share] = share_in(item);
       if (!wish) {
         reclaimable = share;

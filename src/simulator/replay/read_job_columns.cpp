@@ -147,7 +147,7 @@ void JobColumns::read_wishes(TraceJob& job) const {
   job.max_cost = table_.number(max_cost_, 1e12);
   job.region = table_.text(region_);
   job.within_ms = table_.number(within_, rtt_ms_max);
-  job.models = client::split(table_.text(models_), ',');
+  job.models = split(table_.text(models_), ',');
 }
 
 TraceJob JobColumns::read(std::size_t number) {

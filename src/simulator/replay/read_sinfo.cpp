@@ -51,7 +51,7 @@ SinfoLines::SinfoLines(Records& table) : table_(table) {
 
 // The total of "allocated/idle/other/total".
 double SinfoLines::sum_of_states(Records::Column column) const {
-  const auto parts = client::split(table_.text(column), '/');
+  const auto parts = split(table_.text(column), '/');
   const auto total = parts.size() == 4 ? number_in(parts.back()).value_or(-1) : -1;
   if (total < 0 || total > 1e9) table_.fail(column, tr("four counts, as in 2/6/0/8"));
   return total;
@@ -61,7 +61,7 @@ double SinfoLines::cores(double nodes) const {
   if (cpus_) return table_.number(cpus_, 1e6);
   if (cpu_states_) return std::min(sum_of_states(cpu_states_) / std::max(1.0, nodes), 1e6);
   double product = 1;
-  const auto parts = client::split(table_.text(layout_), ':');
+  const auto parts = split(table_.text(layout_), ':');
   for (const auto& part : parts) product *= std::max(0.0, number_in(part.substr(0, part.find('+'))).value_or(0));
   if (parts.size() != 3 || !(product >= 1 && product <= 1e6)) table_.fail(layout_, tr("three counts, as in 2:16:1"));
   return product;

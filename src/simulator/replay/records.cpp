@@ -8,6 +8,7 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json/csv_reader.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::replay {
 
@@ -34,7 +35,7 @@ void Records::cut_cells(std::string_view line) {
   cells_.clear();
   for (auto at = ruler_.find('-'); at != std::string_view::npos;) {
     const auto next = ruler_.find('-', ruler_.find(' ', at));
-    cells_.emplace_back(without_blanks(line.substr(std::min(at, line.size()), next - at)));
+    cells_.emplace_back(trimmed(line.substr(std::min(at, line.size()), next - at)));
     at = next;
   }
 }
@@ -49,7 +50,7 @@ bool Records::next_line() {
   while (!rest_.empty()) {
     ++line_;
     const auto whole = rest_.substr(0, rest_.find_first_of("\r\n"));
-    const auto line = without_blanks(whole);
+    const auto line = trimmed(whole);
     const bool is_comment = line.starts_with('#') || line.starts_with("sep=") || line.starts_with("```") ||
                             is_swf_comment(line, separator_);
     const bool is_record = !is_comment && line.find_first_not_of(",;|\"- \t\x1a") != std::string_view::npos;

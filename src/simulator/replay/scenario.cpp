@@ -158,7 +158,7 @@ void add_links(Trace& trace, const client::Args& args) {
 
 void add_speeds(Trace& trace, const client::Args& args) {
   for (const auto& [name, list] : args.given) {
-    for (const auto& item : client::split(name == "speed" ? list : "", ',')) {
+    for (const auto& item : split(name == "speed" ? list : "", ',')) {
       const auto model = item.substr(0, item.find('='));
       set_speed(trace.speeds, model, number_in(item.substr(item.find('=') + 1)).value_or(0), "--speed MODEL=FACTOR");
     }

@@ -3,7 +3,7 @@
 
 #include "messages/allowed.hpp"
 #include "messages/policy.hpp"
-#include "src/base/os/address_range.hpp"
+#include "src/base/os/ip_range.hpp"
 #include "src/site/config/policy_keys.hpp"
 
 namespace hansa::policy_keys {

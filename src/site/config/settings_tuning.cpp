@@ -1,7 +1,7 @@
 // The keys that trade speed against cost: gossip, connections, placement.
 #include "messages/allowed.hpp"
 #include "messages/links.hpp"
-#include "src/base/os/address_range.hpp"
+#include "src/base/os/ip_range.hpp"
 #include "src/base/os/proxy.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/site/config/setting.hpp"

@@ -5,6 +5,7 @@
 
 #include "hansa/types/utf8.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::kubernetes {
 namespace {
@@ -21,7 +22,7 @@ std::vector<std::string> plugin_environment(const ExecPlugin& plugin) {
 
 // ": TEXT" in one short line, or nothing.
 std::string as_remark(std::string text) {
-  text = cut_to_bytes(text, std::min<std::size_t>(400, text.find_last_not_of(" \r\n") + 1));
+  text = cut_to_bytes(text, std::min<std::size_t>(400, trimmed_at_end(text).size()));
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' '; }, ' ');
   return text.empty() ? "" : ": " + text;

@@ -7,14 +7,14 @@
 #include "src/backends/kubernetes/cluster/yaml_json.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/text/base64.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::kubernetes {
 namespace {
 
 std::string without_margins(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  const auto first = text.find_first_not_of(" \t\r\n");
-  return first == text.npos ? "" : std::string(text.substr(first, text.find_last_not_of(" \t\r\n") + 1 - first));
+  return std::string(trimmed(text));
 }
 
 bool fits_a_header(std::string_view text) {

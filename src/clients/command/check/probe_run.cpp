@@ -6,6 +6,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/api/job_options/gather_form.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/text/split.hpp"
 #include "src/clients/command/check/probe_files.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/submit/submit_job.hpp"
@@ -51,7 +52,7 @@ std::optional<ProbeResult> result_in(const std::string& printed) {
 }
 
 std::string last_line_of(std::string text) {
-  text.erase(text.find_last_not_of(" \r\n") + 1);
+  text.resize(trimmed_at_end(text).size());
   return text.substr(text.rfind('\n') + 1, 300);
 }
 

@@ -6,6 +6,7 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/json/csv_reader.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::client {
 namespace {
@@ -69,7 +70,7 @@ Result<BucketKey> parse_bucket_key(const std::string& bytes) {
   for (std::string_view rest = text; !rest.empty();) {
     const auto whole = rest.substr(0, rest.find_first_of("\r\n"));
     rest.remove_prefix(std::min(whole.size() + 1, rest.size()));
-    const auto line = without_blanks(whole);
+    const auto line = trimmed(whole);
     const auto separator = csv_separator_of(whole);
     if (line.starts_with('#') || line.starts_with("; ")) continue;
     if (const auto header = key_header_in(whole, separator); !header.empty()) {

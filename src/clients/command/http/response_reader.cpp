@@ -7,18 +7,13 @@
 #include <utility>
 
 #include "hansa/types/letter_case.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::client {
 namespace {
 
 constexpr std::size_t head_bytes_max = 64U << 10U;
 constexpr std::size_t line_bytes_max = 8U << 10U;
-
-std::string_view trimmed(std::string_view text) {
-  const auto begin = text.find_first_not_of(" \t");
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
-}
 
 template <class Number>
 bool parse(std::string_view text, Number& into, int base) {

@@ -11,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-bool may_pass(const Error& error) {
+bool is_transient(const Error& error) {
   return error.kind == ErrorKind::unreachable || error.kind == ErrorKind::overloaded ||
          error.kind == ErrorKind::internal;
 }
@@ -19,12 +19,12 @@ bool may_pass(const Error& error) {
 // A host that has just restarted may give the same answers as for a job that has ended.
 bool is_worth_another_try(const DaemonAddress& address, const std::string& job, const Error& error) {
   const auto code = reason_of(error).code;
-  if (!may_pass(error) && code != ReasonCode::stream_job_ended && code != ReasonCode::stream_wrapper_unable &&
+  if (!is_transient(error) && code != ReasonCode::stream_job_ended && code != ReasonCode::stream_wrapper_unable &&
       code != ReasonCode::stream_job_not_running)
     return false;
   Daemon daemon(address);
   const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(job)});
-  if (!reply) return may_pass(reply.error());
+  if (!reply) return is_transient(reply.error());
   const auto view = nlohmann::json::parse(reply->body, nullptr, false);
   return object_of(view, "outcome").empty() && text_of(view, "state") != "PENDING";
 }
@@ -47,7 +47,7 @@ bool reattach(JobStream& stream, const DaemonAddress& address, const std::string
   Status attached = cause;
   while (!attached) {
     if (std::chrono::steady_clock::now() > until || !is_worth_another_try(address, job, attached.error())) return false;
-    if (may_pass(attached.error()) && !std::exchange(has_told, true))
+    if (is_transient(attached.error()) && !std::exchange(has_told, true))
       complain(tr("the connection to job {} broke. Its program goes on: trying to attach again for {} minutes", job,
                   std::to_string(streams::break_max.count())));
     std::this_thread::sleep_for(std::chrono::milliseconds(500));

@@ -9,6 +9,7 @@
 #include <ctime>
 
 #include "hansa/types/time.hpp"
+#include "src/base/text/split.hpp"
 #include "src/clients/command/text/times.hpp"
 
 namespace hansa::client {
@@ -83,9 +84,7 @@ std::optional<std::int64_t> api_time_ms(const std::string& utc) {
 }  // namespace
 
 Result<NamedTime> parse_named_time(std::string_view text, std::int64_t now_ms) {
-  std::string word(text);
-  word.erase(word.find_last_not_of(" \t\r") + 1);
-  word.erase(0, word.find_first_not_of(" \t"));
+  std::string word(trimmed(text));
   std::ranges::replace(word, '/', '-');
   if (word == "today" || word == "yesterday") {
     const auto today = read_month_or_day(local_day_of(now_ms)).value_or(NamedTime{});

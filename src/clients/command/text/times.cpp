@@ -6,6 +6,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/api/job_options/formats.hpp"
+#include "src/base/text/split.hpp"
 
 namespace hansa::client {
 namespace {
@@ -117,9 +118,7 @@ std::string show_moment(double unix_s) {
 }
 
 Result<std::int64_t> parse_moment(std::string_view text, std::int64_t now_s) {
-  const auto first = text.find_first_not_of(" \t");
-  const auto last = text.find_last_not_of(" \t");
-  const std::string word(first == text.npos ? "" : text.substr(first, last - first + 1));
+  const std::string word(trimmed(text));
   if (word.starts_with('+')) {
     const auto span = parse_time(word.substr(1));
     if (!span) return span.error();

@@ -16,9 +16,9 @@ namespace hansa {
 namespace {
 
 // As slirp4netns makes them: 10.0.2.0/24 and 10.0.2.2.
-constexpr Ipv4Range guests_subnet{0x0a000200, 24};
+constexpr auto guests_subnet = ipv4_range(0x0a000200, 24);
 constexpr std::uint32_t guests_gateway = 0x0a000202;
-constexpr Ipv4Range loopback_range{0x7f000000, 8};
+constexpr auto loopback_range = ipv4_range(0x7f000000, 8);
 
 std::uint32_t ipv4_of(const sockaddr* address) {
   return ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
@@ -27,9 +27,8 @@ std::uint32_t ipv4_of(const sockaddr* address) {
 // A loopback device answers to its whole subnet, and any other to the subnet's broadcasts.
 void close_interface(const ifaddrs& interface, GuestRoutes& routes) {
   const auto address = ipv4_of(interface.ifa_addr), mask = ipv4_of(interface.ifa_netmask);
-  routes[{address}] = routes[{address | ~mask}] = false;
-  if ((interface.ifa_flags & IFF_LOOPBACK) != 0)
-    routes[{address & mask, static_cast<std::uint8_t>(std::popcount(mask))}] = false;
+  routes[ipv4_range(address)] = routes[ipv4_range(address | ~mask)] = false;
+  if ((interface.ifa_flags & IFF_LOOPBACK) != 0) routes[ipv4_range(address & mask, std::popcount(mask))] = false;
 }
 
 template <class Body>
@@ -51,7 +50,7 @@ bool tell_kernel(const Fd& socket, std::uint16_t type, const Body& body, std::si
   return errno == 0;
 }
 
-bool add_route(const Fd& socket, const Ipv4Range& range, bool is_open) {
+bool add_route(const Fd& socket, const IpRange& range, bool is_open) {
   struct RouteAddress {
     rtattr head;
     std::uint32_t value;
@@ -62,11 +61,11 @@ bool add_route(const Fd& socket, const Ipv4Range& range, bool is_open) {
   };
   const std::uint8_t type = is_open ? RTN_UNICAST : RTN_PROHIBIT;
   const Route route{{.rtm_family = AF_INET,
-                     .rtm_dst_len = range.bits,
+                     .rtm_dst_len = range.ipv4_bits(),
                      .rtm_table = RT_TABLE_MAIN,
                      .rtm_protocol = RTPROT_BOOT,
                      .rtm_type = type},
-                    {{sizeof(RouteAddress), RTA_DST}, htonl(range.first)},
+                    {{sizeof(RouteAddress), RTA_DST}, htonl(range.first_ipv4())},
                     {{sizeof(RouteAddress), RTA_GATEWAY}, htonl(guests_gateway)}};
   return tell_kernel(socket, RTM_NEWROUTE, route, is_open ? sizeof route : offsetof(Route, gateway));
 }

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "src/base/os/address_range.hpp"
+#include "src/base/os/ip_range.hpp"
 
 namespace hansa {
 
 // Whether each range is open. The narrowest one that has an address decides.
-using GuestRoutes = std::map<Ipv4Range, bool>;
+using GuestRoutes = std::map<IpRange, bool>;
 
 // In the host's network. Nothing with errno set.
 std::optional<GuestRoutes> routes_for_guest(const std::vector<std::string>& reachable);

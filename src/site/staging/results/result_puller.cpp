@@ -255,7 +255,7 @@ void ResultPuller::kept(const Op& op, const Status& status) {
     return make_durable(op, {.chunks = chunks_of(op->manifest), .outputs_of = file_name(op->run.job)},
                         [this, op] { write_to_folder(op); });
   }
-  if (op->may_pass(status.error())) return pulls_.retry(op, [this, op] { bring_home(op); });
+  if (op->is_worth_retrying(status.error())) return pulls_.retry(op, [this, op] { bring_home(op); });
   op->handed_on = {};  // its files were not synced
   miss_all(op->manifest, status.error(), wanted_by(op->run.job), op->missing);
   finish(op);
@@ -287,7 +287,7 @@ void ResultPuller::write_to_folder(const Op& op) {
 }
 
 void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
-  if (!result && op->may_pass(result.error())) return pulls_.retry(op, [this, op] { write_to_folder(op); });
+  if (!result && op->is_worth_retrying(result.error())) return pulls_.retry(op, [this, op] { write_to_folder(op); });
   if (result) {
     op->missing.add_all(result->missing);
     op->conflicts = result->conflicts.size();

@@ -33,7 +33,7 @@ struct Pull : Operation {
     lost.emplace(hash, quoting({ReasonCode::file_lost, {{"site", host.value}}}, "why", why));
   }
   // Whether to try again: always on a full disk, a few times on one that fails.
-  bool may_pass(const Error& error) {
+  bool is_worth_retrying(const Error& error) {
     if (error.kind == ErrorKind::overloaded) return true;
     return error.kind == ErrorKind::internal && ++disk_failures < disk_failures_max;
   }
@@ -118,7 +118,8 @@ class Puller : public ChunkListener {
 
  private:
   void planned(const Op& op, const Result<Missing>& missing) {
-    if (!missing.ok() && op->may_pass(missing.error())) return pulls_.retry(op, [this, op] { ask_for_missing(op); });
+    if (!missing.ok() && op->is_worth_retrying(missing.error()))
+      return pulls_.retry(op, [this, op] { ask_for_missing(op); });
     if (!missing.ok()) return refuse(op, missing.error());
     if (!missing->empty() && !is_here(*op))
       return downloads_.want({op->run, BundleSide::outputs}, op->host, *missing, chunk_sizes_of(op->manifest),

@@ -29,7 +29,7 @@ struct CommandHelp : CommandTest {
   static bool is_help(const Ran& ran) {
     return ran.code == 0 && ran.err.empty() && ran.out.find("\nusage: hansa") != std::string::npos;
   }
-  Ran typed(const std::string& line) { return hansa(client::split(line, ' ')); }
+  Ran typed(const std::string& line) { return hansa(split(line, ' ')); }
 };
 
 TEST_F(CommandHelp, ShortHelpWorksForEveryVerbAndActionExceptTheListings) {
@@ -41,7 +41,7 @@ TEST_F(CommandHelp, ShortHelpWorksForEveryVerbAndActionExceptTheListings) {
       if (!is_help(typed(command + " -h"))) listings.push_back(command);
     }
   }
-  EXPECT_THAT(listings, testing::UnorderedElementsAreArray(client::split(
+  EXPECT_THAT(listings, testing::UnorderedElementsAreArray(split(
                             "queue,history,sites,capacity,charges,usage,dataset list,workspace list,token list,bill "
                             "list,bill show,budget,budget list,budget show,voucher,voucher list,rental,rental "
                             "list,org,org list,org members,org invitations,org sign-ins,org balance,org "
@@ -99,7 +99,7 @@ TEST_F(CommandHelp, EveryActionThatAVerbOffersIsInItsUsage) {
     if (error.find(mark) == std::string::npos) continue;
     auto offered = error.substr(0, error.find(';')).substr(error.find(mark) + mark.size());
     std::erase(offered, ' ');
-    EXPECT_THAT(client::split(offered, ','), testing::IsSubsetOf(actions)) << verb.name;
+    EXPECT_THAT(split(offered, ','), testing::IsSubsetOf(actions)) << verb.name;
   }
 }
 
