@@ -1,6 +1,7 @@
 #include "actors/adapter_actors.hpp"
 
 #include "actors/failure.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/site/store/payload_lookup.hpp"
 
 namespace hansa {
@@ -29,6 +30,7 @@ BackendActor::BackendActor(caf::actor_config& config, SitePorts ports) : Actor(c
 }
 
 caf::behavior BackendActor::make_behavior() {
+  name_this_thread("backend actor");
   return {[this](DoBackend& message) {
     for (auto& command : message.commands) perform(command);
   }};
@@ -46,6 +48,7 @@ StagingActor::StagingActor(caf::actor_config& config, SitePorts ports) : Actor(c
 }
 
 caf::behavior StagingActor::make_behavior() {
+  name_this_thread("staging actor");
   return {[this](DoStaging& message) {
     for (auto& command : message.commands) perform(command);
   }};

@@ -8,6 +8,7 @@
 #include "messages/limits.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/fair_queue.hpp"
+#include "src/base/os/thread_name.hpp"
 
 namespace hansa {
 namespace {
@@ -41,6 +42,7 @@ class StatefulAdapter final : public AdapterShell {
   using AdapterShell::AdapterShell;
 
   caf::behavior make_behavior() override {
+    name_this_thread(adapter_->name);
     kept_ = adapter_->make_state();
     return {[this](const AdapterCall& call) {
               auto promise = make_response_promise();
@@ -69,6 +71,7 @@ class AdapterWorker final : public AdapterShell {
   using AdapterShell::AdapterShell;
 
   caf::behavior make_behavior() override {
+    name_this_thread(adapter_->name);
     return {[this](DoAdapterWork& message) {
       const auto work = std::move(message);
       if (std::chrono::steady_clock::now() < work.until) {
@@ -125,6 +128,7 @@ class AdapterSupervisor final : public Actor {
   AdapterSupervisor(caf::actor_config& config, StopGuard guard) : Actor(config), guard_(std::move(guard)) {}
 
   caf::behavior make_behavior() override {
+    name_this_thread("adapters");
     return {[this](AdapterCall& call) {
       const auto actor = actor_of(call.adapter);
       call.answer ? ask(actor, std::move(call)) : tell_actor(actor, std::move(call));

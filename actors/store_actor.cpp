@@ -1,5 +1,6 @@
 #include "actors/store_actor.hpp"
 #include "src/base/log/log.hpp"
+#include "src/base/os/thread_name.hpp"
 
 #include <malloc.h>
 namespace hansa {
@@ -13,6 +14,7 @@ StoreActor::StoreActor(caf::actor_config& config, SitePorts ports, std::shared_p
       outbox_(std::move(outbox)) {}
 
 caf::behavior StoreActor::make_behavior() {
+  name_this_thread("journal");
   look_at_disk();
   return {
       [this](const CommitWaiting&) {

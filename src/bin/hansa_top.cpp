@@ -8,6 +8,7 @@
 #include <future>
 
 #include "src/base/os/find_program.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/clients/command/http/logins.hpp"
 #include "src/clients/command/text/language.hpp"
 #include "src/clients/command/text/output.hpp"
@@ -76,7 +77,8 @@ void follow_key(int key, const TopScreen& screen, TopView& view) {
     const auto now = std::chrono::steady_clock::now();
     follow_key(key, screen, view);
     if (!answer.valid() && (now >= due || view != asked_for)) {
-      answer = std::async(std::launch::async, read_top_screen, std::ref(daemon), asked_for = view);
+      answer = std::async(std::launch::async,
+                          named_thread("reader", std::bind_front(read_top_screen, std::ref(daemon), asked_for = view)));
       due = now + 1s;
     }
     if (answer.valid() && answer.wait_for(20ms) == std::future_status::ready) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "messages/transfers.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/files/beneath.hpp"
 #include "src/files/chunk.hpp"
 #include "src/files/file_time.hpp"
@@ -84,7 +85,8 @@ class Unpacker {
     std::vector<Refused> left_out;
     auto options = options_;
     if (options.left_out != nullptr) options.left_out = &left_out;
-    auto beside = std::async([&] { return Unpacker(second, root_, source_, options).lay_out(manifest, end); });
+    auto beside = std::async(
+        named_thread("unpacking", [&] { return Unpacker(second, root_, source_, options).lay_out(manifest, end); }));
     const auto first_done = lay_out(manifest, middle);
     const auto second_done = beside.get();
     if (!first_done.ok()) return first_done;

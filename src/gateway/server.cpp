@@ -16,6 +16,7 @@
 #include "src/base/keys/key_text.hpp"
 #include "src/base/keys/sodium.hpp"
 #include "src/base/os/socket_machine.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/gateway/http/problem.hpp"
 #include "src/gateway/people/routes_sign_in.hpp"
 #include "src/gateway/routing/platform_rights.hpp"
@@ -119,6 +120,7 @@ void GatewayServer::run() {
   if (tcp_acceptor_.is_open()) accept(tcp_acceptor_);
   arm_sweep();
   thread_ = std::thread([this] {
+    name_this_thread("gateway");
     sigset_t all;
     sigfillset(&all);
     pthread_sigmask(SIG_BLOCK, &all, nullptr);

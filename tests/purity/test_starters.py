@@ -14,9 +14,9 @@ START_THREADS = """
     src/node/channel/channel src/node/pod/agent src/node/pod/agent_files
     src/backends/kubernetes/pod_link src/backends/kubernetes/pod_server src/backends/shared/disk/sweeper
     src/node/run/process_handle src/bin/hansa_top src/files/unpack src/clients/command/files/bundle
-    src/clients/command/files/volume src/clients/command/verbs/web src/site/enrolment/enrolment_server src/gateway/server src/site/local_users/call_relay
-    src/site/local_users/helper_process src/base/os/event_loop src/base/os/fair_workers src/simulator/replay/command src/site/requests/federation_service
-    src/site/requests/load_history src/site/staging/store/disk_sync src/site/store/state_loader src/site/transport/names
+    src/clients/command/files/volume src/clients/command/verbs/web src/site/enrolment/enrolment_server src/gateway/server
+    src/site/local_users/helper_process src/base/os/event_loop src/base/os/fair_workers src/simulator/replay/command
+    src/site/staging/store/disk_sync src/site/store/state_loader src/site/transport/names
     src/site/transport/zmq_transport
 """
 # Beside the runner: a job's wrapper, its pod and srun, whose children go on with their code or get a job's state.
@@ -43,6 +43,9 @@ def files_with(pattern):
 class Starters(unittest.TestCase):
     def test_only_the_listed_files_start_a_thread(self):
         self.assertEqual(files_with(THREAD), set(START_THREADS.split()))
+
+    def test_each_of_those_files_names_its_threads(self):
+        self.assertEqual(files_with(THREAD) - files_with(r"\b(named_thread|name_this_thread)\("), set())
 
     def test_only_the_listed_files_start_a_process(self):
         self.assertEqual(files_with(PROCESS), set(START_PROCESSES.split()))

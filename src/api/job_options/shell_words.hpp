@@ -26,7 +26,6 @@ std::size_t closing_bracket(std::string_view text, std::size_t open);
 
 // Whether `word` is one of `words`, which stand between spaces: " cd ls ".
 bool is_among(std::string_view word, std::string_view words);
-// The parts between any of the `marks`, without empty ones.
 // Of the variable's name at the beginning of `text`.
 std::size_t name_length(std::string_view text);
 

@@ -1,5 +1,6 @@
 #include "src/backends/fake/fake_backend.hpp"
 
+#include "src/base/os/thread_name.hpp"
 #include "src/node/run/run_files.hpp"
 
 namespace hansa {
@@ -21,7 +22,8 @@ std::string FakeBackend::stderr_file(const RunKey& run) const {
   return machine_.folders().control_of(run) + "/stderr";
 }
 
-FakeClock::FakeClock(FakeMachine& machine) : machine_(machine), thread_([this] { run(); }) {}
+FakeClock::FakeClock(FakeMachine& machine)
+    : machine_(machine), thread_(named_thread("fake clock", [this] { run(); })) {}
 
 FakeClock::~FakeClock() {
   {

@@ -44,7 +44,7 @@ class PodCalls {
   EventLoop& answers_;
   std::set<std::string> waiting_;
   std::int64_t check_loaders_at_us_ = 0;  // of the requests' thread
-  EventLoop requests_;
+  EventLoop requests_{"pod requests"};
 };
 
 }  // namespace hansa::kubernetes

@@ -7,6 +7,7 @@
 
 #include "hansa/types/sessions/workspace.hpp"
 #include "messages/pod_jobs.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/files/beneath.hpp"
 #include "src/node/pod_link/file_sync.hpp"
 #include "src/node/run/notice.hpp"
@@ -237,6 +238,7 @@ void PodLink::take_call(Channel& channel) const {
   const Fd near(ends[0]), far(ends[1]);
   if (!channel.send({})) return;
   const std::jthread relay([&] {
+    name_this_thread("pod relay");
     pass_calls_on(far.get(), *spec);
     ::shutdown(far.get(), SHUT_RDWR);
   });

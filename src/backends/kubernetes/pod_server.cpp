@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "src/base/os/thread_name.hpp"
 #include "src/files/files.hpp"
 
 namespace hansa::kubernetes {
@@ -16,7 +17,7 @@ constexpr std::ptrdiff_t per_pod_max = 72;
 }  // namespace
 
 void PodServer::start() {
-  acceptor_ = std::thread([this] { accept_all(); });
+  acceptor_ = std::thread(named_thread("pod server", [this] { accept_all(); }));
 }
 
 void PodServer::stop() {
@@ -55,6 +56,7 @@ void PodServer::admit(Fd socket) {
   auto& connection = connections_.emplace_back(Connection{.socket = socket.get()});
   try {
     connection.thread = std::thread([this, &connection, own = std::move(socket)] {
+      name_this_thread("pod connection");
       serve(connection, Fd(::fcntl(own.get(), F_DUPFD_CLOEXEC, 0)));
       const std::lock_guard done(mutex_);
       connection.socket = -1;

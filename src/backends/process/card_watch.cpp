@@ -108,7 +108,7 @@ void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
 
 void CardWatch::start(std::function<void()> changed) {
   if (vendors_.empty()) return;
-  loop_.emplace([this, changed = std::move(changed)](Instant) { return tick(changed); });
+  loop_.emplace("card watch", [this, changed = std::move(changed)](Instant) { return tick(changed); });
   loop_->post([] {});  // a loop ticks for the first time after a task
 }
 

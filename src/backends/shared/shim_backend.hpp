@@ -93,7 +93,7 @@ class ShimBackend : public Backend {
   BackendAbilities abilities_;  // the trial of a guest completes them before the site asks
   GuestRoom guest_room_{settings_, folders_};
   NodeCards node_cards_;
-  EventLoop loop_;
+  EventLoop loop_{"backend"};
   JobTrials trials_{loop_, settings_.handler, [this] { try_job(); }};
 
  private:

@@ -9,6 +9,7 @@
 
 #include "messages/streams.hpp"
 #include "src/api/stream_frames/port_names.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/node/run/start_claim.hpp"
 #include "src/node/shim/exec/exec_server.hpp"
 
@@ -143,8 +144,9 @@ Result<int> NodeExecs::carry(Channel channel, std::shared_ptr<Port> port) {
   Fd near(ends[0]);
   const auto carried = std::make_shared<Carried>(Carried{Fd(ends[1]), std::move(channel)});
   const std::lock_guard lock(mutex_);
-  carried_.emplace_back(carried,
-                        [carried, held = std::move(port)] { carry_stream(carried->socket.get(), carried->channel); });
+  carried_.emplace_back(carried, named_thread("node stream", [carried, held = std::move(port)] {
+                          carry_stream(carried->socket.get(), carried->channel);
+                        }));
   return near.release();
 }
 

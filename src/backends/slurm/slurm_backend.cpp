@@ -31,7 +31,7 @@ namespace {
 
 // Before there is a supervisor: one command, awaited. The runner's own time limit ends the wait.
 CommandResult run_now(const Command& command) {
-  EventLoop loop;
+  EventLoop loop{"slurm commands"};
   Alarms alarms(loop);
   CommandRunner runner(loop, alarms);
   std::promise<CommandResult> answer;

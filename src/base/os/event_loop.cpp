@@ -11,6 +11,8 @@
 #include <span>
 #include <utility>
 
+#include "src/base/os/thread_name.hpp"
+
 namespace hansa {
 
 static Instant loop_time() {
@@ -19,11 +21,12 @@ static Instant loop_time() {
   return Instant(std::chrono::seconds(now.tv_sec) + std::chrono::microseconds(now.tv_nsec / 1'000));
 }
 
-EventLoop::EventLoop() : epoll_(::epoll_create1(EPOLL_CLOEXEC)), wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+EventLoop::EventLoop(const char* name)
+    : name_(name), epoll_(::epoll_create1(EPOLL_CLOEXEC)), wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   watch(wake_, 0);
 }
 
-EventLoop::EventLoop(Tick tick) : EventLoop() {
+EventLoop::EventLoop(const char* name, Tick tick) : EventLoop(name) {
   tick_ = std::move(tick);
   start({});
 }
@@ -34,7 +37,7 @@ void EventLoop::start(OnReady on_ready) {
   sigset_t all, before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  thread_ = std::thread([this] { run(); });
+  thread_ = std::thread(named_thread(name_, [this] { run(); }));
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 

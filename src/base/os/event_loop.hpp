@@ -25,8 +25,9 @@ class EventLoop {
   // what is due. Time is CLOCK_BOOTTIME.
   using Tick = std::function<std::optional<Instant>(Instant now)>;
 
-  EventLoop();                    // it runs after start()
-  explicit EventLoop(Tick tick);  // it runs at once, and watches no descriptors
+  // `name` is that of the thread.
+  explicit EventLoop(const char* name);    // it runs after start()
+  EventLoop(const char* name, Tick tick);  // it runs at once, and watches no descriptors
   ~EventLoop() { stop(); }
   EventLoop(const EventLoop&) = delete;
   EventLoop& operator=(const EventLoop&) = delete;
@@ -61,6 +62,7 @@ class EventLoop {
   int patience_ms();
   std::vector<Task> take_batch();
 
+  const char* const name_;
   Fd epoll_;
   Fd wake_;
   OnReady on_ready_;

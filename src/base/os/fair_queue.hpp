@@ -35,6 +35,7 @@ class FairQueue {
   using Start = std::function<void(Share)>;
 
   explicit FairQueue(const SharingRule& rule);
+  std::string_view name() const { return rule_.name; }
   ~FairQueue();
   FairQueue(const FairQueue&) = delete;
   FairQueue& operator=(const FairQueue&) = delete;

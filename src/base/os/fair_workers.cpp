@@ -3,6 +3,8 @@
 #include <csignal>
 #include <utility>
 
+#include "src/base/os/thread_name.hpp"
+
 namespace hansa {
 
 bool FairWorkers::post(const ShareHolder& holder, Task task) {
@@ -18,7 +20,7 @@ bool FairWorkers::post(const ShareHolder& holder, Task task) {
 // Under the mutex.
 void FairWorkers::assign(Assigned next) {
   assigned_.push_back(std::move(next));
-  if (++busy_ > threads_.size()) threads_.emplace_back([this] { work(); });
+  if (++busy_ > threads_.size()) threads_.emplace_back(named_thread(queue_.name(), [this] { work(); }));
   changed_.notify_one();
 }
 

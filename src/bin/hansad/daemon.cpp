@@ -215,6 +215,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);
   site_watch->start();
+  load->start();
   capacity_history->start();
   if (storage_meter) storage_meter->read_prices();
   sealed_changes->enforce_bans();
@@ -263,7 +264,6 @@ Daemon::Parts::~Parts() {
   if (calls) calls->stop();
   if (image_fetcher) image_fetcher->stop();
   if (gateway) gateway->stop();
-  load.reset();
   if (job_streams) job_streams->stop();
   runtime->stop_adapters();
   if (system) site_watch->note_own_files();

@@ -252,7 +252,7 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   if (config.write_back_start_files) user_folders.allow_start_files();
   const auto traits = config.backend.traits();
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
-  calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk);
+  calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk, *runtime);
   auto options = staging_options(config);
   options.make_room = [this](std::uint64_t bytes) {
     volume_service->volumes().cache().yield_disk(bytes);
@@ -334,8 +334,8 @@ SettleHome Daemon::Parts::open_home() {
 }
 
 PageAccess Daemon::Parts::open_page() {
-  load = std::make_unique<LoadHistory>(config.state + "/load", ControllerClient(addresses),
-                                       [this] { return clock.now().wall; });
+  load = std::make_unique<LoadHistory>(
+      config.state + "/load", ControllerClient(addresses), [this] { return clock.now().wall; }, *runtime);
   capacity_history = std::make_unique<history::Recorder>(
       history::RecorderOptions{
           .path = config.state + "/" + history::file_name,
@@ -403,7 +403,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .listen = std::move(enrolment.listen),
                                                                        .advertise = std::move(enrolment.advertise),
                                                                        .restart = after_rotation,
-                                                                       .proxies = proxies});
+                                                                       .proxies = proxies},
+                                              *runtime);
   trust->open_for(stored.documents);
   backups = std::make_unique<BackupSchedule>(config.site, config_path, config.state, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };

@@ -106,8 +106,8 @@ std::map<std::string, std::string> cnmon_values(const std::string& text) {
     if (indent == std::string::npos || indent > 16 || line.size() > 200) continue;
     while (!sections.empty() && sections.back().first >= indent) sections.pop_back();
     const auto key =
-        (sections.empty() ? "" : sections.back().second + "/") + without_spaces_around(line.substr(0, colon));
-    values.emplace(key, colon == std::string::npos ? "" : without_spaces_around(line.substr(colon + 1)));
+        (sections.empty() ? "" : sections.back().second + "/") + std::string(trimmed(line.substr(0, colon)));
+    values.emplace(key, colon == std::string::npos ? "" : trimmed(line.substr(colon + 1)));
     sections.emplace_back(indent, key);
   }
   return values;
@@ -186,7 +186,7 @@ bool is_error_of_tool(const std::string& cell) {
 
 std::string value_after(std::string_view name, const std::string& text) {
   for (const auto& line : cells_of(text, '\n')) {
-    if (line.starts_with(name)) return without_spaces_around(line.substr(name.size()));
+    if (line.starts_with(name)) return std::string(trimmed(line.substr(name.size())));
   }
   return {};
 }

@@ -6,6 +6,8 @@
 #include <cstring>
 #include <thread>
 
+#include "src/base/os/thread_name.hpp"
+
 namespace hansa {
 namespace {
 
@@ -119,13 +121,14 @@ static void pass_to_socket(int socket, Channel& channel) {
 
 void tunnel(int socket, Channel& channel) {
   set_patience(channel.socket(), 0);
-  const std::jthread outgoing([&] { pass_to_channel(socket, channel); });
+  const std::jthread outgoing(named_thread("channel", [&] { pass_to_channel(socket, channel); }));
   pass_to_socket(socket, channel);
 }
 
 void carry_stream(int socket, Channel& channel) {
   set_patience(channel.socket(), 0);
   const std::jthread outgoing([&] {
+    name_this_thread("channel");
     pass_to_channel(socket, channel);
     ::shutdown(socket, SHUT_RDWR);
     ::shutdown(channel.socket(), SHUT_RDWR);

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "src/base/os/step_log.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/base/os/unix_socket.hpp"
 #include "src/node/accelerators/use_file.hpp"
 #include "src/node/pod/pod_programs.hpp"
@@ -55,8 +56,8 @@ void Agent::run() {
   report_.node = from_environment("HANSA_POD_NODE");
   report_.address = from_environment("HANSA_POD_ADDRESS");
   const Fd for_init = listen_at(in_pod::init_socket), for_calls = listen_at(in_pod::api_socket);
-  std::thread(&Agent::await_termination, this).detach();
-  std::thread(&Agent::keep_in_touch, this).detach();
+  std::thread(named_thread("termination", [this] { await_termination(); })).detach();
+  std::thread(named_thread("daemon link", [this] { keep_in_touch(); })).detach();
   if (!from_environment("HANSA_POD_FILLS").empty()) {
     persist(Purpose::inputs, std::bind_front(&Agent::pull_into_claim, this));
     wait_until([] { return false; });  // to be dismissed
@@ -66,11 +67,12 @@ void Agent::run() {
   ::unlink(in_pod::init_socket);
   change([](Report& report) { report = {.stage = PodStage::ready, .node = report.node, .address = report.address}; });
   start_job();
-  std::thread([&] { serve_calls(for_calls); }).detach();
+  std::thread(named_thread("calls", [&] { serve_calls(for_calls); })).detach();
   {
-    const std::jthread logs([this] { persist(Purpose::logs, std::bind_front(&Agent::send_logs, this)); });
-    const std::jthread checkpoints([this] { keep_checkpoints(); });
-    const std::jthread workspace([this] { mirror_workspace(); });
+    const std::jthread logs(
+        named_thread("logs", [this] { persist(Purpose::logs, std::bind_front(&Agent::send_logs, this)); }));
+    const std::jthread checkpoints(named_thread("checkpoints", [this] { keep_checkpoints(); }));
+    const std::jthread workspace(named_thread("workspace", [this] { mirror_workspace(); }));
     await_end();
   }
   // A daemon that is killed before it has noted the results asks once more.
@@ -163,7 +165,7 @@ void Agent::obey(const Orders& orders) {
   changed_.notify_all();
   for (const auto& exec : orders.execs) {
     if (std::count(before.execs.begin(), before.execs.end(), exec) == 0)
-      std::thread(&Agent::carry_to_exec, this).detach();
+      std::thread(named_thread("exec stream", [this] { carry_to_exec(); })).detach();
   }
   if (report_.stage != PodStage::running) return;
   if (orders.signals != before.signals || orders.notice != before.notice) tell_init(word_of_signals);

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "hansa/types/sessions/workspace.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/files/files.hpp"
 #include "src/files/home_caches.hpp"
 #include "src/node/pod/agent.hpp"
@@ -201,6 +202,7 @@ void Agent::serve_calls(const Fd& listener) {
       continue;
     }
     std::thread([this, connection = std::move(accepted)] {
+      name_this_thread("call");
       const auto until = std::chrono::steady_clock::now() + call_patience;
       pollfd closed{.fd = connection.get(), .events = 0};
       do {

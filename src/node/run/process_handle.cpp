@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "src/base/os/subprocess.hpp"
+#include "src/base/os/thread_name.hpp"
 
 namespace hansa {
 namespace {
@@ -41,6 +42,7 @@ struct EndWatch {
 };
 
 void* watch_for_end(void* argument) {
+  name_this_thread("process watch");
   const std::unique_ptr<EndWatch> watch(static_cast<EndWatch*>(argument));
   if (!watch->is_child || !wait_for_child(watch->pid, 0)) {
     while (!watch->end.expired() && is_still_alive(watch->pid, watch->start_ticks)) pause_for_ms(250);

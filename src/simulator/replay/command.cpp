@@ -13,6 +13,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/api/json/csv.hpp"
 #include "src/base/os/standard_output.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/clients/command/http/problem.hpp"
 #include "src/clients/command/shared/simulate_options.hpp"
 #include "src/clients/command/text/language.hpp"
@@ -54,6 +55,7 @@ Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted,
   std::vector<std::future<void>> workers(std::clamp(std::thread::hardware_concurrency(), 1u, 16u));
   for (auto& worker : workers) {
     worker = std::async(std::launch::async, [&] {
+      name_this_thread("replay");
       for (auto at = next++; at < wanted.size(); at = next++) results[at] = replay(trace, wanted[at], progress);
     });
   }

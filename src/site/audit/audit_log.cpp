@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "messages/health.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/site/audit/audit_folder.hpp"
 #include "src/site/audit/seal.hpp"
 
@@ -37,6 +38,7 @@ Result<std::unique_ptr<AuditLog>> AuditLog::open(AuditOptions options) {
 
 AuditLog::AuditLog(AuditOptions options, AuditFile file, audit::Link next)
     : options_(std::move(options)), file_(std::move(file)), next_(next), first_unwritten_(next.number), thread_([this] {
+        name_this_thread("audit log");
         work();
       }) {}
 

@@ -18,6 +18,7 @@
 #include "protocol/wire/codec.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/fd.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/site/config/addresses.hpp"
 
 namespace hansa::enrolment {
@@ -146,7 +147,7 @@ Status EnrolmentServer::open(const std::string& endpoint, const FederationId& fe
   p.greeting = enrolment::greeting(federation);
   p.open_until = until;
   p.stopping = false;
-  p.thread = std::thread([&p] { p.run(); });
+  p.thread = std::thread(named_thread("enrolment", [&p] { p.run(); }));
   log_event(LogSeverity::info, "enrolment_desk_open", {{"endpoint", endpoint}});
   return success();
 }

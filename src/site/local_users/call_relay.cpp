@@ -1,8 +1,6 @@
 #include "src/site/local_users/call_relay.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/inotify.h>
 #include <sys/stat.h>
 
@@ -40,29 +38,48 @@ std::string silence_of(const SiteName& origin) {
   return failed_call(origin.value + ", where this job was submitted, does not answer: try again later");
 }
 
+Duration time_between_looks(const Fd& changes, const std::string& folder, bool other_machines) {
+  const bool is_told = ::inotify_add_watch(changes.get(), folder.c_str(), IN_MOVED_TO) >= 0 && !other_machines;
+  return std::chrono::milliseconds(is_told ? 5'000 : 250);
+}
+
 }  // namespace
+
+struct CallRelay::Timer final : AdapterState {
+  explicit Timer(CallRelay& of) : relay(of) {}
+  bool tick() override {
+    relay.is_look_due_ = false;
+    relay.look();
+    relay.give_up_late_calls();
+    return true;
+  }
+  CallRelay& relay;
+};
+
+CallRelay::CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs,
+                     staging::BulkSender& sender, AdapterHost& adapters)
+    : self_(std::move(self)),
+      folders_(std::move(folders)),
+      runs_(runs),
+      sender_(sender),
+      changes_(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK)),
+      adapter_(adapters, {.name = "calls of jobs",
+                          .make_state = [this] { return std::make_unique<Timer>(*this); },
+                          .tick_every = time_between_looks(changes_, folders_.calls(), other_machines)}) {}
 
 void CallRelay::start(Serve serve, const std::vector<std::string>& trusted_hosts) {
   const std::lock_guard lock(mutex_);
   serve_ = std::move(serve);
   trusted_hosts_ = {trusted_hosts.begin(), trusted_hosts.end()};
-  thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
+  if (changes_.valid()) watcher_.watch(changes_, 1);
+  watcher_.start([this](std::uint64_t) { look_soon(); });
+  look_soon();
 }
 
-void CallRelay::watch(const std::stop_token& stop) {
-  const Fd changes(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK));
-  const Fd stopped(::eventfd(0, EFD_CLOEXEC));
-  const std::stop_callback wake(stop, [&] { ::eventfd_write(stopped.get(), 1); });
-  const bool is_told =
-      ::inotify_add_watch(changes.get(), folders_.calls().c_str(), IN_MOVED_TO) >= 0 && !other_machines_;
-  while (!stop.stop_requested()) {
-    look();
-    give_up_late_calls();
-    pollfd waits[] = {{.fd = changes.get(), .events = POLLIN}, {.fd = stopped.get(), .events = POLLIN}};
-    ::poll(waits, 2, is_told ? 5'000 : 250);
-    char events[4096];
-    while (::read(changes.get(), events, sizeof events) > 0) continue;
-  }
+void CallRelay::look_soon() {
+  char events[4096];
+  while (::read(changes_.get(), events, sizeof events) > 0) continue;
+  if (!is_look_due_.exchange(true)) adapter_.tell([](AdapterState& timer) { timer.tick(); });
 }
 
 void CallRelay::look() {

@@ -5,14 +5,16 @@
 // rights of a job (src/gateway/routing/rights.hpp).
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
 #include "src/backends/shared/disk/run_folders.hpp"
+#include "src/base/os/adapter.hpp"
+#include "src/base/os/event_loop.hpp"
 #include "src/base/os/fd.hpp"
 #include "src/site/local_users/call_shares.hpp"
 #include "src/site/local_users/local_accounts.hpp"
@@ -25,17 +27,13 @@ class CallRelay final : public staging::RunCalls {
   // Answers an HTTP request, from any thread.
   using Serve = std::function<void(Caller, std::string request, std::function<void(std::string response)>)>;
 
-  // `other_machines`: runs write from there, which no notification tells.
-  CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs, staging::BulkSender& sender)
-      : self_(std::move(self)),
-        folders_(std::move(folders)),
-        other_machines_(other_machines),
-        runs_(runs),
-        sender_(sender) {}
+  // With `other_machines`, runs write their requests on other machines, which inotify does not report.
+  CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs, staging::BulkSender& sender,
+            AdapterHost& adapters);
 
   // Jobs at `trusted_hosts` speak for all jobs of their users; "*" stands for every site.
   void start(Serve serve, const std::vector<std::string>& trusted_hosts);
-  void stop() { thread_ = {}; }
+  void stop() { watcher_.stop(); }
 
   void on_get(const SiteName& from, ApiGet get) override;
   void on_data(const SiteName& from, ApiData data) override;
@@ -49,7 +47,9 @@ class CallRelay final : public staging::RunCalls {
     SiteName origin;
     std::chrono::steady_clock::time_point until;
   };
-  void watch(const std::stop_token& stop);
+  struct Timer;
+
+  void look_soon();
   void look();
   void take(const Fd& file, const std::string& name, uid_t owner);
   void answer(const Call& call, const std::string& response) const;
@@ -60,10 +60,11 @@ class CallRelay final : public staging::RunCalls {
 
   const SiteName self_;
   const RunFolders folders_;
-  const bool other_machines_;
   RunIndex& runs_;
   staging::BulkSender& sender_;
-  std::set<std::string> seen_;  // files; of the thread alone
+  std::set<std::string> seen_;  // the files of the last look; only the adapter touches it
+  const Fd changes_;            // inotify
+  std::atomic<bool> is_look_due_ = false;
 
   std::mutex mutex_;
   Serve serve_;
@@ -71,7 +72,8 @@ class CallRelay final : public staging::RunCalls {
   std::map<std::uint64_t, Call> calls_;
   CallShares as_host_;
   CallShares as_origin_;
-  std::jthread thread_;
+  Adapter<> adapter_;
+  EventLoop watcher_{"call watch"};
 };
 
 }  // namespace hansa

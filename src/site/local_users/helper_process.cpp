@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "src/base/os/subprocess.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/node/run/process_handle.hpp"
 
 namespace hansa {
@@ -70,7 +71,7 @@ HelperProcess::~HelperProcess() {
   const ProcessHandle process(pid_);
   const auto reap = [pid = pid_, share = share_] { ::waitpid(pid, nullptr, 0); };
   const bool has_ended = Channel{.socket = process.end().get(), .patience = std::chrono::seconds(1)}.wait_for(POLLIN);
-  has_ended ? reap() : std::thread(reap).detach();
+  has_ended ? reap() : std::thread(named_thread("helper reaper", reap)).detach();
 }
 
 bool HelperProcess::finish(std::chrono::seconds patience) {

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <thread>
 
 #include "messages/access.hpp"
 #include "messages/federation.hpp"
@@ -59,22 +60,29 @@ Duration until(WallTime now, WallTime then) {
 
 }  // namespace
 
-FederationService::FederationService(Parts parts)
+FederationService::FederationService(Parts parts, AdapterHost& adapters)
     : parts_(std::move(parts)),
       server_({.secret = parts_.keys.transport_secret,
-               .ask = [this](SignedEnrolment request, std::function<void(Enrolled)> answer) {
-                 to_controller({.user = "", .is_operator = false}, Enrol{std::move(request)},
-                               [answer = std::move(answer)](ApiReply reply) {
-                                 const auto* made = reply ? std::get_if<Enrolled>(&reply.value()) : nullptr;
-                                 Enrolled failed;
-                                 if (!reply) failed.refusal = reply.error().text;
-                                 answer(made ? *made : failed);
-                               });
-               }}) {}
+               .ask =
+                   [this](SignedEnrolment request, std::function<void(Enrolled)> answer) {
+                     to_controller({.user = "", .is_operator = false}, Enrol{std::move(request)},
+                                   [answer = std::move(answer)](ApiReply reply) {
+                                     const auto* made = reply ? std::get_if<Enrolled>(&reply.value()) : nullptr;
+                                     Enrolled failed;
+                                     if (!reply) failed.refusal = reply.error().text;
+                                     answer(made ? *made : failed);
+                                   });
+                   }}),
+      errands_(adapters, {.name = "federation", .sharing = {.name = "federation errands", .limits = {.total = 1}}}) {}
 
-FederationService::~FederationService() {
-  server_.close();
-  if (errand_.joinable()) errand_.join();
+template <class T>
+void FederationService::run_errand(std::function<Result<T>()> work, AnswerTo<T> done) {
+  if (errand_runs_.exchange(true)) return done(busy());
+  errands_.ask_for<T>({std::chrono::hours(1), busy()}, std::move(work),
+                      [this, done = std::move(done)](Result<T> result) {
+                        errand_runs_ = false;
+                        done(std::move(result));
+                      });
 }
 
 void FederationService::open_for(const std::map<std::string, std::string>& stored) {
@@ -126,7 +134,7 @@ void FederationService::join(const Caller& caller, const JoinFederation& call, s
   if (!caller.is_operator) return answer(for_operators(parts_.site));
   const auto line = parse_invitation(call.line);
   if (!line) return answer(line.error());
-  const auto errand = [this, caller, line = *line, answer] {
+  const auto errand = [this, line = *line] {
     const auto request = sign_enrolment(*parts_.signatures, {.federation = line.federation,
                                                              .invitation = line.invitation,
                                                              .secret = line.secret,
@@ -136,19 +144,21 @@ void FederationService::join(const Caller& caller, const JoinFederation& call, s
                                                              .region = parts_.region,
                                                              .clock = parts_.clock->now().wall,
                                                              .reads_sponsor_votes = true});
-    auto enrolled = enrolment::request_enrolment(line, request, parts_.proxies);
+    return enrolment::request_enrolment(line, request, parts_.proxies);
+  };
+  const auto take = [this, caller, line = *line, answer](Result<Enrolled> enrolled) {
     if (!enrolled) return answer(enrolled.error());
     to_controller(caller, TakeAdmission{.line = line, .answer = std::move(*enrolled)}, answer);
   };
   // Whoever is in a federation already shall not use up an invitation.
-  to_controller(caller, ShowTrust{}, [this, errand, answer](const ApiReply& reply) {
+  to_controller(caller, ShowTrust{}, [this, errand, take, answer](const ApiReply& reply) {
     const auto* view = reply ? std::get_if<TrustView>(&reply.value()) : nullptr;
     if (!view) return answer(reply);
     if (!view->federation.is_zero()) {
       return answer(
           refusal({ReasonCode::in_federation, {{"site", parts_.site.value}, {"federation", view->federation_name}}}));
     }
-    if (!run_errand(errand)) answer(busy());
+    run_errand<Enrolled>(errand, take);
   });
 }
 
@@ -162,21 +172,22 @@ void FederationService::rotate(const Caller& caller, std::function<void(ApiReply
   if (!key) return answer(key.error());
   to_controller(caller, AnnounceTransportKey{*key}, [this, fresh, answer](const ApiReply& reply) {
     if (!reply) return answer(reply);
-    const auto finish = [this, fresh, answer] {
-      std::this_thread::sleep_for(rotation_notice);
-      finish_rotation(fresh, answer);
-    };
-    if (!run_errand(finish)) answer(busy());
+    run_errand<Acknowledged>([this, fresh] { return finish_rotation(fresh); },
+                             [this, answer](const auto& done) {
+                               if (!done) return answer(done.error());
+                               answer(ApiAnswer{*done});
+                               parts_.restart();
+                             });
   });
 }
 
-void FederationService::finish_rotation(const std::string& fresh, std::function<void(ApiReply)> answer) const {
+Result<Acknowledged> FederationService::finish_rotation(const std::string& fresh) const {
+  std::this_thread::sleep_for(rotation_notice);
   const auto& file = parts_.key_files.transport;
   if (std::rename(fresh.c_str(), file.c_str()) != 0 || !sync_folder_of(file)) {
-    return answer(internal_error({ReasonCode::new_key_not_written, {{"path", file}}}));
+    return internal_error({ReasonCode::new_key_not_written, {{"path", file}}});
   }
-  answer(ApiAnswer{Acknowledged{}});
-  parts_.restart();
+  return Acknowledged{};
 }
 
 // The brain knows that there is no connection; whether anybody is there at all shows whose fault it is.
@@ -186,22 +197,9 @@ void FederationService::check(const Caller& caller, const CheckSite& call, std::
     const bool may_be_dialled =
         made && (made->failed == "route" || (made->failed == "files" && !made->endpoints.empty()));
     if (!may_be_dialled) return answer(std::move(reply));
-    const auto errand = [this, answer, found = *made] { answer(ApiAnswer{dialled(found, parts_.proxies)}); };
-    if (!run_errand(errand)) answer(busy());
+    run_errand<SiteCheck>([this, found = *made] { return dialled(found, parts_.proxies); },
+                          [answer](const auto& done) { done ? answer(ApiAnswer{*done}) : answer(done.error()); });
   });
-}
-
-bool FederationService::run_errand(std::function<void()> errand) {
-  const std::lock_guard lock(mutex_);
-  if (errand_runs_) return false;
-  if (errand_.joinable()) errand_.join();
-  errand_runs_ = true;
-  errand_ = std::thread([this, errand = std::move(errand)] {
-    errand();
-    const std::lock_guard done(mutex_);
-    errand_runs_ = false;
-  });
-  return true;
 }
 
 }  // namespace hansa

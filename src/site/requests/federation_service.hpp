@@ -2,17 +2,16 @@
 // is there. Everything else goes to the brain as it is.
 #pragma once
 
+#include <atomic>
 #include <functional>
-#include <memory>
-#include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "hansa/ports/clock.hpp"
 #include "hansa/ports/signatures.hpp"
 #include "hansa/types/api.hpp"
 #include "src/base/keys/site_keys.hpp"
+#include "src/base/os/adapter.hpp"
 #include "src/base/os/proxy.hpp"
 #include "src/site/enrolment/enrolment_server.hpp"
 #include "src/site/requests/ask_controller.hpp"
@@ -34,8 +33,8 @@ class FederationService {
     std::function<void()> restart;       // the daemon begins anew, with the keys that are on disk then
     Proxies proxies{};
   };
-  explicit FederationService(Parts parts);
-  ~FederationService();
+  FederationService(Parts parts, AdapterHost& adapters);
+  ~FederationService() { server_.close(); }
 
   // Invitations that are still out are honoured after a restart.
   void open_for(const std::map<std::string, std::string>& documents);
@@ -47,15 +46,15 @@ class FederationService {
   void join(const Caller& caller, const JoinFederation& call, std::function<void(ApiReply)> answer);
   void rotate(const Caller& caller, std::function<void(ApiReply)> answer);
   void check(const Caller& caller, const CheckSite& call, std::function<void(ApiReply)> answer);
-  void finish_rotation(const std::string& fresh, std::function<void(ApiReply)> answer) const;
-  // One errand at a time runs beside everything else; false when one is under way.
-  bool run_errand(std::function<void()> errand);
+  Result<Acknowledged> finish_rotation(const std::string& fresh) const;
+  // Runs work that waits for the network or the disk. While one runs, `done` gets an error for any other.
+  template <class T>
+  void run_errand(std::function<Result<T>()> work, AnswerTo<T> done);
 
   Parts parts_;
   enrolment::EnrolmentServer server_;
-  std::mutex mutex_;
-  bool errand_runs_ = false;
-  std::thread errand_;
+  std::atomic<bool> errand_runs_ = false;
+  Adapter<> errands_;
 };
 
 }  // namespace hansa

@@ -23,12 +23,32 @@ std::optional<Answer> ask_briefly(const AskController& controller, ApiCall call)
 
 }  // namespace
 
-LoadHistory::LoadHistory(std::string path, AskController controller, std::function<WallTime()> clock)
-    : path_(std::move(path)), controller_(std::move(controller)), clock_(std::move(clock)) {
+// The first sample is taken three seconds after the start, and then one each minute.
+struct LoadHistory::Timer final : AdapterState {
+  explicit Timer(LoadHistory& of) : history(of) {}
+  bool tick() override {
+    if (ticks++ % 20 == 0) history.take_sample();
+    return true;
+  }
+  LoadHistory& history;
+  std::uint64_t ticks = 0;
+};
+
+LoadHistory::LoadHistory(std::string path, AskController controller, std::function<WallTime()> clock,
+                         AdapterHost& adapters)
+    : path_(std::move(path)),
+      controller_(std::move(controller)),
+      clock_(std::move(clock)),
+      adapter_(adapters, {.name = "load history",
+                          .make_state = [this] { return std::make_unique<Timer>(*this); },
+                          .tick_every = std::chrono::seconds(3)}) {
   std::ifstream file(path_);
   for (LoadSample each; file >> each.at.unix_ms >> each.accelerators_busy >> each.cores_busy >> each.waiting;)
     samples_.push_back(each);
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+}
+
+void LoadHistory::start() const {
+  adapter_.tell([](AdapterState&) {});
 }
 
 std::vector<LoadSample> LoadHistory::samples() const {
@@ -36,18 +56,12 @@ std::vector<LoadSample> LoadHistory::samples() const {
   return samples_;
 }
 
-void LoadHistory::run(const std::stop_token& stop) {
-  std::mutex own;
-  std::unique_lock lock(own);
-  std::condition_variable_any sleep;
-  for (std::chrono::seconds pause(3); !sleep.wait_for(lock, stop, pause, [&] { return stop.stop_requested(); });
-       pause = std::chrono::minutes(1)) {
-    const auto sites = ask_briefly<SiteList>(controller_, ListSites{});
-    const auto status = ask_briefly<SiteStatus>(controller_, GetStatus{});
-    if (!sites || !status) continue;
-    add(*sites, *status);
-    save();
-  }
+void LoadHistory::take_sample() {
+  const auto sites = ask_briefly<SiteList>(controller_, ListSites{});
+  const auto status = ask_briefly<SiteStatus>(controller_, GetStatus{});
+  if (!sites || !status) return;
+  add(*sites, *status);
+  save();
 }
 
 void LoadHistory::add(const SiteList& sites, const SiteStatus& status) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocol/wire/codec.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/site/store/request_interner.hpp"
 
 namespace hansa {
@@ -20,7 +21,7 @@ class StateLoader {
     if (auto read = read_identity(); !read) return read.error();
     if (auto read = read_facts(); !read) return read.error();
     if (auto read = read_documents(); !read) return read.error();
-    auto runs = std::async(std::launch::async, runs_of, name_);
+    auto runs = std::async(std::launch::async, named_thread("journal reader", std::bind_front(runs_of, name_)));
     if (auto read = read_jobs(); !read) return read.error();
     if (auto read = read_copies(); !read) return read.error();
     auto read = runs.get();

@@ -66,7 +66,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   Shares openings_{shared_by_users(std::max<std::uint64_t>(parts_.limits.of_site, 1'024))};
   Shares unread_{shared_by_users(512u << 20)};  // bytes in the actor's mailbox, by peer
   const Fd sockets_;                            // an epoll: an actor can't wait for descriptors
-  EventLoop watcher_;
+  EventLoop watcher_{"stream watch"};
 };
 
 }  // namespace hansa

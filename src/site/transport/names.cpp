@@ -11,6 +11,8 @@
 #include <thread>
 #include <utility>
 
+#include "src/base/os/thread_name.hpp"
+
 namespace hansa::transport {
 namespace {
 
@@ -103,7 +105,8 @@ Names::~Names() {
 Names::Answer Names::numeric(const std::string& endpoint, Clock::time_point now) {
   if (is_numeric(endpoint)) return {State::known, endpoint};
   const std::scoped_lock lock(shared_->mutex);
-  if (!std::exchange(shared_->running, true)) std::thread([shared = shared_] { shared->run(); }).detach();
+  if (!std::exchange(shared_->running, true))
+    std::thread(named_thread("resolver", [shared = shared_] { shared->run(); })).detach();
   auto it = shared_->entries.find(endpoint);
   if (it == shared_->entries.end()) {
     if (shared_->entries.size() >= names_max) return {};

@@ -6,6 +6,7 @@
 #include <random>
 #include <thread>
 
+#include "src/base/os/thread_name.hpp"
 #include "src/site/transport/engine.hpp"
 #include "src/site/transport/envelope.hpp"
 
@@ -92,6 +93,7 @@ Result<std::unique_ptr<ZmqTransport>> ZmqTransport::start(ZmqTransportOptions op
     parts->endpoints[transport::index_of(lane)] = parts->engine->endpoints(lane);
   }
   parts->thread = std::thread([raw = parts.get()] {
+    name_this_thread("transport");
     raw->engine->run();
     raw->engine.reset();  // sockets are closed by the thread that used them
   });

@@ -6,6 +6,7 @@
 
 #include "src/backends/kubernetes/cluster/cluster_load.hpp"
 #include "src/backends/kubernetes/cluster/list_watch.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/node/run/run_files.hpp"
 
 namespace hansa::kubernetes {
@@ -165,6 +166,7 @@ struct ClusterView::Parts {
   template <class Kind>
   void follow(ApiClient& client, std::size_t number, std::vector<std::string> paths) {
     threads.emplace_back([this, &client, number, paths = std::move(paths)] {
+      name_this_thread("cluster watch");
       Kind kind(state, number);
       list_and_watch(client, paths, kind, stop);
     });

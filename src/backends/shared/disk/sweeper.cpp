@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "src/base/os/thread_name.hpp"
+
 namespace hansa {
 
 namespace fs = std::filesystem;
@@ -41,7 +43,7 @@ void delete_folder(const std::string& path) {
 }
 
 Sweeper::Sweeper(std::function<void()> look, std::function<void(std::uint64_t)> free_space)
-    : look_(std::move(look)), free_space_(std::move(free_space)), thread_([this] { run(); }) {}
+    : look_(std::move(look)), free_space_(std::move(free_space)), thread_(named_thread("sweeper", [this] { run(); })) {}
 
 Sweeper::~Sweeper() {
   {

@@ -11,6 +11,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_manifest.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/files/chunk.hpp"
 #include "src/files/inputs/pack_inputs.hpp"
 #include "src/files/paths.hpp"
@@ -71,7 +72,8 @@ Status send_chunks(Daemon& daemon, const std::vector<ContentHash>& hashes, const
   };
   std::vector<std::jthread> helpers;
   try {
-    while (helpers.size() + 1 < std::min(connections, hashes.size())) helpers.emplace_back(help);
+    while (helpers.size() + 1 < std::min(connections, hashes.size()))
+      helpers.emplace_back(named_thread("upload", help));
   } catch (const std::system_error&) {  // this user may have no more threads
   }
   Status sent = success();

@@ -5,6 +5,7 @@
 #include <future>
 #include <utility>
 
+#include "src/base/os/thread_name.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/files/chunk.hpp"
 #include "src/files/volumes/known_chunks.hpp"
@@ -34,7 +35,7 @@ class VolumeUpload final : public staging::ChunkSink {
     if (auto sent = wait(); !sent) return sent;
     in_flight_ = std::exchange(batch_, {});
     bytes_ = 0;
-    sending_ = std::async([this] { return send(in_flight_); });
+    sending_ = std::async(named_thread("volume upload", [this] { return send(in_flight_); }));
     return success();
   }
 

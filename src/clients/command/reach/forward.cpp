@@ -8,6 +8,7 @@
 #include "messages/streams.hpp"
 #include "src/api/stream_frames/port_names.hpp"
 #include "src/base/os/tcp_sockets.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/clients/command/http/connections.hpp"
 #include "src/clients/command/reach/job_stream.hpp"
 #include "src/clients/command/reach/reach_verbs.hpp"
@@ -63,7 +64,9 @@ Error forward_all(Daemon& daemon, const std::shared_ptr<const Forwarding>& to, i
     pollfd wait{.fd = to.use_count() <= connections_max ? listener : -1, .events = POLLIN};
     if (Fd connection(::poll(&wait, 1, 2'000) > 0 ? ::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC) : -1);
         connection.valid()) {
-      std::thread([to, own = std::move(connection)] { forward_connection(*to, own); }).detach();
+      std::thread(named_thread("forwarded port", [to, own = std::move(connection)] {
+        forward_connection(*to, own);
+      })).detach();
     } else if (to.use_count() == 1) {
       const auto asked = daemon.ask({.target = "/v1/jobs/" + escape(to->job) + "/stream"});
       if (!asked && (asked.error().kind == ErrorKind::refused || asked.error().kind == ErrorKind::not_found))

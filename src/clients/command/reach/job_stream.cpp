@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "messages/streams.hpp"
+#include "src/base/os/thread_name.hpp"
 
 namespace hansa::client {
 
@@ -136,7 +137,7 @@ void JobStream::send_all(int input, int signals) {
 
 // Standard streams are shared with other processes and must stay blocking, so each direction has a thread.
 Result<int> JobStream::carry(int input, int signals, const Sink& sink) {
-  const std::jthread sender([&] { send_all(input, signals); });
+  const std::jthread sender(named_thread("stream sender", [&] { send_all(input, signals); }));
   auto code = receive_all(sink);
   ::shutdown(socket_, SHUT_RDWR);
   return code;

@@ -16,6 +16,7 @@
 #include "src/base/os/fd.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/base/os/thread_name.hpp"
 #include "src/clients/command/http/connections.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
@@ -62,6 +63,7 @@ void relay_browser(int browser, const std::string& socket_path) {
     }
     ++open;
     std::thread([&, browser = std::move(browser)] {
+      name_this_thread("web proxy");
       relay_browser(browser.get(), socket_path);
       --open;
     }).detach();

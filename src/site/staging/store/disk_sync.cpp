@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "messages/transfers.hpp"
+#include "src/base/os/thread_name.hpp"
 
 namespace hansa::staging {
 
 DiskSync::DiskSync(ChunkStore& chunks, ManifestBook& outputs)
-    : chunks_(chunks), outputs_(outputs), thread_([this] { run(); }) {}
+    : chunks_(chunks), outputs_(outputs), thread_(named_thread("disk sync", [this] { run(); })) {}
 
 void DiskSync::sync(FilesToSync files, std::function<void(Status)> done) {
   {

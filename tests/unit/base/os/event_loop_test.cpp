@@ -19,7 +19,7 @@ void drain(EventLoop& loop) {
 TEST(EventLoop, LooksAtItsDescriptorsBetweenTwoTasks) {
   const Fd signal(::eventfd(0, EFD_CLOEXEC));
   std::string order;
-  EventLoop loop;
+  EventLoop loop("test");
   loop.watch(signal, 7);
   loop.post([&] {
     order += "first ";
@@ -36,7 +36,7 @@ TEST(EventLoop, LooksAtItsDescriptorsBetweenTwoTasks) {
 
 TEST(EventLoop, RunsATaskThatWasPostedWithinABatch) {
   std::promise<void> done;
-  EventLoop loop;
+  EventLoop loop("test");
   loop.post([&] { loop.post([&] { done.set_value(); }); });
   loop.post([] {});
   loop.start([](std::uint64_t) {});
@@ -45,7 +45,7 @@ TEST(EventLoop, RunsATaskThatWasPostedWithinABatch) {
 
 TEST(EventLoop, DropsOffersWhenTooMuchWaitsButNoPosts) {
   std::size_t ran = 0;
-  EventLoop loop;
+  EventLoop loop("test");
   for (std::size_t i = 0; i < EventLoop::offered_max + 5; ++i) loop.offer([&] { ++ran; });
   loop.post([&] { ++ran; });
   loop.start({});
@@ -56,7 +56,7 @@ TEST(EventLoop, DropsOffersWhenTooMuchWaitsButNoPosts) {
 TEST(EventLoop, TicksAfterATaskAndAgainAtTheTimeThatTheTickNamed) {
   std::promise<void> due;
   std::optional<Instant> named;
-  EventLoop loop([&](Instant now) -> std::optional<Instant> {
+  EventLoop loop("test", [&](Instant now) -> std::optional<Instant> {
     if (!named) named = now + std::chrono::milliseconds(2);
     if (now < *named) return named;
     due.set_value();
@@ -67,7 +67,7 @@ TEST(EventLoop, TicksAfterATaskAndAgainAtTheTimeThatTheTickNamed) {
 }
 
 TEST(EventLoop, KeepsNoTaskAfterItsStop) {
-  EventLoop loop;
+  EventLoop loop("test");
   loop.start({});
   loop.stop();
   const auto held = std::make_shared<int>();
