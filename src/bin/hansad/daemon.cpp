@@ -1,14 +1,9 @@
 #include "src/bin/hansad/daemon.hpp"
 
-#include <sys/statvfs.h>
-
 #include <future>
-#include <optional>
-#include <string_view>
 
 #include "actors/controller_client.hpp"
 #include "hansa/ports/charge_reader.hpp"
-#include "messages/health.hpp"
 #include "src/base/keys/sodium.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/start_mark.hpp"
@@ -18,76 +13,11 @@
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/tuning.hpp"
+#include "src/site/metrics/operator_news.hpp"
+#include "src/site/requests/disk_room.hpp"
 
 namespace hansa {
-namespace {
-
-// For what others write between making room and using it.
-constexpr std::uint64_t spare_bytes = 1u << 20;
-
-std::uint64_t free_bytes(const std::string& folder) {
-  struct statvfs space {};
-  if (statvfs(folder.c_str(), &space) != 0) return ~std::uint64_t{0};
-  if (space.f_files > 0 && space.f_favail == 0) return 0;  // room for bytes alone is none: no file can be created
-  return std::uint64_t{space.f_bavail} * space.f_frsize;
-}
-
-bool adds_jobs(const ApiCall& call) {
-  const auto* act = std::get_if<ActOnJob>(&call);
-  return std::holds_alternative<SubmitJobs>(call) || (act != nullptr && act->act == JobAct::rerun);
-}
-
-struct LoggedEvent {
-  std::string_view kind;
-  LogSeverity severity;
-};
-
-// warn: somebody may have to do something. info: worth knowing later. What happens to each job is in /v1/events.
-constexpr LoggedEvent logged_events[] = {
-    {"site_alive", LogSeverity::info},         {"site_suspect", LogSeverity::info},
-    {"site_failed", LogSeverity::warn},        {"site_left", LogSeverity::info},
-    {"site_removed", LogSeverity::warn},       {"site_forgotten", LogSeverity::warn},
-    {"site_adopted", LogSeverity::warn},       {"site_entrusted", LogSeverity::warn},
-    {"custody_asked", LogSeverity::warn},      {"run_overlap", LogSeverity::warn},
-    {"job_given_up", LogSeverity::warn},       {"journal_is_older", LogSeverity::warn},
-    {"epoch_used_again", LogSeverity::warn},   {"files_port_closed", LogSeverity::warn},
-    {"files_port_open", LogSeverity::info},    {"maintenance_began", LogSeverity::info},
-    {"maintenance_ended", LogSeverity::info},  {"site_runs_twice", LogSeverity::warn},
-    {"job_ran_since_copy", LogSeverity::warn}, {"journal_is_outdated", LogSeverity::warn},
-    {"charge_objected", LogSeverity::warn},    {"charges_forked", LogSeverity::warn},
-    {"run_reclaimed", LogSeverity::info},      {"budget_low", LogSeverity::info},
-    {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
-    {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
-    {"job_taken_up", LogSeverity::info},       {"rental_changed", LogSeverity::info},
-};
-
-std::optional<LogSeverity> severity_of(std::string_view kind) {
-  for (const auto& event : logged_events) {
-    if (event.kind == kind) return event.severity;
-  }
-  return std::nullopt;
-}
-
-std::string holder_text(const ShareHolder& holder) {
-  const auto party = holder.party.empty() ? "hansad" : holder.party;
-  return holder.site.empty() ? party : party + "@" + holder.site;
-}
-
-SiteProblem problem_of(const StalledQueue& queue, WallTime now) {
-  const auto waited = std::chrono::duration_cast<std::chrono::seconds>(queue.waited);
-  return {.what = {ReasonCode::queue_stalled,
-                   {{"queue", queue.name},
-                    {"tasks", queue.tasks},
-                    {"party", holder_text(queue.waiting)},
-                    {"waited_s", waited.count()},
-                    {"holder", holder_text(queue.holds_most)}}},
-          .since = {now.unix_ms - waited / std::chrono::milliseconds(1)},
-          .is_warning = true};
-}
-
-}  // namespace
-
-// What an operator must be able to read later, whoever listened then, goes to the log as well.
+// Passes an event of the controller to the parts that act on it.
 void Daemon::Parts::publish(const FederationEvent& event) {
   if (storage_meter && (event.kind == "selling_changed" || event.kind == "records_returned"))
     storage_meter->read_prices();
@@ -105,13 +35,16 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     if (platform_mail && !sealed_changes->in_doubt_before().known()) platform_mail->balance_low(event.user, event.text);
     return;
   }
-  if (const auto severity = severity_of(event.kind)) {
-    log_event(*severity, event.kind, {{"job", event.job}, {"site", event.site.value}, {"text", event.text}});
-  }
+  log_if_notable(event);
   gateway->publish(event);
   if (mail) mail->hear(event);
   if (event.kind == "journal_is_outdated") restart();
   if (event.kind == "transport_key_retired" && may_have_retired_key.exchange(false)) replace_retired_key();
+}
+
+void Daemon::Parts::cap_bandwidth(const std::shared_ptr<const Policy>& rules) {
+  transport->set_bandwidth(
+      [this, rules](const SiteName& peer) { return rules ? rules->bandwidth_max(peer, clock.now().wall) : 0; });
 }
 
 void Daemon::Parts::replace_retired_key() {
@@ -133,25 +66,6 @@ DaemonHealth Daemon::Parts::health() {
   for (auto& problem : problems_of_files()) found.problems.push_back(std::move(problem));
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
   return found;
-}
-
-void Daemon::Parts::wait_for_room(std::uint64_t bytes) const {
-  constexpr auto patience = std::chrono::seconds(10);
-  const auto made = std::make_shared<std::promise<void>>();
-  const auto awaited = made->get_future();
-  backend->make_room(bytes + spare_bytes, [made] { made->set_value(); });
-  awaited.wait_for(patience);
-}
-
-// On a short disk, new jobs reach the controller only after the backend has made what room it can.
-AskController Daemon::Parts::controller_with_room() const {
-  return [this, ask = AskController(ControllerClient(addresses))](const Caller& caller, ApiCall call,
-                                                                  std::function<void(ApiReply)> answer) {
-    if (!adds_jobs(call) || free_bytes(config.state) >= config.limits.disk_free_bytes_min + spare_bytes)
-      return ask(caller, std::move(call), std::move(answer));
-    backend->make_room(
-        spare_bytes, [ask, caller, call = std::move(call), answer = std::move(answer)] { ask(caller, call, answer); });
-  };
 }
 
 void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_fatal) {
@@ -192,7 +106,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .staging = staging.get(),
                   .directory = directory.get(),
                   .failed_invariants = failed_invariants.get(),
-                  .disk_free = [folder = config.state] { return free_bytes(folder); },
+                  .disk_free = [folder = config.state] { return writable_bytes(folder); },
                   .disk_free_min = config.limits.disk_free_bytes_min,
                   // A job has up to eight commits, and a batch system takes about a second to start it.
                   .commit_delay = std::chrono::milliseconds(brain.abilities.has_own_queue ? 20 : 0),
@@ -232,13 +146,13 @@ Result<std::unique_ptr<Daemon>> Daemon::start(const std::string& config_path, Si
                                               std::function<void()> on_restart) {
   const auto mark = mark_daemon_as_starting(config.socket);
   ensure_sodium();
-  auto verdict = judge_files(std::move(config));
+  auto verdict = judge_all_files(std::move(config));
   if (!verdict.mistakes.empty()) return verdict.mistakes.front().error;
-  Parts::log_warnings(verdict);
+  log_warnings(verdict);
   auto parts = std::make_unique<Parts>();
   parts->restart = std::move(on_restart);
   parts->config_path = config_path;
-  parts->config_changes.begin(config_path, verdict);
+  parts->config_changes.begin(config_path, verdict, judge_all_files);
   parts->config = verdict.config;
   parts->catalogue.replace(std::move(verdict.catalogue));
   parts->open_files = open_files;

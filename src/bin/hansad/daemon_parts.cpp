@@ -7,8 +7,6 @@
 #include "hansa/types/sessions/idle.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/store_id.hpp"
-#include "messages/restore.hpp"
-#include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/api/job_options/describe_script.hpp"
 #include "src/api/job_options/repeated_options.hpp"
@@ -21,7 +19,6 @@
 #include "src/base/keys/sodium.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/find_program.hpp"
-#include "src/base/os/replace_file.hpp"
 #include "src/base/os/room_to_grow.hpp"
 #include "src/base/os/spread_folders.hpp"
 #include "src/bin/hansad/options.hpp"
@@ -29,13 +26,14 @@
 #include "src/node/run/disk_use.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/site/audit/audit_folder.hpp"
+#include "src/site/backup/journal_at_start.hpp"
 #include "src/site/backup/peer_copies/dataset_changes.hpp"
 #include "src/site/config/machine_facts.hpp"
 #include "src/site/config/site_modules.hpp"
 #include "src/site/local_users/local_accounts.hpp"
 #include "src/site/metrics/process_metrics.hpp"
 #include "src/site/metrics/transport_metrics.hpp"
-#include "src/site/store/journal_place.hpp"
+#include "src/site/requests/disk_room.hpp"
 
 namespace hansa {
 
@@ -66,61 +64,15 @@ Status Daemon::Parts::open(StoredState& stored) {
   auto state = store->load();
   if (!state) return state.error();
   stored = std::move(*state);
-  if (auto own = check_maker(stored.store); !own) return own;
-  if (auto placed = check_place(stored); !placed) return placed;
+  if (auto own = check_journal_maker(config, keys.identity, stored.store); !own) return own;
+  const auto fresh = make_store_id(keys.identity, ids.draw());
+  if (auto placed = check_journal_place(config_path, config, fresh, *store, stored); !placed) return placed;
   if (auto book = open_audit(); !book) return book;  // only now: whoever has the state folder has the book
   counted_store = std::make_unique<CountedStore>(*store, metrics);
   directory = std::make_unique<RunIndex>(config.site, *store);
   directory->load(stored);
   failed_invariants = std::make_unique<FailedInvariants>(config.state + "/failed_invariants", hansa_version);
   return success();
-}
-
-// Nobody would believe this site that the store is its own, and all its awards would go unheard.
-Status Daemon::Parts::check_maker(const StoreId& id) const {
-  if (may_be_made_by(id, keys.identity)) return success();
-  return refusal("the journal in " + config.state + " belongs to another identity key than " + config.keys.identity +
-                 ": restore that key, or give this site an empty state folder");
-}
-
-// This file exists from a restore until the workspaces are marked, so that a start which fails in between loses
-// nothing.
-static std::string restore_note_in(const std::string& state_folder) {
-  return state_folder + "/workspaces_to_mark";
-}
-
-// A copied journal becomes that of a restored site before anybody hears of this daemon.
-Status Daemon::Parts::check_place(StoredState& stored) {
-  if (stored.documents.contains(documents::held)) {
-    const auto folder = std::filesystem::absolute(config_path).parent_path().string();
-    return refusal(Reason{ReasonCode::copy_is_held, {{"site", config.site.value}, {"folder", folder}}});
-  }
-  const auto now = place_of_journal(config.state);
-  const auto recorded = stored.documents.find(documents::place);
-  const bool is_known = recorded != stored.documents.end();
-  const bool is_copy = is_known && is_copied(recorded->second, now);
-  if (!is_copy && (now.empty() || (is_known && recorded->second == now))) return success();
-  if (is_copy) {
-    KeyDoubt(config.state).note_restore();
-    replace_file(restore_note_in(config.state), "", {.is_synced = true});
-    const auto former = stored.store;
-    const auto fresh = make_store_id(keys.identity, ids.draw());
-    const bool has_files = rename_job_files(config.state, former, fresh);
-    // A backup has no results.
-    const auto kept = std::filesystem::exists(config.state + "/outputs") ? JobFiles::kept : JobFiles::inputs_only;
-    if (auto done = store->become_restored(fresh, has_files ? kept : JobFiles::lost); !done) return done;
-    auto state = store->load();
-    if (!state) return state.error();
-    stored = std::move(*state);
-    log_event(LogSeverity::warn, "site_restored",
-              {{"path", config.state},
-               {"text",
-                "the journal is a copy, so this site has a new store. Its pending jobs wait until all sites have said "
-                "that they did not run since"}});
-  }
-  const std::vector<StoreRecord> records{PutDocument{documents::place, now}};
-  const auto written = store->commit(records);
-  return written ? success() : Status(written.error());
 }
 
 Status Daemon::Parts::open_audit() {
@@ -160,23 +112,7 @@ Status Daemon::Parts::open_backend() {
     policy.follow_pools([this] { return backend->abilities().pools; });
   card_report = std::make_unique<CardReport>(*backend, config.pools, config.state);
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
-  if (abilities.isolates_guests || !config.backend.traits().runs_programs)
-    abilities.labels.emplace_back(isolates_label);
-  if (!config.backend.traits().runs_programs) abilities.labels.emplace_back(sandbox_label);
-  guest_programs = {abilities.programs.begin(), abilities.programs.end()};
-  for (const auto& label : config.labels) {
-    if (label.starts_with(program_prefix)) guest_programs.insert(label.substr(program_prefix.size()));
-  }
-  if (!guest_programs.empty() || !config.backend.traits().runs_programs)
-    abilities.labels.emplace_back(lists_programs_label);
-  // These are earned, not declared.
-  std::erase_if(config.labels,
-                [](const auto& label) { return label == sandbox_label || label.starts_with(denial_prefix); });
-  if (abilities.bounds_guests) abilities.labels.emplace_back(memory_by_share_label);
-  for (const auto& label : abilities.labels) {
-    if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
-      config.labels.push_back(label);
-  }
+  guest_programs = add_backend_labels(config, std::move(abilities));
   return success();
 }
 
@@ -223,7 +159,7 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
   if (config.backend.traits().runs_programs)
     config.labels.insert(config.labels.end(), {makes_datasets_label, idle_stop_label});
   auto options = volume_options(config, clock.boot());
-  options.make_room = std::bind_front(&Parts::wait_for_room, this);
+  options.make_room = std::bind_front(wait_for_room, std::ref(*backend));
   offer_object_stores(options);
   const std::lock_guard lock(volumes_mutex);
   volume_service = std::make_unique<VolumeService>(
@@ -256,7 +192,7 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   auto options = staging_options(config);
   options.make_room = [this](std::uint64_t bytes) {
     volume_service->volumes().cache().yield_disk(bytes);
-    wait_for_room(bytes);
+    wait_for_room(*backend, bytes);
   };
   auto opened = staging::StagingService::open(std::move(options), {.directory = *directory,
                                                                    .sender = bulk,
@@ -275,7 +211,7 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
 
 Status Daemon::Parts::open_transport() {
   auto options = transport_options(config, keys);
-  find_proxies();
+  proxies = proxies_of(config);
   options.proxies = proxies;
   options.notice = [this](const std::string& text) {
     strangers.log(LogSeverity::warn, "transport", text, {{"text", text}});
@@ -308,7 +244,7 @@ Status Daemon::Parts::open_transport() {
   transport = std::move(*started);
   cap_bandwidth(policy.policy());
   watch(metrics, *transport);
-  watch_peers();
+  watch_peers(metrics, *transport);
   watch_machine(metrics, config.state, config.limits.disk_free_bytes_min);
   metrics.read_counter("hansa_intake_frames_refused_total",
                        "Frames dropped because too many frames of the same peer waited to be read.",
@@ -409,7 +345,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   backups = std::make_unique<BackupSchedule>(config.site, config_path, config.state, clock, *runtime);
   const auto note = [this](AuditNote each) { audit->note(std::move(each)); };
   api = std::make_unique<ApiService>(
-      ApiService::Parts{.controller = controller_with_room(),
+      ApiService::Parts{.controller = controller_with_room(ControllerClient(addresses), *backend, config),
                         .directory = directory.get(),
                         .staging = staging.get(),
                         .trust = trust.get(),

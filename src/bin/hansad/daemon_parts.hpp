@@ -18,8 +18,8 @@
 #include "src/base/keys/sodium_signatures.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/boot_clock.hpp"
-#include "src/bin/hansad/config_changes.hpp"
 #include "src/bin/hansad/daemon.hpp"
+#include "src/bin/hansad/daemon_verdict.hpp"
 #include "src/gateway/gateway.hpp"
 #include "src/platform/dev_machines/dev_machines.hpp"
 #include "src/platform/image_fetch/image_fetcher.hpp"
@@ -31,6 +31,7 @@
 #include "src/site/backup/backup_schedule.hpp"
 #include "src/site/backup/peer_copies/sealed_changes.hpp"
 #include "src/site/config/active_policy.hpp"
+#include "src/site/config/config_changes.hpp"
 #include "src/site/config/site_watch.hpp"
 #include "src/site/history/recorder.hpp"
 #include "src/site/local_users/call_relay.hpp"
@@ -43,6 +44,7 @@
 #include "src/site/requests/load_history.hpp"
 #include "src/site/requests/run_index.hpp"
 #include "src/site/requests/volume_service.hpp"
+#include "src/site/staging/transfer/bulk_lane.hpp"
 #include "src/site/store/sqlite_store.hpp"
 #include "src/site/streams/stream_service.hpp"
 #include "src/site/transport/zmq_transport.hpp"
@@ -52,19 +54,6 @@ namespace hansa {
 class SodiumIds final : public IdSource {
  public:
   std::array<std::uint8_t, 16> draw() override;
-};
-
-// Staging's way out: the transport's lane for what is large, once there is one.
-class BulkLane final : public staging::BulkSender {
- public:
-  explicit BulkLane(std::unique_ptr<ZmqTransport>& transport) : transport_(transport) {}
-  bool send(const SiteName& to, BulkMessage message) override;
-  bool is_receiving_from(const SiteName& peer) const override {
-    return transport_ && transport_->is_receiving_from(peer);
-  }
-
- private:
-  std::unique_ptr<ZmqTransport>& transport_;
 };
 
 struct PlatformParts;  // daemon_platform.cpp
@@ -79,8 +68,6 @@ struct Daemon::Parts {
   std::string config_path;
   ConfigChanges config_changes;
   std::mutex reloading;
-  std::mutex file_problems_mutex;
-  std::vector<SiteProblem> file_problems;  // as last reported, for the time at which each began
   SiteConfig config;
   std::uint64_t open_files = 0;  // the soft limit of jobs
   SiteKeys keys;
@@ -138,8 +125,6 @@ struct Daemon::Parts {
   std::function<void()> restart;
 
   Status open(StoredState& stored);
-  Status check_maker(const StoreId& id) const;
-  Status check_place(StoredState& stored);
   Status open_audit();
   Status open_backend();
   Status open_policy(const JudgedPolicy& judged);
@@ -148,9 +133,7 @@ struct Daemon::Parts {
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();
-  void find_proxies();
   void cap_bandwidth(const std::shared_ptr<const Policy>& rules);
-  void watch_peers();
   SettleHome open_home();
   PageAccess open_page();
   MachineAccess* open_machines();
@@ -169,16 +152,13 @@ struct Daemon::Parts {
 
   // daemon_reload.cpp
   Result<Reloaded> reload(const std::string& actor);
-  Result<SiteVerdict> judge_reload() const;
-  Reloaded take_up(SiteVerdict verdict);
-  static void log_warnings(const SiteVerdict& verdict);
+  Result<DaemonVerdict> judge_reload() const;
+  Reloaded take_up(DaemonVerdict verdict);
   std::vector<Reason> rules_without_pool() const;
   std::vector<SiteProblem> problems_of_files();
 
   Status open_gateway(const StoredState& stored);
   void run(StoredState stored, std::function<void(std::string)> on_fatal);
-  void wait_for_room(std::uint64_t bytes) const;
-  AskController controller_with_room() const;
   void replace_retired_key();
   DaemonHealth health();
   void publish(const FederationEvent& event);

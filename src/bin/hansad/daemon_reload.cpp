@@ -1,6 +1,4 @@
 // A reload, and what `hansa status` says of the site's files.
-#include <algorithm>
-
 #include "messages/config.hpp"
 #include "messages/health.hpp"
 #include "messages/policy.hpp"
@@ -28,17 +26,17 @@ Result<Reloaded> Daemon::Parts::reload(const std::string& actor) {
 }
 
 // Refuses what the next start would refuse, and what would leave a running pool without its rules.
-Result<SiteVerdict> Daemon::Parts::judge_reload() const {
+Result<DaemonVerdict> Daemon::Parts::judge_reload() const {
   auto written = load_config(config_path);
   if (!written) return written.error();
-  auto verdict = judge_files(std::move(*written));
+  auto verdict = judge_all_files(std::move(*written));
   judge_machine(verdict);
   if (auto allowed = verdict.allows_change(); !allowed) return allowed.error();
   if (auto keeps_rules = policy.allows(verdict.policy, verdict.config); !keeps_rules) return keeps_rules.error();
   return verdict;
 }
 
-Reloaded Daemon::Parts::take_up(SiteVerdict verdict) {
+Reloaded Daemon::Parts::take_up(DaemonVerdict verdict) {
   const auto& now = verdict.config;
   const Reloaded done{.restart_needed = keys_awaiting_restart(config_changes.started_with(), now),
                       .warnings = verdict.warnings};
@@ -63,16 +61,6 @@ Reloaded Daemon::Parts::take_up(SiteVerdict verdict) {
   return done;
 }
 
-void Daemon::Parts::log_warnings(const SiteVerdict& verdict) {
-  const auto& path = verdict.config.policy;
-  if (const auto missing = verdict.missing_policy(); !missing.empty())
-    log_event(LogSeverity::error, "policy", {{"path", path}, {"text", to_text(missing)}});
-  for (const auto& warning : verdict.policy.warnings)
-    log_event(LogSeverity::warn, "policy", {{"path", path}, {"text", to_text(warning)}});
-  for (const auto& slip : likely_slips(verdict.config))
-    log_event(LogSeverity::warn, "configuration", {{"text", to_text(slip)}});
-}
-
 // Where nodes come and go with the load, a pool may be away for good reasons.
 std::vector<Reason> Daemon::Parts::rules_without_pool() const {
   const auto source = config.backend.traits().pools_from;
@@ -88,18 +76,7 @@ std::vector<SiteProblem> Daemon::Parts::problems_of_files() {
   auto reasons = site_watch->losses();
   for (const auto& more : {config_changes.differences(now.instant), rules_without_pool()})
     reasons.insert(reasons.end(), more.begin(), more.end());
-  std::vector<SiteProblem> problems;
-  const std::lock_guard lock(file_problems_mutex);
-  for (auto& reason : reasons) {
-    const auto earlier = std::ranges::find(file_problems, reason, &SiteProblem::what);
-    const bool is_warning = reason.code == ReasonCode::reload_needed || reason.code == ReasonCode::restart_needed ||
-                            reason.code == ReasonCode::policy_awaits_pool;
-    problems.push_back({.what = std::move(reason),
-                        .since = earlier == file_problems.end() ? now.wall : earlier->since,
-                        .is_warning = is_warning});
-  }
-  file_problems = problems;
-  return problems;
+  return config_changes.as_problems(std::move(reasons), now.wall);
 }
 
 }  // namespace hansa

@@ -13,18 +13,15 @@
 #include <string>
 #include <string_view>
 
-#include "messages/health.hpp"
 #include "messages/restore.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/heap.hpp"
 #include "src/base/os/standard_output.hpp"
 #include "src/base/os/time_slice.hpp"
 #include "src/bin/hansad/daemon.hpp"
+#include "src/bin/hansad/daemon_verdict.hpp"
 #include "src/bin/hansad/options.hpp"
-#include "src/bin/hansad/preflight.hpp"
-#include "src/bin/hansad/verdict.hpp"
-#include "src/site/config/advice.hpp"
-#include "src/site/config/inventory.hpp"
+#include "src/site/config/preflight.hpp"
 #include "src/site/local_users/folder_access.hpp"
 
 namespace {
@@ -178,33 +175,13 @@ int run(const std::string& config_path) {
   }
 }
 
-// Asks the batch system, and runs a job, only if the files have no mistake.
-void try_backend(const hansa::SiteConfig& config, std::vector<std::string>& obstacles,
-                 std::vector<std::string>& warnings) {
-  obstacles = hansa::obstacles_in_batch_system(config);
-  const auto trial = obstacles.empty() ? hansa::verdict_of_trial(config) : hansa::Reason();
-  if (trial.code == hansa::ReasonCode::trial_failed) obstacles.push_back(to_text(trial));
-  if (!obstacles.empty()) return;
-  for (const auto& reason : hansa::warnings_of_batch_system(config)) warnings.push_back(to_text(reason));
-  if (trial.code == hansa::ReasonCode::trial_incomplete) warnings.push_back(to_text(trial));
-}
-
 int check(const std::string& config_path) {
   const auto config = hansa::load_config(config_path);
   if (!config) {
     std::fprintf(stderr, "hansad: %s\n", config.error().text.c_str());
     return exit_config;
   }
-  auto verdict = hansa::judge_files(*config);
-  hansa::judge_machine(verdict);
-  std::vector<std::string> obstacles;
-  for (const auto& mistake : verdict.mistakes) obstacles.push_back(mistake.error.text);
-  if (const auto missing = verdict.missing_policy(); !missing.empty()) obstacles.push_back(to_text(missing));
-  auto warnings = hansa::machine_warnings(*config);
-  for (const auto& warning : verdict.warnings) warnings.push_back(to_text(warning));
-  if (const auto whole = hansa::Inventory(*config).check(hansa::provided_files_of(*config)); !whole)
-    warnings.push_back(whole.error().text);
-  if (obstacles.empty()) try_backend(*config, obstacles, warnings);
+  const auto [obstacles, warnings] = hansa::preflight(hansa::judge_all_files(*config));
   for (const auto& text : obstacles) std::fprintf(stderr, "hansad: %s\n", text.c_str());
   for (const auto& text : warnings) std::fprintf(stderr, "hansad: warning: %s\n", text.c_str());
   return obstacles.empty() && raise_file_limit() ? 0 : exit_config;

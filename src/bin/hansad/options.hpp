@@ -3,10 +3,10 @@
 
 #include "protocol/controller/options.hpp"
 #include "protocol/membership/member.hpp"
-#include "src/backends/shared/settings.hpp"
 #include "src/base/keys/site_keys.hpp"
 #include "src/base/log/log.hpp"
 #include "src/gateway/gateway.hpp"
+#include "src/site/config/backend_settings.hpp"
 #include "src/site/config/site_config.hpp"
 #include "src/site/staging/options.hpp"
 #include "src/site/staging/volumes/options.hpp"
@@ -17,8 +17,6 @@ namespace hansa {
 // Every version of this build but those that the operator holds back.
 ProtocolRange spoken_by(const SiteConfig& config);
 ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& keys);
-// `open_files`: the soft limit of jobs.
-BackendSettings backend_settings(const SiteConfig& config, std::uint64_t open_files, BackendHandler* handler);
 staging::VolumeOptions volume_options(const SiteConfig& config, const BootId& boot);
 staging::StagingOptions staging_options(const SiteConfig& config);
 ZmqTransportOptions transport_options(const SiteConfig& config, const SiteKeys& keys);
@@ -29,6 +27,7 @@ struct EnrolmentEndpoints {
   std::vector<std::string> advertise;
 };
 EnrolmentEndpoints enrolment_endpoints(const SiteConfig& config);
+Proxies proxies_of(const SiteConfig& config);
 LogStyle log_style_of(const SiteConfig& config);
 std::vector<KnownSite> known_sites(const std::vector<PeerConfig>& peers);
 

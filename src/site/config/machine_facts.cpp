@@ -7,6 +7,7 @@
 #include <set>
 
 #include "hansa/types/architecture.hpp"
+#include "hansa/types/guests/denial.hpp"
 #include "hansa/types/modules.hpp"
 #include "hansa/types/site_abilities.hpp"
 
@@ -42,6 +43,27 @@ void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& label
   for (auto& pool : pools) {
     if (pool.architecture.empty() && machine.machine != usual_architecture) pool.architecture = machine.machine;
   }
+}
+
+std::set<std::string> add_backend_labels(SiteConfig& config, BackendAbilities abilities) {
+  if (abilities.isolates_guests || !config.backend.traits().runs_programs)
+    abilities.labels.emplace_back(isolates_label);
+  if (!config.backend.traits().runs_programs) abilities.labels.emplace_back(sandbox_label);
+  std::set<std::string> guest_programs{abilities.programs.begin(), abilities.programs.end()};
+  for (const auto& label : config.labels) {
+    if (label.starts_with(program_prefix)) guest_programs.insert(label.substr(program_prefix.size()));
+  }
+  if (!guest_programs.empty() || !config.backend.traits().runs_programs)
+    abilities.labels.emplace_back(lists_programs_label);
+  // An operator can't declare these labels: only the backend's trial guest earns them.
+  std::erase_if(config.labels,
+                [](const auto& label) { return label == sandbox_label || label.starts_with(denial_prefix); });
+  if (abilities.bounds_guests) abilities.labels.emplace_back(memory_by_share_label);
+  for (const auto& label : abilities.labels) {
+    if (std::find(config.labels.begin(), config.labels.end(), label) == config.labels.end())
+      config.labels.push_back(label);
+  }
+  return guest_programs;
 }
 
 }  // namespace hansa

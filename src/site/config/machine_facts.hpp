@@ -1,14 +1,18 @@
 // What a site announces of its machines, where its operator has not said otherwise: they are taken to be as this one.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
-#include "hansa/types/resources.hpp"
+#include "hansa/ports/backend.hpp"
+#include "src/site/config/site_config.hpp"
 
 namespace hansa {
 
 // Adds the architecture to the pools, and labels for this release, the C library and the system's Python.
 void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here);
+// Adds the labels that say what the backend can do. Returns the programs that guests find at this site.
+std::set<std::string> add_backend_labels(SiteConfig& config, BackendAbilities abilities);
 
 }  // namespace hansa

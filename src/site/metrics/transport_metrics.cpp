@@ -20,4 +20,17 @@ void watch(Metrics& metrics, const Transport& transport) {
         &TransportCounters::handshakes_refused_total);
 }
 
+void watch_peers(Metrics& metrics, const ZmqTransport& transport) {
+  const auto count = [&](const char* name, const char* help, hansa::transport::Direction direction) {
+    metrics.read_counters(name, help, "peer", [&transport, direction] {
+      std::map<std::string, double> values;
+      for (const auto& [peer, bytes] : transport.bytes_by_peer(direction))
+        values[peer.value] = static_cast<double>(bytes);
+      return values;
+    });
+  };
+  count("hansa_peer_sent_bytes_total", "Bytes sent to each peer.", hansa::transport::Direction::out);
+  count("hansa_peer_received_bytes_total", "Bytes received from each peer.", hansa::transport::Direction::in);
+}
+
 }  // namespace hansa

@@ -3,10 +3,12 @@
 
 #include "hansa/ports/transport.hpp"
 #include "src/site/metrics/metrics.hpp"
+#include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa {
 
 // `transport` must stay until metrics.forget_read().
 void watch(Metrics& metrics, const Transport& transport);
+void watch_peers(Metrics& metrics, const ZmqTransport& transport);
 
 }  // namespace hansa

@@ -1,4 +1,4 @@
-#include "src/bin/hansad/verdict.hpp"
+#include "src/site/config/verdict.hpp"
 
 #include <net/if.h>
 #include <netdb.h>
@@ -12,16 +12,14 @@
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/run_layout.hpp"
 #include "src/base/keys/secret_file.hpp"
+#include "src/base/log/log.hpp"
 #include "src/base/os/fd.hpp"
 #include "src/base/os/nearest_existing.hpp"
-#include "src/bin/hansad/options.hpp"
-#include "src/gateway/callers/sign_outs.hpp"
-#include "src/gateway/http/tls_terminator.hpp"
-#include "src/platform/tokens/tokens.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/site/backup/peer_copies/revocations.hpp"
 #include "src/site/config/addresses.hpp"
 #include "src/site/config/advice.hpp"
+#include "src/site/config/backend_settings.hpp"
 #include "src/site/config/changed_prices.hpp"
 #include "src/site/config/client_secret.hpp"
 #include "src/site/config/inventory.hpp"
@@ -58,21 +56,11 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
                   {{"key", key}, {"path", folder.string()}}});
 }
 
-template <class Outcome>
-bool note_reading(SiteVerdict& verdict, const std::string& file, const Outcome& outcome) {
-  verdict.files.push_back(file);
-  if (!outcome) verdict.mistakes.push_back({file, outcome.error()});
-  return outcome.ok();
-}
-
 void judge_rules(SiteVerdict& verdict) {
   const auto& config = verdict.config;
-  if (auto policy = judge_site_policy(config, ::geteuid()); note_reading(verdict, config.policy, policy))
+  if (auto policy = judge_site_policy(config, ::geteuid()); verdict.note_reading(config.policy, policy))
     verdict.policy = std::move(*policy);
   verdict.warnings.insert(verdict.warnings.end(), verdict.policy.warnings.begin(), verdict.policy.warnings.end());
-  const auto& catalogue = config.platform.templates;
-  if (auto listed = templates::load_templates(catalogue); note_reading(verdict, catalogue, listed))
-    verdict.catalogue = std::move(*listed);
 }
 
 // These are the small files that the daemon writes itself.
@@ -82,27 +70,17 @@ void judge_state(SiteVerdict& verdict) {
   const Inventory inventory(config);
   const auto own_files = own_files_of(config);
   if (auto whole = inventory.check(own_files); !whole) verdict.mistakes.push_back({inventory.path(), whole.error()});
-  note_reading(verdict, prices_path(config), load_prices(config));
-  for (const auto& book : {config.tokens, config.state + "/service_keys"})
-    note_reading(verdict, book, TokenBook::open(book, no_clock));
-  const auto sign_outs = config.state + "/sign_outs";
-  note_reading(verdict, sign_outs, gateway::SignOuts().load(sign_outs));
+  verdict.note_reading(prices_path(config), load_prices(config));
   const auto revocations = config.state + "/revocations";
-  note_reading(verdict, revocations, sealed::Revocations::open({.path = revocations, .clock = no_clock}, {}));
+  verdict.note_reading(revocations, sealed::Revocations::open({.path = revocations, .clock = no_clock}, {}));
 }
 
 void judge_secrets(SiteVerdict& verdict) {
   const auto& config = verdict.config;
   const auto& oidc = config.platform.oidc;
-  note_reading(verdict, oidc.client_secret_file, read_client_secret(oidc.client_secret_file));
-  note_reading(verdict, oidc.device_client_secret_file, read_device_client_secret(oidc.device_client_secret_file));
-  if (config.http.empty()) return;
-  note_reading(verdict, config.api_token, read_secret_file(config.api_token));
-  if (config.tls_certificate.empty()) return;
-  boost::asio::io_context loop;
-  verdict.files.insert(verdict.files.end(), {config.tls_certificate, config.tls_key});
-  note_reading(verdict, config.tls_certificate + " or " + config.tls_key,
-               gateway::TlsTerminator::make(loop, config.tls_certificate, config.tls_key));
+  verdict.note_reading(oidc.client_secret_file, read_client_secret(oidc.client_secret_file));
+  verdict.note_reading(oidc.device_client_secret_file, read_device_client_secret(oidc.device_client_secret_file));
+  if (!config.http.empty()) verdict.note_reading(config.api_token, read_secret_file(config.api_token));
 }
 
 }  // namespace
@@ -118,20 +96,30 @@ Status SiteVerdict::allows_change() const {
   return missing.empty() ? success() : Status(not_found(missing));
 }
 
+void log_warnings(const SiteVerdict& verdict) {
+  const auto& path = verdict.config.policy;
+  if (const auto missing = verdict.missing_policy(); !missing.empty())
+    log_event(LogSeverity::error, "policy", {{"path", path}, {"text", to_text(missing)}});
+  for (const auto& warning : verdict.policy.warnings)
+    log_event(LogSeverity::warn, "policy", {{"path", path}, {"text", to_text(warning)}});
+  for (const auto& slip : likely_slips(verdict.config))
+    log_event(LogSeverity::warn, "configuration", {{"text", to_text(slip)}});
+}
+
 SiteVerdict judge_files(SiteConfig config) {
   SiteVerdict verdict{.config = std::move(config)};
   const auto& site = verdict.config;
   verdict.warnings = likely_slips(site);
   for (const auto& text : unwise_settings(site)) verdict.warnings.push_back(said(text));
-  note_reading(verdict, "hansad.toml", find_score(site.placement.score));
+  verdict.note_reading("hansad.toml", find_score(site.placement.score));
   verdict.files = {site.keys.identity, site.keys.transport};
-  note_reading(verdict, site.keys.identity + " or " + site.keys.transport, load_keys(site.keys));
+  verdict.note_reading(site.keys.identity + " or " + site.keys.transport, load_keys(site.keys));
   judge_state(verdict);
   judge_rules(verdict);
-  note_reading(verdict, site.backend.environment, read_preparation(site.backend.environment));
+  verdict.note_reading(site.backend.environment, read_preparation(site.backend.environment));
   if (site.backend.traits().runs_programs) {
     const auto shim = find_shim(site.backend.shim);
-    note_reading(verdict, shim ? *shim : "hansa-shim", shim);
+    verdict.note_reading(shim ? *shim : "hansa-shim", shim);
   }
   judge_secrets(verdict);
   return verdict;

@@ -3,24 +3,29 @@
 // Users read the status too, so a problem names a file and quotes nothing from it.
 #pragma once
 
+#include <functional>
 #include <mutex>
 #include <string>
 #include <vector>
 
 #include "hansa/types/api.hpp"
-#include "src/bin/hansad/verdict.hpp"
+#include "src/site/config/verdict.hpp"
 
 namespace hansa {
 
 class ConfigChanges {
  public:
-  // Before any other call.
-  void begin(const std::string& config_path, const SiteVerdict& at_start);
+  using Judge = std::function<SiteVerdict(SiteConfig)>;
+
+  // Call it before any other function. `judge` must be the one that made `at_start`.
+  void begin(const std::string& config_path, const SiteVerdict& at_start, Judge judge);
   void note_reload(const SiteVerdict& in_force);
 
   const SiteConfig& started_with() const { return started_with_; }
   // Judges the files again when one of them has changed, and otherwise once a minute.
   std::vector<Reason> differences(Instant now);
+  // Turns all that is wrong with the site's files into problems. One that was reported before keeps its first time.
+  std::vector<SiteProblem> as_problems(std::vector<Reason> reasons, WallTime now);
 
  private:
   std::string version_of_files() const;
@@ -28,6 +33,7 @@ class ConfigChanges {
   std::string files_awaiting_reload(const SiteVerdict& now) const;
 
   std::string config_path_;
+  Judge judge_;
   SiteConfig started_with_;  // before the backend added pools and labels
   std::mutex mutex_;
   SiteConfig config_in_force_;
@@ -37,6 +43,7 @@ class ConfigChanges {
   std::string judged_version_;
   Instant judged_at_{};
   std::vector<Reason> found_;
+  std::vector<SiteProblem> reported_;
 };
 
 }  // namespace hansa

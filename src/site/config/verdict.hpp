@@ -3,11 +3,9 @@
 // It changes nothing, takes no port and opens no journal, so it works beside a running daemon.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "src/platform/templates/catalogue_file.hpp"
 #include "src/site/config/policy_verdict.hpp"
 #include "src/site/config/site_config.hpp"
 
@@ -21,7 +19,6 @@ struct SiteVerdict {
 
   SiteConfig config;
   JudgedPolicy policy;
-  templates::CatalogueContent catalogue;
   std::vector<Mistake> mistakes;  // each of them stops a start and a reload
   std::vector<Reason> warnings;
   std::vector<std::string> files;  // all that were read
@@ -29,12 +26,21 @@ struct SiteVerdict {
   // The first mistake. A missing policy file counts too: only a start goes on without it, with the last rules.
   Status allows_change() const;
   Reason missing_policy() const;
+  // Notes that `file` was read, and its mistake if the reading failed. Returns whether it succeeded.
+  template <class Outcome>
+  bool note_reading(const std::string& file, const Outcome& outcome) {
+    files.push_back(file);
+    if (!outcome) mistakes.push_back({file, outcome.error()});
+    return outcome.ok();
+  }
 };
 
-// Reads every file that `config` names, and waits for no other machine.
+// Reads the files that `config` names, and waits for no other machine. The daemon adds the files of the platform and
+// the gateway (src/bin/hansad/daemon_verdict.hpp).
 SiteVerdict judge_files(SiteConfig config);
 // Adds what this machine has against `verdict.config`: its addresses, accounts, folders and modules. A start finds
 // the same by trying.
 void judge_machine(SiteVerdict& verdict);
+void log_warnings(const SiteVerdict& verdict);
 
 }  // namespace hansa

@@ -1,10 +1,13 @@
-#include "src/bin/hansad/config_changes.hpp"
+#include "src/site/config/config_changes.hpp"
 
 #include "messages/health.hpp"
+#include "messages/policy.hpp"
 #include "src/base/os/file_start.hpp"
 #include "src/base/os/file_version.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/inventory.hpp"
+
+#include <algorithm>
 
 namespace hansa {
 namespace {
@@ -19,7 +22,8 @@ void add_to_list(std::string& list, const std::string& item) {
 
 }  // namespace
 
-void ConfigChanges::begin(const std::string& config_path, const SiteVerdict& at_start) {
+void ConfigChanges::begin(const std::string& config_path, const SiteVerdict& at_start, Judge judge) {
+  judge_ = std::move(judge);
   config_path_ = config_path;
   started_with_ = at_start.config;
   note_reload(at_start);
@@ -50,13 +54,28 @@ std::vector<Reason> ConfigChanges::differences(Instant now) {
   return found_;
 }
 
+std::vector<SiteProblem> ConfigChanges::as_problems(std::vector<Reason> reasons, WallTime now) {
+  std::vector<SiteProblem> problems;
+  const std::lock_guard lock(mutex_);
+  for (auto& reason : reasons) {
+    const auto earlier = std::ranges::find(reported_, reason, &SiteProblem::what);
+    const bool is_warning = reason.code == ReasonCode::reload_needed || reason.code == ReasonCode::restart_needed ||
+                            reason.code == ReasonCode::policy_awaits_pool;
+    problems.push_back({.what = std::move(reason),
+                        .since = earlier == reported_.end() ? now : earlier->since,
+                        .is_warning = is_warning});
+  }
+  reported_ = problems;
+  return problems;
+}
+
 std::vector<Reason> ConfigChanges::compare() {
   const auto broken = [&](const std::string& file) {
     return Reason(ReasonCode::config_broken, {{"file", file}, {"path", config_path_}});
   };
   auto config = load_config(config_path_);
   if (!config) return {broken("hansad.toml")};
-  const auto verdict = judge_files(std::move(*config));
+  const auto verdict = judge_(std::move(*config));
   files_ = verdict.files;
   std::vector<Reason> found;
   const auto inventory = Inventory(verdict.config).path();

@@ -1,0 +1,19 @@
+// What a daemon checks of its journal before any peer hears from it: who made it, and whether it is a copy.
+#pragma once
+
+#include <string>
+
+#include "src/site/config/site_config.hpp"
+#include "src/site/store/sqlite_store.hpp"
+
+namespace hansa {
+
+// Refuses a journal of another identity key. No peer would believe that it is this site's, or answer its awards.
+Status check_journal_maker(const SiteConfig& config, const IdentityKey& identity, const StoreId& id);
+// A journal that was copied becomes that of a restored site, with the store id `fresh`, and `stored` is loaded again.
+Status check_journal_place(const std::string& config_path, const SiteConfig& config, const StoreId& fresh,
+                           SqliteStore& store, StoredState& stored);
+// This file exists from a restore until the workspaces are marked, so a start that fails in between loses nothing.
+std::string restore_note_in(const std::string& state_folder);
+
+}  // namespace hansa
