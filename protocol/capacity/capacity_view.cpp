@@ -7,14 +7,12 @@
 namespace hansa {
 namespace {
 
-using std::chrono::seconds;
-
 // Of a site whose digest is not here yet: worth a question when nobody better is known.
 constexpr Duration unknown_wait = std::chrono::minutes(5);
 // What is not free now is not expected sooner.
-constexpr Duration soonest = seconds(1);
+constexpr Duration soonest = std::chrono::seconds(1);
 // What this site took since the digest delays the next by so much, at least: the digest could not know of it.
-constexpr Duration delay_of_taken = seconds(30);
+constexpr Duration delay_of_taken = std::chrono::seconds(30);
 
 std::uint64_t less(std::uint64_t from, std::uint64_t what) {
   return from - std::min(from, what);
@@ -78,9 +76,9 @@ Duration wait_told(const Pool& pool, const PoolDigest& digest, std::uint64_t uni
 void count_lent_units(const PoolDigest* digest, std::uint64_t taken, const JobRequest& request, Outlook& outlook) {
   if (digest == nullptr || request.reclaimable.holds()) return;
   const auto& lent = digest->lent;
-  if (lent.units == 0 || request.resources.time_limit > seconds(lent.yields_to_s)) return;
+  if (lent.units == 0 || request.resources.time_limit > std::chrono::seconds(lent.yields_to_s)) return;
   if (less(digest->units_free + lent.units, taken) >= outlook.units)
-    outlook.start = std::min(outlook.start, std::max<Duration>(soonest, seconds(lent.notice_s)));
+    outlook.start = std::min(outlook.start, std::max<Duration>(soonest, std::chrono::seconds(lent.notice_s)));
 }
 
 // Whether anything a request may need got easier to have.

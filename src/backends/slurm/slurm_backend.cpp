@@ -198,8 +198,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   abilities.holds_leases = !own.preemption.suspends;  // a suspended wrapper ends no job
   auto trial = mount_trial_words(resolved, *account);
   trial.front() = own.local_shim;
-  constexpr int ssh_failed = 255;
-  const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != ssh_failed);
+  constexpr int exit_of_failed_ssh = 255;
+  const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != exit_of_failed_ssh);
   const auto printed = is_in_reach ? run_now(commands.command(trial)).out : "";
   announce_mounts(printed, *account, resolved, abilities);
   offer_sandbox(printed, resolved, abilities);

@@ -13,7 +13,7 @@
 namespace hansa::staging {
 namespace {
 
-constexpr std::size_t bytes_max = 1u << 20;
+constexpr std::size_t ignore_file_bytes_max = 1u << 20;
 
 }  // namespace
 
@@ -26,9 +26,10 @@ Result<IgnoreRules> IgnoreFiles::read(const std::string& folder) const {
   if (!file.valid() || ::fstat(file.get(), &facts) != 0)
     return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
   if (S_ISDIR(facts.st_mode)) return IgnoreRules{};
-  if (!read_at(file.get(), 0, bytes_max + 1, text))
+  if (!read_at(file.get(), 0, ignore_file_bytes_max + 1, text))
     return usage_error(reason_of(file_error(ReasonCode::path_not_read, path, errno)));
-  if (text.size() > bytes_max) return usage_error({ReasonCode::ignore_file_too_long, {{"path", in_quotes(path)}}});
+  if (text.size() > ignore_file_bytes_max)
+    return usage_error({ReasonCode::ignore_file_too_long, {{"path", in_quotes(path)}}});
   auto rules = IgnoreRules::parse(text);
   if (!rules.ok())
     return usage_error(

@@ -16,9 +16,9 @@
 namespace hansa::staging {
 namespace {
 
-using FileStamp = std::array<std::int64_t, 6>;
+using VolumeStamp = std::array<std::int64_t, 6>;
 
-FileStamp volume_stamp(const struct stat& facts) {
+VolumeStamp volume_stamp(const struct stat& facts) {
   return {static_cast<std::int64_t>(facts.st_ino),
           facts.st_size,
           facts.st_mtim.tv_sec,
@@ -70,7 +70,7 @@ class VolumePacker {
   struct File {
     std::string path;
     std::uint64_t bytes = 0;
-    FileStamp stamp{};
+    VolumeStamp stamp{};
     std::size_t entry = 0;  // its place in the part
   };
   // One large file, or small ones that share a chunk.

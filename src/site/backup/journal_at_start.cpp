@@ -8,7 +8,6 @@
 #include "src/base/keys/key_doubt.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/replace_file.hpp"
-#include "src/site/staging/service.hpp"
 #include "src/site/store/journal_place.hpp"
 
 namespace hansa {

@@ -12,7 +12,7 @@
 namespace hansa::transport {
 namespace {
 
-constexpr int watched = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED;
+constexpr int listener_events = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED;
 
 int descriptor_of(zmq::message_t& message) {
   return zmq_msg_get(message.handle(), ZMQ_SRCFD);
@@ -39,7 +39,7 @@ Listener::Listener(Reactor& reactor, Lane lane, ListenerEvents& events)
       lane_(lane),
       events_(events),
       socket_(make_router(reactor.context, lane, reactor.keys, reactor.timing)),
-      monitor_(reactor.context, socket_, watched),
+      monitor_(reactor.context, socket_, listener_events),
       fd_(socket_.get(zmq::sockopt::fd)),
       monitor_fd_(monitor_.fd()) {
   reactor_.poller.add(fd_, *this, lane_);

@@ -8,6 +8,7 @@
 #include "src/base/os/machine_name.hpp"
 #include "src/clients/command/check/remedies.hpp"
 #include "src/clients/command/files/image.hpp"
+#include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/node/accelerators/vendors.hpp"
 

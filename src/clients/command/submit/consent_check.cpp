@@ -14,6 +14,7 @@
 #include "src/files/inputs/ignore_files.hpp"
 #include "src/files/inputs/pack_inputs.hpp"
 #include "src/files/inputs/submission_folder.hpp"
+#include "src/files/mounts/mount_layout.hpp"
 #include "src/files/paths.hpp"
 #include "src/files/stream_path.hpp"
 

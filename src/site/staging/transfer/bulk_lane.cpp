@@ -1,6 +1,7 @@
 #include "src/site/staging/transfer/bulk_lane.hpp"
 
 #include "protocol/wire/codec.hpp"
+#include "src/site/staging/transfer/downloads.hpp"
 
 namespace hansa {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "src/site/staging/service.hpp"
+#include "src/site/staging/seams.hpp"
 #include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa {
