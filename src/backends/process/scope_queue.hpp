@@ -24,7 +24,7 @@ class ScopeQueue {
   void attempt(const ScopeOrder& order, const std::shared_ptr<Fd>& notify, int number);
 
   const std::string manager_;
-  EventLoop thread_;  // last: it uses what is above
+  EventLoop thread_{"systemd scopes"};  // last: it uses what is above
 };
 
 }  // namespace hansa

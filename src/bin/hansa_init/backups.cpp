@@ -7,6 +7,7 @@
 #include "src/clients/command/text/language.hpp"
 #include "src/clients/command/text/output.hpp"
 #include "src/site/backup/backup_folder.hpp"
+#include "src/site/config/init.hpp"
 #include "src/site/config/site_config.hpp"
 
 namespace hansa {

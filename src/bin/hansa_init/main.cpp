@@ -14,6 +14,7 @@
 #include "src/clients/command/text/json_report.hpp"
 #include "src/clients/command/text/language.hpp"
 #include "src/clients/command/text/text_width.hpp"
+#include "src/site/config/init.hpp"
 #include "src/site/config/site_config.hpp"
 
 int hansa::fail(const Error& error) {

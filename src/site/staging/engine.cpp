@@ -21,7 +21,7 @@ Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores 
       result_collector_(context_, checkpoint_watcher_, recollector_),
       result_puller_(context_, downloads_, recollector_),
       checkpoint_puller_(context_, downloads_),
-      loop_([this](Instant now) { return tick(now); }) {
+      loop_("staging", [this](Instant now) { return tick(now); }) {
   loop_.post([] {});  // the first tick sets the timers
 }
 

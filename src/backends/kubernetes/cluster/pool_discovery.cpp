@@ -201,11 +201,11 @@ class NodeSurvey {
     pool.nodes = 0;
     for (const auto& [name, node] : nodes_) {
       const bool is_busy = busy_.contains({pool.name, name});
-      const auto is_tolerated = [&](const Taint& taint) {
+      const auto admits_pods = [&](const Taint& taint) {
         return is_busy || is_passing(taint) || is_tolerated(taint, made);
       };
       const auto size = whole_resources(node.allocatable, made.resource);
-      if (!is_node_of(made, node) || !std::ranges::all_of(node.taints, is_tolerated) || size.cores == 0) continue;
+      if (!is_node_of(made, node) || !std::ranges::all_of(node.taints, admits_pods) || size.cores == 0) continue;
       if (pool.nodes++ == 0) pool.per_node = size;
       pool.per_node = {.accelerators = whole_resources(node.capacity, made.resource).accelerators,
                        .cores = std::min(pool.per_node.cores, size.cores),

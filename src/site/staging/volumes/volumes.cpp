@@ -16,7 +16,7 @@ Volumes::Volumes(VolumeOptions options, VolumeSeams seams)
       store_(options_, [this](const ContentHash& user) { return outputs_.with_kept(seams_.needed(user)); }),
       cache_(options_, [this](const RunKey& run) { return seams_.directory.life_of(run) == RunLife::alive; }),
       stager_(options_, store_, cache_, seams_.sender),
-      timer_([this](Instant now) { return std::min(tidy(now), save_workspaces(now)); }) {
+      timer_("volumes", [this](Instant now) { return std::min(tidy(now), save_workspaces(now)); }) {
   options_.shrink_cache = std::bind_front(&VolumeCache::yield_disk, &cache_);
   timer_.post([] {});
 }

@@ -1,6 +1,7 @@
 // What users are told of jobs that there are not, that are elsewhere, and that nobody could run.
 #include <gmock/gmock.h>
 
+#include "tests/unit/protocol/controller/callers.hpp"
 #include "tests/unit/protocol/controller/policy_site.hpp"
 
 namespace hansa::test {
@@ -8,8 +9,6 @@ namespace {
 
 using testing::HasSubstr;
 using testing::StartsWith;
-
-const Caller ana{.user = "ana"};
 
 // What stands in the way of this call; empty when nothing does.
 template <class Answer>

@@ -6,14 +6,13 @@
 #include "protocol/controller/api/job_actions.hpp"
 #include "protocol/controller/api/job_queries.hpp"
 #include "tests/unit/protocol/controller/bench.hpp"
+#include "tests/unit/protocol/controller/callers.hpp"
 
 namespace hansa::test {
 namespace {
 
 using testing::HasSubstr;
 using testing::StartsWith;
-
-const Caller mei{.user = "mei"}, ana{.user = "ana"};
 
 struct JobViewsTest : testing::Test, Bench {
   Shelf shelf{{}};

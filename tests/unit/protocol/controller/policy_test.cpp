@@ -2,6 +2,7 @@
 // change.
 #include <gmock/gmock.h>
 
+#include "tests/unit/protocol/controller/callers.hpp"
 #include "tests/unit/protocol/controller/policy_site.hpp"
 
 namespace hansa::test {
@@ -10,7 +11,6 @@ namespace {
 using testing::HasSubstr;
 using testing::StartsWith;
 
-const Caller mei{.user = "mei"};
 const PolicyRules nobody{.accept_otherwise = false};
 const PolicyRules half_is_kept{.kept_for_own_users = 0.5};
 

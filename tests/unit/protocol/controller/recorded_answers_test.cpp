@@ -15,6 +15,7 @@
 #include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/sim/checked_federation.hpp"
 #include "tests/unit/protocol/controller/answer_text.hpp"
+#include "tests/unit/protocol/controller/callers.hpp"
 
 namespace hansa::test {
 namespace {
@@ -24,7 +25,7 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 
 const SiteName wujiang{"wujiang"}, taihu{"taihu"}, changshu{"changshu"}, suzhou{"suzhou"};
-const Caller mei{.user = "mei"}, ana{.user = "ana"}, root{.user = "root", .is_operator = true};
+const Caller root{.user = "root", .is_operator = true};
 
 JobName job(const SiteName& site, std::uint64_t number, std::int32_t task = JobId::no_task) {
   return {.site = site, .number = number, .task = task};

@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-Instant at(std::int64_t s) {
+Instant at_second(std::int64_t s) {
   return Instant{std::chrono::seconds(s)};
 }
 
@@ -15,28 +15,28 @@ const JobId other_job{.number = 2};
 
 TEST(PassingOver, TheJobAvoidsTheHostAtOnceAndLongerEachTime) {
   PassingOver passing(MarketOptions{});
-  passing.failed(at(0), passed_over, taihu);
-  EXPECT_TRUE(passing.passes_over(at(1), taihu, passed_over));
-  EXPECT_FALSE(passing.passes_over(at(1), taihu, other_job));
-  EXPECT_FALSE(passing.passes_over(at(2), taihu, passed_over));
-  passing.failed(at(2), passed_over, taihu);
-  EXPECT_TRUE(passing.passes_over(at(5), taihu, passed_over));
-  EXPECT_FALSE(passing.passes_over(at(6), taihu, passed_over));
+  passing.failed(at_second(0), passed_over, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(1), taihu, passed_over));
+  EXPECT_FALSE(passing.passes_over(at_second(1), taihu, other_job));
+  EXPECT_FALSE(passing.passes_over(at_second(2), taihu, passed_over));
+  passing.failed(at_second(2), passed_over, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(5), taihu, passed_over));
+  EXPECT_FALSE(passing.passes_over(at_second(6), taihu, passed_over));
   passing.forget(passed_over);
-  passing.failed(at(7), passed_over, taihu);
-  EXPECT_FALSE(passing.passes_over(at(9), taihu, passed_over));
+  passing.failed(at_second(7), passed_over, taihu);
+  EXPECT_FALSE(passing.passes_over(at_second(9), taihu, passed_over));
 }
 
 TEST(PassingOver, EveryoneAvoidsAHostThatFailsInARow) {
   PassingOver passing(MarketOptions{});
-  for (std::uint64_t i = 1; i <= 2; ++i) passing.failed(at(0), {.number = i}, taihu);
-  EXPECT_FALSE(passing.passes_over(at(0), taihu));
-  passing.failed(at(0), {.number = 3}, taihu);
-  EXPECT_TRUE(passing.passes_over(at(1), taihu));
-  passing.failed(at(2), {.number = 4}, taihu);
-  EXPECT_TRUE(passing.passes_over(at(5), taihu)) << "twice as long";
+  for (std::uint64_t i = 1; i <= 2; ++i) passing.failed(at_second(0), {.number = i}, taihu);
+  EXPECT_FALSE(passing.passes_over(at_second(0), taihu));
+  passing.failed(at_second(0), {.number = 3}, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(1), taihu));
+  passing.failed(at_second(2), {.number = 4}, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(5), taihu)) << "twice as long";
   passing.succeeded(taihu);
-  EXPECT_FALSE(passing.passes_over(at(5), taihu));
+  EXPECT_FALSE(passing.passes_over(at_second(5), taihu));
 }
 
 TEST(PassingOver, ASiteThatAskedToWaitIsLeftAloneUntilThenWhateverSucceeds) {
@@ -53,9 +53,9 @@ TEST(PassingOver, ASiteThatAskedToWaitIsLeftAloneUntilThenWhateverSucceeds) {
 
 TEST(PassingOver, TimeGrowsUpToABound) {
   PassingOver passing(MarketOptions{});
-  for (int i = 0; i < 100; ++i) passing.failed(at(0), passed_over, taihu);
-  EXPECT_TRUE(passing.passes_over(at(599), taihu, passed_over));
-  EXPECT_FALSE(passing.passes_over(at(600), taihu, passed_over));
+  for (int i = 0; i < 100; ++i) passing.failed(at_second(0), passed_over, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(599), taihu, passed_over));
+  EXPECT_FALSE(passing.passes_over(at_second(600), taihu, passed_over));
 }
 
 }  // namespace
