@@ -8,7 +8,7 @@ EXEMPT = Path("tests/lint/exempt.txt")
 PASSED = Path("tests/lint/passed.txt")
 INCLUDE = re.compile(r'^#include [<"](.+?)[>"]', re.MULTILINE)
 # A raw string, a string, a character, a comment, a word or a number, or any other sign.
-TOKEN = re.compile(r"""R"(?:\w*)\((?s:.*?)\)\w*"|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])+'|//.*|\d[\w']*|\w+|\S""")
+TOKEN = re.compile(r"""R"(\w*)\((?s:.*?)\)\1"|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])+'|//.*|\d[\w']*|\w+|\S""")
 
 
 def git(*words: str) -> list[str]:
@@ -39,7 +39,7 @@ def code_of(text: str) -> tuple[list[str], list[str]]:
     """What a compiler or a linter can object to in C++: the names of the included files, and all other tokens.
     A move changes neither, and nor does a comment, unless it speaks to the linter."""
     included = sorted(Path(name).name for name in INCLUDE.findall(text))
-    tokens = TOKEN.findall(INCLUDE.sub("", text))
+    tokens = (token[0] for token in TOKEN.finditer(INCLUDE.sub("", text)))
     return included, [token for token in tokens if not token.startswith("//") or "NOLINT" in token]
 
 

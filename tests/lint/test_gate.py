@@ -50,9 +50,9 @@ class ClangTidy(Repository):
 
     def test_a_file_is_read_when_a_string_that_looks_like_a_comment_changes_or_a_nolint_goes(self):
         silenced = FAULTY.replace(");", ");  // NOLINT")
-        self.write({"a.cpp": FAULTY + 'auto url = "http://a";\n', "b.cpp": silenced})
+        self.write({"a.cpp": FAULTY + 'auto url = R"sh()" http://a)sh";\n', "b.cpp": silenced})
         self.record_as_passed()
-        self.write({"a.cpp": FAULTY + 'auto url = "http://b";\n', "b.cpp": FAULTY})
+        self.write({"a.cpp": FAULTY + 'auto url = R"sh()" http://b)sh";\n', "b.cpp": FAULTY})
         for place in ("a.cpp:2", "b.cpp:2"):
             self.fails(self.tidy(), place)
 
@@ -188,6 +188,8 @@ class Packages(Repository):
     def test_the_demo_installs_neither_slurm_nor_what_tests_need(self):
         self.assertIn("libcaf-dev", self.installed_by("demo"))
         self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang-tidy|chromium")
+        self.assertNotRegex(self.installed_by("demo"), "npm|mkdocs")
+        self.assertIn("mkdocs", self.installed_by("demo", "--keep"))
         self.assertIn("slurm-wlm", self.installed_by("demo", "--slurm"))
         self.assertIn("libgtest-dev", self.installed_by("test"))
 
@@ -224,8 +226,12 @@ class Demo(Repository):
     def test_the_first_demo_builds_only_its_programs_quickly_and_shows_the_progress(self):
         self.assertRegex(self.demo(), r"\[1 of 1, .*\] few\nruns build-quick\n")
 
-    def test_a_demo_that_stays_up_has_all_programs(self):
+    def test_only_a_demo_that_stays_up_has_all_programs_and_the_page(self):
+        cache = self.root / "build-quick/CMakeCache.txt"
+        self.demo()
+        self.assertRegex(cache.read_text(encoding="utf-8"), "HANSA_PAGE:.*=OFF")
         self.assertIn("] all\nruns build-quick --keep\n", self.demo("--keep"))
+        self.assertRegex(cache.read_text(encoding="utf-8"), "HANSA_PAGE:.*=ON")
 
     def test_the_demo_takes_optimised_programs_that_were_built_before(self):
         self.write({"build/bin/hansad": ""})

@@ -103,8 +103,8 @@ long_uploads() { setup_tests; build; HANSA_UPLOAD_MIB=3072 python3 tests/integra
 
 # the start of a journal with a million charges, and its queries
 long_charges() {
-  build_optimised store_test
-  HANSA_CHARGES=1000000 "$build_dir/tests/store_test" --gtest_filter='StoredCharges.Many*'
+  build_optimised site_test
+  HANSA_CHARGES=1000000 "$build_dir/tests/site_test" --gtest_filter='StoredCharges.Many*'
 }
 
 # an upgrade from the programs of the last release, beside a site that keeps them
@@ -176,17 +176,17 @@ long_monitoring() { monitoring; }
 
 # 20,000 new seeds of the simulation, 3,000 with restored sites, 1,000 with a copied site
 long_seeds() {
-  build_optimised sim_seeds sim_test fenced_site_test
+  build_optimised sim_seeds sim_test
   run_seeds 1 3000 --restores
   run_seeds "$(date +%s%6N)" 20000
   HANSA_CLONE_SEEDS=1000 "$build_dir/tests/sim_test" --gtest_filter='ClonedSite.*'
-  HANSA_CLONE_SEEDS=200 "$build_dir/tests/fenced_site_test"
+  HANSA_CLONE_SEEDS=200 "$build_dir/tests/sim_test" --gtest_filter='FencedSite.*'
 }
 
 # 20,000 seeds of the simulation with budgets, bills and restored sites; 3,000 with margins and months' ends
 long_money() {
-  build_optimised sim_seeds sales_test
-  HANSA_SALES_SEEDS=3000 "$build_dir/tests/sales_test"
+  build_optimised sim_seeds sim_market_test
+  HANSA_SALES_SEEDS=3000 "$build_dir/tests/sim_market_test" --gtest_filter='SalesSeeds.*'
   run_seeds 1 20000 --money --restores --check-every 100
 }
 
@@ -199,8 +199,8 @@ long_rentals() {
 
 # 5,000 seeds of the simulation in which owners take machines back, with restored sites
 long_lending() {
-  build_optimised lending_test
-  HANSA_LENDING_SEEDS=500 "$build_dir/tests/lending_test" --gtest_filter='LendingSeeds.*'
+  build_optimised sim_market_test
+  HANSA_LENDING_SEEDS=500 "$build_dir/tests/sim_market_test" --gtest_filter='LendingSeeds.*'
   build_optimised sim_seeds
   run_seeds 1 2500 --lending --restores --check-every 100
   run_seeds 2501 2500 --lending --restores --money --check-every 100
@@ -208,16 +208,16 @@ long_lending() {
 
 # 1,000 seeds with prices and wishes: none passes its --max-cost, and cheapest takes the cheapest
 long_wishes() {
-  build_optimised wishes_test
-  HANSA_WISH_SEEDS=1000 "$build_dir/tests/wishes_test" --gtest_filter='WishSeeds.*'
+  build_optimised sim_market_test
+  HANSA_WISH_SEEDS=1000 "$build_dir/tests/sim_market_test" --gtest_filter='WishSeeds.*'
 }
 
 # results on 1,000 pairs of failing disks, and written to 1,000 folders by a process that is killed
 long_disks() {
-  build_optimised staging_faults_test
-  HANSA_STAGING_SEEDS=1000 "$build_dir/tests/staging_faults_test"
-  build_optimised bundle_test
-  HANSA_FOLDER_SEEDS=1000 "$build_dir/tests/bundle_test" --gtest_filter='WriteBack.*'
+  build_optimised staging_contract_test
+  HANSA_STAGING_SEEDS=1000 "$build_dir/tests/staging_contract_test" --gtest_filter='DiskFaults.*'
+  build_optimised files_test
+  HANSA_FOLDER_SEEDS=1000 "$build_dir/tests/files_test" --gtest_filter='WriteBack.*'
 }
 
 # 1,000 drawn programs, each in its folder and at a host that does not see it

@@ -19,7 +19,7 @@ TEST(DiskFaults, LeaveNoResultMissingAndUntold) {
   for (auto seed = first; seed < first + seeds; ++seed) {
     const auto end = play_fault_story(seed);
     EXPECT_EQ(end.failure, "") << "again: HANSA_STAGING_SEEDS=1 HANSA_STAGING_FROM=" << seed
-                               << " build/tests/staging_faults_test";
+                               << " build/tests/staging_contract_test --gtest_filter=DiskFaults.*";
     results += end.results;
     home += end.home;
   }
