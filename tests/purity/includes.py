@@ -13,8 +13,14 @@ TREES = ("src", "protocol/billing")
 
 
 def read_table(file: Path) -> Table:
-    rows = (line.split("#")[0].split() for line in file.read_text(encoding="utf-8").splitlines())
-    return {row[0].rstrip(":"): row[1:] for row in rows if row}
+    """In a line such as `a -> b c -> d`, each folder may use those behind the next arrow."""
+    table: Table = {}
+    for line in file.read_text(encoding="utf-8").splitlines():
+        steps = [step.split() for step in line.split("#")[0].split("->")]
+        for folders, used in zip(steps, [*steps[1:], []]):
+            for folder in folders:
+                table.setdefault(folder, []).extend(used)
+    return table
 
 
 def reachable(table: Table) -> dict[str, set[str]]:
@@ -35,8 +41,9 @@ def includes(root: Path, tree: str) -> list[tuple[Path, Path]]:
     return [(file.relative_to(src), used.relative_to(src)) for file, used in pairs]
 
 
-def row_of(file: Path, table: Table) -> str:
-    return next((f"{folder}/*" for folder in file.parents if f"{folder}/*" in table), str(file.parent))
+def row_of(file: Path) -> str:
+    """A folder is one part with all its subfolders."""
+    return file.parts[0] if len(file.parts) > 1 else "."
 
 
 def faults(root: Path, tree: str, table: Table) -> list[str]:
@@ -44,12 +51,12 @@ def faults(root: Path, tree: str, table: Table) -> list[str]:
         allowed = reachable(table)
     except CycleError as cycle:
         return ["the table has a cycle: " + " <- ".join(cycle.args[1])]
-    used = {(row_of(file, table), row_of(other, table)): (file, other) for file, other in includes(root, tree)}
+    used = {(row_of(file), row_of(other)): (file, other) for file, other in includes(root, tree)}
     return [
-        *(f"{tree}/{folder} has no row" for folder in sorted({folder for folder, _ in used} - set(table))),
+        *(f"{tree}/{folder} is in no line" for folder in sorted({folder for folder, _ in used} - set(table))),
         *(f"{tree}/{file} includes {tree}/{other}, but {row} may not use {other_row}"
           for (row, other_row), (file, other) in used.items() if row in table and other_row not in allowed[row]),
-        *(f"{folder} does not use {other}: remove it from the row" for folder in table for other in table[folder]
+        *(f"{folder} does not use {other}: remove that arrow" for folder in table for other in table[folder]
           if (folder, other) not in used),
     ]
 
@@ -57,7 +64,7 @@ def faults(root: Path, tree: str, table: Table) -> list[str]:
 def drawing(tree: str, table: Table) -> str:
     top = Path(tree).name  # the row "." stands for the files in the tree's own folder
     named = {top if folder == "." else folder: [top if other == "." else other for other in used] for folder, used in table.items()}
-    lines = [f"  {folder} --> {' & '.join(used)}" if used else f"  {folder}" for folder, used in named.items()]
+    lines = [f"  {folder} --> {' & '.join(used)}" for folder, used in named.items() if used]
     return "\n".join(["flowchart LR", *lines, ""])
 
 

@@ -50,6 +50,13 @@ sources_of(below_actors src)
 list(FILTER below_actors EXCLUDE REGEX "/src/bin/hansad/")
 forbid("actors or tests: only the daemon's program knows the actors" "include *\"(actors|tests)/" ${below_actors})
 
+sources_of(scheduling src/scheduling)
+forbid("the protocol: scheduling knows only include/" "include *\"protocol/" ${scheduling})
+
+sources_of(actors_alone actors)
+forbid("a layer that actors do not know" "include *\"src/(files|api|scheduling|node|backends|platform|gateway|clients|simulator|bin)/"
+       ${actors_alone})
+
 sources_of(all_but_actors protocol include src tests)
 list(FILTER all_but_actors EXCLUDE REGEX "/tests/unit/actors/")
 forbid("CAF outside actors/ and its tests" "(include *[<\"]caf/|caf::)" ${all_but_actors})

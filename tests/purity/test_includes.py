@@ -3,7 +3,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from includes import faults
+from includes import faults, read_table
 
 TABLE = {"bin": ["store"], "store": ["os"], "os": []}
 FILES = {"bin/main.cpp": '#include "src/store/db.hpp"\n', "store/db.hpp": '#include "src/os/fd.hpp"\n', "os/fd.hpp": ""}
@@ -27,12 +27,16 @@ class Includes(unittest.TestCase):
             self.assertIn("os may not use store", check(os=f"#include {spelled}\n"))
 
     def test_a_new_folder_needs_a_row(self):
-        self.assertIn("src/money has no row", check(money=""))
+        self.assertIn("src/money is in no line", check(money=""))
 
-    def test_a_subfolder_needs_a_row_unless_its_parent_is_one_part(self):
-        nested = {"store/sql": '#include "src/store/db.hpp"\n'}
-        self.assertIn("src/store/sql has no row", check(**nested))
-        self.assertEqual(check({"bin": ["store/*"], "store/*": ["os"], "os": []}, **nested), "")
+    def test_a_subfolder_belongs_to_its_layer(self):
+        self.assertEqual(check(**{"store/sql": '#include "src/store/db.hpp"\n'}), "")
+        self.assertIn("os may not use store", check(**{"os/sql": '#include "src/store/db.hpp"\n'}))
+
+    def test_a_line_is_a_chain_of_arrows(self):
+        with tempfile.NamedTemporaryFile("w", encoding="utf-8") as file:
+            print("# a -> z", "a -> b c -> d", "e -> a", sep="\n", file=file, flush=True)
+            self.assertEqual(read_table(Path(file.name)), {"a": ["b", "c"], "b": ["d"], "c": ["d"], "d": [], "e": ["a"]})
 
     def test_the_table_has_no_cycle(self):
         self.assertIn("cycle", check({**TABLE, "os": ["bin"]}))

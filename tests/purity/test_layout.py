@@ -24,6 +24,19 @@ class Layout(unittest.TestCase):
         self.assertEqual(folders["CallHandler"], {"calls"})
         self.assertEqual({name: found for name, found in folders.items() if len(found) > 1}, {})
 
+    def test_no_backend_includes_another(self):
+        for file in (ROOT / "src/backends").glob("*/**/*.[ch]pp"):
+            used = set(re.findall(r'#include "src/backends/(\w+)/', file.read_text(encoding="utf-8")))
+            self.assertLessEqual(used, {"shared", file.relative_to(ROOT).parts[2]}, file)
+
+    def test_each_layer_says_what_lives_there_and_what_may_not(self):
+        for layer in set((ROOT / "src").glob("*/")) - {ROOT / "src/python"}:
+            self.assertIn("Not here:", (layer / "README.md").read_text(encoding="utf-8"), layer)
+
+    def test_the_folders_of_unit_tests_mirror_those_of_the_product(self):
+        mirrored = {folder.name for folder in (ROOT / "src").glob("*/")} | {"actors", "protocol", "docs"}
+        self.assertLessEqual({folder.name for folder in (ROOT / "tests/unit").glob("*/")}, mirrored)
+
     def test_the_modules_of_the_page_import_each_other_in_no_circle(self):
         page = ROOT / "src/clients/web"
         imports = {module: imports_of(module) for module in page.rglob("*.ts*")}

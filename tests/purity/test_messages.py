@@ -14,9 +14,9 @@ STAYS_ENGLISH = (
     # Slurm's commands, whose words programs read.
     "src/clients/command/slurm/",
     # What the daemon logs, also as the reason why it does not start.
-    "protocol/market/options.cpp", "protocol/membership/", "protocol/wire/", "src/backends/",
+    "protocol/market/options.cpp", "protocol/membership/", "protocol/wire/", "src/backends/", "src/node/",
     "src/site/audit/audit_files.cpp", "src/site/audit/audit_log.cpp", "src/site/config/site_modules.cpp",
-    "src/bin/hansad/daemon_parts.cpp", "src/gateway/gateway.cpp", "src/gateway/http/listen.cpp",
+    "src/site/backup/journal_at_start.cpp", "src/gateway/gateway.cpp", "src/gateway/http/listen.cpp",
     "src/gateway/http/tls_terminator.cpp", "src/gateway/server.cpp", "src/scheduling/planner/options.cpp",
     "src/site/requests/failed_invariants.cpp", "src/site/store/", "src/site/transport/",
     # What simulated sites say to each other.
