@@ -12,7 +12,7 @@ hansa_library(hansa_protocol
   UNITS
     "admission/* membership/*"
     "capacity/* market/*"
-    "handoff/* copies/*"
+    "handoff/* handoff/jobs/* copies/*"
     "billing/* billing/calls/* billing/rentals/*"
     "billing/*/*"
     "controller/* controller/custody/* controller/trust/*"

@@ -8,12 +8,6 @@
 
 namespace hansa {
 
-const SiteName* host_of(const JobState& state) {
-  if (const auto* awarding = std::get_if<Awarding>(&state)) return &awarding->host;
-  if (const auto* delegated = std::get_if<Delegated>(&state)) return &delegated->host;
-  return nullptr;
-}
-
 Origin::Origin(SiteName self, StoreId store, OriginOptions options)
     : self_(std::move(self)), store_(store), options_(options) {}
 
@@ -44,22 +38,16 @@ void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t numb
     if (const auto* ended = std::get_if<Ended>(&job.record.state); ended && !ended->outputs_home) {
       pull_outputs(job, out);
     }
-    const bool may_hold_copy = std::holds_alternative<Ended>(job.record.state) && job.record.checkpoint->copy.exists();
+    const bool may_hold_copy = is_final(job.record) && job.record.checkpoint->copy.exists();
     if (may_hold_copy) drop_checkpoint(job, out);
   }
   restored_number_ = last_number_;
 }
 
-const Origin::Job* Origin::find(const JobId& id) const {
-  const auto found = jobs_.find(id);
-  return found == jobs_.end() ? nullptr : &found->second;
-}
-
 // A job of a store that was lost has the number of another by now; its whole id tells the two apart.
 Origin::Job* Origin::find_own(const JobId& id) {
   const auto own = rule(Rule::id_names_the_store) ? id : JobId{.store = store_, .number = id.number, .task = id.task};
-  const auto found = jobs_.find(own);
-  return found == jobs_.end() ? nullptr : &found->second;
+  return jobs_.get(own);
 }
 
 std::optional<JobId> Origin::resolve(std::uint64_t number, std::int32_t task) const {
@@ -80,7 +68,7 @@ std::vector<JobId> Origin::take_changed() {
 
 void Origin::save(Job& job, Effects& out) {
   check(job);
-  job.record.kept_since = std::holds_alternative<Ended>(job.record.state) ? uptime_.stamp(job.since) : 0;
+  job.record.kept_since = is_final(job.record) ? uptime_.stamp(job.since) : 0;
   out.persist.emplace_back(PutJob{job.record});
   recount(job);
 }
@@ -91,7 +79,7 @@ void Origin::recount(Job& job) {
   job.stored_state = static_cast<std::uint8_t>(record.state.index());
   job.stored_epoch = static_cast<std::uint32_t>(record.epoch.value);
   const auto* delegated = std::get_if<Delegated>(&record.state);
-  const bool active = !std::holds_alternative<Ended>(record.state);
+  const bool active = !is_final(record);
   const bool running = delegated && delegated->started;
   active_ = active_ + (active ? 1 : 0) - (std::exchange(job.counted_active, active) ? 1 : 0);
   running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
@@ -131,7 +119,7 @@ void Origin::index(Job& job) {
   if (!record.array->empty()) arrays_.insert(record.id);
   const bool final = is_done(record);
   if (record.id.task != JobId::no_task && !final) {
-    ++array_active_[{.store = record.id.store, .number = record.id.number}];
+    ++array_active_[array_of(record.id)];
   }
   if (!final) index_dependencies(job);
 }
@@ -219,7 +207,7 @@ void Origin::repeat(Now now, Job& job, Effects& out) {
     ++job.dealings.edit().tries;
     if (rule(Rule::duty_is_repeated)) send_duties(job, out);
   }
-  if (!std::holds_alternative<Ended>(job.record.state)) return;
+  if (!is_final(job.record)) return;
   if (job.record.kept_since == 0) save(job, out);  // stamps the record of an older release
   expire(now, id, out);
 }

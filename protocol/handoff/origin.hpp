@@ -16,7 +16,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -24,7 +23,7 @@
 #include "hansa/types/reason.hpp"
 #include "hansa/types/records.hpp"
 #include "protocol/effects.hpp"
-#include "protocol/handoff/by_id.hpp"
+#include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
 
@@ -61,58 +60,9 @@ struct AwardTarget {
   BidId bid;
 };
 
-// Where State stands among the alternatives of JobState.
-template <class State, std::size_t Place = 0>
-consteval std::size_t place_of_state() {
-  if constexpr (std::is_same_v<std::variant_alternative_t<Place, JobState>, State>) {
-    return Place;
-  } else {
-    return place_of_state<State, Place + 1>();
-  }
-}
-
 class Origin {
  public:
-  // What is remembered of dealings with other sites about a job; jobs that stay at home have none.
-  struct Dealings {
-    std::uint32_t tries = 0;                   // of the message that is being repeated
-    Instant last_grant{};                      // rerun jobs: the lease counts from here
-    std::optional<Shared<Progress>> progress;  // of the current epoch
-    Instant progress_at{};                     // its times count from here
-    Instant heard{};                           // of this job, in any message
-    std::vector<SiteName> known_at{};          // other sites that have something of it, as the index has it
-    bool operator==(const Dealings&) const = default;
-  };
-  // What is known of a job: its record, and what its host last said.
-  struct Job {
-    JobRecord record;
-    Instant since{};  // of the current state; in this daemon's life unless it has ended
-    Rare<Dealings> dealings{};
-    bool counted_active = false;  // as the counts of all jobs have it
-    bool counted_running = false;
-    bool told_blocked = false;  // by a dependency that can never hold
-    // Of the record as it was last persisted.
-    std::uint8_t stored_state = 0;
-    std::uint32_t stored_epoch = 0;
-
-    template <class State>
-    bool is_stored_as() const {
-      return stored_state == place_of_state<State>() && stored_epoch == record.epoch.value;
-    }
-
-    void first_try() {
-      if (auto* known = dealings.if_set()) known->tries = 0;
-    }
-    void forget_progress() {
-      if (auto* known = dealings.if_set()) known->progress.reset();
-    }
-    bool operator==(const Job&) const = default;
-  };
-  struct JobTraits {
-    using Id = JobId;
-    static JobId& id(Job& job) { return job.record.id; }
-  };
-  using Jobs = ById<Job, JobTraits>;
+  using Job = OriginJob;
 
   Origin(SiteName self, StoreId store, OriginOptions options);
 
@@ -220,8 +170,8 @@ class Origin {
   std::optional<Instant> deadline() const;
 
   // --- Views.
-  const Job* find(const JobId& id) const;
-  const Jobs& jobs() const { return jobs_; }
+  const Job* find(const JobId& id) const { return jobs_.get(id); }
+  const JobTable& jobs() const { return jobs_; }
   // For a rental, whose days are billed like the tasks of a job.
   std::uint64_t take_number(Effects& out) {
     out.persist.emplace_back(PutFact{"job_number", ++last_number_});
@@ -276,7 +226,7 @@ class Origin {
   OriginOptions options_;
   Uptime uptime_;
   Shared<JobRequest> last_request_;  // people submit the same again and again: one copy for all of a row
-  Jobs jobs_;
+  JobTable jobs_;
   std::uint64_t last_number_ = 0;
   std::uint64_t restored_number_ = 0;                    // the last one when this daemon began
   Timers<JobId> timers_;                                 // repeats, patience, leases
@@ -421,9 +371,8 @@ class Origin {
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   void hold_one(Now now, Job& job, Effects& out);
   void release_one(Now now, Job& job, Effects& out);
-  template <class Deed>
-  std::size_t for_tasks(const JobId& array, Deed deed);
-  std::vector<std::int32_t> tasks_of(const JobId& array) const;
+  std::vector<std::int32_t> task_numbers(const JobId& array) const;
+  std::size_t for_tasks(const JobId& array, const std::function<void(Job&)>& deed);
   void count_in_window(const Job& task);
   std::size_t tasks_to_split(const JobRecord& array);
   void split_arrays(Now now, Effects& out);
@@ -447,24 +396,17 @@ class Origin {
   std::set<std::string> workspaces_due_;
 };
 
-const SiteName* host_of(const JobState& state);
 // Its run is being revoked only because the host has another store.
 bool only_doubts_host(const JobRecord& record);
 // Of an array that ends: that it was one is kept, and none of the tasks that it still had.
 void drop_waiting_tasks(JobRecord& record);
-// It has ended, and its results are in its submission folder, if it has one: the jobs behind it may go on.
-bool is_done(const JobRecord& record);
 // The request as it is after the change.
 JobRequest changed(JobRequest request, const JobChange& change);
-// It runs, or has ended.
-bool has_begun(const JobRecord& record);
 // Whether the job waits for what this run left at this host.
 bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host);
 // Whether the job ended with work left for another run, as any that hands its files on does unless it completes.
 bool ended_between_runs(const JobRecord& record);
 bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host);
-// The host whose files or checkpoint the job waits for; null when there is none.
-const SiteName* awaited_host(const JobRecord& record);
 // Whether this host must keep what the run left.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from);
 

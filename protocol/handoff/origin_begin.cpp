@@ -22,15 +22,10 @@ Instant begin_behind(Now now, const Dependency& dependency, const JobRecord& oth
 
 }  // namespace
 
-bool has_begun(const JobRecord& record) {
-  const auto* delegated = std::get_if<Delegated>(&record.state);
-  return std::holds_alternative<Ended>(record.state) || (delegated && delegated->started);
-}
-
 // The tasks of an array are split off when it may begin.
 void Origin::await_begin(Now now, const Job& job) {
   const auto& record = job.record;
-  if (std::holds_alternative<Ended>(record.state) || record.id.task != JobId::no_task) return;
+  if (is_final(record) || record.id.task != JobId::no_task) return;
   const auto asked = record.request->begin_after;
   const Duration waited = std::chrono::milliseconds(now.wall.unix_ms - record.submitted.unix_ms);
   if (asked > Duration{0}) begin_not_before(now, record.id, now.instant + std::min(asked, asked - waited));
@@ -61,7 +56,7 @@ void Origin::start_changes_others(Now now, const Job& job) {
     if (found == dependents_.end()) return;
     for (const auto& id : found->second) {
       auto* dependent = find_own(id);
-      if (!dependent || !std::holds_alternative<Pending>(dependent->record.state)) continue;
+      if (!dependent || !is_pending(dependent->record)) continue;
       for (const auto& dependency : dependent->record.request->dependencies) {
         if (!dependency.from_start || dependency.job != key) continue;
         begin_not_before(now, id, begin_behind(now, dependency, job.record));
@@ -72,7 +67,7 @@ void Origin::start_changes_others(Now now, const Job& job) {
   };
   const auto& id = job.record.id;
   look_at_those_behind(id);
-  if (id.task != JobId::no_task) look_at_those_behind({.store = id.store, .number = id.number});
+  if (id.task != JobId::no_task) look_at_those_behind(array_of(id));
 }
 
 }  // namespace hansa

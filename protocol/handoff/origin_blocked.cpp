@@ -30,8 +30,8 @@ class Origin::BlockerSearch {
   // A task without a record waits in its array.
   std::optional<JobId> of_record(const JobId& id) {
     const auto* job = origin_.find(id);
-    if (job == nullptr) job = origin_.find({.store = id.store, .number = id.number});
-    if (job == nullptr || !std::holds_alternative<Pending>(job->record.state)) return std::nullopt;
+    if (job == nullptr) job = origin_.find(array_of(id));
+    if (job == nullptr || !is_pending(job->record)) return std::nullopt;
     const auto state = origin_.dependency_state(*job);
     if (state == DependencyState::never) return job->record.id;
     return state == DependencyState::waiting ? of_dependencies(job->record) : std::nullopt;
@@ -45,7 +45,7 @@ class Origin::BlockerSearch {
     const auto& all = origin_.jobs();
     for (auto task = all.upper_bound(array); task != all.end() && task->first.number == array.number; ++task) {
       if (looks_left_ == 0) break;
-      if (!std::holds_alternative<Pending>(task->second.record.state)) continue;
+      if (!is_pending(task->second.record)) continue;
       if (auto blocker = of(task->first)) return blocker;
     }
     return std::nullopt;

@@ -18,12 +18,6 @@ bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const Site
   return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
 }
 
-// A job waits for files and for a checkpoint in the same way. It may wait for both.
-const SiteName* awaited_host(const JobRecord& record) {
-  if (record.earlier->awaited()) return &record.earlier->host;
-  return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
-}
-
 // --- While the run goes on ------------------------------------------------------------------------------------------
 
 static bool runs_at(const JobRecord& record, const RunKey& run, const SiteName& host) {
@@ -90,7 +84,7 @@ void Origin::bring_checkpoint(const Job& job, Effects& out) {
 // After a restart. The host is not heard of yet; this site itself always is.
 void Origin::resume_waiting(Now now, const Job& job, Effects& out) {
   const auto& record = job.record;
-  if (std::holds_alternative<Ended>(record.state)) return;
+  if (is_final(record)) return;
   if (record.earlier->awaited()) {
     pull_outputs(job, out);
   } else if (!record.earlier->host.empty()) {
@@ -120,8 +114,7 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   // The run's files are about to change the same inputs. The last state is asked for after them.
   if (job && awaits_files_of(job->record, event.run, event.host)) return;
   const bool running = job && runs_at(job->record, event.run, event.host);
-  const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) &&
-                       std::holds_alternative<Pending>(job->record.state);
+  const bool awaited = job && awaits_checkpoint_of(job->record, event.run, event.host) && is_pending(job->record);
   const bool is_last = awaited && job->record.checkpoint->state.list == event.state.list;
   const bool has_all = is_last && job->record.earlier->missing.empty();
   if (!running && (has_all || !outputs_are_wanted(job, event.run, event.host))) {

@@ -27,10 +27,9 @@ const Volume* Origin::version_for(const JobRecord& record, const std::string& na
       auto id = dependency.job;
       if (dependency.same_task && find({id.store, id.number, later.id.task})) id.task = later.id.task;
       if (!seen.insert(id).second) continue;
-      for (auto each = jobs_.lower_bound(id); each != jobs_.end() && each->first.number == id.number; ++each) {
-        if (id.task != JobId::no_task && each->first != id) break;
-        const auto* made = version_made_for(*record.request, *each->second.record.request, name);
-        if (made == nullptr && !record.request->home->family_only) open.push_back(&each->second.record);
+      for (const auto& each : jobs_.with_tasks(id)) {
+        const auto* made = version_made_for(*record.request, *each.record.request, name);
+        if (made == nullptr && !record.request->home->family_only) open.push_back(&each.record);
         if (made != nullptr && (newest == nullptr || made->version > newest->version)) newest = made;
       }
     }

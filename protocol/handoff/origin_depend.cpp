@@ -13,10 +13,6 @@
 namespace hansa {
 namespace {
 
-JobId array_of(const JobId& task) {
-  return {.store = task.store, .number = task.number};
-}
-
 // The keys of this index that are tasks of the array, but have no record. None if `array` is itself a task.
 std::vector<JobId> unsplit_tasks_in(const std::map<JobId, std::set<JobId>>& dependents, const JobId& array,
                                     const Origin& origin) {
@@ -45,11 +41,6 @@ std::uint64_t name_hash(const JobRequest& request) {
 bool has_singleton(const JobRequest& request) {
   return std::any_of(request.dependencies.begin(), request.dependencies.end(),
                      [](const Dependency& d) { return d.kind == DependencyKind::singleton; });
-}
-
-bool waits_by_task(const JobRequest& request) {
-  return std::any_of(request.dependencies.begin(), request.dependencies.end(),
-                     [](const Dependency& d) { return d.same_task; });
 }
 
 }  // namespace
@@ -208,7 +199,7 @@ bool Origin::is_ready(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
   if (is_withheld(id) || begins_.contains(id) || without_versions_.contains(id)) return false;
-  return std::holds_alternative<Pending>(job->record.state) && dependency_state(*job) == DependencyState::met;
+  return is_pending(job->record) && dependency_state(*job) == DependencyState::met;
 }
 
 ReasonId Origin::waiting_reason(const JobId& id) const {
@@ -225,7 +216,7 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
 std::vector<ReasonId> Origin::waiting_reasons(const JobId& id) const {
   const auto* job = find(id);
   std::vector<ReasonId> reasons;
-  if (!job || !std::holds_alternative<Pending>(job->record.state)) return reasons;
+  if (!job || !is_pending(job->record)) return reasons;
   const auto add = [&](ReasonId reason) {
     if (reason != ReasonCode::none && std::ranges::count(reasons, reason) == 0) reasons.push_back(reason);
   };
@@ -267,7 +258,7 @@ void Origin::watch_for_block(const Job& job) {
 void Origin::announce_blocked(Now now, Effects& out) {
   for (const auto& id : std::exchange(maybe_blocked_, {})) {
     auto* job = find_own(id);
-    if (job == nullptr || !std::holds_alternative<Pending>(job->record.state)) continue;
+    if (job == nullptr || !is_pending(job->record)) continue;
     const bool is_blocked = dependency_state(*job) == DependencyState::never;
     if (is_blocked && !job->told_blocked) announce(now, *job, "job_blocked", "", out);
     job->told_blocked = is_blocked;
@@ -391,7 +382,7 @@ void Origin::split_off(Now now, Job& array, std::size_t count, const Shared<JobR
 void Origin::save_split(Now now, Job& array, Effects& out) {
   if (const auto& id = array.record.id; is_of_service(*array.record.request)) {
     auto& waiting = array.record.array.edit().tasks;
-    waiting = {std::max(tasks_of(id).back() + 1, waiting.empty() ? 0 : waiting.front())};
+    waiting = {std::max(task_numbers(id).back() + 1, waiting.empty() ? 0 : waiting.front())};
   }
   if (array.record.array->empty()) {
     array.record.state =

@@ -8,14 +8,12 @@
 #include <algorithm>
 
 #include "hansa/types/job_rights.hpp"
-#include "hansa/types/sessions/workspace.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
 
 // Where the other array has a task of that number, aftercorr names only that one.
-template <class Jobs>
-static void add_dependencies_of(const Jobs& jobs, const JobRecord& record, std::vector<Dependency>& open) {
+static void add_dependencies_of(const JobTable& jobs, const JobRecord& record, std::vector<Dependency>& open) {
   for (auto dependency : record.request->dependencies) {
     const JobId task{dependency.job.store, dependency.job.number, record.id.task};
     dependency.same_task = dependency.same_task && task.task != JobId::no_task && jobs.contains(task);
@@ -25,14 +23,13 @@ static void add_dependencies_of(const Jobs& jobs, const JobRecord& record, std::
 }
 
 // Also those that they waited for. Results of another person are not for this job.
-template <class Jobs>
-static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const Jobs& jobs, const JobRecord& last) {
+static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const JobTable& jobs, const JobRecord& last) {
   std::map<JobId, Shared<JobHome>> found;
   std::set<JobId> followed;
   std::vector<Dependency> open;
   add_dependencies_of(jobs, last, open);
   // The tasks of an array that runs one at a time wait for each other.
-  const auto array = jobs.find({.store = last.id.store, .number = last.id.number});
+  const auto array = jobs.find(array_of(last.id));
   if (array != jobs.end() && array->second.record.array->parallel_max == 1) open.emplace_back().job = array->first;
   while (!open.empty()) {
     const auto named = open.back();
@@ -62,19 +59,11 @@ static Shared<JobRequest> with_mount_volumes(Shared<JobRequest> request, const s
   return request;
 }
 
-bool is_done(const JobRecord& record) {
-  const auto* ended = std::get_if<Ended>(&record.state);
-  const auto& request = *record.request;
-  return ended != nullptr &&
-         (ended->outputs_home || (!request.home->merges_results() && request.datasets->outputs.empty() &&
-                                  workspace_in(request.volumes) == nullptr));
-}
-
 // The tasks of an array share one copy, unless each waits for another task, or one has run before.
 const Origin::Job& Origin::folder_owner(const Job& job) const {
-  const auto* array = find({.store = job.record.id.store, .number = job.record.id.number});
-  const bool waits_by_task = std::ranges::any_of(job.record.request->dependencies, &Dependency::same_task);
-  return array == nullptr || waits_by_task || job.record.earlier->own_copy || array->record.array->parallel_max == 1
+  const auto* array = find(array_of(job.record.id));
+  return array == nullptr || waits_by_task(*job.record.request) || job.record.earlier->own_copy ||
+                 array->record.array->parallel_max == 1
              ? job
              : *array;
 }
@@ -112,9 +101,8 @@ Reason Origin::folder_problem(const JobId& id) const {
 
 void Origin::end_folder_pauses(Now now) {
   for (const auto& owner : folder_retries_.take_due(now.instant)) {
-    for (auto each = jobs_.lower_bound(owner); each != jobs_.end() && each->first.number == owner.number; ++each) {
-      if (!has_begun(each->second.record)) touch(each->first);
-      if (owner.task != JobId::no_task) break;
+    for (const auto& job : jobs_.with_tasks(owner)) {
+      if (!has_begun(job.record)) touch(job.record.id);
     }
   }
 }
@@ -152,7 +140,7 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
   auto* owner = find_own(event.job);
   if (stale_reads_.erase(event.job) > 0) return touch(event.job);
   if (!waiting && owner != nullptr && event.problem.code == ReasonCode::folder_gone && host_of(owner->record.state) &&
-      !std::holds_alternative<Ended>(owner->record.state) && *host_of(owner->record.state) != self_) {
+      !is_final(owner->record) && *host_of(owner->record.state) != self_) {
     add_duty(*owner);
     send_duties(*owner, out);
     return to_ended(now, *owner, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);
@@ -180,16 +168,12 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
 void Origin::take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out) {
   const auto before = owner.record.request;
   const auto after = with_mount_volumes(before, volumes);
-  const auto& id = owner.record.id;
-  for (auto each = jobs_.lower_bound(id); each != jobs_.end() && each->first.number == id.number; ++each) {
-    auto& job = each->second;
-    if (&folder_owner(job) == &owner) {
-      auto& request = job.record.request;
-      request = request.same_object(before) ? after : with_mount_volumes(request, volumes);
-      save(job, out);
-      touch(each->first);
-    }
-    if (id.task != JobId::no_task) break;
+  for (auto& job : jobs_.with_tasks(owner.record.id)) {
+    if (&folder_owner(job) != &owner) continue;
+    auto& request = job.record.request;
+    request = request.same_object(before) ? after : with_mount_volumes(request, volumes);
+    save(job, out);
+    touch(job.record.id);
   }
 }
 
@@ -201,7 +185,7 @@ bool Origin::can_run_in_folder(const JobRequest& request) const {
 
 // A job that is in no queue fails, unless it can run at this site without a copy.
 void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& out) {
-  if (!std::holds_alternative<Pending>(job.record.state)) return;
+  if (!is_pending(job.record)) return;
   if (why.code != ReasonCode::folder_gone && can_run_in_folder(*job.record.request)) return;
   const auto reason = quoting(ReasonCode::folder_not_read, "why", why);
   to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);

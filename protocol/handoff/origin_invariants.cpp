@@ -19,13 +19,13 @@ bool awaits_an_answer(const JobRecord& record) {
 void Origin::check(const Job& job) const {
   const auto& record = job.record;
   const auto stored_as = [&](std::size_t state) { return job.stored_state == state; };
-  const bool ended = std::holds_alternative<Ended>(record.state);
+  const bool ended = is_final(record);
   invariant(ended || !stored_as(place_of_state<Ended>()), "a job that has ended never changes (3)", record.id);
   invariant(record.epoch.value >= job.stored_epoch, "a job's epoch never decreases (2)", record.id);
   const bool placed = host_of(record.state) && stored_as(place_of_state<Pending>()) && run_key(record).job == record.id;
   invariant(!placed || record.epoch.value > job.stored_epoch, "each run has an epoch of its own (2)", record.id);
-  invariant(!record.earlier->awaited() || std::holds_alternative<Pending>(record.state),
-            "no run is placed before the files of the last are home", record.id);
+  invariant(!record.earlier->awaited() || is_pending(record), "no run is placed before the files of the last are home",
+            record.id);
   for (const auto& duty : record.duties) {
     invariant(duty.epoch <= record.epoch, "a duty names an epoch that was used (2)", record.id);
   }

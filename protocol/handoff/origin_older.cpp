@@ -33,7 +33,7 @@ void Origin::skip_numbers(Now now, const SiteName& from, const JobId& seen, Effe
 // up.
 void Origin::skip_epochs(const RunKey& seen, Effects& out) {
   auto* job = seen.job.number > restored_number_ ? find_own(seen.job) : nullptr;
-  if (!job || !std::holds_alternative<Pending>(job->record.state)) return;
+  if (!job || !is_pending(job->record)) return;
   if (seen.epoch <= job->record.epoch || seen.epoch.value > epochs_skipped_max) return;
   job->record.epoch = seen.epoch;
   save(*job, out);

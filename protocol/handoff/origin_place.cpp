@@ -66,7 +66,7 @@ void Origin::move(Now now, const JobId& id, Effects& out) {
 }
 
 void Origin::set_reason(const JobId& id, const Reason& reason) {
-  if (auto* job = find_own(id); job && std::holds_alternative<Pending>(job->record.state)) {
+  if (auto* job = find_own(id); job && is_pending(job->record)) {
     job->record.reason = reason;
   }
 }

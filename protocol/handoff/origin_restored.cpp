@@ -19,7 +19,7 @@ void Origin::let_go(const JobId& id) {
 void Origin::end_withheld(Now now, const JobId& id, const Outcome& outcome, Effects& out) {
   auto* job = find_own(id);
   if (!job) job = take_from_array(now, id, out);
-  if (!job || !std::holds_alternative<Pending>(job->record.state)) return;
+  if (!job || !is_pending(job->record)) return;
   drop_waiting_tasks(job->record);
   to_ended(now, *job, outcome, {}, out);
 }
@@ -34,7 +34,7 @@ bool Origin::follow_former(Now now, const RunKey& run, const Delegated& where, E
   const JobId id{.store = store_, .number = run.job.number, .task = run.job.task};
   auto* job = find_own(id);
   if (!job) job = take_from_array(now, id, out);
-  if (!job || !std::holds_alternative<Pending>(job->record.state)) return false;
+  if (!job || !is_pending(job->record)) return false;
   auto& record = job->record;
   if (run.epoch < record.epoch || awaited_host(record) || !record.array->empty()) return false;
   auto& former = record.former.edit();
@@ -55,10 +55,8 @@ bool Origin::follow_former(Now now, const RunKey& run, const Delegated& where, E
 void Origin::take_lost(Now now, JobRecord record, Effects& out) {
   const auto id = record.id;
   last_number_ = std::max(last_number_, id.number);
-  auto& job = jobs_[id];
-  job.record = std::move(record);
-  job.since = now.instant;
-  if (std::holds_alternative<Pending>(job.record.state)) withhold(id, ReasonCode::restored);
+  auto& job = jobs_.put(std::move(record), now.instant);
+  if (is_pending(job.record)) withhold(id, ReasonCode::restored);
   index(job);
   save(job, out);
   arm(now, job);
@@ -93,7 +91,7 @@ void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message
 
 // The array is on disk without the task in the same commit as the task's own record.
 Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
-  const JobId array_id{.store = task.store, .number = task.number};
+  const auto array_id = array_of(task);
   auto* array = find_own(array_id);
   if (!array || task.task == JobId::no_task) return nullptr;
   const auto& waiting = array->record.array->tasks;

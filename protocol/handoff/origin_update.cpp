@@ -31,16 +31,14 @@ Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects
   if (change.replicas || change.new_replica_avoids) return update_service(now, id, change, out);
   const Error not_held = refusal({ReasonCode::job_not_held, {{"job", format_job(self_, id)}}});
   std::vector<JobId> ids{id};
-  if (id.task == JobId::no_task) {
-    for (const auto task : tasks_of(id)) ids.push_back({.store = id.store, .number = id.number, .task = task});
-  }
+  for (const auto& task : jobs_.tasks_of(id)) ids.push_back(task.record.id);
   std::erase_if(ids, [&](const JobId& each) {
     const auto& record = find(each)->record;
-    return change.needs_hold() ? has_begun(record) : std::holds_alternative<Ended>(record.state);
+    return change.needs_hold() ? has_begun(record) : is_final(record);
   });
   for (const auto& each : ids) {
     const auto& record = find(each)->record;
-    const bool is_held = record.held && std::holds_alternative<Pending>(record.state);
+    const bool is_held = record.held && is_pending(record);
     if (std::holds_alternative<Awarding>(record.state) || (change.needs_hold() && !is_held)) return not_held;
   }
   for (const auto& each : ids) update_one(now, *find_own(each), change, out);
@@ -50,7 +48,7 @@ Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects
 Status Origin::update_service(Now now, const JobId& id, const JobChange& change, Effects& out) {
   auto& array = *find_own(id);
   auto request = array.record.request;
-  if (!is_of_service(*request) || array.record.array->empty() || !std::holds_alternative<Pending>(array.record.state))
+  if (!is_of_service(*request) || array.record.array->empty() || !is_pending(array.record))
     return not_found({ReasonCode::service_not_found, {{"service", request->home->options->service}}});
   if (change.replicas) {
     array.record.array.edit().parallel_max = *change.replicas;
@@ -103,11 +101,9 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
 }
 
 void Origin::confine(const JobId& id, const std::function<void(JobHome&)>& narrow, Effects& out) {
-  if (id.task == JobId::no_task) {
-    for (const auto task : tasks_of(id)) confine({.store = id.store, .number = id.number, .task = task}, narrow, out);
-  }
+  for (const auto& task : jobs_.tasks_of(id)) confine(task.record.id, narrow, out);
   auto* job = find_own(id);
-  if (job == nullptr || std::holds_alternative<Ended>(job->record.state)) return;
+  if (job == nullptr || is_final(job->record)) return;
   auto home = *job->record.request->home;
   narrow(home);
   if (home == *job->record.request->home) return;

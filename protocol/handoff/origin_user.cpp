@@ -9,18 +9,12 @@
 namespace hansa {
 namespace {
 
-bool is_final(const Origin::Job& job) {
-  return std::holds_alternative<Ended>(job.record.state);
-}
-
 // An array's own record completes when its last task is split off. As in its view, the worst task stands for it.
 const Outcome& outcome_of(const Origin& origin, const JobRecord& record) {
   const auto rank = [](const Outcome& each) { return std::pair(each.state != FinalState::completed, each.exit.code); };
   const auto* worst = &*std::get<Ended>(record.state).outcome;
-  if (record.id.task != JobId::no_task) return *worst;
-  const auto& jobs = origin.jobs();
-  for (auto task = jobs.upper_bound(record.id); task != jobs.end() && task->first.number == record.id.number; ++task) {
-    const auto* ended = std::get_if<Ended>(&task->second.record.state);
+  for (const auto& task : origin.jobs().tasks_of(record.id)) {
+    const auto* ended = std::get_if<Ended>(&task.record.state);
     if (ended != nullptr && rank(*ended->outcome) > rank(*worst)) worst = &*ended->outcome;
   }
   return *worst;
@@ -33,7 +27,7 @@ Error already_ended(const Origin& origin, const SiteName& self, const Origin::Jo
 }
 
 void note_cancel(Origin::Job& job, const Reason& why) {
-  if (!why.empty() && !is_final(job) && !job.record.cancel_wished) job.record.reason = why;
+  if (!why.empty() && !is_final(job.record) && !job.record.cancel_wished) job.record.reason = why;
 }
 
 }  // namespace
@@ -50,16 +44,15 @@ Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out
 
   if (!(submission.request == last_request_)) last_request_ = submission.request;
   const JobId id{.store = store_, .number = ++last_number_};
-  auto& job = jobs_[id];
-  job.record = {.id = id,
-                .epoch = {},
-                .state = Pending{},
-                .held = submission.held,
-                .submitted = now.wall,
-                .request = last_request_,
-                .idempotency_key = submission.idempotency_key,
-                .array = submission.array};
-  job.since = now.instant;
+  auto& job = jobs_.put({.id = id,
+                         .epoch = {},
+                         .state = Pending{},
+                         .held = submission.held,
+                         .submitted = now.wall,
+                         .request = last_request_,
+                         .idempotency_key = submission.idempotency_key,
+                         .array = submission.array},
+                        now.instant);
   index(job);
   out.persist.emplace_back(PutJobPayload{id, submission.payload});
   save(job, out);
@@ -72,13 +65,12 @@ Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out
   return id;
 }
 
-// Every task of the array that was split off and has not ended; how many there were.
-template <class Deed>
-std::size_t Origin::for_tasks(const JobId& array, Deed deed) {
+// Calls `deed` for each task that was split off the array and has not ended. Returns how many there were.
+std::size_t Origin::for_tasks(const JobId& array, const std::function<void(Job&)>& deed) {
   std::size_t count = 0;
-  for (auto task = jobs_.upper_bound(array); task != jobs_.end() && task->first.number == array.number; ++task) {
-    if (is_final(task->second)) continue;
-    deed(task->second);
+  for (auto& task : jobs_.tasks_of(array)) {
+    if (is_final(task.record)) continue;
+    deed(task);
     ++count;
   }
   return count;
@@ -92,11 +84,11 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why)
   if (id.task == JobId::no_task && is_array(*job)) {
     const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out, why); });
     arrays_.erase(id);
-    if (is_final(*job) && tasks == 0) return already_ended(*this, self_, *job);
-    if (!is_final(*job)) to_cancelled(now, *job, out);
+    if (is_final(job->record) && tasks == 0) return already_ended(*this, self_, *job);
+    if (!is_final(job->record)) to_cancelled(now, *job, out);
     return success();
   }
-  if (is_final(*job) && rule(Rule::final_is_final)) return already_ended(*this, self_, *job);
+  if (is_final(job->record) && rule(Rule::final_is_final)) return already_ended(*this, self_, *job);
   if (auto* delegated = std::get_if<Delegated>(&job->record.state)) {
     if (job->record.cancel_wished) return success();
     job->record.cancel_wished = true;
@@ -119,12 +111,11 @@ void Origin::cancel_if(Now now, const JobId& id, const std::function<bool(const 
   auto* job = find_own(id);
   if (!job) return;
   // What waits within an array goes first, so that nothing is split off as its tasks end.
-  if (!is_final(*job) && wanted(*job)) {
+  if (!is_final(job->record) && wanted(*job)) {
     if (job->record.array->empty()) return (void)cancel(now, id, out, why);
     note_cancel(*job, why);
     to_cancelled(now, *job, out);
   }
-  if (id.task != JobId::no_task) return;
   for_tasks(id, [&](Job& task) {
     if (wanted(task)) (void)cancel(now, task.record.id, out, why);
   });
@@ -139,12 +130,12 @@ Status Origin::hold(Now now, const JobId& id, Effects& out) {
     return delegated && delegated->started;
   };
   std::size_t tasks = 0;
-  for_tasks(id.task == JobId::no_task ? id : JobId{}, [&](Job& task) {
+  for_tasks(id, [&](Job& task) {
     if (has_started(task)) return;
     hold_one(now, task, out);
     ++tasks;
   });
-  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
+  if (is_final(job->record)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
   if (has_started(*job)) {
     return refusal({ReasonCode::job_started, {{"job", format_job(self_, id)}}});
   }
@@ -164,9 +155,8 @@ void Origin::hold_one(Now now, Job& job, Effects& out) {
 Status Origin::release(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (!job) return not_found(ReasonCode::job_forgotten);
-  const auto tasks =
-      for_tasks(id.task == JobId::no_task ? id : JobId{}, [&](Job& task) { release_one(now, task, out); });
-  if (is_final(*job)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
+  const auto tasks = for_tasks(id, [&](Job& task) { release_one(now, task, out); });
+  if (is_final(job->record)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
   release_one(now, *job, out);
   if (!job->record.array->empty()) split(now, id, out);
   return success();
@@ -202,28 +192,23 @@ Status Origin::rerun(Now now, const JobId& id, Effects& out) {
     ++given_up;
   };
   give_up_run(*job);
-  for_tasks(id.task == JobId::no_task ? id : JobId{}, give_up_run);
+  for_tasks(id, give_up_run);
   if (given_up > 0) return success();
   if (has_ended(id)) return already_ended(*this, self_, *job);
   return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
 }
 
 bool Origin::has_ended(const JobId& id) const {
-  const auto* job = find(id);
-  if (!job || !is_final(*job)) return false;
-  if (id.task != JobId::no_task) return true;
-  for (auto task = jobs_.upper_bound(id); task != jobs_.end() && task->first.number == id.number; ++task) {
-    if (!is_final(task->second)) return false;
+  for (const auto& job : jobs_.with_tasks(id)) {
+    if (!is_final(job.record)) return false;
   }
-  return true;
+  return jobs_.contains(id);
 }
 
-std::vector<std::int32_t> Origin::tasks_of(const JobId& array) const {
-  std::vector<std::int32_t> tasks;
-  for (auto task = jobs_.upper_bound(array); task != jobs_.end() && task->first.number == array.number; ++task) {
-    tasks.push_back(task->first.task);
-  }
-  return tasks;
+std::vector<std::int32_t> Origin::task_numbers(const JobId& array) const {
+  std::vector<std::int32_t> numbers;
+  for (const auto& task : jobs_.tasks_of(array)) numbers.push_back(task.record.id.task);
+  return numbers;
 }
 
 // What its jobs waited for may be forgotten by now; the rest of its wishes are as they were.
@@ -237,7 +222,7 @@ Submission Origin::submission_again(const JobId& id, EncodedPayload payload, std
   if (id.task != JobId::no_task) {
     again.array.tasks = {id.task};
   } else {
-    again.array = {.tasks = tasks_of(id), .parallel_max = record.array->parallel_max};
+    again.array = {.tasks = task_numbers(id), .parallel_max = record.array->parallel_max};
   }
   const auto is_gone = [this](const Dependency& dependency) {
     return dependency.kind != DependencyKind::singleton && !find(dependency.job) &&

@@ -22,7 +22,7 @@ void Origin::index_workspace(const JobRecord& record) {
   const bool is_token = request.home->by_token || is_platform_user(request.user);
   const auto key = volume->name + (is_token ? " token " : " local ") + request.user;
   const auto* delegated = std::get_if<Delegated>(&record.state);
-  const bool has_ended = std::holds_alternative<Ended>(record.state);
+  const bool has_ended = is_final(record);
   auto& turns = workspaces_[key];
   turns.waiting.erase(record.id);
   turns.writing.erase(record.id);
@@ -31,7 +31,7 @@ void Origin::index_workspace(const JobRecord& record) {
   if (turns.next == record.id && (has_ended || awaits_save(record) || (delegated != nullptr && delegated->started)))
     turns.next.reset();
   if (has_ended && !awaits_save(record)) return;
-  const bool waits = std::holds_alternative<Pending>(record.state) && !awaits_save(record);
+  const bool waits = is_pending(record) && !awaits_save(record);
   (waits ? turns.waiting : turns.writing).insert(record.id);
   workspace_of_[record.id] = key;
 }
@@ -69,7 +69,7 @@ void Origin::pass_workspaces_on(Effects& out) {
 
 void Origin::step(Now now, const WorkspaceOpened& event, Effects& out) {
   auto* job = workspace_of_.contains(event.job) ? find_own(event.job) : nullptr;
-  if (job == nullptr || !std::holds_alternative<Pending>(job->record.state)) return;
+  if (job == nullptr || !is_pending(job->record)) return;
   auto& turns = workspaces_.at(workspace_of_.at(event.job));
   if (turns.next != event.job || std::exchange(turns.is_open, true)) return;
   if (!event.problem.empty())
@@ -86,7 +86,7 @@ void Origin::step(Now now, const WorkspaceOpened& event, Effects& out) {
 void Origin::give_up_save_before(const JobId& id, Effects& out) {
   const auto holder = workspace_holder_for(id);
   auto* job = holder ? find_own(*holder) : nullptr;
-  if (job == nullptr || !std::holds_alternative<Ended>(job->record.state)) return;
+  if (job == nullptr || !is_final(job->record)) return;
   job->record.earlier.edit().save_given_up = true;
   save(*job, out);
   touch(*holder);

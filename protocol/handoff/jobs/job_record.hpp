@@ -1,0 +1,55 @@
+// Questions about a job that its record alone answers.
+#pragma once
+
+#include "hansa/types/records.hpp"
+#include "hansa/types/sessions/workspace.hpp"
+
+namespace hansa {
+
+// The id of the array that has this task. Any other id is returned unchanged.
+inline JobId array_of(const JobId& task) {
+  return {.store = task.store, .number = task.number};
+}
+
+// Null unless the job is Awarding or Delegated.
+inline const SiteName* host_of(const JobState& state) {
+  if (const auto* awarding = std::get_if<Awarding>(&state)) return &awarding->host;
+  if (const auto* delegated = std::get_if<Delegated>(&state)) return &delegated->host;
+  return nullptr;
+}
+
+inline bool is_pending(const JobRecord& record) {
+  return std::holds_alternative<Pending>(record.state);
+}
+
+inline bool is_final(const JobRecord& record) {
+  return std::holds_alternative<Ended>(record.state);
+}
+
+// Whether the job runs or has ended.
+inline bool has_begun(const JobRecord& record) {
+  const auto* delegated = std::get_if<Delegated>(&record.state);
+  return is_final(record) || (delegated != nullptr && delegated->started);
+}
+
+// Whether the job has ended, and later jobs can find what it wrote to its folder, its data sets and its workspace.
+inline bool is_done(const JobRecord& record) {
+  const auto* ended = std::get_if<Ended>(&record.state);
+  const auto& request = *record.request;
+  return ended != nullptr &&
+         (ended->outputs_home || (!request.home->merges_results() && request.datasets->outputs.empty() &&
+                                  workspace_in(request.volumes) == nullptr));
+}
+
+// The host of an earlier run whose files or checkpoint the job waits for. Null if it waits for neither.
+inline const SiteName* awaited_host(const JobRecord& record) {
+  if (record.earlier->awaited()) return &record.earlier->host;
+  return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
+}
+
+// Whether the job has an aftercorr dependency, by which each task waits for the same task of another array.
+inline bool waits_by_task(const JobRequest& request) {
+  return std::ranges::any_of(request.dependencies, &Dependency::same_task);
+}
+
+}  // namespace hansa
