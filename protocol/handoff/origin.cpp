@@ -8,13 +8,12 @@
 
 namespace hansa {
 
+static std::optional<Instant> earlier_of(std::optional<Instant> a, std::optional<Instant> b) {
+  return !a || (b && *b < *a) ? b : a;
+}
+
 Origin::Origin(SiteName self, StoreId store, OriginOptions options)
     : self_(std::move(self)), store_(store), options_(options) {}
-
-bool Origin::operator==(const Origin& other) const {
-  return jobs_ == other.jobs_ && last_number_ == other.last_number_ && timers_ == other.timers_ &&
-         arrivals_ == other.arrivals_ && begins_ == other.begins_ && folder_retries_ == other.folder_retries_;
-}
 
 void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t number_floor, Effects& out,
                      Duration uptime) {
@@ -71,6 +70,13 @@ void Origin::save(Job& job, Effects& out) {
   job.record.kept_since = is_final(job.record) ? uptime_.stamp(job.since) : 0;
   out.persist.emplace_back(PutJob{job.record});
   recount(job);
+}
+
+// Saves a change that may move the job's timer, and reports the job as changed.
+void Origin::commit(Now now, Job& job, Effects& out) {
+  save(job, out);
+  arm(now, job);
+  touch(job.record.id);
 }
 
 // Counts and the index by site follow the record, so that nobody has to walk all jobs for them.
@@ -145,10 +151,7 @@ void Origin::tick(Now now, Effects& out) {
 std::optional<Instant> Origin::deadline() const {
   if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
     return Instant{};
-  const auto timer = timers_.next();
-  const auto retry = folder_retries_.next();
-  if (timer && retry) return std::min(*timer, *retry);
-  return timer ? timer : retry;
+  return earlier_of(timers_.next(), folder_retries_.next());
 }
 
 // When this job must be looked at again.
@@ -156,19 +159,17 @@ void Origin::arm(Now now, Job& job) {
   const auto& record = job.record;
   const auto again = now.instant + options_.resend.after(job.dealings->tries);
   std::optional<Instant> at;
-  const auto sooner = [&at](Instant instant) { at = at ? std::min(*at, instant) : instant; };
+  const auto sooner = [&at](std::optional<Instant> other) { at = earlier_of(at, other); };
   if (!record.duties.empty()) sooner(again);
   if (waits_with_copy(job)) sooner(now.instant + std::chrono::seconds(3));
   if (const auto begin = begins_.find(record.id); begin != begins_.end()) sooner(begin->second);
-  if (const auto deadline = checkpoint_deadline(job)) sooner(*deadline);
+  sooner(checkpoint_deadline(job));
+  sooner(lease_end(job));
   if (std::holds_alternative<Awarding>(record.state)) {
     sooner(again);
     sooner(job.since + options_.award_patience);
   }
-  if (const auto* delegated = std::get_if<Delegated>(&record.state)) {
-    if (delegated->wish != Wish::none) sooner(again);
-    if (record.request->on_partition == OnPartition::rerun && delegated->host != self_) sooner(lease_end(job));
-  }
+  if (has_wish(record)) sooner(again);
   if (const auto* ended = std::get_if<Ended>(&record.state); ended && record.duties.empty() && ended->outputs_home) {
     sooner(job.since + options_.history);
     if (record.kept_since == 0) sooner(job.since + Uptime::save_period);
@@ -182,12 +183,12 @@ void Origin::arm(Now now, Job& job) {
 
 void Origin::repeat(Now now, Job& job, Effects& out) {
   const auto id = job.record.id;
+  const auto has_passed = [&](std::optional<Instant> at) { return at && now.instant >= *at; };
   begin_if_due(now, id);
   if (waits_with_copy(job)) check_folder(job, out);
-  if (checkpoint_is_late(job, now.instant)) go_without_checkpoint(now, job, out);
-  if (lease_is_out(job, now)) {
-    add_duty(job);
-    send_duties(job, out);
+  if (has_passed(checkpoint_deadline(job))) go_without_checkpoint(now, job, out);
+  if (has_passed(lease_end(job))) {
+    add_duty(job, out);
     back(now, job, {ReasonCode::lease_over, {{"site", host_of(job.record.state)->value}}}, out);
     return;
   }
@@ -199,7 +200,7 @@ void Origin::repeat(Now now, Job& job, Effects& out) {
     ++job.dealings.edit().tries;
     send_award(job, out);
   }
-  if (const auto* delegated = std::get_if<Delegated>(&job.record.state); delegated && delegated->wish != Wish::none) {
+  if (has_wish(job.record)) {
     ++job.dealings.edit().tries;
     if (rule(Rule::wish_is_repeated)) send_revoke(job, out);
   }

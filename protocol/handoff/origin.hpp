@@ -198,7 +198,7 @@ class Origin {
     return arrival == arrivals_.end() ? 0 : arrival->second.bytes;
   }
   // From when on a job under a lease may be placed again though its host says nothing.
-  std::optional<Instant> lease_over_at(const JobId& id) const;
+  std::optional<Instant> lease_over_at(const JobId& id) const { return find(id) ? lease_end(*find(id)) : std::nullopt; }
   // A restart only prolongs it. Unknown for a job without results.
   WallTime results_kept_until(const Ended& ended) const;
   // Jobs that changed since the last call, in order and once each.
@@ -216,8 +216,6 @@ class Origin {
 
   // Checks every job: at the start of a daemon, and in tests.
   void check_all(Now now) const;
-
-  bool operator==(const Origin&) const;
 
  private:
   friend struct InsideView;  // tests/model tells states apart by all that a machine knows
@@ -266,6 +264,7 @@ class Origin {
   void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
   void skip_epochs(const RunKey& seen, Effects& out);
   void save(Job& job, Effects& out);
+  void commit(Now now, Job& job, Effects& out);
   void check(const Job& job) const;
   void check_end(const Job& job, const SiteName& host) const;
   void check_repeats(Now now, const Job& job) const;
@@ -300,12 +299,14 @@ class Origin {
   // Transitions; each saves.
   void to_pending(Now now, Job& job, const Reason& reason, Effects& out);
   void to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out);
+  void to_failed(Now now, Job& job, const Reason& why, Effects& out);
   void to_cancelled(Now now, Job& job, Effects& out);
   // After the host's word that this epoch does not run there.
   void back(Now now, Job& job, const Reason& reason, Effects& out);
-  void add_duty(Job& job, bool by_word = false);
-  // Ends the duty that this answer was waited for; false when there was none.
-  bool end_duty(Job& job, const RunKey& run, const SiteName& from, Effects& out);
+  void ask_back(Now now, Job& job, Wish wish, Effects& out);
+  void add_duty(Job& job, Effects& out, bool by_word = false);
+  // Ends the duty that waited for this answer, if there is one.
+  void end_duty(Now now, Job& job, const RunKey& run, const SiteName& from, Effects& out);
   void give_up_by_word(Now now, Job& job, const Reason& why, Effects& out);
   void forget_run(Now now, Job& job, const Reason& why, Effects& out);
   void report_overlap(Now now, const Job& job, const Finished& late, const SiteName& host, Effects& out) const;
@@ -316,8 +317,7 @@ class Origin {
   void send_revoke(const Job& job, Effects& out);
   void send_duties(const Job& job, Effects& out);
   void pull_outputs(const Job& job, Effects& out);
-  bool lease_is_out(const Job& job, Now now) const;
-  Instant lease_end(const Job& job) const;
+  std::optional<Instant> lease_end(const Job& job) const;
   void expire(Now now, const JobId& id, Effects& out);
   void announce(Now now, const Job& job, std::string kind, std::string text, Effects& out) const;
 
@@ -354,7 +354,6 @@ class Origin {
   static void note_lost_run(Job& job);
   static void note_unusable(Job& job, const Reason& why);
   std::optional<Instant> checkpoint_deadline(const Job& job) const;
-  bool checkpoint_is_late(const Job& job, Instant now) const;
   void go_without_checkpoint(Now now, Job& job, Effects& out);
   void checkpoint_host_heard(Now now, const SiteName& host, bool reachable);
   void forget_checkpoints_of(Now now, const SiteName& host, Effects& out);

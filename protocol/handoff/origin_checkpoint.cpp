@@ -164,11 +164,6 @@ std::optional<Instant> Origin::checkpoint_deadline(const Job& job) const {
   return arrival->second.sign + options_.checkpoint_patience;
 }
 
-bool Origin::checkpoint_is_late(const Job& job, Instant now) const {
-  const auto deadline = checkpoint_deadline(job);
-  return deadline && now >= *deadline;
-}
-
 void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
   go_without_files(job, out);
   if (job.record.checkpoint->awaited()) {
@@ -179,9 +174,7 @@ void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
     checkpoint.stop_waiting();
   }
   arrivals_.erase(job.record.id);
-  save(job, out);
-  arm(now, job);
-  touch(job.record.id);
+  commit(now, job, out);
 }
 
 // The patience for a host counts from when it fell silent.

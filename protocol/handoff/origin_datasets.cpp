@@ -53,7 +53,7 @@ void Origin::choose_versions(Now now, Effects& out) {
       if (volume.version == 0) lacking = {ReasonCode::dataset_never_came, {{"dataset", volume.name}}};
     }
     if (!lacking.empty()) {
-      to_ended(now, *job, {.state = FinalState::failed, .reason = lacking, .ended = now.wall}, {}, out);
+      to_failed(now, *job, lacking, out);
       continue;
     }
     request.datasets.edit().awaited.clear();

@@ -390,9 +390,7 @@ void Origin::save_split(Now now, Job& array, Effects& out) {
     array.since = now.instant;
     ended_changes_others(array);
   }
-  save(array, out);
-  arm(now, array);
-  touch(array.record.id);
+  commit(now, array, out);
 }
 
 }  // namespace hansa

@@ -141,9 +141,8 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
   if (stale_reads_.erase(event.job) > 0) return touch(event.job);
   if (!waiting && owner != nullptr && event.problem.code == ReasonCode::folder_gone && host_of(owner->record.state) &&
       !is_final(owner->record) && *host_of(owner->record.state) != self_) {
-    add_duty(*owner);
-    send_duties(*owner, out);
-    return to_ended(now, *owner, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);
+    add_duty(*owner, out);
+    return to_failed(now, *owner, event.problem, out);
   }
   if (!waiting || owner == nullptr) return;
   if (event.problem.empty()) {
@@ -188,7 +187,7 @@ void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& ou
   if (!is_pending(job.record)) return;
   if (why.code != ReasonCode::folder_gone && can_run_in_folder(*job.record.request)) return;
   const auto reason = quoting(ReasonCode::folder_not_read, "why", why);
-  to_ended(now, job, {.state = FinalState::failed, .reason = reason, .ended = now.wall}, {}, out);
+  to_failed(now, job, reason, out);
 }
 
 }  // namespace hansa

@@ -15,8 +15,7 @@
 namespace hansa {
 
 void Origin::give_up_by_word(Now now, Job& job, const Reason& why, Effects& out) {
-  add_duty(job, true);
-  send_duties(job, out);
+  add_duty(job, out, true);
   announce(now, job, "job_given_up", to_text(why), out);
   back(now, job, why, out);
 }
@@ -35,9 +34,7 @@ Forgotten Origin::forget(Now now, const SiteName& host, Comeback comeback, Effec
     }
     const bool nobody_left = comeback == Comeback::excluded || !rule(Rule::forget_leaves_a_duty);
     if (nobody_left && std::erase_if(job.record.duties, has_duty) > 0) {
-      save(job, out);
-      arm(now, job);
-      touch(id);
+      commit(now, job, out);
     }
   }
   forget_checkpoints_of(now, host, out);
@@ -58,22 +55,11 @@ void Origin::report_overlap(Now now, const Job& job, const Finished& late, const
     return duty.by_word && duty.epoch == late.run.epoch && duty.host == host;
   });
   if (!given_up) return;
-  out.events.push_back({.kind = "run_overlap",
-                        .at = now.wall,
-                        .job = format_job(self_, job.record.id),
-                        .site = host,
-                        .text = "a user or operator gave up run " + std::to_string(late.run.epoch.value) +
-                                ", which had started there; it ended as " + std::string(to_word(late.outcome.state)),
-                        .user = job.record.request->user,
-                        .home = job.record.request->home});
-}
-
-std::optional<Instant> Origin::lease_over_at(const JobId& id) const {
-  const auto* job = find(id);
-  const auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
-  const bool leased = delegated && delegated->host != self_;
-  if (!leased || job->record.request->on_partition != OnPartition::rerun) return std::nullopt;
-  return lease_end(*job);
+  announce(now, job, "run_overlap",
+           "a user or operator gave up run " + std::to_string(late.run.epoch.value) +
+               ", which had started there; it ended as " + std::string(to_word(late.outcome.state)),
+           out);
+  out.events.back().site = host;
 }
 
 }  // namespace hansa

@@ -149,11 +149,7 @@ void Origin::step(Now now, const SiteName& from, const Accepted& message, Effect
 void Origin::step(Now now, const SiteName& from, const Refused& message, Effects& out) {
   auto* job = find_of(message.run);
   if (!job) return;
-  if (standing(job->record, message.run, from) == Standing::other) {
-    end_duty(*job, message.run, from, out);
-    arm(now, *job);
-    return;
-  }
+  if (standing(job->record, message.run, from) == Standing::other) return end_duty(now, *job, message.run, from, out);
   back(now, *job, {ReasonCode::refused, {{"site", from.value}, {"why", code_of(message.reason)}}}, out);
 }
 
@@ -193,7 +189,7 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
   if (where == Standing::awarding) return;  // nothing runs unconfirmed: this host breaks the protocol
   if (where == Standing::other) {
     if (job) report_overlap(now, *job, message, from, out);
-    if (job) end_duty(*job, message.run, from, out);
+    if (job) end_duty(now, *job, message.run, from, out);
     if (job && learn_why_missing(job->record, message, from)) save(*job, out);
     if (job) arm(now, *job);
     if (!rule(Rule::old_answers_are_acknowledged)) return;
@@ -236,11 +232,7 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
 void Origin::step(Now now, const SiteName& from, const Revoked& message, Effects& out) {
   auto* job = find_of(message.run);
   if (!job) return;
-  if (standing(job->record, message.run, from) == Standing::other) {
-    end_duty(*job, message.run, from, out);
-    arm(now, *job);
-    return;
-  }
+  if (standing(job->record, message.run, from) == Standing::other) return end_duty(now, *job, message.run, from, out);
   // A host that knows nothing of a run that it had started has lost its store, and the run with it.
   const auto* delegated = std::get_if<Delegated>(&job->record.state);
   if (delegated && delegated->started && !job->record.cancel_wished && !job->record.request->requeue) {
@@ -258,8 +250,7 @@ void Origin::step(Now now, const SiteName& from, const Return& message, Effects&
     if (needs_copy) job->record.request.edit().home.edit().in_place = false;
     back(now, *job, {ReasonCode::returned, {{"site", from.value}, {"why", why_returned(message)}}}, out);
   } else if (job) {
-    end_duty(*job, message.run, from, out);
-    arm(now, *job);
+    end_duty(now, *job, message.run, from, out);
   }
   after_disk(Rule::return_ack_waits_for_disk, out).push_back({from, ReturnAck{.run = message.run}});
 }

@@ -5,16 +5,6 @@
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
-namespace {
-
-// Whether something was asked of a host that must take effect there.
-bool awaits_an_answer(const JobRecord& record) {
-  const auto* delegated = std::get_if<Delegated>(&record.state);
-  return !record.duties.empty() || std::holds_alternative<Awarding>(record.state) ||
-         (delegated && delegated->wish != Wish::none);
-}
-
-}  // namespace
 
 void Origin::check(const Job& job) const {
   const auto& record = job.record;
@@ -39,7 +29,8 @@ void Origin::check_end(const Job& job, const SiteName& host) const {
 }
 
 void Origin::check_repeats(Now now, const Job& job) const {
-  if (!awaits_an_answer(job.record)) return;
+  const auto& record = job.record;
+  if (record.duties.empty() && !std::holds_alternative<Awarding>(record.state) && !has_wish(record)) return;
   const auto latest = now.instant + std::max<Duration>(options_.resend.last, std::chrono::milliseconds(1));
   const auto again = timers_.all().find(job.record.id);
   invariant(again != timers_.all().end() && again->second <= latest, "a request is repeated until it is answered (5)",

@@ -5,40 +5,34 @@
 
 namespace hansa {
 
+static void begin_epoch(Now now, OriginJob& job, JobState placed) {
+  job.record.epoch = job.record.epoch.next();
+  job.record.state = std::move(placed);
+  job.record.reason = {};
+  if (auto* checkpoint = job.record.checkpoint.if_set()) checkpoint->resumed = checkpoint->copy;
+  job.since = now.instant;
+  job.first_try();
+  job.forget_progress();
+}
+
 void Origin::award(Now now, const JobId& id, const AwardTarget& target, Effects& out) {
   auto* job = find_own(id);
   if (!job || !is_placeable(id)) {
     out.send.push_back({target.host, Release{.bids = {target.bid}}});
     return;
   }
-  job->record.epoch = job->record.epoch.next();
-  job->record.state = Awarding{.host = target.host, .host_store = target.store, .bid = target.bid};
-  job->record.reason = {};
-  if (auto* checkpoint = job->record.checkpoint.if_set()) checkpoint->resumed = checkpoint->copy;
-  job->since = now.instant;
-  job->first_try();
-  job->forget_progress();
+  begin_epoch(now, *job, Awarding{.host = target.host, .host_store = target.store, .bid = target.bid});
   check_folder(*job, out);
-  save(*job, out);
+  commit(now, *job, out);
   send_award(*job, out);
-  arm(now, *job);
-  touch(id);
 }
 
 std::optional<RunKey> Origin::delegate_to_self(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (!job || !is_placeable(id)) return std::nullopt;
-  job->record.epoch = job->record.epoch.next();
-  job->record.state = Delegated{.host = self_, .host_store = store_, .bid = {}};
-  job->record.reason = {};
-  if (auto* checkpoint = job->record.checkpoint.if_set()) checkpoint->resumed = checkpoint->copy;
-  job->since = now.instant;
-  job->first_try();
-  job->forget_progress();
-  save(*job, out);
+  begin_epoch(now, *job, Delegated{.host = self_, .host_store = store_, .bid = {}});
+  commit(now, *job, out);
   announce(now, *job, "job_placed", "in its own site's queue", out);
-  arm(now, *job);
-  touch(id);
   return RunKey{.job = id, .epoch = job->record.epoch};
 }
 
@@ -48,21 +42,22 @@ void Origin::give_up(Now now, const JobId& id, const Reason& why, Effects& out) 
   const bool awarding = std::holds_alternative<Awarding>(job->record.state);
   const bool delegated = std::holds_alternative<Delegated>(job->record.state);
   if (!awarding && (!delegated || rule(Rule::delegated_is_kept))) return;
-  add_duty(*job);
-  send_duties(*job, out);
+  add_duty(*job, out);
   to_pending(now, *job, why, out);
 }
 
 void Origin::move(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
-  if (!delegated || delegated->wish != Wish::none || delegated->started) return;
-  delegated->wish = Wish::move;
-  job->first_try();
-  save(*job, out);
-  send_revoke(*job, out);
-  arm(now, *job);
-  touch(id);
+  if (delegated && delegated->wish == Wish::none && !delegated->started) ask_back(now, *job, Wish::move, out);
+}
+
+// Records the wish of a Delegated job, and sends Revoke to its host.
+void Origin::ask_back(Now now, Job& job, Wish wish, Effects& out) {
+  std::get<Delegated>(job.record.state).wish = wish;
+  job.first_try();
+  commit(now, job, out);
+  send_revoke(job, out);
 }
 
 void Origin::set_reason(const JobId& id, const Reason& reason) {
@@ -71,29 +66,22 @@ void Origin::set_reason(const JobId& id, const Reason& reason) {
   }
 }
 
-// The epoch is over and its host may still have something of it.
-void Origin::add_duty(Job& job, bool by_word) {
-  if (!rule(Rule::given_up_is_cleaned_up)) return;
-  Duty duty{.epoch = job.record.epoch};
-  if (const auto* awarding = std::get_if<Awarding>(&job.record.state)) {
-    duty = {job.record.epoch, awarding->host, awarding->host_store, awarding->bid};
-  } else if (const auto* delegated = std::get_if<Delegated>(&job.record.state)) {
-    duty = {job.record.epoch, delegated->host, delegated->host_store, delegated->bid, by_word};
-  } else {
-    return;
+// The epoch is over, and its host may still have something of it. Sends Revoke for all of the job's duties.
+void Origin::add_duty(Job& job, Effects& out, bool by_word) {
+  auto& record = job.record;
+  if (rule(Rule::given_up_is_cleaned_up) && host_of(record.state)) {
+    if (const auto* awarding = std::get_if<Awarding>(&record.state))
+      record.duties.push_back({record.epoch, awarding->host, awarding->host_store, awarding->bid});
+    if (const auto* delegated = std::get_if<Delegated>(&record.state))
+      record.duties.push_back({record.epoch, delegated->host, delegated->host_store, delegated->bid, by_word});
+    job.first_try();
   }
-  job.record.duties.push_back(std::move(duty));
-  job.first_try();
+  send_duties(job, out);
 }
 
-bool Origin::end_duty(Job& job, const RunKey& run, const SiteName& from, Effects& out) {
-  auto& duties = job.record.duties;
-  const auto done =
-      std::erase_if(duties, [&](const Duty& duty) { return duty.epoch == run.epoch && duty.host == from; });
-  if (done == 0) return false;
-  save(job, out);
-  touch(job.record.id);
-  return true;
+void Origin::end_duty(Now now, Job& job, const RunKey& run, const SiteName& from, Effects& out) {
+  const auto is_answered = [&](const Duty& duty) { return duty.epoch == run.epoch && duty.host == from; };
+  std::erase_if(job.record.duties, is_answered) > 0 ? commit(now, job, out) : arm(now, job);
 }
 
 void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
@@ -102,9 +90,7 @@ void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
   job.record.reason = reason;
   job.forget_progress();
   job.since = now.instant;
-  save(job, out);
-  arm(now, job);
-  touch(job.record.id);
+  commit(now, job, out);
 }
 
 // A host knows only that the job was cancelled. The record has what this site's operator said to it.
@@ -132,12 +118,14 @@ void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, 
   arrivals_.erase(job.record.id);
   withheld_.erase(job.record.id);
   begins_.erase(job.record.id);
-  save(job, out);
+  commit(now, job, out);
   announce(now, job, "job_finished", std::string(to_word(std::get<Ended>(job.record.state).outcome->state)), out);
   start_changes_others(now, job);  // it may never have begun
   if (is_done(job.record)) ended_changes_others(job);
-  arm(now, job);
-  touch(job.record.id);
+}
+
+void Origin::to_failed(Now now, Job& job, const Reason& why, Effects& out) {
+  to_ended(now, job, {.state = FinalState::failed, .reason = why, .ended = now.wall}, {}, out);
 }
 
 void drop_waiting_tasks(JobRecord& record) {

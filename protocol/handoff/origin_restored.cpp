@@ -45,10 +45,8 @@ bool Origin::follow_former(Now now, const RunKey& run, const Delegated& where, E
   record.reason = {};
   job->since = job->dealings.edit().last_grant = now.instant;
   withhold(id, ReasonCode::restored);
-  save(*job, out);
+  commit(now, *job, out);
   if (where.started) start_changes_others(now, *job);
-  arm(now, *job);
-  touch(id);
   return true;
 }
 
@@ -58,9 +56,7 @@ void Origin::take_lost(Now now, JobRecord record, Effects& out) {
   auto& job = jobs_.put(std::move(record), now.instant);
   if (is_pending(job.record)) withhold(id, ReasonCode::restored);
   index(job);
-  save(job, out);
-  arm(now, job);
-  touch(id);
+  commit(now, job, out);
 }
 
 bool only_doubts_host(const JobRecord& record) {
@@ -80,11 +76,9 @@ void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message
     delegated->host_store = message.spared_by;
     const bool is_news = !std::exchange(delegated->started, true);
     job->dealings.edit().heard = job->dealings.edit().last_grant = now.instant;
-    save(*job, out);
+    commit(now, *job, out);
     if (is_news) announce(now, *job, "job_started", "", out);
     if (is_news) start_changes_others(now, *job);
-    arm(now, *job);
-    touch(job->record.id);
   }
   out.send_durable.push_back({from, Confirm{.run = message.run, .number = message.number, .anew = true}});
 }

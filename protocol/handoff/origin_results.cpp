@@ -97,9 +97,7 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
     add_missing(outcome, event.missing);
     job.record.reason = outcome.reason;
   }
-  save(job, out);
-  arm(now, job);
-  touch(job.record.id);
+  commit(now, job, out);
 }
 
 // --- Of a job that runs again ---------------------------------------------------------------------------------------
@@ -141,9 +139,7 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
     arrivals_.erase(job.record.id);
     if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
   }
-  save(job, out);
-  arm(now, job);
-  touch(job.record.id);
+  commit(now, job, out);
 }
 
 // The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.

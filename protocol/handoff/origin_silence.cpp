@@ -8,17 +8,14 @@
 
 namespace hansa {
 
-Instant Origin::lease_end(const Job& job) const {
-  const auto lease = job.record.request->lease;
-  const auto drift = std::chrono::duration_cast<Duration>(lease * options_.drift_bound);
-  const auto allowed = rule(Rule::drift_is_allowed_for) ? drift : Duration{0};
-  return job.dealings->last_grant + lease + allowed + options_.lease_margin;
-}
-
-bool Origin::lease_is_out(const Job& job, Now now) const {
+// Empty unless the job is at another site under a lease.
+std::optional<Instant> Origin::lease_end(const Job& job) const {
   const auto* delegated = std::get_if<Delegated>(&job.record.state);
-  return delegated && delegated->host != self_ && job.record.request->on_partition == OnPartition::rerun &&
-         now.instant >= lease_end(job);
+  const auto& request = *job.record.request;
+  if (!delegated || delegated->host == self_ || request.on_partition != OnPartition::rerun) return std::nullopt;
+  const auto drift = std::chrono::duration_cast<Duration>(request.lease * options_.drift_bound);
+  const auto allowed = rule(Rule::drift_is_allowed_for) ? drift : Duration{0};
+  return job.dealings->last_grant + request.lease + allowed + options_.lease_margin;
 }
 
 void Origin::step(Now now, const SiteName& from, const Renew& message, Effects& out) {
@@ -62,12 +59,7 @@ void Origin::host_store_changed(Now now, const SiteName& host, const StoreId& st
     auto& job = *find_own(id);
     auto* delegated = std::get_if<Delegated>(&job.record.state);
     if (delegated && delegated->host == host && delegated->host_store != store && delegated->wish != Wish::revoke) {
-      delegated->wish = Wish::revoke;
-      job.first_try();
-      save(job, out);
-      send_revoke(job, out);
-      arm(now, job);
-      touch(id);
+      ask_back(now, job, Wish::revoke, out);
     }
     const auto* awarding = std::get_if<Awarding>(&job.record.state);
     if (awarding && awarding->host == host && awarding->host_store != store) {

@@ -88,15 +88,10 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   if (delegated == nullptr) return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
   if (job->record.former->is_lost) return refusal({ReasonCode::script_gone, {{"job", format_job(self_, id)}}});
   if (delegated->wish == Wish::revoke && !only_doubts_host(job->record)) return success();
-  delegated->wish = Wish::revoke;
   ++job->record.request.edit().home.edit().restarts;
   job->record.earlier.edit().requeue_wished = true;
-  job->first_try();
-  save(*job, out);
-  send_revoke(*job, out);
+  ask_back(now, *job, Wish::revoke, out);
   announce(now, *job, "job_requeued", "by its user", out);
-  arm(now, *job);
-  touch(id);
   return success();
 }
 

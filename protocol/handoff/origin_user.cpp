@@ -100,8 +100,7 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why)
     touch(id);
     return success();
   }
-  add_duty(*job);
-  send_duties(*job, out);
+  add_duty(*job, out);
   to_cancelled(now, *job, out);
   return success();
 }
@@ -125,20 +124,14 @@ void Origin::cancel_if(Now now, const JobId& id, const std::function<bool(const 
 Status Origin::hold(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (!job) return not_found(ReasonCode::job_forgotten);
-  const auto has_started = [](const Job& each) {
-    const auto* delegated = std::get_if<Delegated>(&each.record.state);
-    return delegated && delegated->started;
-  };
   std::size_t tasks = 0;
   for_tasks(id, [&](Job& task) {
-    if (has_started(task)) return;
+    if (has_begun(task.record)) return;
     hold_one(now, task, out);
     ++tasks;
   });
   if (is_final(job->record)) return tasks > 0 ? success() : Status(already_ended(*this, self_, *job));
-  if (has_started(*job)) {
-    return refusal({ReasonCode::job_started, {{"job", format_job(self_, id)}}});
-  }
+  if (has_begun(job->record)) return refusal({ReasonCode::job_started, {{"job", format_job(self_, id)}}});
   hold_one(now, *job, out);
   return success();
 }
@@ -169,9 +162,7 @@ void Origin::release_one(Now now, Job& job, Effects& out) {
     if (dependency_state(job) != DependencyState::lacks_results) return;
     job.record.accepts_results = true;
   }
-  save(job, out);
-  arm(now, job);
-  touch(job.record.id);
+  commit(now, job, out);
 }
 
 Status Origin::rerun(Now now, const JobId& id, Effects& out) {

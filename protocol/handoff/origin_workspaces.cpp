@@ -72,8 +72,7 @@ void Origin::step(Now now, const WorkspaceOpened& event, Effects& out) {
   if (job == nullptr || !is_pending(job->record)) return;
   auto& turns = workspaces_.at(workspace_of_.at(event.job));
   if (turns.next != event.job || std::exchange(turns.is_open, true)) return;
-  if (!event.problem.empty())
-    return to_ended(now, *job, {.state = FinalState::failed, .reason = event.problem, .ended = now.wall}, {}, out);
+  if (!event.problem.empty()) return to_failed(now, *job, event.problem, out);
   std::ranges::replace_if(job->record.request.edit().volumes, is_workspace, event.newest);
   if (const auto remark = to_text(event.remark);
       !event.remark.empty() && std::ranges::count(job->record.request->home->options->remarks, remark) == 0)

@@ -26,6 +26,12 @@ inline bool is_final(const JobRecord& record) {
   return std::holds_alternative<Ended>(record.state);
 }
 
+// Whether the job is Delegated, and its host was asked to stop the run or give it back.
+inline bool has_wish(const JobRecord& record) {
+  const auto* delegated = std::get_if<Delegated>(&record.state);
+  return delegated != nullptr && delegated->wish != Wish::none;
+}
+
 // Whether the job runs or has ended.
 inline bool has_begun(const JobRecord& record) {
   const auto* delegated = std::get_if<Delegated>(&record.state);
