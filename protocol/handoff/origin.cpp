@@ -89,7 +89,7 @@ void Origin::recount(Job& job) {
   const bool running = delegated && delegated->started;
   active_ = active_ + (active ? 1 : 0) - (std::exchange(job.counted_active, active) ? 1 : 0);
   running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
-  if (record.id.task != JobId::no_task) count_in_window(job);
+  if (record.id.task != JobId::no_task) arrays_.count_in_window(jobs_, record);
 
   without_versions_.erase(record.id);
   if (active && record.array->empty() && !record.request->datasets->awaited.empty())
@@ -122,12 +122,10 @@ void Origin::index(Job& job) {
   recount(job);
   if (!record.idempotency_key->empty())
     by_key_.emplace(record.request->user + '\n' + *record.idempotency_key, record.id);
-  if (!record.array->empty()) arrays_.insert(record.id);
-  const bool final = is_done(record);
-  if (record.id.task != JobId::no_task && !final) {
-    ++array_active_[array_of(record.id)];
-  }
-  if (!final) index_dependencies(job);
+  arrays_.wake(record);
+  if (is_done(record)) return;
+  if (record.id.task != JobId::no_task) arrays_.task_added(record.id);
+  index_dependencies(job);
 }
 
 // So many at once: after a long history a million jobs may be due together, and others wait meanwhile.
@@ -142,14 +140,14 @@ void Origin::tick(Now now, Effects& out) {
     check_repeats(now, *job);
   }
   end_folder_pauses(now);
-  split_arrays(now, out);
+  for (const auto& array : arrays_.take_due()) split(now, array, out);
   announce_blocked(now, out);
   choose_versions(now, out);
   pass_workspaces_on(out);
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (!arrays_.empty() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
+  if (arrays_.has_due() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
     return Instant{};
   return earlier_of(timers_.next(), folder_retries_.next());
 }
@@ -269,8 +267,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   if (id.task == JobId::no_task)  // also of the tasks that were cancelled before they were split off
     dependents_.erase(dependents_.upper_bound(id),
                       dependents_.lower_bound({.store = id.store, .number = id.number + 1}));
-  array_active_.erase(id);
-  array_unstarted_.erase(id);
+  arrays_.forget(id);
   folder_failures_.erase(id);
   folder_retries_.clear(id);
   jobs_.erase(id);

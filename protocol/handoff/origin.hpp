@@ -23,6 +23,7 @@
 #include "hansa/types/reason.hpp"
 #include "hansa/types/records.hpp"
 #include "protocol/effects.hpp"
+#include "protocol/handoff/jobs/arrays.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
@@ -209,7 +210,7 @@ class Origin {
   // Whether tasks of this array were split off and are still known.
   bool has_tasks(const JobId& array) const;
   // Those of them that have not ended.
-  std::size_t active_tasks(const JobId& array) const;
+  std::size_t active_tasks(const JobId& array) const { return arrays_.active_tasks(array); }
   std::size_t array_window() const { return options_.array_window; }
   std::size_t active_count() const { return active_; }    // not final
   std::size_t running_count() const { return running_; }  // of them, those whose host said that they run
@@ -233,10 +234,9 @@ class Origin {
   std::set<std::pair<std::uint64_t, JobId>> namesakes_;  // hash of user and name → not final; once a singleton is known
   std::set<std::pair<std::uint64_t, JobId>> singletons_;  // of them, those that wait for their namesakes
   bool knows_singletons_ = false;
-  std::map<JobId, Instant> begins_;                          // of jobs that may not be placed before
-  std::map<JobId, std::size_t> array_active_;                // tasks split off and not final
-  std::map<JobId, std::set<std::int32_t>> array_unstarted_;  // of those, the ones that fill the array's window
-  std::map<SiteName, std::set<JobId>> known_at_;             // other sites → jobs that they have something of
+  std::map<JobId, Instant> begins_;  // of jobs that may not be placed before
+  Arrays arrays_;
+  std::map<SiteName, std::set<JobId>> known_at_;  // other sites → jobs that they have something of
   std::size_t active_ = 0;
   std::size_t running_ = 0;
   std::set<JobId> changed_;
@@ -372,15 +372,12 @@ class Origin {
   void release_one(Now now, Job& job, Effects& out);
   std::vector<std::int32_t> task_numbers(const JobId& array) const;
   std::size_t for_tasks(const JobId& array, const std::function<void(Job&)>& deed);
-  void count_in_window(const Job& task);
-  std::size_t tasks_to_split(const JobRecord& array);
-  void split_arrays(Now now, Effects& out);
   bool may_split(const Job& array) const;
   void split(Now now, const JobId& array, Effects& out);
   void split_off(Now now, Job& array, std::size_t count, const Shared<JobRequest>& request, Effects& out);
+  Job& add_task(Now now, JobRecord task, Effects& out);
   void save_split(Now now, Job& array, Effects& out);
   Job* take_from_array(Now now, const JobId& task, Effects& out);
-  std::set<JobId> arrays_;  // with tasks not yet split off
   std::set<JobId> maybe_blocked_;
   std::set<JobId> without_versions_;  // that await data sets
   std::set<JobId> versions_due_;      // those of them that have changed

@@ -51,11 +51,6 @@ bool Origin::has_tasks(const JobId& array) const {
   return task != jobs_.end() && task->first.store == array.store && task->first.number == array.number;
 }
 
-std::size_t Origin::active_tasks(const JobId& array) const {
-  const auto found = array_active_.find(array);
-  return found == array_active_.end() ? 0 : found->second;
-}
-
 std::vector<Dependency> Origin::resolve(std::vector<Dependency> dependencies) const {
   for (auto& each : dependencies) {
     if (each.job.store == store_) each.job = resolve(each.job.number, each.job.task).value_or(each.job);
@@ -245,7 +240,7 @@ void Origin::wake(const JobId& id) {
   touch(id);
   const auto* waiting = find(id);
   if (waiting == nullptr) return;
-  if (!waiting->record.array->empty()) arrays_.insert(id);
+  arrays_.wake(waiting->record);
   watch_for_block(*waiting);
 }
 
@@ -299,46 +294,7 @@ void Origin::ended_changes_others(const Job& job) {
     for (const auto& dependent : dependents_[task]) wake(dependent);
   }
   wake_namesakes(job);
-  if (id.task == JobId::no_task) return;
-  const auto array = array_of(id);
-  if (const auto active = array_active_.find(array); active != array_active_.end() && active->second > 0)
-    --active->second;
-  if (const auto* whole = find(array); whole && !whole->record.array->empty()) arrays_.insert(array);
-}
-
-// A task leaves the window when it starts, ends or is held.
-void Origin::count_in_window(const Job& task) {
-  const auto& id = task.record.id;
-  auto& unstarted = array_unstarted_[array_of(id)];
-  if (!has_begun(task.record) && !task.record.held) {
-    unstarted.insert(id.task);
-  } else if (const auto* array = unstarted.erase(id.task) > 0 ? find(array_of(id)) : nullptr) {
-    if (!array->record.array->empty()) arrays_.insert(array->record.id);
-  }
-}
-
-// Each split writes the array's remaining tasks to the journal, so a long array is split in batches.
-std::size_t Origin::tasks_to_split(const JobRecord& array) {
-  const auto left = array.array->tasks.size();
-  const auto room_below = [left](std::size_t limit, std::size_t used, std::size_t batch) {
-    const auto room = std::min(left, limit - std::min(limit, used));
-    return room < std::min(batch, left) ? 0 : room;
-  };
-  auto& unstarted = array_unstarted_[array.id];
-  if (waits_by_task(*array.request)) {  // tasks that can never start must not keep the others out
-    std::erase_if(unstarted, [&](std::int32_t task) {
-      return dependency_state(*find({array.id.store, array.id.number, task})) == DependencyState::never;
-    });
-  }
-  const auto in_window = room_below(options_.array_window, unstarted.size(), options_.array_window / 4);
-  const std::size_t limit = array.array->parallel_max;
-  if (limit == 0) return in_window;
-  return std::min(in_window, room_below(limit, active_tasks(array.id), std::min(limit / 100, left / 4'096)));
-}
-
-void Origin::split_arrays(Now now, Effects& out) {
-  const auto arrays = std::exchange(arrays_, {});
-  for (const auto& array : arrays) split(now, array, out);
+  if (id.task != JobId::no_task) arrays_.task_done(jobs_, id);
 }
 
 bool Origin::may_split(const Job& array) const {
@@ -350,32 +306,51 @@ bool Origin::may_split(const Job& array) const {
 void Origin::split(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (job == nullptr || is_of_service(*job->record.request) || !may_split(*job)) return;
-  if (const auto count = tasks_to_split(job->record); count > 0) split_off(now, *job, count, job->record.request, out);
+  const auto is_blocked = [this](const JobId& task) { return dependency_state(*find(task)) == DependencyState::never; };
+  const auto count = arrays_.tasks_to_split(job->record, options_.array_window, is_blocked);
+  if (count > 0) split_off(now, *job, count, job->record.request, out);
 }
 
 void Origin::split_off(Now now, Job& array, std::size_t count, const Shared<JobRequest>& request, Effects& out) {
-  const auto id = array.record.id;
-  auto& spec = array.record.array.edit();
+  auto& whole = array.record;
+  auto& waiting = whole.array.edit().tasks;
   for (std::size_t i = 0; i < count; ++i) {
-    const JobId task_id{.store = id.store, .number = id.number, .task = spec.tasks[i]};
-    auto& task = jobs_[task_id];
-    task.record = {.id = task_id,
-                   .accepts_results = array.record.accepts_results,
-                   .submitted = array.record.submitted,
-                   .request = request};
-    task.since = now.instant;
-    save(task, out);
-    index_namesake(task);
-    if (waits_by_task(*task.record.request)) {
+    const JobId id{.store = whole.id.store, .number = whole.id.number, .task = waiting[i]};
+    const auto& task = add_task(
+        now, {.id = id, .accepts_results = whole.accepts_results, .submitted = whole.submitted, .request = request},
+        out);
+    if (waits_by_task(*request)) {
       index_dependencies(task);
       watch_for_block(task);
-      arrays_.insert(id);
+      arrays_.wake(whole);
     }
-    touch(task_id);
+    touch(id);
   }
-  array_active_[id] += count;
-  spec.tasks.erase(spec.tasks.begin(), spec.tasks.begin() + static_cast<std::ptrdiff_t>(count));
+  waiting.erase(waiting.begin(), waiting.begin() + static_cast<std::ptrdiff_t>(count));
   save_split(now, array, out);
+}
+
+// The array is on disk without the task in the same commit as the task's own record.
+Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
+  auto* array = find_own(array_of(task));
+  if (!array || task.task == JobId::no_task) return nullptr;
+  auto& whole = array->record;
+  // A service may have started any number of replicas since the backup.
+  const bool is_of_live_service = is_of_service(*whole.request) && !whole.array->empty();
+  if (!is_of_live_service && std::ranges::count(whole.array->tasks, task.task) == 0) return nullptr;
+  auto& job =
+      add_task(now, {.id = task, .submitted = whole.submitted, .request = whole.request, .former = whole.former}, out);
+  std::erase(whole.array.edit().tasks, task.task);
+  save_split(now, *array, out);
+  return &job;
+}
+
+Origin::Job& Origin::add_task(Now now, JobRecord task, Effects& out) {
+  auto& job = jobs_.put(std::move(task), now.instant);
+  save(job, out);
+  index_namesake(job);
+  arrays_.task_added(job.record.id);
+  return job;
 }
 
 // Some of its tasks have become jobs of their own. With the last one the array itself ends, unless it is a service.

@@ -2,7 +2,6 @@
 // and jobs at a restored host.
 #include <algorithm>
 
-#include "hansa/types/service.hpp"
 #include "protocol/handoff/origin.hpp"
 
 namespace hansa {
@@ -81,29 +80,6 @@ void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message
     if (is_news) start_changes_others(now, *job);
   }
   out.send_durable.push_back({from, Confirm{.run = message.run, .number = message.number, .anew = true}});
-}
-
-// The array is on disk without the task in the same commit as the task's own record.
-Origin::Job* Origin::take_from_array(Now now, const JobId& task, Effects& out) {
-  const auto array_id = array_of(task);
-  auto* array = find_own(array_id);
-  if (!array || task.task == JobId::no_task) return nullptr;
-  const auto& waiting = array->record.array->tasks;
-  // A service may have started any number of replicas since the backup.
-  const bool is_of_live_service = is_of_service(*array->record.request) && !waiting.empty();
-  if (!is_of_live_service && std::find(waiting.begin(), waiting.end(), task.task) == waiting.end()) return nullptr;
-  auto& job = jobs_[task];
-  job.record = {.id = task,
-                .submitted = array->record.submitted,
-                .request = array->record.request,
-                .former = array->record.former};
-  job.since = now.instant;
-  save(job, out);
-  index_namesake(job);
-  ++array_active_[array_id];
-  std::erase(array->record.array.edit().tasks, task.task);
-  save_split(now, *array, out);
-  return &job;
 }
 
 }  // namespace hansa

@@ -83,7 +83,7 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why)
   note_cancel(*job, why);
   if (id.task == JobId::no_task && is_array(*job)) {
     const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out, why); });
-    arrays_.erase(id);
+    arrays_.cancel(id);
     if (is_final(job->record) && tasks == 0) return already_ended(*this, self_, *job);
     if (!is_final(job->record)) to_cancelled(now, *job, out);
     return success();
