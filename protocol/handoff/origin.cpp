@@ -30,7 +30,7 @@ void Origin::restore(Now now, std::vector<JobRecord> records, std::uint64_t numb
     const auto* host = host_of(job.record.state);
     if (rule(Rule::restart_counts_as_grant) && host && *host != self_) job.dealings.edit().last_grant = now.instant;
     index(job);
-    await_begin(now, job);
+    begins_.add(now, jobs_, job.record);
     resume_waiting(now, job, out);
     arm(now, job);
     touch(id);
@@ -160,7 +160,7 @@ void Origin::arm(Now now, Job& job) {
   const auto sooner = [&at](std::optional<Instant> other) { at = earlier_of(at, other); };
   if (!record.duties.empty()) sooner(again);
   if (waits_with_copy(job)) sooner(now.instant + std::chrono::seconds(3));
-  if (const auto begin = begins_.find(record.id); begin != begins_.end()) sooner(begin->second);
+  sooner(begins_.of(record.id));
   sooner(checkpoint_deadline(job));
   sooner(lease_end(job));
   if (std::holds_alternative<Awarding>(record.state)) {
@@ -182,7 +182,10 @@ void Origin::arm(Now now, Job& job) {
 void Origin::repeat(Now now, Job& job, Effects& out) {
   const auto id = job.record.id;
   const auto has_passed = [&](std::optional<Instant> at) { return at && now.instant >= *at; };
-  begin_if_due(now, id);
+  if (has_passed(begins_.of(id))) {
+    begins_.erase(id);
+    wake(id);
+  }
   if (waits_with_copy(job)) check_folder(job, out);
   if (has_passed(checkpoint_deadline(job))) go_without_checkpoint(now, job, out);
   if (has_passed(lease_end(job))) {

@@ -24,6 +24,7 @@
 #include "hansa/types/records.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/jobs/arrays.hpp"
+#include "protocol/handoff/jobs/begin_times.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
@@ -234,7 +235,7 @@ class Origin {
   std::set<std::pair<std::uint64_t, JobId>> namesakes_;  // hash of user and name → not final; once a singleton is known
   std::set<std::pair<std::uint64_t, JobId>> singletons_;  // of them, those that wait for their namesakes
   bool knows_singletons_ = false;
-  std::map<JobId, Instant> begins_;  // of jobs that may not be placed before
+  BeginTimes begins_;
   Arrays arrays_;
   std::map<SiteName, std::set<JobId>> known_at_;  // other sites → jobs that they have something of
   std::size_t active_ = 0;
@@ -329,9 +330,6 @@ class Origin {
   DependencyState state_of(const JobRecord& record, const Dependency& dependency) const;
   DependencyState state_of_same_task(const JobRecord& record, const Dependency& dependency) const;
   static DependencyState state_after(const JobRecord& record, const JobRecord& other);
-  void await_begin(Now now, const Job& job);
-  void begin_not_before(Now now, const JobId& id, Instant at);
-  void begin_if_due(Now now, const JobId& id);
   void start_changes_others(Now now, const Job& job);
   void ended_changes_others(const Job& job);
 

@@ -193,7 +193,7 @@ bool Origin::is_placeable(const JobId& id) const {
 bool Origin::is_ready(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
-  if (is_withheld(id) || begins_.contains(id) || without_versions_.contains(id)) return false;
+  if (is_withheld(id) || begins_.of(id) || without_versions_.contains(id)) return false;
   return is_pending(job->record) && dependency_state(*job) == DependencyState::met;
 }
 
@@ -204,7 +204,7 @@ ReasonId Origin::waiting_reason(const JobId& id) const {
   if (const auto withheld = withheld_.find(id); withheld != withheld_.end()) return withheld->second;
   if (job->record.checkpoint->awaited()) return ReasonCode::checkpoint;
   if (job->record.earlier->awaited()) return ReasonCode::staging_out;
-  if (begins_.contains(id)) return ReasonCode::begin_time;
+  if (begins_.of(id)) return ReasonCode::begin_time;
   return reason_among_jobs(*job);
 }
 
@@ -216,7 +216,7 @@ std::vector<ReasonId> Origin::waiting_reasons(const JobId& id) const {
     if (reason != ReasonCode::none && std::ranges::count(reasons, reason) == 0) reasons.push_back(reason);
   };
   add(waiting_reason(id));
-  if (begins_.contains(id)) add(ReasonCode::begin_time);
+  if (begins_.of(id)) add(ReasonCode::begin_time);
   add(reason_among_jobs(*job));
   return reasons;
 }
@@ -286,6 +286,27 @@ void Origin::wake_namesakes(const Job& job) {
   }
 }
 
+// A job started, or ended without that: those that waited for its start are to be looked at again.
+void Origin::start_changes_others(Now now, const Job& job) {
+  const auto look_at_those_behind = [&](const JobId& key) {
+    const auto found = dependents_.find(key);
+    if (found == dependents_.end()) return;
+    for (const auto& id : found->second) {
+      auto* dependent = find_own(id);
+      if (!dependent || !is_pending(dependent->record)) continue;
+      for (const auto& dependency : dependent->record.request->dependencies) {
+        if (!dependency.from_start || dependency.job != key) continue;
+        begins_.delay_after(now, id, dependency.delay, job.record);
+        arm(now, *dependent);
+        wake(id);
+      }
+    }
+  };
+  const auto& id = job.record.id;
+  look_at_those_behind(id);
+  if (id.task != JobId::no_task) look_at_those_behind(array_of(id));
+}
+
 // A job ended: whoever waited for it, and the next tasks of its array, are to be looked at again.
 void Origin::ended_changes_others(const Job& job) {
   const auto id = job.record.id;
@@ -299,7 +320,7 @@ void Origin::ended_changes_others(const Job& job) {
 
 bool Origin::may_split(const Job& array) const {
   const auto& record = array.record;
-  if (record.array->empty() || record.held || is_withheld(record.id) || begins_.contains(record.id)) return false;
+  if (record.array->empty() || record.held || is_withheld(record.id) || begins_.of(record.id)) return false;
   return dependency_state(array) == DependencyState::met;
 }
 

@@ -72,7 +72,7 @@ void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out
   }
   if (change.needs_hold()) {
     begins_.erase(record.id);
-    await_begin(now, job);
+    begins_.add(now, jobs_, job.record);
   }
   index_dependencies(job);
   save(job, out);

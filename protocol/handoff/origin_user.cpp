@@ -59,8 +59,8 @@ Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out
   announce(now, job, "job_submitted", submission.request->name, out);
   touch(id);
   watch_for_block(job);
-  await_begin(now, job);
-  if (begins_.contains(id)) arm(now, job);
+  begins_.add(now, jobs_, job.record);
+  if (begins_.of(id)) arm(now, job);
   if (!submission.array.empty()) split(now, id, out);
   return id;
 }
