@@ -125,7 +125,7 @@ void Origin::index(Job& job) {
   arrays_.wake(record);
   if (is_done(record)) return;
   if (record.id.task != JobId::no_task) arrays_.task_added(record.id);
-  index_dependencies(job);
+  dependencies_.add(jobs_, job.record);
 }
 
 // So many at once: after a long history a million jobs may be due together, and others wait meanwhile.
@@ -147,7 +147,7 @@ void Origin::tick(Now now, Effects& out) {
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (arrays_.has_due() || !maybe_blocked_.empty() || !versions_due_.empty() || !workspaces_due_.empty())
+  if (arrays_.has_due() || dependencies_.has_watched() || !versions_due_.empty() || !workspaces_due_.empty())
     return Instant{};
   return earlier_of(timers_.next(), folder_retries_.next());
 }
@@ -253,7 +253,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   if (!ended || !ended->outputs_home || !job->record.duties.empty()) return;
   if (now.instant < job->since + options_.history) return;
   // An array stays as long as its tasks, and what others wait for as long as they do: it is looked at again later.
-  if (has_tasks(id) || is_depended_on(id)) {
+  if (has_tasks(id) || dependencies_.is_depended_on(jobs_, id)) {
     find_own(id)->since = now.instant;
     return;
   }
@@ -266,10 +266,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   if (const auto former = run_key(job->record, job->record.former->epoch).job; former != id)
     out.staging.emplace_back(DropJobFiles{former});
   timers_.clear(id);
-  dependents_.erase(id);
-  if (id.task == JobId::no_task)  // also of the tasks that were cancelled before they were split off
-    dependents_.erase(dependents_.upper_bound(id),
-                      dependents_.lower_bound({.store = id.store, .number = id.number + 1}));
+  dependencies_.forget(id);
   arrays_.forget(id);
   folder_failures_.erase(id);
   folder_retries_.clear(id);

@@ -25,6 +25,7 @@
 #include "protocol/effects.hpp"
 #include "protocol/handoff/jobs/arrays.hpp"
 #include "protocol/handoff/jobs/begin_times.hpp"
+#include "protocol/handoff/jobs/dependency_check.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
@@ -189,11 +190,11 @@ class Origin {
   ReasonId waiting_reason(const JobId& id) const;
   // That reason, and those that would follow it. Empty for a job that is not pending.
   std::vector<ReasonId> waiting_reasons(const JobId& id) const;
-  // The job whose dependency can never be met, and which keeps this one from ending: this job itself, one of its
-  // tasks, or a job that it waits for, also through others. The search is bounded, so it may miss a distant one.
-  std::optional<JobId> blocker_of(const JobId& id) const;
-  // A job that this one waits for by afterok, whose results are missing or in conflict.
-  std::optional<JobId> lacking_results_for(const JobId& id) const;
+  // dependency_check.hpp explains these two.
+  std::optional<JobId> blocker_of(const JobId& id) const { return find_blocker(dependency_check(), id); }
+  std::optional<JobId> lacking_results_for(const JobId& id) const {
+    return dependency_check().lacking_results_for(find(id)->record);
+  }
   // How much of the checkpoint that a job waits for has come.
   std::uint64_t checkpoint_bytes_here(const JobId& id) const {
     const auto arrival = arrivals_.find(id);
@@ -228,13 +229,10 @@ class Origin {
   Shared<JobRequest> last_request_;  // people submit the same again and again: one copy for all of a row
   JobTable jobs_;
   std::uint64_t last_number_ = 0;
-  std::uint64_t restored_number_ = 0;                    // the last one when this daemon began
-  Timers<JobId> timers_;                                 // repeats, patience, leases
-  std::map<std::string, JobId> by_key_;                  // "user\nkey" of idempotent submissions
-  std::map<JobId, std::set<JobId>> dependents_;          // whom to look at again when a job ends
-  std::set<std::pair<std::uint64_t, JobId>> namesakes_;  // hash of user and name → not final; once a singleton is known
-  std::set<std::pair<std::uint64_t, JobId>> singletons_;  // of them, those that wait for their namesakes
-  bool knows_singletons_ = false;
+  std::uint64_t restored_number_ = 0;    // the last one when this daemon began
+  Timers<JobId> timers_;                 // repeats, patience, leases
+  std::map<std::string, JobId> by_key_;  // "user\nkey" of idempotent submissions
+  Dependencies dependencies_;
   BeginTimes begins_;
   Arrays arrays_;
   std::map<SiteName, std::set<JobId>> known_at_;  // other sites → jobs that they have something of
@@ -277,12 +275,7 @@ class Origin {
     if (const auto own = workspace_of_.find(id); own != workspace_of_.end()) workspaces_due_.insert(own->second);
   }
   void index(Job& job);
-  void index_dependencies(const Job& job);
-  void index_namesake(const Job& job);
-  void know_singletons();
-  bool is_depended_on(const JobId& id) const;
   void wake(const JobId& id);
-  void watch_for_block(const Job& job);
   void announce_blocked(Now now, Effects& out);
   bool is_ready(const JobId& id) const;  // placeable, but for its workspace
   // origin_workspaces.cpp
@@ -294,8 +287,6 @@ class Origin {
   // origin_datasets.cpp
   void choose_versions(Now now, Effects& out);
   const Volume* version_for(const JobRecord& record, const std::string& name) const;
-  void wake_dependents(const JobId& id);
-  void wake_namesakes(const Job& job);
 
   // Transitions; each saves.
   void to_pending(Now now, Job& job, const Reason& reason, Effects& out);
@@ -322,14 +313,9 @@ class Origin {
   void expire(Now now, const JobId& id, Effects& out);
   void announce(Now now, const Job& job, std::string kind, std::string text, Effects& out) const;
 
-  enum class DependencyState : std::uint8_t { met, lacks_results, waiting, never };
-  DependencyState dependency_state(const Job& job) const;
+  DependencyCheck dependency_check() const { return {jobs_, arrays_, dependencies_}; }
+  DependencyState dependency_state(const Job& job) const { return dependency_check().state_of(job.record); }
   ReasonId reason_among_jobs(const Job& job) const;
-  class BlockerSearch;
-  bool is_first_of_its_name(const JobRecord& record) const;
-  DependencyState state_of(const JobRecord& record, const Dependency& dependency) const;
-  DependencyState state_of_same_task(const JobRecord& record, const Dependency& dependency) const;
-  static DependencyState state_after(const JobRecord& record, const JobRecord& other);
   void start_changes_others(Now now, const Job& job);
   void ended_changes_others(const Job& job);
 
@@ -376,7 +362,6 @@ class Origin {
   Job& add_task(Now now, JobRecord task, Effects& out);
   void save_split(Now now, Job& array, Effects& out);
   Job* take_from_array(Now now, const JobId& task, Effects& out);
-  std::set<JobId> maybe_blocked_;
   std::set<JobId> without_versions_;  // that await data sets
   std::set<JobId> versions_due_;      // those of them that have changed
   struct WorkspaceTurns {

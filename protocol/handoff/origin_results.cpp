@@ -89,7 +89,11 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   ended.outputs_home = true;
   job.since = now.instant;  // results that come late are kept as long as any
   if (!event.datasets.empty()) job.record.request.edit().datasets.edit().made = event.datasets;
-  was_done ? wake_dependents(job.record.id) : ended_changes_others(job);
+  if (was_done) {
+    for (const auto& id : dependencies_.dependents_of(jobs_, job.record.id)) wake(id);
+  } else {
+    ended_changes_others(job);
+  }
   if (!event.remark.empty() || !event.missing.empty() || event.conflicts > 0) {
     auto& outcome = ended.outcome.edit();
     outcome.conflicts += event.conflicts;

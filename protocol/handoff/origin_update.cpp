@@ -63,7 +63,7 @@ Status Origin::update_service(Now now, const JobId& id, const JobChange& change,
 
 void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out) {
   auto& record = job.record;
-  wake_namesakes(job);
+  for (const auto& singleton : dependencies_.remove_namesake(record)) wake(singleton);
   record.request = changed(*record.request, change);
   if (change.dependencies) record.accepts_results = false;
   if (change.begin_in) {
@@ -74,7 +74,7 @@ void Origin::update_one(Now now, Job& job, const JobChange& change, Effects& out
     begins_.erase(record.id);
     begins_.add(now, jobs_, job.record);
   }
-  index_dependencies(job);
+  dependencies_.add(jobs_, job.record);
   save(job, out);
   arm(now, job);
   wake(record.id);

@@ -58,7 +58,7 @@ Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out
   save(job, out);
   announce(now, job, "job_submitted", submission.request->name, out);
   touch(id);
-  watch_for_block(job);
+  dependencies_.watch_for_block(job.record);
   begins_.add(now, jobs_, job.record);
   if (begins_.of(id)) arm(now, job);
   if (!submission.array.empty()) split(now, id, out);

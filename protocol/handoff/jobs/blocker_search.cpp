@@ -1,16 +1,15 @@
-// Origin: which jobs can't end, because a dependency of their own or of an earlier job can never be met.
+// Finds the job that keeps another from ending, because one of its dependencies can never be met.
 //
-// Only people read the answer. Such a job stays pending, since its user can still change the dependency.
-#include <algorithm>
-
-#include "protocol/handoff/origin.hpp"
+// The answer is only shown to users. The job stays pending, since its user can still change the dependency.
+#include "protocol/handoff/jobs/dependency_check.hpp"
 
 namespace hansa {
+namespace {
 
-// Looks at each job once, and at a limited number of them: a user's question must not hold the controller up.
-class Origin::BlockerSearch {
+// Visits each job once, and a limited number of jobs, so that a user's question does not delay the controller.
+class BlockerSearch {
  public:
-  explicit BlockerSearch(const Origin& origin) : origin_(origin) {}
+  explicit BlockerSearch(const DependencyCheck& check) : check_(check) {}
 
   // An array stands for all its tasks.
   std::optional<JobId> of(const JobId& id) {
@@ -29,24 +28,22 @@ class Origin::BlockerSearch {
 
   // A task without a record waits in its array.
   std::optional<JobId> of_record(const JobId& id) {
-    const auto* job = origin_.find(id);
-    if (job == nullptr) job = origin_.find(array_of(id));
+    const auto* job = check_.jobs.get(id);
+    if (job == nullptr) job = check_.jobs.get(array_of(id));
     if (job == nullptr || !is_pending(job->record)) return std::nullopt;
-    const auto state = origin_.dependency_state(*job);
+    const auto state = check_.state_of(job->record);
     if (state == DependencyState::never) return job->record.id;
     return state == DependencyState::waiting ? of_dependencies(job->record) : std::nullopt;
   }
 
   // Only tasks with aftercorr wait for other jobs. All others are split off once the array's dependencies are met.
   std::optional<JobId> of_tasks(const JobId& array) {
-    const auto* whole = origin_.find(array);
-    if (whole == nullptr || std::ranges::none_of(whole->record.request->dependencies, &Dependency::same_task))
-      return std::nullopt;
-    const auto& all = origin_.jobs();
-    for (auto task = all.upper_bound(array); task != all.end() && task->first.number == array.number; ++task) {
+    const auto* whole = check_.jobs.get(array);
+    if (whole == nullptr || !waits_by_task(*whole->record.request)) return std::nullopt;
+    for (const auto& task : check_.jobs.tasks_of(array)) {
       if (looks_left_ == 0) break;
-      if (!is_pending(task->second.record)) continue;
-      if (auto blocker = of(task->first)) return blocker;
+      if (!is_pending(task.record)) continue;
+      if (auto blocker = of(task.record.id)) return blocker;
     }
     return std::nullopt;
   }
@@ -56,27 +53,30 @@ class Origin::BlockerSearch {
     const bool one_is_enough = dependencies.front().alternative;
     std::optional<JobId> blocker;
     for (const auto& each : dependencies) {
-      const auto state = origin_.state_of(record, each);
+      const auto state = check_.state_of(record, each);
       if (state == DependencyState::never) continue;
       auto earlier = each.job;
       if (each.same_task && earlier.task == JobId::no_task) earlier.task = record.id.task;
       const bool waits = state == DependencyState::waiting && each.kind != DependencyKind::singleton;
       blocker = waits ? of(earlier) : std::nullopt;
-      if (blocker.has_value() != one_is_enough) break;  // one open way is enough, or one blocked way is too many
+      // One alternative that is not blocked frees the job. Without alternatives, one blocked dependency blocks it.
+      if (blocker.has_value() != one_is_enough) break;
     }
     return blocker;
   }
 
-  const Origin& origin_;
+  const DependencyCheck& check_;
   std::map<JobId, std::optional<JobId>> found_;
   int looks_left_ = 2'000;
   int depth_ = 0;
 };
 
-std::optional<JobId> Origin::blocker_of(const JobId& id) const {
-  const auto* job = find(id);
+}  // namespace
+
+std::optional<JobId> find_blocker(const DependencyCheck& check, const JobId& id) {
+  const auto* job = check.jobs.get(id);
   if (job == nullptr || job->record.request->dependencies.empty()) return std::nullopt;
-  return BlockerSearch(*this).of(id);
+  return BlockerSearch(check).of(id);
 }
 
 }  // namespace hansa
