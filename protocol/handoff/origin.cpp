@@ -94,7 +94,7 @@ void Origin::recount(Job& job) {
   without_versions_.erase(record.id);
   if (active && record.array->empty() && !record.request->datasets->awaited.empty())
     without_versions_.insert(record.id);
-  index_workspace(record);
+  workspaces_.update(record);
 
   std::vector<SiteName> sites;
   if (const auto* host = host_of(record.state); host && *host != self_) sites.push_back(*host);
@@ -143,11 +143,11 @@ void Origin::tick(Now now, Effects& out) {
   for (const auto& array : arrays_.take_due()) split(now, array, out);
   announce_blocked(now, out);
   choose_versions(now, out);
-  pass_workspaces_on(out);
+  open_workspaces(out);
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (arrays_.has_due() || dependencies_.has_watched() || !versions_due_.empty() || !workspaces_due_.empty())
+  if (arrays_.has_due() || dependencies_.has_watched() || !versions_due_.empty() || workspaces_.has_due())
     return Instant{};
   return earlier_of(timers_.next(), folder_retries_.next());
 }

@@ -27,6 +27,7 @@
 #include "protocol/handoff/jobs/begin_times.hpp"
 #include "protocol/handoff/jobs/dependency_check.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
+#include "protocol/handoff/jobs/workspace_turns.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
 
@@ -127,7 +128,7 @@ class Origin {
   void step(Now now, const FolderRead& event, Effects& out);
   void step(Now now, const WorkspaceOpened& event, Effects& out);
   // The other job that has the workspace which this one waits for.
-  std::optional<JobId> workspace_holder_for(const JobId& id) const;
+  std::optional<JobId> workspace_holder_for(const JobId& id) const { return workspaces_.holder_for(id); }
 
   // --- What hosts say. `from` is who sent it.
   void step(Now now, const SiteName& from, const Accepted& message, Effects& out);
@@ -185,7 +186,7 @@ class Origin {
   std::optional<JobId> resolve(std::uint64_t number, std::int32_t task) const;
   std::vector<Dependency> resolve(std::vector<Dependency> dependencies) const;
   // Pending, not held, its dependencies met, its array's limit not reached: may be placed.
-  bool is_placeable(const JobId& id) const;
+  bool is_placeable(const JobId& id) const { return is_ready(id) && !workspaces_.keeps_waiting(id); }
   // Why a pending job is not placeable; ReasonCode::none when it is.
   ReasonId waiting_reason(const JobId& id) const;
   // That reason, and those that would follow it. Empty for a job that is not pending.
@@ -272,17 +273,13 @@ class Origin {
   void touch(const JobId& id) {
     changed_.insert(id);
     if (without_versions_.contains(id)) versions_due_.insert(id);
-    if (const auto own = workspace_of_.find(id); own != workspace_of_.end()) workspaces_due_.insert(own->second);
+    workspaces_.wake(id);
   }
   void index(Job& job);
   void wake(const JobId& id);
   void announce_blocked(Now now, Effects& out);
   bool is_ready(const JobId& id) const;  // placeable, but for its workspace
-  // origin_workspaces.cpp
-  static bool awaits_save(const JobRecord& record);
-  void index_workspace(const JobRecord& record);
-  bool lacks_workspace(const JobId& id) const;
-  void pass_workspaces_on(Effects& out);
+  void open_workspaces(Effects& out);
   void give_up_save_before(const JobId& id, Effects& out);
   // origin_datasets.cpp
   void choose_versions(Now now, Effects& out);
@@ -364,15 +361,7 @@ class Origin {
   Job* take_from_array(Now now, const JobId& task, Effects& out);
   std::set<JobId> without_versions_;  // that await data sets
   std::set<JobId> versions_due_;      // those of them that have changed
-  struct WorkspaceTurns {
-    std::set<JobId> waiting;
-    std::set<JobId> writing;    // placed, or not yet saved
-    std::optional<JobId> next;  // for which it is being opened, or is open and unchanged
-    bool is_open = false;
-  };
-  std::map<std::string, WorkspaceTurns> workspaces_;  // by person and name
-  std::map<JobId, std::string> workspace_of_;
-  std::set<std::string> workspaces_due_;
+  WorkspaceTurns workspaces_;
 };
 
 // Its run is being revoked only because the host has another store.

@@ -31,10 +31,6 @@ Status Origin::check_dependencies(const JobRequest& request) const {
   return success();
 }
 
-bool Origin::is_placeable(const JobId& id) const {
-  return is_ready(id) && !lacks_workspace(id);
-}
-
 bool Origin::is_ready(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;

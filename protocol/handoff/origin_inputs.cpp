@@ -190,4 +190,33 @@ void Origin::go_without_folder(Now now, Job& job, const Reason& why, Effects& ou
   to_failed(now, job, reason, out);
 }
 
+void Origin::open_workspaces(Effects& out) {
+  for (const auto& id : workspaces_.pass_on([this](const JobId& each) { return is_ready(each); })) {
+    const auto& record = find(id)->record;
+    out.staging.emplace_back(OpenWorkspace{{id, record.epoch}, record.request});
+  }
+}
+
+void Origin::step(Now now, const WorkspaceOpened& event, Effects& out) {
+  auto* job = find_own(event.job);
+  if (job == nullptr || !is_pending(job->record) || !workspaces_.opened_for(event.job)) return;
+  if (!event.problem.empty()) return to_failed(now, *job, event.problem, out);
+  std::ranges::replace_if(job->record.request.edit().volumes, is_workspace, event.newest);
+  if (const auto remark = to_text(event.remark);
+      !event.remark.empty() && std::ranges::count(job->record.request->home->options->remarks, remark) == 0)
+    job->record.request.edit().home.edit().options.edit().remarks.push_back(remark);
+  save(*job, out);
+  touch(event.job);
+}
+
+// Lets this job have its workspace, although the last run of a job that has ended is not saved yet.
+void Origin::give_up_save_before(const JobId& id, Effects& out) {
+  const auto holder = workspace_holder_for(id);
+  auto* job = holder ? find_own(*holder) : nullptr;
+  if (job == nullptr || !is_final(job->record)) return;
+  job->record.earlier.edit().save_given_up = true;
+  save(*job, out);
+  touch(*holder);
+}
+
 }  // namespace hansa
