@@ -91,9 +91,7 @@ void Origin::recount(Job& job) {
   running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
   if (record.id.task != JobId::no_task) arrays_.count_in_window(jobs_, record);
 
-  without_versions_.erase(record.id);
-  if (active && record.array->empty() && !record.request->datasets->awaited.empty())
-    without_versions_.insert(record.id);
+  datasets_.update(record);
   workspaces_.update(record);
 
   std::vector<SiteName> sites;
@@ -147,7 +145,7 @@ void Origin::tick(Now now, Effects& out) {
 }
 
 std::optional<Instant> Origin::deadline() const {
-  if (arrays_.has_due() || dependencies_.has_watched() || !versions_due_.empty() || workspaces_.has_due())
+  if (arrays_.has_due() || dependencies_.has_watched() || datasets_.has_due() || workspaces_.has_due())
     return Instant{};
   return earlier_of(timers_.next(), folder_retries_.next());
 }

@@ -25,6 +25,7 @@
 #include "protocol/effects.hpp"
 #include "protocol/handoff/jobs/arrays.hpp"
 #include "protocol/handoff/jobs/begin_times.hpp"
+#include "protocol/handoff/jobs/dataset_versions.hpp"
 #include "protocol/handoff/jobs/dependency_check.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/jobs/workspace_turns.hpp"
@@ -272,7 +273,7 @@ class Origin {
   std::vector<JobId> known_at(const SiteName& site) const;
   void touch(const JobId& id) {
     changed_.insert(id);
-    if (without_versions_.contains(id)) versions_due_.insert(id);
+    datasets_.wake(id);
     workspaces_.wake(id);
   }
   void index(Job& job);
@@ -281,9 +282,7 @@ class Origin {
   bool is_ready(const JobId& id) const;  // placeable, but for its workspace
   void open_workspaces(Effects& out);
   void give_up_save_before(const JobId& id, Effects& out);
-  // origin_datasets.cpp
   void choose_versions(Now now, Effects& out);
-  const Volume* version_for(const JobRecord& record, const std::string& name) const;
 
   // Transitions; each saves.
   void to_pending(Now now, Job& job, const Reason& reason, Effects& out);
@@ -359,8 +358,7 @@ class Origin {
   Job& add_task(Now now, JobRecord task, Effects& out);
   void save_split(Now now, Job& array, Effects& out);
   Job* take_from_array(Now now, const JobId& task, Effects& out);
-  std::set<JobId> without_versions_;  // that await data sets
-  std::set<JobId> versions_due_;      // those of them that have changed
+  DatasetVersions datasets_;
   WorkspaceTurns workspaces_;
 };
 

@@ -34,7 +34,7 @@ Status Origin::check_dependencies(const JobRequest& request) const {
 bool Origin::is_ready(const JobId& id) const {
   const auto* job = find(id);
   if (!job || job->record.held || !job->record.array->empty() || awaited_host(job->record)) return false;
-  if (is_withheld(id) || begins_.of(id) || without_versions_.contains(id)) return false;
+  if (is_withheld(id) || begins_.of(id) || datasets_.keeps_waiting(id)) return false;
   return is_pending(job->record) && dependency_state(*job) == DependencyState::met;
 }
 

@@ -219,4 +219,19 @@ void Origin::give_up_save_before(const JobId& id, Effects& out) {
   touch(*holder);
 }
 
+void Origin::choose_versions(Now now, Effects& out) {
+  for (const auto& id : datasets_.take_due()) {
+    auto* job = datasets_.keeps_waiting(id) ? find_own(id) : nullptr;
+    if (job == nullptr || dependency_state(*job) != DependencyState::met) continue;
+    auto chosen = DatasetVersions::choose(jobs_, job->record);
+    if (const auto* lacking = std::get_if<Reason>(&chosen)) {
+      to_failed(now, *job, *lacking, out);
+      continue;
+    }
+    job->record.request = std::get<JobRequest>(std::move(chosen));
+    save(*job, out);
+    touch(id);
+  }
+}
+
 }  // namespace hansa
