@@ -137,7 +137,7 @@ void Origin::tick(Now now, Effects& out) {
     arm(now, *job);
     check_repeats(now, *job);
   }
-  end_folder_pauses(now);
+  for (const auto& id : folders_.end_pauses(now, jobs_)) touch(id);
   for (const auto& array : arrays_.take_due()) split(now, array, out);
   announce_blocked(now, out);
   choose_versions(now, out);
@@ -147,7 +147,7 @@ void Origin::tick(Now now, Effects& out) {
 std::optional<Instant> Origin::deadline() const {
   if (arrays_.has_due() || dependencies_.has_watched() || datasets_.has_due() || workspaces_.has_due())
     return Instant{};
-  return earlier_of(timers_.next(), folder_retries_.next());
+  return earlier_of(timers_.next(), folders_.deadline());
 }
 
 // When this job must be looked at again.
@@ -266,8 +266,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   timers_.clear(id);
   dependencies_.forget(id);
   arrays_.forget(id);
-  folder_failures_.erase(id);
-  folder_retries_.clear(id);
+  folders_.forget(id);
   jobs_.erase(id);
   touch(id);
 }

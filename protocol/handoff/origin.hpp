@@ -27,6 +27,7 @@
 #include "protocol/handoff/jobs/begin_times.hpp"
 #include "protocol/handoff/jobs/dataset_versions.hpp"
 #include "protocol/handoff/jobs/dependency_check.hpp"
+#include "protocol/handoff/jobs/folder_reads.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/jobs/workspace_turns.hpp"
 #include "protocol/handoff/timers.hpp"
@@ -120,12 +121,10 @@ class Origin {
   bool folder_is_unread(const JobId& id) const;
   // The job is reported as changed when that is over.
   void read_folder(const JobId& id, Effects& out);
-  bool awaits_folder(const JobId& id) const;
-  // True in the pause after a failed copy, in which the job can start only in the folder itself. The job is reported as
-  // changed when the pause ends. Nothing of this is stored, so a restart ends the pause.
-  bool awaits_folder_retry(const JobId& id) const;
-  // Why the last try to copy the job's folder failed. Empty if it did not fail.
-  Reason folder_problem(const JobId& id) const;
+  bool awaits_folder(const JobId& id) const { return folders_.is_reading(jobs_, id); }
+  // The job is reported as changed when the pause after a failed read ends.
+  bool awaits_folder_retry(const JobId& id) const { return folders_.is_paused(jobs_, id, self_); }
+  Reason folder_problem(const JobId& id) const { return folders_.problem(jobs_, id); }
   void step(Now now, const FolderRead& event, Effects& out);
   void step(Now now, const WorkspaceOpened& event, Effects& out);
   // The other job that has the workspace which this one waits for.
@@ -250,14 +249,7 @@ class Origin {
   };
   std::map<JobId, Arrival> arrivals_;
   std::map<JobId, ReasonId> withheld_;
-  std::map<JobId, std::set<JobId>> folder_waits_;  // by the job whose payload gets the files
-  std::set<JobId> stale_reads_;                    // of those, the ones that began before a run changed the folder
-  struct FolderFailure {
-    Reason why;
-    std::uint32_t count = 0;
-  };
-  std::map<JobId, FolderFailure> folder_failures_;  // by the job whose payload gets the files
-  Timers<JobId> folder_retries_;                    // when those may be read again
+  FolderReads folders_;
 
   Job* find_own(const JobId& id);
   Job* find_of(const RunKey& run);
@@ -323,7 +315,6 @@ class Origin {
   static void note_lost_files(Job& job, const SiteName& host);
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
-  void outdate_folder(Job& job);
   void take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out);
 
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
@@ -340,11 +331,7 @@ class Origin {
   void end_checkpoint(Job& job, Effects& out);
   static void drop_checkpoint(const Job& job, Effects& out);
   bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }
-  const Job& folder_owner(const Job& job) const;
-  void go_without_folder(Now now, Job& job, const Reason& why, Effects& out);
   bool waits_with_copy(const Job& job) const;
-  bool can_run_in_folder(const JobRequest& request) const;
-  void end_folder_pauses(Now now);
   void check_folder(const Job& job, Effects& out) const;
   Status update_service(Now now, const JobId& id, const JobChange& change, Effects& out);
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);

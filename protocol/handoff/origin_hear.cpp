@@ -222,7 +222,7 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
   if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
     ++record.request.edit().home.edit().restarts;
   count_run_in_vain(record, message.outcome);
-  outdate_folder(job);
+  folders_.outdate(job.record);
   bool awaits = await_files(now, job, message.outcome, host, out);
   if (died || message.outcome.checkpoint->exists()) awaits |= await_checkpoint(now, job, message.outcome, host, out);
   to_pending(now, job, died ? why_again(message.outcome, host) : at(ReasonCode::taken_back, host), out);

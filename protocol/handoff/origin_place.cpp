@@ -145,7 +145,7 @@ void Origin::to_cancelled(Now now, Job& job, Effects& out) {
 
 void Origin::back(Now now, Job& job, const Reason& reason, Effects& out) {
   note_lost_run(job);
-  if (has_begun(job.record)) outdate_folder(job);
+  if (has_begun(job.record)) folders_.outdate(job.record);
   if (job.record.cancel_wished) {
     to_cancelled(now, job, out);
   } else {
