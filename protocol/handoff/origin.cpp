@@ -159,7 +159,7 @@ void Origin::arm(Now now, Job& job) {
   if (!record.duties.empty()) sooner(again);
   if (waits_with_copy(job)) sooner(now.instant + std::chrono::seconds(3));
   sooner(begins_.of(record.id));
-  sooner(checkpoint_deadline(job));
+  sooner(arrivals_.deadline(job.record, options_.checkpoint_patience));
   sooner(lease_end(job));
   if (std::holds_alternative<Awarding>(record.state)) {
     sooner(again);
@@ -185,7 +185,7 @@ void Origin::repeat(Now now, Job& job, Effects& out) {
     wake(id);
   }
   if (waits_with_copy(job)) check_folder(job, out);
-  if (has_passed(checkpoint_deadline(job))) go_without_checkpoint(now, job, out);
+  if (has_passed(arrivals_.deadline(job.record, options_.checkpoint_patience))) go_without_checkpoint(now, job, out);
   if (has_passed(lease_end(job))) {
     add_duty(job, out);
     back(now, job, {ReasonCode::lease_over, {{"site", host_of(job.record.state)->value}}}, out);

@@ -24,6 +24,7 @@
 #include "hansa/types/records.hpp"
 #include "protocol/effects.hpp"
 #include "protocol/handoff/jobs/arrays.hpp"
+#include "protocol/handoff/jobs/arrivals.hpp"
 #include "protocol/handoff/jobs/begin_times.hpp"
 #include "protocol/handoff/jobs/dataset_versions.hpp"
 #include "protocol/handoff/jobs/dependency_check.hpp"
@@ -197,10 +198,7 @@ class Origin {
     return dependency_check().lacking_results_for(find(id)->record);
   }
   // How much of the checkpoint that a job waits for has come.
-  std::uint64_t checkpoint_bytes_here(const JobId& id) const {
-    const auto arrival = arrivals_.find(id);
-    return arrival == arrivals_.end() ? 0 : arrival->second.bytes;
-  }
+  std::uint64_t checkpoint_bytes_here(const JobId& id) const { return arrivals_.bytes(id); }
   // From when on a job under a lease may be placed again though its host says nothing.
   std::optional<Instant> lease_over_at(const JobId& id) const { return find(id) ? lease_end(*find(id)) : std::nullopt; }
   // A restart only prolongs it. Unknown for a job without results.
@@ -240,14 +238,7 @@ class Origin {
   std::size_t active_ = 0;
   std::size_t running_ = 0;
   std::set<JobId> changed_;
-  // Of the checkpoints and files that jobs wait for.
-  struct Arrival {
-    std::uint64_t bytes = 0;  // that have come
-    Instant sign{};           // the last one of life from its host
-    bool reachable = true;    // the host, or this daemon has not heard of it yet
-    bool operator==(const Arrival&) const = default;
-  };
-  std::map<JobId, Arrival> arrivals_;
+  Arrivals arrivals_;
   std::map<JobId, ReasonId> withheld_;
   FolderReads folders_;
 
@@ -324,10 +315,8 @@ class Origin {
   static void bring_checkpoint(const Job& job, Effects& out);
   static void note_lost_run(Job& job);
   static void note_unusable(Job& job, const Reason& why);
-  std::optional<Instant> checkpoint_deadline(const Job& job) const;
   void go_without_checkpoint(Now now, Job& job, Effects& out);
   void checkpoint_host_heard(Now now, const SiteName& host, bool reachable);
-  void forget_checkpoints_of(Now now, const SiteName& host, Effects& out);
   void end_checkpoint(Job& job, Effects& out);
   static void drop_checkpoint(const Job& job, Effects& out);
   bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }

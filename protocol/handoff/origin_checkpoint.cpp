@@ -63,7 +63,7 @@ bool Origin::await_checkpoint(Now now, Job& job, const Outcome& outcome, const S
   checkpoint.outputs = is_among_outputs ? outcome.outputs : ContentHash{};
   checkpoint.state = left;
   if (is_among_outputs) checkpoint.state.written = outcome.ended;
-  arrivals_[job.record.id] = {.sign = now.instant, .reachable = true};
+  arrivals_.expect(now.instant, job.record.id, true);
   bring_checkpoint(job, out);
   return true;
 }
@@ -90,22 +90,17 @@ void Origin::resume_waiting(Now now, const Job& job, Effects& out) {
   } else if (!record.earlier->host.empty()) {
     out.staging.emplace_back(DropJobFiles{.job = record.id, .outputs_only = true});
   }
-  if (const auto* host = awaited_host(record))
-    arrivals_[record.id] = {.sign = now.instant, .reachable = *host == self_};
+  if (const auto* host = awaited_host(record)) arrivals_.expect(now.instant, record.id, *host == self_);
   if (record.checkpoint->awaited()) bring_checkpoint(job, out);
 }
 
 void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
-  auto* known = find_of(event.run);
-  const auto arrival = known ? arrivals_.find(known->record.id) : arrivals_.end();
-  if (arrival == arrivals_.end()) return;
-  auto& job = *known;
-  if (job.record.checkpoint->epoch != event.run.epoch) return;
-  const auto& checkpoint = *job.record.checkpoint;
+  auto* job = find_of(event.run);
+  if (!job || job->record.checkpoint->epoch != event.run.epoch) return;
+  const auto& record = job->record;
   // The state may come among the run's other files.
-  arrival->second.bytes = job.record.earlier->awaited() ? std::min(event.bytes, checkpoint.state.bytes) : event.bytes;
-  arrival->second.sign = now.instant;
-  arm(now, job);
+  const auto bytes = record.earlier->awaited() ? std::min(event.bytes, record.checkpoint->state.bytes) : event.bytes;
+  if (arrivals_.note_bytes(now.instant, record.id, bytes)) arm(now, *job);
 }
 
 // Acknowledged even when nobody waits for it any more: its host may let go.
@@ -156,14 +151,6 @@ void Origin::note_unusable(Job& job, const Reason& why) {
   job.record.reason = reason;
 }
 
-std::optional<Instant> Origin::checkpoint_deadline(const Job& job) const {
-  const auto arrival = arrivals_.find(job.record.id);
-  if (arrival == arrivals_.end() || arrival->second.reachable) return std::nullopt;
-  const auto& request = *job.record.request;
-  if (request.checkpoint.empty() && request.on_partition == OnPartition::wait) return std::nullopt;
-  return arrival->second.sign + options_.checkpoint_patience;
-}
-
 void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
   go_without_files(job, out);
   if (job.record.checkpoint->awaited()) {
@@ -179,21 +166,9 @@ void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
 
 // The patience for a host counts from when it fell silent.
 void Origin::checkpoint_host_heard(Now now, const SiteName& host, bool reachable) {
-  for (auto& [id, arrival] : arrivals_) {
-    auto& job = *find_own(id);
-    if (*awaited_host(job.record) != host || arrival.reachable == reachable) continue;
-    arrival.reachable = reachable;
-    arrival.sign = now.instant;
-    arm(now, job);
+  for (const auto& id : arrivals_.expected_from(jobs_, host)) {
+    if (arrivals_.note_host(now.instant, id, reachable)) arm(now, *find_own(id));
   }
-}
-
-void Origin::forget_checkpoints_of(Now now, const SiteName& host, Effects& out) {
-  std::vector<JobId> awaited;
-  for (const auto& [id, arrival] : arrivals_) {
-    if (*awaited_host(find(id)->record) == host) awaited.push_back(id);
-  }
-  for (const auto& id : awaited) go_without_checkpoint(now, *find_own(id), out);
 }
 
 // --- When the job has ended -----------------------------------------------------------------------------------------

@@ -37,7 +37,7 @@ Forgotten Origin::forget(Now now, const SiteName& host, Comeback comeback, Effec
       commit(now, job, out);
     }
   }
-  forget_checkpoints_of(now, host, out);
+  for (const auto& id : arrivals_.expected_from(jobs_, host)) go_without_checkpoint(now, *find_own(id), out);
   return forgotten;
 }
 

@@ -118,7 +118,7 @@ bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteNa
   earlier.epoch = job.record.epoch;
   earlier.host = host;
   earlier.outputs = outcome.outputs;
-  arrivals_[job.record.id] = {.sign = now.instant, .reachable = true};
+  arrivals_.expect(now.instant, job.record.id, true);
   pull_outputs(job, out);
   return true;
 }
