@@ -79,47 +79,22 @@ void Origin::commit(Now now, Job& job, Effects& out) {
   touch(job.record.id);
 }
 
-// Counts and the index by site follow the record, so that nobody has to walk all jobs for them.
+// Tells every part that follows the records about the job's new state.
 void Origin::recount(Job& job) {
   const auto& record = job.record;
   job.stored_state = static_cast<std::uint8_t>(record.state.index());
   job.stored_epoch = static_cast<std::uint32_t>(record.epoch.value);
-  const auto* delegated = std::get_if<Delegated>(&record.state);
-  const bool active = !is_final(record);
-  const bool running = delegated && delegated->started;
-  active_ = active_ + (active ? 1 : 0) - (std::exchange(job.counted_active, active) ? 1 : 0);
-  running_ = running_ + (running ? 1 : 0) - (std::exchange(job.counted_running, running) ? 1 : 0);
+  index_.update(job, self_);
   if (record.id.task != JobId::no_task) arrays_.count_in_window(jobs_, record);
-
   datasets_.update(record);
   workspaces_.update(record);
-
-  std::vector<SiteName> sites;
-  if (const auto* host = host_of(record.state); host && *host != self_) sites.push_back(*host);
-  for (const auto& duty : record.duties) {
-    if (duty.host != self_) sites.push_back(duty.host);
-  }
-  if (sites == job.dealings->known_at) return;
-  for (const auto& site : job.dealings->known_at) {
-    const auto jobs = known_at_.find(site);
-    if (jobs != known_at_.end() && jobs->second.erase(record.id) > 0 && jobs->second.empty()) known_at_.erase(jobs);
-  }
-  for (const auto& site : sites) known_at_[site].insert(record.id);
-  job.dealings.edit().known_at = std::move(sites);
-}
-
-// A copy: what is done for each may change the index.
-std::vector<JobId> Origin::known_at(const SiteName& site) const {
-  const auto jobs = known_at_.find(site);
-  return jobs == known_at_.end() ? std::vector<JobId>{} : std::vector<JobId>(jobs->second.begin(), jobs->second.end());
 }
 
 // Everything that is found by something else than its id.
 void Origin::index(Job& job) {
   const auto& record = job.record;
   recount(job);
-  if (!record.idempotency_key->empty())
-    by_key_.emplace(record.request->user + '\n' + *record.idempotency_key, record.id);
+  index_.add_key(record);
   arrays_.wake(record);
   if (is_done(record)) return;
   if (record.id.task != JobId::no_task) arrays_.task_added(record.id);
@@ -255,9 +230,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
     find_own(id)->since = now.instant;
     return;
   }
-  if (!job->record.idempotency_key->empty()) {
-    by_key_.erase(job->record.request->user + '\n' + *job->record.idempotency_key);
-  }
+  index_.remove_key(job->record);
   out.persist.emplace_back(PutFact{"job_number", last_number_});
   out.persist.emplace_back(DropJob{id});
   out.staging.emplace_back(DropJobFiles{id});

@@ -29,6 +29,7 @@
 #include "protocol/handoff/jobs/dataset_versions.hpp"
 #include "protocol/handoff/jobs/dependency_check.hpp"
 #include "protocol/handoff/jobs/folder_reads.hpp"
+#include "protocol/handoff/jobs/job_index.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
 #include "protocol/handoff/jobs/workspace_turns.hpp"
 #include "protocol/handoff/timers.hpp"
@@ -79,7 +80,9 @@ class Origin {
   // --- What users want. The record is on disk before anyone is answered: replies go with the same effects.
   Result<JobId> submit(Now now, const Submission& submission, Effects& out);
   // The job that this submission made when it came before, under the same key of the same user.
-  std::optional<JobId> submitted_before(const Submission& submission) const;
+  std::optional<JobId> submitted_before(const Submission& submission) const {
+    return index_.with_key(*submission.request, submission.idempotency_key);
+  }
   // Whether every job that this one depends on is known here.
   Status check_dependencies(const JobRequest& request) const;
   // `why`: an operator's reason, which the job's end then shows.
@@ -207,14 +210,14 @@ class Origin {
   std::vector<JobId> take_changed();
   // Checks what holds of them only when their event is over: call it before take_changed().
   void check_changed(Now now) const;
-  bool has_something_at(const SiteName& site) const { return known_at_.contains(site); }
+  bool has_something_at(const SiteName& site) const { return index_.has_jobs_at(site); }
   // Whether tasks of this array were split off and are still known.
   bool has_tasks(const JobId& array) const;
   // Those of them that have not ended.
   std::size_t active_tasks(const JobId& array) const { return arrays_.active_tasks(array); }
   std::size_t array_window() const { return options_.array_window; }
-  std::size_t active_count() const { return active_; }    // not final
-  std::size_t running_count() const { return running_; }  // of them, those whose host said that they run
+  std::size_t active_count() const { return index_.active_count(); }    // not final
+  std::size_t running_count() const { return index_.running_count(); }  // of them, those whose host said that they run
 
   // Checks every job: at the start of a daemon, and in tests.
   void check_all(Now now) const;
@@ -228,15 +231,12 @@ class Origin {
   Shared<JobRequest> last_request_;  // people submit the same again and again: one copy for all of a row
   JobTable jobs_;
   std::uint64_t last_number_ = 0;
-  std::uint64_t restored_number_ = 0;    // the last one when this daemon began
-  Timers<JobId> timers_;                 // repeats, patience, leases
-  std::map<std::string, JobId> by_key_;  // "user\nkey" of idempotent submissions
+  std::uint64_t restored_number_ = 0;  // the last one when this daemon began
+  Timers<JobId> timers_;               // repeats, patience, leases
   Dependencies dependencies_;
   BeginTimes begins_;
   Arrays arrays_;
-  std::map<SiteName, std::set<JobId>> known_at_;  // other sites → jobs that they have something of
-  std::size_t active_ = 0;
-  std::size_t running_ = 0;
+  JobIndex index_;
   std::set<JobId> changed_;
   Arrivals arrivals_;
   std::map<JobId, ReasonId> withheld_;
@@ -253,7 +253,6 @@ class Origin {
   void check_end(const Job& job, const SiteName& host) const;
   void check_repeats(Now now, const Job& job) const;
   void recount(Job& job);
-  std::vector<JobId> known_at(const SiteName& site) const;
   void touch(const JobId& id) {
     changed_.insert(id);
     datasets_.wake(id);

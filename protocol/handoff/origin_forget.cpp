@@ -23,7 +23,7 @@ void Origin::give_up_by_word(Now now, Job& job, const Reason& why, Effects& out)
 Forgotten Origin::forget(Now now, const SiteName& host, Comeback comeback, Effects& out) {
   Forgotten forgotten{.may_return = comeback == Comeback::possible};
   const auto has_duty = [&](const Duty& duty) { return duty.host == host; };
-  for (const auto& id : known_at(host)) {
+  for (const auto& id : index_.known_at(host)) {
     auto& job = *find_own(id);
     const auto* current = host_of(job.record.state);
     if (current && *current == host) {

@@ -37,7 +37,7 @@ void Origin::step(Now now, const SiteName& from, const Renew& message, Effects& 
 
 void Origin::host_suspect(Now now, const SiteName& host, Effects& out) {
   checkpoint_host_heard(now, host, false);
-  for (const auto& id : known_at(host)) {
+  for (const auto& id : index_.known_at(host)) {
     const auto* awarding = std::get_if<Awarding>(&find(id)->record.state);
     if (awarding && awarding->host == host) give_up(now, id, {ReasonCode::host_suspect, {{"site", host.value}}}, out);
   }
@@ -45,7 +45,7 @@ void Origin::host_suspect(Now now, const SiteName& host, Effects& out) {
 
 void Origin::host_reachable(Now now, const SiteName& host) {
   checkpoint_host_heard(now, host, true);
-  for (const auto& id : known_at(host)) {
+  for (const auto& id : index_.known_at(host)) {
     auto& job = *find_own(id);
     if (job.dealings->tries == 0) continue;
     job.first_try();
@@ -55,7 +55,7 @@ void Origin::host_reachable(Now now, const SiteName& host) {
 
 // That host has stopped the runs of its lost store and answers Revoked, or it has spared one and asks to go on with it.
 void Origin::host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out) {
-  for (const auto& id : known_at(host)) {
+  for (const auto& id : index_.known_at(host)) {
     auto& job = *find_own(id);
     auto* delegated = std::get_if<Delegated>(&job.record.state);
     if (delegated && delegated->host == host && delegated->host_store != store && delegated->wish != Wish::revoke) {

@@ -32,12 +32,6 @@ void note_cancel(Origin::Job& job, const Reason& why) {
 
 }  // namespace
 
-std::optional<JobId> Origin::submitted_before(const Submission& submission) const {
-  if (submission.idempotency_key.empty()) return std::nullopt;
-  const auto known = by_key_.find(submission.request->user + '\n' + submission.idempotency_key);
-  return known == by_key_.end() ? std::nullopt : std::optional(known->second);
-}
-
 Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out) {
   if (const auto known = submitted_before(submission)) return *known;
   if (auto checked = check_dependencies(*submission.request); !checked) return checked.error();
