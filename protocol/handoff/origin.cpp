@@ -79,7 +79,7 @@ void Origin::commit(Now now, Job& job, Effects& out) {
   touch(job.record.id);
 }
 
-// Tells every part that follows the records about the job's new state.
+// Updates everything that is derived from the job's record.
 void Origin::recount(Job& job) {
   const auto& record = job.record;
   job.stored_state = static_cast<std::uint8_t>(record.state.index());

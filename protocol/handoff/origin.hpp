@@ -8,6 +8,7 @@
 // on disk; (3) Ended never changes; (4) an answer counts only from the host of its epoch; (5) every request that must
 // take effect is repeated until it is answered.
 // origin_invariants.cpp checks them for each job that an event changes, before its record is persisted.
+// The classes in jobs/ decide what a job waits for before it is placed. Only Origin changes a job's state.
 // Contract: docs/contributors/protocol/04-handoff.md, "The origin's side of one job".
 #pragma once
 
@@ -230,124 +231,118 @@ class Origin {
   Uptime uptime_;
   Shared<JobRequest> last_request_;  // people submit the same again and again: one copy for all of a row
   JobTable jobs_;
+  JobIndex index_;
   std::uint64_t last_number_ = 0;
   std::uint64_t restored_number_ = 0;  // the last one when this daemon began
   Timers<JobId> timers_;               // repeats, patience, leases
+  std::set<JobId> changed_;
+  // What a job can wait for before it is placed.
+  std::map<JobId, ReasonId> withheld_;
   Dependencies dependencies_;
   BeginTimes begins_;
   Arrays arrays_;
-  JobIndex index_;
-  std::set<JobId> changed_;
-  Arrivals arrivals_;
-  std::map<JobId, ReasonId> withheld_;
   FolderReads folders_;
+  WorkspaceTurns workspaces_;
+  DatasetVersions datasets_;
+  Arrivals arrivals_;
 
+  // origin.cpp
   Job* find_own(const JobId& id);
-  Job* find_of(const RunKey& run);
-  void confirm_anew(Now now, const SiteName& from, const Accepted& message, Effects& out);
-  void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
-  void skip_epochs(const RunKey& seen, Effects& out);
   void save(Job& job, Effects& out);
   void commit(Now now, Job& job, Effects& out);
-  void check(const Job& job) const;
-  void check_end(const Job& job, const SiteName& host) const;
-  void check_repeats(Now now, const Job& job) const;
   void recount(Job& job);
+  void index(Job& job);
   void touch(const JobId& id) {
     changed_.insert(id);
     datasets_.wake(id);
     workspaces_.wake(id);
   }
-  void index(Job& job);
-  void wake(const JobId& id);
-  void announce_blocked(Now now, Effects& out);
-  bool is_ready(const JobId& id) const;  // placeable, but for its workspace
-  void open_workspaces(Effects& out);
-  void give_up_save_before(const JobId& id, Effects& out);
-  void choose_versions(Now now, Effects& out);
-
-  // Transitions; each saves.
-  void to_pending(Now now, Job& job, const Reason& reason, Effects& out);
-  void to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out);
-  void to_failed(Now now, Job& job, const Reason& why, Effects& out);
-  void to_cancelled(Now now, Job& job, Effects& out);
-  // After the host's word that this epoch does not run there.
-  void back(Now now, Job& job, const Reason& reason, Effects& out);
-  void ask_back(Now now, Job& job, Wish wish, Effects& out);
-  void add_duty(Job& job, Effects& out, bool by_word = false);
-  // Ends the duty that waited for this answer, if there is one.
-  void end_duty(Now now, Job& job, const RunKey& run, const SiteName& from, Effects& out);
-  void give_up_by_word(Now now, Job& job, const Reason& why, Effects& out);
-  void forget_run(Now now, Job& job, const Reason& why, Effects& out);
-  void report_overlap(Now now, const Job& job, const Finished& late, const SiteName& host, Effects& out) const;
-
   void arm(Now now, Job& job);
   void repeat(Now now, Job& job, Effects& out);
   void send_award(const Job& job, Effects& out);
   void send_revoke(const Job& job, Effects& out);
   void send_duties(const Job& job, Effects& out);
-  void pull_outputs(const Job& job, Effects& out);
-  std::optional<Instant> lease_end(const Job& job) const;
   void expire(Now now, const JobId& id, Effects& out);
   void announce(Now now, const Job& job, std::string kind, std::string text, Effects& out) const;
-
-  DependencyCheck dependency_check() const { return {jobs_, arrays_, dependencies_}; }
-  DependencyState dependency_state(const Job& job) const { return dependency_check().state_of(job.record); }
-  ReasonId reason_among_jobs(const Job& job) const;
-  void start_changes_others(Now now, const Job& job);
-  void ended_changes_others(const Job& job);
-
+  // origin_invariants.cpp
+  void check(const Job& job) const;
+  void check_end(const Job& job, const SiteName& host) const;
+  void check_repeats(Now now, const Job& job) const;
+  // origin_place.cpp: the transitions, each of which saves, and the duties
+  void to_pending(Now now, Job& job, const Reason& reason, Effects& out);
+  void to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out);
+  void to_failed(Now now, Job& job, const Reason& why, Effects& out);
+  void to_cancelled(Now now, Job& job, Effects& out);
+  void back(Now now, Job& job, const Reason& reason, Effects& out);  // when the epoch does not run at its host
+  void ask_back(Now now, Job& job, Wish wish, Effects& out);
+  void add_duty(Job& job, Effects& out, bool by_word = false);
+  void end_duty(Now now, Job& job, const RunKey& run, const SiteName& from, Effects& out);
+  // origin_hear.cpp, origin_silence.cpp
   void run_again(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
+  std::optional<Instant> lease_end(const Job& job) const;
+  void give_up_by_word(Now now, Job& job, const Reason& why, Effects& out);
+  void forget_run(Now now, Job& job, const Reason& why, Effects& out);
+  void report_overlap(Now now, const Job& job, const Finished& late, const SiteName& host, Effects& out) const;
+  // origin_restored.cpp
+  Job* find_of(const RunKey& run);
+  void confirm_anew(Now now, const SiteName& from, const Accepted& message, Effects& out);
+  void skip_numbers(Now now, const SiteName& from, const JobId& seen, Effects& out);
+  void skip_epochs(const RunKey& seen, Effects& out);
+  // origin_results.cpp
+  void pull_outputs(const Job& job, Effects& out);
   bool await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);
   void earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
   void last_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
-  static void stop_awaiting_files(Job& job, Effects& out);
   static void note_lost_files(Job& job, const SiteName& host);
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
-  void take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out);
-
+  // origin_checkpoint.cpp
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
-  static void take_copy(Job& job, const CheckpointHome& home, Effects& out);
   bool await_checkpoint(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);
   void resume_waiting(Now now, const Job& job, Effects& out);
   static void bring_checkpoint(const Job& job, Effects& out);
   static void note_lost_run(Job& job);
-  static void note_unusable(Job& job, const Reason& why);
   void go_without_checkpoint(Now now, Job& job, Effects& out);
   void checkpoint_host_heard(Now now, const SiteName& host, bool reachable);
   void end_checkpoint(Job& job, Effects& out);
   static void drop_checkpoint(const Job& job, Effects& out);
-  bool is_array(const Job& job) const { return !job.record.array->empty() || has_tasks(job.record.id); }
-  bool waits_with_copy(const Job& job) const;
-  void check_folder(const Job& job, Effects& out) const;
-  Status update_service(Now now, const JobId& id, const JobChange& change, Effects& out);
-  void update_one(Now now, Job& job, const JobChange& change, Effects& out);
-  void hold_one(Now now, Job& job, Effects& out);
-  void release_one(Now now, Job& job, Effects& out);
+  // origin_user.cpp, origin_update.cpp
   std::vector<std::int32_t> task_numbers(const JobId& array) const;
   std::size_t for_tasks(const JobId& array, const std::function<void(Job&)>& deed);
+  void hold_one(Now now, Job& job, Effects& out);
+  void release_one(Now now, Job& job, Effects& out);
+  Status update_service(Now now, const JobId& id, const JobChange& change, Effects& out);
+  void update_one(Now now, Job& job, const JobChange& change, Effects& out);
+  // origin_depend.cpp
+  DependencyCheck dependency_check() const { return {jobs_, arrays_, dependencies_}; }
+  DependencyState dependency_state(const Job& job) const { return dependency_check().state_of(job.record); }
+  bool is_ready(const JobId& id) const;  // placeable, but for its workspace
+  ReasonId reason_among_jobs(const Job& job) const;
+  void wake(const JobId& id);
+  void announce_blocked(Now now, Effects& out);
+  void start_changes_others(Now now, const Job& job);
+  void ended_changes_others(const Job& job);
   bool may_split(const Job& array) const;
   void split(Now now, const JobId& array, Effects& out);
   void split_off(Now now, Job& array, std::size_t count, const Shared<JobRequest>& request, Effects& out);
+  Job* take_from_array(Now now, const JobId& task, Effects& out);
   Job& add_task(Now now, JobRecord task, Effects& out);
   void save_split(Now now, Job& array, Effects& out);
-  Job* take_from_array(Now now, const JobId& task, Effects& out);
-  DatasetVersions datasets_;
-  WorkspaceTurns workspaces_;
+  // origin_inputs.cpp
+  bool waits_with_copy(const Job& job) const;
+  void check_folder(const Job& job, Effects& out) const;
+  void take_mount_volumes(const Job& owner, const std::vector<Volume>& volumes, Effects& out);
+  void open_workspaces(Effects& out);
+  void give_up_save_before(const JobId& id, Effects& out);
+  void choose_versions(Now now, Effects& out);
 };
 
-// Its run is being revoked only because the host has another store.
-bool only_doubts_host(const JobRecord& record);
 // Of an array that ends: that it was one is kept, and none of the tasks that it still had.
 void drop_waiting_tasks(JobRecord& record);
 // The request as it is after the change.
 JobRequest changed(JobRequest request, const JobChange& change);
-// Whether the job waits for what this run left at this host.
-bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host);
 // Whether the job ended with work left for another run, as any that hands its files on does unless it completes.
 bool ended_between_runs(const JobRecord& record);
-bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host);
 // Whether this host must keep what the run left.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from);
 

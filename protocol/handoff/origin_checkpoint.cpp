@@ -13,11 +13,6 @@
 
 namespace hansa {
 
-bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
-  const auto& checkpoint = *record.checkpoint;
-  return checkpoint.awaited() && checkpoint.epoch == run.epoch && checkpoint.host == host;
-}
-
 // --- While the run goes on ------------------------------------------------------------------------------------------
 
 static bool runs_at(const JobRecord& record, const RunKey& run, const SiteName& host) {
@@ -37,7 +32,7 @@ void Origin::copy_state(const Job& job, const SiteName& host, const CheckpointSt
                                            .state = state});
 }
 
-void Origin::take_copy(Job& job, const CheckpointHome& home, Effects& out) {
+static void take_copy(OriginJob& job, const CheckpointHome& home, Effects& out) {
   auto& checkpoint = job.record.checkpoint.edit();
   auto& request = job.record.request.edit();
   if (!checkpoint.copy.exists()) checkpoint.submitted_bytes = request.bundle_bytes;
@@ -103,6 +98,14 @@ void Origin::step(Now now, const CheckpointProgress& event, Effects&) {
   if (arrivals_.note_bytes(now.instant, record.id, bytes)) arm(now, *job);
 }
 
+static void note_unusable(OriginJob& job, const Reason& why) {
+  if (why.empty()) return;
+  job.record.checkpoint.edit().problem = why;
+  auto reason = job.record.reason.why();
+  reason.add(quoting(ReasonCode::checkpoint_unusable, "why", why));
+  job.record.reason = reason;
+}
+
 // Acknowledged even when nobody waits for it any more: its host may let go.
 void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   auto* job = find_of(event.run);
@@ -141,14 +144,6 @@ void Origin::note_lost_run(Job& job) {
   const bool is_lost = !checkpoint.copy.exists();
   checkpoint.problem = is_lost ? Reason(ReasonCode::checkpoint_lost, {{"site", delegated->host.value}}) : Reason();
   note_lost_files(job, delegated->host);
-}
-
-void Origin::note_unusable(Job& job, const Reason& why) {
-  if (why.empty()) return;
-  job.record.checkpoint.edit().problem = why;
-  auto reason = job.record.reason.why();
-  reason.add(quoting(ReasonCode::checkpoint_unusable, "why", why));
-  job.record.reason = reason;
 }
 
 void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {

@@ -37,11 +37,6 @@ bool ended_between_runs(const JobRecord& record) {
          outcome.reason.coded->code == ReasonCode::requeued;
 }
 
-bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
-  const auto& earlier = *record.earlier;
-  return earlier.awaited() && earlier.epoch == run.epoch && earlier.host == host;
-}
-
 // A job that only peers told of has kept just the label. Its save is refused, so its user learns where the files are.
 static bool had_workspace(const JobRecord& record) {
   return workspace_in(record.request->volumes) != nullptr ||
@@ -123,6 +118,12 @@ bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteNa
   return true;
 }
 
+// The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.
+static void stop_awaiting_files(OriginJob& job, Effects& out) {
+  job.record.earlier.edit().outputs = {};
+  out.staging.emplace_back(DropJobFiles{.job = run_key(job.record).job, .outputs_only = true});
+}
+
 void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out) {
   auto& earlier = job.record.earlier.edit();
   earlier.missing.add_all(event.missing);
@@ -144,12 +145,6 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
     if (event.missing.empty()) out.send_durable.push_back({earlier.host, OutputsAck{.run = event.run}});
   }
   commit(now, job, out);
-}
-
-// The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.
-void Origin::stop_awaiting_files(Job& job, Effects& out) {
-  job.record.earlier.edit().outputs = {};
-  out.staging.emplace_back(DropJobFiles{.job = run_key(job.record).job, .outputs_only = true});
 }
 
 // The next run does the lost run's work again, unless it starts from a checkpoint that the lost run wrote.

@@ -75,7 +75,7 @@ Status Origin::cancel(Now now, const JobId& id, Effects& out, const Reason& why)
   if (!job) job = take_from_array(now, id, out);
   if (!job) return not_found(ReasonCode::job_forgotten);
   note_cancel(*job, why);
-  if (id.task == JobId::no_task && is_array(*job)) {
+  if (id.task == JobId::no_task && (!job->record.array->empty() || has_tasks(id))) {
     const auto tasks = for_tasks(id, [&](Job& task) { (void)cancel(now, task.record.id, out, why); });
     arrays_.cancel(id);
     if (is_final(job->record) && tasks == 0) return already_ended(*this, self_, *job);

@@ -32,6 +32,13 @@ inline bool has_wish(const JobRecord& record) {
   return delegated != nullptr && delegated->wish != Wish::none;
 }
 
+// Whether the job's run is being revoked only because its host has another store now, and not for its user.
+inline bool only_doubts_host(const JobRecord& record) {
+  const auto* delegated = std::get_if<Delegated>(&record.state);
+  return delegated != nullptr && delegated->wish == Wish::revoke && !record.cancel_wished &&
+         !record.earlier->requeue_wished;
+}
+
 // Whether the job runs or has ended.
 inline bool has_begun(const JobRecord& record) {
   const auto* delegated = std::get_if<Delegated>(&record.state);
@@ -51,6 +58,14 @@ inline bool is_done(const JobRecord& record) {
 inline const SiteName* awaited_host(const JobRecord& record) {
   if (record.earlier->awaited()) return &record.earlier->host;
   return record.checkpoint->awaited() ? &record.checkpoint->host : nullptr;
+}
+
+inline bool awaits_checkpoint_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
+  return record.checkpoint->awaited() && record.checkpoint->epoch == run.epoch && record.checkpoint->host == host;
+}
+
+inline bool awaits_files_of(const JobRecord& record, const RunKey& run, const SiteName& host) {
+  return record.earlier->awaited() && record.earlier->epoch == run.epoch && record.earlier->host == host;
 }
 
 // Whether the job has an aftercorr dependency, by which each task waits for the same task of another array.
