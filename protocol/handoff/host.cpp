@@ -84,6 +84,13 @@ void Host::save(Run& run, Effects& out) {
   run.stored = run.record.state;
 }
 
+// Saves a change that may move the run's timer, and reports the run as changed.
+void Host::commit(Now now, Run& run, Effects& out) {
+  save(run, out);
+  arm(now, run);
+  touch(run.record.key);
+}
+
 void Host::touch(const RunKey& key, std::optional<BidId> bid) {
   auto& entry = changed_[key];
   if (bid) entry = bid;
@@ -135,18 +142,14 @@ void Host::tick(Now now, Effects& out) {
 }
 
 std::optional<Instant> Host::deadline() const {
-  std::optional<Instant> first;
-  for (const auto& at : {bidder_.deadline(), timers_.next(), renewals_.next()}) {
-    if (at && (!first || *at < *first)) first = at;
-  }
-  return first;
+  return earlier_of(bidder_.deadline(), earlier_of(timers_.next(), renewals_.next()));
 }
 
 // When this run must be looked at again: to repeat what was not answered, at the end of its lease, when it may go.
 void Host::arm(Now now, const Run& run) {
   const auto& record = run.record;
   std::optional<Instant> at;
-  const auto sooner = [&at](Instant instant) { at = at ? std::min(*at, instant) : instant; };
+  const auto sooner = [&at](Instant instant) { at = earlier_of(at, instant); };
   const bool owes_a_word = record.state == RunState::accepted || (is_over(record) && !record.answered);
   if (run.looked && owes_a_word && !record.stopping) sooner(now.instant + options_.resend.after(run.tries));
   if (record.unconfirmed && !record.stopping) sooner(now.instant + options_.resend.after(2));
@@ -157,11 +160,7 @@ void Host::arm(Now now, const Run& run) {
   if (run.looked && leased(run) && record.origin != self_ && waits(run) && record.state == RunState::confirmed) {
     sooner(record.lease_until - options_.stop_time);
   }
-  if (at) {
-    timers_.set(record.key, std::max(*at, now.instant + std::chrono::milliseconds(1)));
-  } else {
-    timers_.clear(record.key);
-  }
+  timers_.arm(record.key, now.instant, at);
 }
 
 void Host::repeat(Now now, const RunKey& key, Effects& out) {

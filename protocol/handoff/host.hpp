@@ -204,6 +204,7 @@ class Host {
   Run* find_run(const RunKey& key);
   Run* find_of(const SiteName& origin, const RunKey& key);
   void save(Run& run, Effects& out);
+  void commit(Now now, Run& run, Effects& out);
   void check(const Run& run) const;
   void touch(const RunKey& key, std::optional<BidId> bid = std::nullopt);
   void arm(Now now, const Run& run);

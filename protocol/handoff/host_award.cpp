@@ -108,10 +108,8 @@ void Host::take_own(Now now, const RunKey& key, const Shared<JobRequest>& reques
   run.waited = waited;
   run.load_percent = at_most_16_bits(load_percent);
   run.inputs_ready = !request->has_inputs(true);
-  save(run, out);
+  commit(now, run, out);
   if (!run.inputs_ready) fetch_inputs(run, out);
-  arm(now, run);
-  touch(key);
 }
 
 // The same award again is answered as its record stands.
@@ -155,10 +153,8 @@ void Host::step(Now now, const SiteName& from, const Confirm& message, Effects& 
   run->record.state = RunState::confirmed;
   run->tries = 0;
   if (leased(*run)) grant(now, *run, *left, out);
-  save(*run, out);
-  arm(now, *run);
+  commit(now, *run, out);
   say_progress(now, *run, out);
-  touch(message.run);
   if (run->record.return_reason == ReturnReason::staging_failed && !run->inputs_ready)
     step(now, InputsFailed{message.run, run->record.text.why(), true}, out);
 }

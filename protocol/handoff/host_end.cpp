@@ -85,11 +85,9 @@ void Host::to_revoked(Now now, Run& run, Effects& out) {
   run.record.state = RunState::revoked;
   run.record.answered = true;  // told when asked; nobody has to acknowledge it
   run.since = now.instant;
-  save(run, out);
+  commit(now, run, out);
   out.staging.emplace_back(DropRunFiles{run.record.key});
   say_end(run, out);
-  arm(now, run);
-  touch(run.record.key);
 }
 
 void Host::to_returned(Now now, Run& run, Effects& out) {
@@ -101,11 +99,9 @@ void Host::leave_without_outputs(Now now, Run& run, RunState state, Effects& out
   run.record.stopping = false;
   run.since = now.instant;
   run.tries = 0;
-  save(run, out);
+  commit(now, run, out);
   out.staging.emplace_back(DropRunFiles{run.record.key});
   say_end(run, out);
-  arm(now, run);
-  touch(run.record.key);
 }
 
 // Decided on disk, then done, then said: RunEnded comes when nothing of it is alive.
@@ -115,13 +111,11 @@ void Host::stop(Now now, Run& run, StopReason reason, Effects& out) {
   if (run.record.text.coded->code != ReasonCode::requeued && !is_cancelled(run))
     run.record.text = reason == StopReason::lease_out ? ReasonCode::lease_over_here : ReasonCode::cancelled;
   run.since = now.instant;
-  save(run, out);
+  commit(now, run, out);
   out.backend.emplace_back(StopRun{.run = run.record.key, .reason = reason});
   if (!rule(Rule::stop_is_awaited))
     out.send_durable.push_back({run.record.origin, Finished{.run = run.record.key, .outcome = *run.record.outcome}});
   say_progress(now, run, out);
-  arm(now, run);
-  touch(run.record.key);
 }
 
 void Host::say_end(const Run& run, Effects& out) {
@@ -153,9 +147,7 @@ void Host::step(Now now, const SiteName& from, const ReturnAck& message, Effects
 void Host::settle(Now now, Run& run, Effects& out) {
   run.record.answered = true;
   run.since = now.instant;
-  save(run, out);
-  arm(now, run);
-  touch(run.record.key);
+  commit(now, run, out);
 }
 
 void Host::step(Now now, const SiteName& from, const OutputsAck& message, Effects& out) {
@@ -196,9 +188,7 @@ std::size_t Host::forget(Now now, const SiteName& origin, Effects& out) {
     if (record.state == RunState::finished) run.since = now.instant;  // its results may have waited for long
     ++count;
     if (end_if_forgotten(now, run, out)) continue;
-    save(run, out);
-    arm(now, run);
-    touch(key);
+    commit(now, run, out);
   }
   return count;
 }

@@ -56,11 +56,9 @@ void Host::to_started(Now now, Run& run, Effects& out) {
   const auto began = began_at(run.record, now);
   run.since = began < run.since && run.record.agreement->terms.loan.exists() ? now.instant : began;
   run.tries = 0;
-  save(run, out);
+  commit(now, run, out);
   watch_checkpoint(run, out);
   say_progress(now, run, out);
-  arm(now, run);
-  touch(run.record.key);
   carry_out_cancel(now, run, out);
 }
 
@@ -198,10 +196,8 @@ void Host::step(Now now, const OutputsCollected& event, Effects& out) {
   record.state = RunState::finished;
   run->since = now.instant;
   run->tries = 0;
-  save(*run, out);
+  commit(now, *run, out);
   say_end(*run, out);
-  arm(now, *run);
-  touch(event.run);
 }
 
 void Host::step(Now now, const RunFound& event, Effects& out) {

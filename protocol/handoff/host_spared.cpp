@@ -29,10 +29,8 @@ void Host::take_spared(Now now, const SparedRun& spared, Effects& out) {
   run.since = began_at(run.record, now);
   run.queued_at = now.instant;
   out.persist.emplace_back(PutRunPayload{spared.run, spared.payload});
-  save(run, out);
+  commit(now, run, out);
   out.backend.emplace_back(LookForRun{spared.run});
-  arm(now, run);
-  touch(spared.run);
 }
 
 void Host::ask_to_go_on(Now now, const Run& run, Effects& out) {
@@ -47,14 +45,12 @@ void Host::go_on(Now now, Run& run, Instant asked, Effects& out) {
   record.unconfirmed = false;
   run.tries = 0;
   if (leased(run) && record.origin != self_) grant(now, run, asked, out);
-  save(run, out);
+  commit(now, run, out);
   out.backend.emplace_back(LookForRun{record.key});
   out.events.push_back({.kind = "run_taken_up",
                         .at = now.wall,
                         .job = format_job(record.origin, record.key.job),
                         .site = record.origin});
-  arm(now, run);
-  touch(record.key);
 }
 
 // A move spares what has started. Without a bid, the same mode is how an older origin says that it knows no such run.

@@ -8,10 +8,6 @@
 
 namespace hansa {
 
-static std::optional<Instant> earlier_of(std::optional<Instant> a, std::optional<Instant> b) {
-  return !a || (b && *b < *a) ? b : a;
-}
-
 Origin::Origin(SiteName self, StoreId store, OriginOptions options)
     : self_(std::move(self)), store_(store), options_(options) {}
 
@@ -145,11 +141,7 @@ void Origin::arm(Now now, Job& job) {
     sooner(job.since + options_.history);
     if (record.kept_since == 0) sooner(job.since + Uptime::save_period);
   }
-  if (at) {
-    timers_.set(record.id, std::max(*at, now.instant + std::chrono::milliseconds(1)));
-  } else {
-    timers_.clear(record.id);
-  }
+  timers_.arm(record.id, now.instant, at);
 }
 
 void Origin::repeat(Now now, Job& job, Effects& out) {

@@ -4,6 +4,7 @@
 // again moves it. Keys due at the same instant come in their own order, so that a run repeats exactly.
 #pragma once
 
+#include <algorithm>
 #include <limits>
 #include <map>
 #include <optional>
@@ -13,6 +14,10 @@
 #include "hansa/types/time.hpp"
 
 namespace hansa {
+
+inline std::optional<Instant> earlier_of(std::optional<Instant> a, std::optional<Instant> b) {
+  return !a || (b && *b < *a) ? b : a;
+}
 
 template <class Key>
 class Timers {
@@ -25,6 +30,11 @@ class Timers {
       entry->second = at;
     }
     order_.emplace(at, key);
+  }
+
+  // Clears the key if `at` is empty. Otherwise the key is due no sooner than 1 ms from now, so that no tick spins.
+  void arm(const Key& key, Instant now, std::optional<Instant> at) {
+    at ? set(key, std::max(*at, now + std::chrono::milliseconds(1))) : clear(key);
   }
 
   void clear(const Key& key) {
