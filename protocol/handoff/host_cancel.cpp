@@ -1,7 +1,7 @@
 // Host: this site's operator cancels a run (H27a).
 //
-// The order is the run's reason on disk, so it holds without the origin and across a restart. Where the backend still
-// owes an answer, the handler of that answer carries the order out.
+// The order is stored as the run's reason, so it needs no origin and survives a restart. If the backend has yet to
+// answer a command for the run, the handler of that answer cancels the run.
 #include "protocol/handoff/host.hpp"
 
 namespace hansa {
@@ -22,7 +22,7 @@ void Host::carry_out_cancel(Now now, Run& run, Effects& out) {
   if (run.claim == Claim::none) revoke_waiting(now, run, out);
 }
 
-// An origin takes the end of a run only after it has confirmed it. Until then the job is not this site's to end.
+// An origin accepts Finished only for a run that it has confirmed, so an unconfirmed run is returned instead.
 void Host::cancel_unstarted(Now now, Run& run, Effects& out) {
   auto& record = run.record;
   if (record.state == RunState::accepted) {

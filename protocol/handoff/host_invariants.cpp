@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// A restored host may find several epochs of a job, of which all but one have ended.
+// Spared runs do not count: a restored host may find several epochs of one job, of which all but one have ended.
 bool is_alive(const RunRecord& record) {
   if (record.spared) return false;
   return record.state == RunState::accepted || record.state == RunState::confirmed ||

@@ -1,7 +1,7 @@
-// Host: a lent run gets its notice (docs/contributors/protocol/lending.md).
+// Host: tells a lent run that it must leave soon (docs/contributors/protocol/lending.md).
 //
-// The notice is on disk before the run hears it, and is given again after a restart. The run is not `stopping`
-// meanwhile: its lease is renewed, its checkpoints travel, and its user can cancel it.
+// The notice is on disk before the run gets it, and is given again after a restart. The run is not `stopping` during
+// the notice: its lease is renewed, its checkpoints are copied, and its user can cancel it.
 #include "protocol/handoff/host.hpp"
 #include "protocol/handoff/rules.hpp"
 
@@ -12,7 +12,7 @@ bool Host::is_lent(const Run& run) {
   return has_loan && run.record.state == RunState::started && run.looked && !run.collecting;
 }
 
-// The charge compares wall times, which are whole milliseconds.
+// Billing measures the least run in whole milliseconds of wall time. The extra 10 ms keep it from looking too short.
 Instant Host::reclaimable_at(const Run& run) {
   const auto least_run = run.record.agreement->terms.loan.least_run;
   return least_run > Duration{0} ? run.since + least_run + std::chrono::milliseconds(10) : run.since;
@@ -28,7 +28,7 @@ std::optional<Duration> Host::notice_left(Now now, const Run& run) {
 
 void Host::reclaim(Now now, const RunKey& key, const Reason& why, Effects& out) {
   auto* run = find_run(key);
-  touch(key);  // if it stays, the planner must learn that
+  touch(key);  // the planner must also learn when the run is not reclaimed
   if (run == nullptr || !is_lent(*run) || run->record.stopping || notice_left(now, *run)) return;
   if (now.instant < reclaimable_at(*run) && rule(Rule::least_run_is_kept)) return;
   run->record.outcome.edit().noticed = now.wall;
@@ -49,7 +49,8 @@ void Host::command_notice(const Run& run, Effects& out) {
   out.backend.emplace_back(StopRun{.run = run.record.key, .reason = StopReason::reclaimed, .notice = notice});
 }
 
-// Trainers save at the signal and exit with success, so no exit code says that the work is done.
+// A run that got a notice always ends as preempted. Training programs often save at the signal and exit with 0, so the
+// exit code does not show whether the work is done.
 Outcome Host::after_notice(const Run& run, Outcome outcome) {
   const auto noticed = run.record.outcome->noticed;
   if (!noticed.known() || !rule(Rule::notice_ends_as_preempted)) return outcome;

@@ -1,12 +1,12 @@
 // Host: runs that outlived the journal of their host or of their origin.
 //
-// A restored host's backend spares the strays that have started. Each is on record as `unconfirmed`: it holds its
-// units, and nothing is said of it but the question whether it may go on. Its origin confirms the epoch anew, and the
-// run is then looked for as after a restart. Otherwise it is stopped, and ends as revoked, without a charge.
+// After a restore, the backend leaves alone (spares) the started runs that the journal does not know. Each gets a
+// record as `unconfirmed`. It keeps its units, and the host only asks its origin whether it may go on. If the origin
+// confirms the epoch again, the host looks for the run as after a restart. Otherwise the run is stopped, and ends as
+// revoked, without a charge.
 //
-// Invariants: (1) nothing here starts a run; (2) an unconfirmed run never ends as Finished, which an origin that has
-// given it up would take for leave to place its job again. Contract: docs/contributors/protocol/04-handoff.md, H56 to
-// H59.
+// Invariants: (1) nothing here starts a run; (2) an unconfirmed run never ends as Finished, because an origin that has
+// given it up might then place its job again. Contract: docs/contributors/protocol/04-handoff.md, H56 to H59.
 #include "protocol/handoff/host.hpp"
 #include "protocol/handoff/run_start.hpp"
 
@@ -53,7 +53,8 @@ void Host::go_on(Now now, Run& run, Instant asked, Effects& out) {
                         .site = record.origin});
 }
 
-// A move spares what has started. Without a bid, the same mode is how an older origin says that it knows no such run.
+// A Revoke for a move (if_not_started, with a bid) must not stop a started run. An origin of an older release sends the
+// same mode without a bid to say that it does not know the run, and that does stop it.
 bool Host::answer_after_restore(Now now, Run& run, const Revoke& message, Effects& out) {
   const auto& record = run.record;
   if (record.stopping || store_.is_zero()) return false;
@@ -94,7 +95,8 @@ void Host::unconfirmed_found(Now now, Run& run, bool lives, Effects& out) {
   record.unconfirmed = false;
   record.outcome.edit().state = FinalState::node_fail;
   run.looked = true;
-  // An origin that did not ask for this end may have confirmed the run meanwhile, and then asks no more.
+  // If the origin did not ask for this stop, it may have confirmed the run meanwhile and will send no Revoke. The host
+  // must then repeat Revoked until the origin answers.
   const bool is_unasked = record.forgotten || is_cancelled(run);
   is_unasked ? leave_without_outputs(now, run, RunState::revoked, out) : to_revoked(now, run, out);
   out.backend.emplace_back(ForgetRun{.run = record.key, .only_note = true});

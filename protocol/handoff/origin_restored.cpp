@@ -1,5 +1,5 @@
-// Origin: jobs of a restored journal, which may have run since it was copied (RestoredJobs finds out whether they did),
-// and jobs at a restored host.
+// Origin: what follows when its own journal, or that of a host, is an older copy. A job of a restored journal may have
+// run since the copy was made, and is withheld until RestoredJobs has found out.
 #include <algorithm>
 
 #include "protocol/handoff/origin.hpp"
@@ -58,7 +58,8 @@ void Origin::take_lost(Now now, JobRecord record, Effects& out) {
   commit(now, job, out);
 }
 
-// Only the job's current epoch goes on, or one that has ended and whose results are not home yet.
+// A restored host asks whether a run may go on (H58). It may if it is the job's current epoch, or if the origin still
+// waits for its results.
 void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message, Effects& out) {
   auto* job = find_of(message.run);
   auto* delegated = job ? std::get_if<Delegated>(&job->record.state) : nullptr;
@@ -79,7 +80,7 @@ void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message
 
 // --- Numbers and epochs that peers know and this journal does not (H45) ----------------------------------------------
 
-// No copy is this much older. A peer that makes names up can waste so many, and no more until the next restart.
+// No real copy of a journal lags this far. The limits bound how much a lying peer can waste until the next restart.
 constexpr std::uint64_t numbers_skipped_max = 10'000'000;
 constexpr std::uint64_t epochs_skipped_max = 1'000'000;
 
@@ -103,9 +104,8 @@ void Origin::skip_numbers(Now now, const SiteName& from, const JobId& seen, Effe
   out.persist.emplace_back(PutFact{"job_number", last_number_});
 }
 
-// A job that was submitted since this daemon began, before its peers were heard, may have the number of a forgotten
-// one. An older job keeps its epochs: what runs under the next one is most likely that job itself, and is then taken
-// up.
+// A job that was submitted before the peers answered may have the number of a job that the journal has lost, so it
+// skips that job's epochs. A job from the journal skips none: the run that the peer knows is most likely its own.
 void Origin::skip_epochs(const RunKey& seen, Effects& out) {
   auto* job = seen.job.number > restored_number_ ? find_own(seen.job) : nullptr;
   if (!job || !is_pending(job->record)) return;

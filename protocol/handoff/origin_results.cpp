@@ -1,8 +1,8 @@
-// Origin: the files that runs leave, on their way home.
+// Origin: fetches the files that runs leave at their hosts.
 //
 // The last run's files come when the job has ended. A job that runs again is Pending until the files of the run before
-// are in its submission folder. That folder is then read anew, so the next run finds what it would find at home.
-// A job that hands its files on gets them among its inputs instead.
+// are in its submission folder. That folder is then read again, so the next run finds what it would find at home. If
+// the folder does not travel with the job, the files become inputs of the next run instead (hands_files_on).
 //
 // Invariants: (1) no run is placed while the files of the one before are awaited; (2) OutputsAck leaves only when they
 // are home or given up; (3) the job's outcome tells what any of its runs left missing or in conflict.
@@ -21,7 +21,8 @@ static bool hands_files_on(const JobRequest& request, bool ran_at_home) {
   return request.hands_files_on() && !(request.home->in_place && ran_at_home);
 }
 
-// A later run may still make a named result, and the checkpoint has its own way home.
+// The missing results that still count if the job runs again. The next run may make a result that this run did not, and
+// the checkpoint folder is fetched separately.
 static MissingResults lost_for_next_run(const JobRequest& request, MissingResults missing) {
   if (!request.hands_files_on()) return missing;
   missing.count -= std::erase_if(missing.named, [&](const MissingResult& one) {
@@ -37,7 +38,8 @@ bool ended_between_runs(const JobRecord& record) {
          outcome.reason.coded->code == ReasonCode::requeued;
 }
 
-// A job that only peers told of has kept just the label. Its save is refused, so its user learns where the files are.
+// A job that was rebuilt from peers' reports after a restore has only the workspace's label, not its volume. The save
+// is still requested: it is refused, and the refusal tells the user where the files are.
 static bool had_workspace(const JobRecord& record) {
   return workspace_in(record.request->volumes) != nullptr ||
          (record.former->is_hearsay && std::ranges::count(record.request->resources.labels, workspaces_label) > 0);
@@ -73,7 +75,7 @@ void Origin::step(Now now, const OutputsHome& event, Effects& out) {
   auto* ended = std::get_if<Ended>(&job->record.state);
   if (!ended || job->record.epoch != event.run.epoch) return;
   if (!ended->outputs_home) last_files_home(now, *job, event, out);
-  // What did not arrive whole stays at its host, for people to fetch.
+  // Without OutputsAck the host keeps the outputs, so the user can still fetch those that are missing here.
   if (event.missing.empty() && !ended->host.empty())
     out.send_durable.push_back({ended->host, OutputsAck{.run = event.run}});
 }
@@ -82,7 +84,7 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   auto& ended = std::get<Ended>(job.record.state);
   const bool was_done = is_done(job.record);
   ended.outputs_home = true;
-  job.since = now.instant;  // results that come late are kept as long as any
+  job.since = now.instant;  // the history time counts from the arrival of the results
   if (!event.datasets.empty()) job.record.request.edit().datasets.edit().made = event.datasets;
   if (was_done) {
     for (const auto& id : dependencies_.dependents_of(jobs_, job.record.id)) wake(id);
@@ -101,7 +103,7 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
 
 // --- Of a job that runs again ---------------------------------------------------------------------------------------
 
-// Before the job becomes Pending, in one commit with it. False: there is nothing to wait for.
+// Call this before the job becomes Pending, in the same commit. Returns false if there are no files to wait for.
 bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out) {
   const auto& request = *job.record.request;
   if (!writes_back(*request.home, host == self_) && !hands_files_on(request, host == self_) &&
@@ -118,7 +120,7 @@ bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteNa
   return true;
 }
 
-// The stored outputs go, or they would pass for those of the next run. A pull that is under way ends.
+// Deletes the stored outputs, which would be mistaken for those of the next run. This also ends a running pull.
 static void stop_awaiting_files(OriginJob& job, Effects& out) {
   job.record.earlier.edit().outputs = {};
   out.staging.emplace_back(DropJobFiles{.job = run_key(job.record).job, .outputs_only = true});
@@ -127,10 +129,10 @@ static void stop_awaiting_files(OriginJob& job, Effects& out) {
 void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out) {
   auto& earlier = job.record.earlier.edit();
   earlier.missing.add_all(event.missing);
-  // One remark for any number of runs: the last of a conflict, else the last.
+  // The record keeps one remark for all runs: the latest about a conflict, or else the latest of any kind.
   if (event.conflicts > 0 || (earlier.conflicts == 0 && !event.remark.empty())) earlier.remark = event.remark;
   earlier.conflicts += event.conflicts;
-  // A job that names a checkpoint is judged by that alone.
+  // Changed files show that the run made progress. For a job with a checkpoint, only a new checkpoint shows that.
   if (event.changed_files && job.record.request->checkpoint.empty() && job.record.request->reclaimable.wished)
     job.record.request.edit().reclaimable.runs_in_vain = 0;
   if (event.payload) {
@@ -147,7 +149,7 @@ void Origin::earlier_files_home(Now now, Job& job, const OutputsHome& event, Eff
   commit(now, job, out);
 }
 
-// The next run does the lost run's work again, unless it starts from a checkpoint that the lost run wrote.
+// A lost run's files matter only if the next run continues from its checkpoint. Otherwise that run makes them again.
 void Origin::note_lost_files(Job& job, const SiteName& host) {
   const auto& request = *job.record.request;
   const auto& copy = job.record.checkpoint->copy;
@@ -172,7 +174,7 @@ void Origin::go_without_files(Job& job, Effects& out) {
   stop_awaiting_files(job, out);
 }
 
-// Files that are still awaited become the outputs of the job, and their pull goes on.
+// Adds what earlier runs left to the outcome. Files that are still awaited become the job's outputs and keep coming.
 void Origin::add_earlier_runs(Job& job, Ended& ended, Effects& out) {
   auto* earlier = job.record.earlier.if_set();
   if (!earlier) return;

@@ -26,7 +26,8 @@ JobRequest changed(JobRequest request, const JobChange& change) {
   return request;
 }
 
-// A host has its own copy of the request, and an award is repeated as it was sent.
+// A host has its own copy of the request, so a change that concerns the run needs a job that is held and Pending. No
+// change is allowed while the job is Awarding, because a repeated Award must equal the first.
 Status Origin::update(Now now, const JobId& id, const JobChange& change, Effects& out) {
   if (change.replicas || change.new_replica_avoids) return update_service(now, id, change, out);
   const Error not_held = refusal({ReasonCode::job_not_held, {{"job", format_job(self_, id)}}});

@@ -1,7 +1,7 @@
-// Uptime: how long daemons have run on this journal, all their lives together.
+// Uptime: the total time that daemons have run on this journal.
 //
-// Finished jobs and runs age by it. The boot clock forgets their age, and a wall clock that is set wrongly would delete
-// them early. The journal has the uptime of the last stop or hour, so a crash can only keep a record longer.
+// Finished jobs and runs expire by this time. The boot clock starts anew at each reboot, and a wrong wall clock would
+// delete them early. The uptime is saved at each stop and once an hour, so a crash can only keep a record longer.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@ class Uptime {
   Uptime() = default;
   Uptime(Instant start, Duration before) : zero_(start - before), saved_at_(start) {}
 
-  // For a record: the next whole second of uptime, which is never 0.
+  // The uptime at this instant, to be stored in a record. It is rounded up to a whole second, so it is never 0.
   std::uint32_t stamp(Instant at) const {
     return static_cast<std::uint32_t>((at - zero_) / std::chrono::seconds(1) + 1);
   }

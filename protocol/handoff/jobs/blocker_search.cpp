@@ -26,7 +26,7 @@ class BlockerSearch {
  private:
   static constexpr int depth_max = 100;
 
-  // A task without a record waits in its array.
+  // A task that was not split off has no record, so its array's record answers for it.
   std::optional<JobId> of_record(const JobId& id) {
     const auto* job = check_.jobs.get(id);
     if (job == nullptr) job = check_.jobs.get(array_of(id));
