@@ -1,7 +1,7 @@
 // invariant(): states what must hold of this site's own state, and ends the event if it does not.
 //
-// Use it for what the code itself guarantees, right before something is persisted or said. Never use it for input:
-// what peers, users, files or a batch system say is refused. It is always on, so it must cost as little as the change
+// Use it for what the code itself guarantees, right before something is persisted or sent. Never use it for input:
+// refuse bad input from peers, users, files or a batch system. It is always on, so it must cost as little as the change
 // that it checks. It throws, because the effects of the event are then dropped as a whole; the state in memory is
 // unusable afterwards. docs/contributors/decisions/0018-failed-invariants.md says what the daemon does next.
 #pragma once
@@ -20,7 +20,7 @@ class InvariantFailed : public std::logic_error {
     where = where.substr(where.find_last_of('/') + 1) + ":" + std::to_string(line);
   }
 
-  JobId job;          // number 0: it concerns no single job
+  JobId job;          // its number is 0 if the failure concerns no single job
   std::string where;  // "origin.cpp:82"
 };
 

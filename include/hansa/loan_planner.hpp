@@ -1,4 +1,4 @@
-// The part of a planner that takes lent units back for runs that wait. It decides within Planner::starts().
+// The part of a planner that reclaims lent units for waiting runs. Its decisions are made within Planner::starts().
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@
 
 namespace hansa {
 
-// What a waiting run may take back.
+// Which lent runs a waiting run may preempt.
 enum class Tenure : std::uint8_t {
-  guest,  // lent runs that yield to its time limit, unless it would soon start anyway
+  guest,  // those whose `yields_to` covers its time limit, unless it would soon start anyway
   owner,  // any lent run
-  lent,   // nothing
+  lent,   // none: it is a lent run itself
 };
 
 struct LentRun {
@@ -24,7 +24,7 @@ struct LentRun {
   Duration notice{0};
   Duration yields_to{0};
   Instant saved_at;  // its last checkpoint, else its start
-  Instant ends_at;   // by its notice, else by its time limit
+  Instant ends_at;   // when its notice ends, or else its time limit
   bool is_leaving = false;
 
   bool operator==(const LentRun&) const = default;
@@ -34,14 +34,14 @@ class LoanPlanner {
  public:
   virtual ~LoanPlanner() = default;
 
-  // Of a run that occupies units. Idempotent.
+  // Records the loan of a run that occupies units. Idempotent.
   virtual void put_loan(const RunKey& run, const LentRun& loan) = 0;
   virtual void end_loan(const RunKey& run) = 0;
-  // Nothing is reclaimed for a run that would reach into one of these times, each a beginning and an end.
+  // Sets the maintenance windows, as (begin, end). Nothing is reclaimed for a run that would reach into one.
   virtual void set_closed(std::vector<std::pair<Instant, Instant>> times) = 0;
-  // The runs that must get their notice now. They count as leaving from here on.
+  // Returns the runs that must get their notice now. The planner counts them as leaving from this call on.
   virtual std::vector<RunKey> take_notices() = 0;
-  // When a request would start in this pool by reclaiming; nothing if it would wait until `otherwise` instead.
+  // When the request could start in this pool by preempting lent runs. Nothing if it should wait until `otherwise`.
   virtual std::optional<Instant> start_by_reclaiming(const JobRequest& request, Tenure tenure, const std::string& pool,
                                                      Instant otherwise, Instant now) = 0;
 };

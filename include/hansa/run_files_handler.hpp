@@ -20,7 +20,7 @@ struct RunFilesQuery {
 
 struct RunFilesAnswer {
   RunFilePage page;
-  std::vector<bool> is_input;  // by index in page.files: it has the path and the size of an input of the job
+  std::vector<bool> is_input;  // for each of page.files: whether an input of the job has its path and size
   std::string stdout_path;     // as in JobPayload
   std::string stderr_path;
 };
@@ -29,7 +29,7 @@ class RunFilesHandler {
  public:
   virtual ~RunFilesHandler() = default;
 
-  // All may be called from the gateway's thread, return at once and answer once, from any thread.
+  // Each method may be called from the gateway's thread, returns at once, and calls `answer` once, from any thread.
   virtual void list_run_files(const Caller& caller, const JobName& job, RunFilesQuery query,
                               std::function<void(Result<RunFilesAnswer>)> answer) = 0;
   virtual void read_run_files(const Caller& caller, const JobName& job, std::vector<FileSlice> slices,
@@ -38,7 +38,7 @@ class RunFilesHandler {
   virtual void read_use(const Caller& caller, const JobName& job, std::function<void(Result<RunUse>)> answer) = 0;
   virtual void signal_job(const Caller& caller, const JobName& job, const RunSignal& signal,
                           std::function<void(Status)> answer) = 0;
-  // Those that this site keeps of an ended job, with its log.
+  // Deletes the results and the log that this site keeps of an ended job.
   virtual void delete_results(const Caller& caller, const JobName& job, std::function<void(Status)> answer) = 0;
 };
 

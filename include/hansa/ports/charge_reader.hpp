@@ -13,14 +13,14 @@
 
 namespace hansa {
 
-// By key, and quick: what the controller asks.
+// Lookups by key, which are quick enough for the controller's thread.
 class ChargeLookup {
  public:
   virtual ~ChargeLookup() = default;
 
   // Up to `count` charges of one list, in order.
   virtual std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const = 0;
-  // Of every store that the job's origin has had, in the order of their arrival.
+  // The job's charges in the order of their arrival, from every store that its origin has had.
   virtual std::vector<ChargeRow> of_job(const JobName& job) const = 0;
 };
 
@@ -33,14 +33,14 @@ struct ChargeFilter {
   std::string pool;
   Month first_month = 0;
   Month last_month = 0;
-  std::string organisation{};  // its id; set `origin` too
+  std::string organisation{};  // an organisation's id; set `origin` too
   bool without_organisations = false;
 };
 
 struct ChargeQuery {
   ChargeFilter filter;
   std::optional<JobName> job;  // without a task: all tasks
-  WallTime from;               // of Charge::written
+  WallTime from;               // the earliest Charge::written
   WallTime until;              // exclusive
   bool newest_first = false;
   std::uint64_t cursor = 0;  // ChargePage::next of the page before
@@ -52,7 +52,7 @@ struct ChargePage {
   std::uint64_t next = 0;  // 0: this page is the last
 };
 
-// Sums are always apart by currency.
+// The fields by which usage is grouped. Different currencies are never added up.
 struct UsageGroups {
   bool month = false;
   bool host = false;
@@ -60,10 +60,10 @@ struct UsageGroups {
   bool user = false;
   bool budget = false;
   bool pool = false;
-  SiteName own_site{};  // if named, what other origins pay is summed apart, as income
+  SiteName own_site{};  // if set, what other origins pay is summed separately, as income
 };
 
-// What is not grouped by is empty.
+// The usage of one group. Fields that the query does not group by are empty.
 struct UsageSum {
   Month month = 0;
   SiteName host;
@@ -76,13 +76,13 @@ struct UsageSum {
   double billed_seconds = 0;
   double billed_unit_hours = 0;
   double unit_hours = 0;  // as measured
-  double kwh = 0;         // of the runs that have an estimate
+  double kwh = 0;         // summed over the runs that have an energy estimate
   double co2_kg = 0;
   bool is_income = false;
-  Amount margin{};  // that organisations pay beside `booked`
+  Amount margin{};  // what organisations pay on top of `booked`
 };
 
-// What people ask. It may read the whole table: never call it on the controller's thread.
+// Queries for users' reports. They may read the whole table, so never call them on the controller's thread.
 class ChargeReader : public ChargeLookup {
  public:
   virtual ChargePage find(const ChargeQuery& query) const = 0;

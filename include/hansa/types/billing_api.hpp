@@ -26,9 +26,9 @@ struct Budget {
   std::string currency;
   std::vector<std::string> members;
   std::vector<std::string> accounts;  // further names that select it with -A
-  Amount monthly;                     // what a month leaves of it lapses
+  Amount monthly;                     // the allowance of each month; an unused rest lapses
   Amount overdraft;
-  bool is_default = false;  // for its members; else a user's oldest budget is
+  bool is_default = false;  // its members' default budget; without one, a user's oldest budget pays
   bool closed = false;
   WallTime created;
   WallTime changed;
@@ -51,7 +51,7 @@ struct BudgetEntry {
 
 struct SetBudget {
   std::string name;
-  bool create = false;  // else it must exist, and keeps what is not given
+  bool create = false;  // false: the budget must exist, and keeps the settings that are not given
   std::optional<std::vector<std::string>> members;
   std::optional<std::vector<std::string>> accounts;
   std::optional<Amount> monthly;
@@ -59,7 +59,7 @@ struct SetBudget {
   std::optional<bool> is_default;
   std::optional<bool> closed;
 };
-// The same reference counts once; with another amount it is refused.
+// Adds money to a budget. A repeated reference adds nothing, and is refused if its amount differs.
 struct AddToBudget {
   std::string name;
   Amount amount;
@@ -68,7 +68,7 @@ struct AddToBudget {
 // Releases what is set aside for runs that were given up, and whose host has not answered.
 struct WriteOff {
   std::string name;
-  std::optional<JobName> job;  // else all such runs
+  std::optional<JobName> job;  // absent: all given-up runs of the budget
 };
 struct ListBudgets {
   std::string name;  // empty: all that the caller may see, without entries and runs
@@ -79,13 +79,13 @@ struct SetAsideView {
   SiteName host;
   std::string user;
   Amount amount;
-  bool given_up = false;  // can be written off
+  bool given_up = false;  // the run was given up, so the amount can be written off
 };
 struct BudgetView {
   Budget budget;
   Month month = 0;
-  Amount added;    // all entries
-  Amount charged;  // ever
+  Amount added;    // the sum of all top-ups and deductions
+  Amount charged;  // since the budget was created
   Amount charged_this_month;
   Amount set_aside;
   Amount balance;    // allowance + entries − charges
@@ -98,47 +98,47 @@ struct BudgetView {
 
 // --- Bills. Each call is answered by BillingReport::bills. ----------------------------------------------------------
 
-// Closes what has no bill yet in the lists that this site writes: one bill for each list and month.
+// Makes bills of the unbilled charges in the lists that this site writes: one bill for each list and month.
 struct CloseBills {
   SiteName peer;    // empty: all
-  Month month = 0;  // up to its end; 0: the last month
-  WallTime until;   // instead of a month; a time to come means now
+  Month month = 0;  // bill up to the end of this month; 0: the previous month
+  WallTime until;   // instead of `month`; a future time means now
   std::string contract;
 };
 struct SignBill {
   std::string bill;
 };
-// At the origin, before it signs.
+// Objects to one charge of a bill. Only the origin may do so, and only before it signs the bill.
 struct ObjectToCharge {
   std::string bill;
   std::uint64_t charge = 0;
   std::string text;
 };
-// Adds a line for the next bill. The run's sum must stay between zero and the most that it could cost.
+// Adds a correction to the next bill. The run's total must stay between zero and the most that it could cost.
 struct CorrectCharge {
   std::string bill;
   std::uint64_t charge = 0;
   Amount difference;
   std::string text;
 };
-// Corrects the job's runs at this site, the last first. Answered by BillingReport::refunded. A repetition counts once.
+// Refunds a job's runs at this site, the last first. A repetition has no effect. Answered by BillingReport::refunded.
 struct RefundCharge {
   JobName job;
   Amount amount;
   std::string text;
 };
-// At the site that closed the bill. The same reference counts once.
+// Records a payment, at the site that closed the bill. Repeating a reference has no effect.
 struct RecordPayment {
   std::string bill;
-  std::optional<Amount> amount;  // else all that is open
+  std::optional<Amount> amount;  // absent: the whole unpaid amount
   std::string reference;
 };
-// From a file of the other site, with all its charges.
+// Imports a bill, with all its charges, from a file that the other site has exported.
 struct ImportBill {
   Bill bill;
   std::vector<SignedCharge> charges;
 };
-// Answered with BillingReport::lists too.
+// The answer fills BillingReport::lists as well.
 struct ListBills {
   std::string bill;  // empty: all
 };
@@ -152,7 +152,7 @@ struct ListView {
   ListId id;
   ChargeList list;
   std::uint64_t count = 0;
-  std::uint64_t acknowledged = 0;  // by the other site
+  std::uint64_t acknowledged = 0;  // how many of the charges the other site has acknowledged
   Amount sum;
   Amount booked;
   Amount unbilled;
@@ -160,18 +160,18 @@ struct ListView {
   bool differs = false;  // the other site has not acknowledged all of it, or it forked within the last week
   bool forked = false;
 };
-// Of an origin at this host.
+// What one origin owes this host, and its credit limit.
 struct CreditView {
   SiteName origin;
   Amount unpaid;
   Amount live;  // the most that its runs here can still cost
   std::optional<Amount> limit;
-  bool is_gone = false;  // it is no peer of this site any more
+  bool is_gone = false;  // the origin is no longer a peer of this site
 };
 
 // --- Organisations. Each call is answered like ShowBalance. Budgets go by their names within the organisation. -------
 
-// One record changes both budgets, so neither a crash nor a restore can leave half of it.
+// A transfer between two budgets. It is one record, so neither a crash nor a restore can leave half of it.
 struct BudgetMove {
   std::string organisation;
   std::string from;
@@ -184,12 +184,12 @@ struct BudgetMove {
   HANSA_FIELDS(organisation, from, to, reference, amount, user, at)
 };
 
-// The statements up to this month take no more lines.
+// Records that an organisation's statements up to this month are closed: they take no more lines.
 struct StatementClosing {
   std::string organisation;
   Month month = 0;
   WallTime at;
-  PaymentTerms payment{};  // of that day
+  PaymentTerms payment{};  // the terms of payment on the day of closing
 
   HANSA_FIELDS(organisation, month, at, payment)
 };
@@ -198,13 +198,13 @@ struct StatementClosing {
 struct ShowBalance {
   std::string organisation;
 };
-// A payment, or a refund. The same reference counts once.
+// Records an organisation's payment, or a refund if the amount is negative. Repeating a reference has no effect.
 struct TopUp {
   std::string organisation;
   Amount amount;
   std::string reference;
 };
-// Of a month that has ended, and all before it.
+// Closes the statements of a month that has ended, and of all months before it.
 struct CloseStatement {
   std::string organisation;
   Month month = 0;
@@ -216,7 +216,7 @@ struct SetOwnBudget {
   std::optional<std::vector<std::string>> members;
   std::optional<bool> closed;
 };
-// The same reference counts once.
+// Moves money between two budgets of an organisation. Repeating a reference has no effect.
 struct MoveMoney {
   std::string organisation;
   std::string from;
@@ -242,20 +242,20 @@ struct ListVouchers {
 
 struct VoucherView {
   VoucherRecord record;
-  bool trusted = false;  // its city
-  Amount left;           // of this year's cap, less what is promised to open runs
+  bool trusted = false;  // the operator trusts the city that signed it
+  Amount left;           // this year's cap, less what is used or promised to open runs
 };
 
-// The daemon's own call, for changes outside the journal that must outlive a restore. The holders keep them sealed.
+// The daemon's own call. It gives the holders encrypted changes from outside the journal, which return after a restore.
 struct ExchangeChanges {
-  std::string changes;               // to seal; may be empty
-  std::vector<std::string> applied;  // of those that have returned
+  std::string changes;               // new changes to send to the holders; may be empty
+  std::vector<std::string> applied;  // returned changes that the daemon has applied by now
 };
 struct ExchangedChanges {
   bool is_sealed = false;  // false while there is no holder
   std::vector<std::string> returned;
-  std::vector<std::string> organisations;  // that have paid in; none until a restored site has heard its peers
-  bool awaits_more = false;                // a restored site has still to hear a peer that may hold changes
+  std::vector<std::string> organisations;  // those with a top-up; empty until a restored site has heard its peers
+  bool awaits_more = false;                // a restored site still waits for a peer that may hold changes
 };
 
 struct BillingRequest {
@@ -270,13 +270,13 @@ struct BillingRequest {
 struct BillingReport {
   std::string currency;  // of this site
   std::int32_t utc_offset_minutes = 0;
-  bool repeated = false;  // the reference or the signature was known: nothing changed
+  bool repeated = false;  // the call repeated a known reference or signature, so nothing changed
   Amount written_off;
   std::vector<BudgetView> budgets;
   std::vector<BillView> bills;
   std::vector<ListView> lists;
   std::vector<CreditView> credits;
-  Month month = 0;  // now
+  Month month = 0;  // the current month
   IdentityKey site_key;
   PaymentTerms payment;
   std::vector<TopUpRequest> top_up_requests;  // the open ones, the oldest first
@@ -288,10 +288,10 @@ struct BillingReport {
   std::vector<City> cities;
   ExchangedChanges exchanged;
   std::vector<RentalView> rentals;
-  std::vector<StatementClosing> closings;  // by month
+  std::vector<StatementClosing> closings;  // ordered by month
   Money refunded;
   SellingPrices selling;
-  StorageView storage;                 // of ShowBalance
+  StorageView storage;                 // filled by ShowBalance
   std::vector<std::string> unlimited;  // users whom the call took out of their last budget
 };
 

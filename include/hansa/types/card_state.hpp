@@ -22,8 +22,8 @@ struct CardState {
   CardSample use;
   bool has_job = false;
   Reason fault;                              // why it takes no jobs; empty: it takes them
-  std::vector<RunKey> runs{};                // that have it
-  std::optional<std::size_t> node_number{};  // in its pool, where nodes are parts of one machine
+  std::vector<RunKey> runs{};                // the runs that are using it
+  std::optional<std::size_t> node_number{};  // the node's number in its pool, where nodes are parts of one machine
 
   bool operator==(const CardState&) const = default;
 };

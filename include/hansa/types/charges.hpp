@@ -16,8 +16,8 @@ namespace hansa {
 
 enum class ListKind : std::uint8_t {
   shared,       // the host writes it, and both sites keep it
-  host_only,    // runs at home, without money, or for an older origin
-  origin_only,  // the origin writes it from outcomes: runs without money, or at an older host
+  host_only,    // only the host keeps it: runs at home, without money, or for an origin of an older release
+  origin_only,  // the origin writes it from outcomes: runs without money, or at a host of an older release
   sealed,       // encrypted copies that `host` writes and `origin` keeps for it; never shown
 };
 
@@ -28,7 +28,7 @@ struct ChargeList {
   SiteName origin;
   IdentityKey host_key;
   IdentityKey origin_key;
-  StoreId store;  // of its writer
+  StoreId store;  // the store of the site that writes the list
   std::string currency;
   WallTime opened;
 
@@ -64,8 +64,8 @@ struct ChargeRef {
 
 struct Charge {
   ChargeRef id;
-  ContentHash previous;  // of the bytes of the charge before it
-  WallTime written;      // never earlier than the charge before it; decides its bill
+  ContentHash previous;  // the hash of the previous charge's bytes
+  WallTime written;      // never earlier than the previous charge; decides which bill includes it
   RunKey run;
   std::string job_name;
   std::string user;
@@ -73,18 +73,18 @@ struct Charge {
   std::uint32_t nodes = 0;
   MicroUnits billed_units = 0;
   Duration billed_time{0};
-  Amount amount;  // of a correction: the difference
+  Amount amount;  // in a correction: the difference to the earlier amount
   ChargeCause cause = ChargeCause::exit;
   FinalState state = FinalState::completed;
   WallTime started;
   WallTime ended;
   Usage usage;  // as measured, with Slurm's job number
   ChargeRef corrects;
-  std::string text;  // why it corrects
+  std::string text;  // the reason for a correction
   Energy energy{};   // the host's estimate, for all the time that the run took
 
   bool is_of_a_run() const { return cause < ChargeCause::correction; }
-  // A day of what an organisation stores at its platform.
+  // Whether this line charges an organisation for a day of storage at its platform.
   bool is_for_storage() const { return run.job.number == 0 && agreement.terms.pool == "storage"; }
   Amount unit_price() const {
     return is_of_a_run() ? agreement.terms.mean_price(started, billed_time) : agreement.terms.price.amount;
@@ -124,19 +124,19 @@ struct ChargeRow {
   ListKind kind = ListKind::shared;
   SiteName host;
   SiteName origin;
-  Month month = 0;  // of its award; of `written` where none is known, and in rows of release 0.3.0
-  // What this site accepts of it. A host that lies may name another user, budget or amount in `charge`.
+  Month month = 0;  // the month of the award; that of `written` if unknown, and in rows of release 0.3.0
+  // The values that this site accepts. A host that lies may name another user, budget or amount in `charge`.
   std::string user;
   std::string budget;
   Money booked;  // in this site's currency where the list names none
   ChargeFault fault = ChargeFault::none;
-  Month award_month = 0;  // to which a refund returns
-  // Of its list up to here, so that a bill reads only its last charge.
+  Month award_month = 0;  // the month that a refund is credited to
+  // Running totals of the list up to this charge, so that making a bill needs to read only its last charge.
   Amount list_sum;
   Amount list_booked;
-  Subsidy subsidy{};        // of paid(); the budget bears the rest
-  Month late_month = 0;     // of the statement that shows it, if that of `month` was closed
-  Shared<Terms> sold_on{};  // none where the payer has the host's terms
+  Subsidy subsidy{};        // a voucher's part of paid(); the budget bears the rest
+  Month late_month = 0;     // the month of the statement that shows it, if the statement of `month` was closed
+  Shared<Terms> sold_on{};  // the platform's selling terms; unset if the payer pays the host's price
   Amount margin{};          // what the platform keeps
 
   Amount paid() const { return booked.amount + margin; }
@@ -161,9 +161,9 @@ struct BillText {
   ContentHash last_hash;
   Amount sum;
   std::string host_legal_name;
-  std::string origin_legal_name;  // as far as the writer knows; the origin's signature has its own word
+  std::string origin_legal_name;  // as the writer knows it; the origin states its name again when it signs
   std::string contract;
-  PaymentTerms payment{};  // the host's, if it is the writer
+  PaymentTerms payment{};  // the host's terms of payment, if the host writes the bill
   std::string origin_tax_number{};
 
   HANSA_FIELDS(list, month, utc_offset_minutes, from, until, closed, first, last, last_hash, sum, host_legal_name,
@@ -175,16 +175,16 @@ enum class BillActKind : std::uint8_t { signature, objection, payment };
 
 // What one of the two sites adds to a bill.
 struct BillAct {
-  ContentHash bill;  // of the bytes of its text
+  ContentHash bill;  // the hash of the bill's text
   BillActKind kind = BillActKind::signature;
   bool by_host = false;
   WallTime at;
   std::string user;          // the operator; empty for an objection that the daemon made
   std::string text;          // the owner's legal name, the reason of an objection, or the reference of a payment
-  std::uint64_t charge = 0;  // that is objected to; 0: several
-  Amount amount;             // objected to, or paid
-  std::vector<ContentHash> objections;  // that the origin's signature depends on
-  std::string tax_number{};             // of the owner who signs
+  std::uint64_t charge = 0;  // the number of the charge that is objected to; 0: several
+  Amount amount;             // the amount that is objected to, or paid
+  std::vector<ContentHash> objections;  // in the origin's signature: its objections, so that none can be left out
+  std::string tax_number{};             // the tax number of the owner who signs
 
   HANSA_FIELDS(bill, kind, by_host, at, user, text, charge, amount, objections, appended_group, tax_number)
   bool operator==(const BillAct&) const = default;
@@ -192,7 +192,7 @@ struct BillAct {
 
 struct Bill {
   Signed<BillText> text;
-  std::vector<Signed<BillAct>> acts;  // by time
+  std::vector<Signed<BillAct>> acts;  // sorted by time
 
   HANSA_FIELDS(text, acts)
   bool operator==(const Bill&) const = default;

@@ -14,11 +14,11 @@
 
 namespace hansa {
 
-// A whole state of a job's checkpoint folder, as the run's host names it.
+// A complete state of a job's checkpoint folder, as the run's host reports it.
 struct CheckpointState {
   std::vector<ContentHash> list;  // the chunks of its encoded manifest; empty: there is no whole state
   std::uint64_t list_bytes = 0;
-  std::uint64_t bytes = 0;  // of its files
+  std::uint64_t bytes = 0;  // the total size of its files
   WallTime written;
   StatedReason problem;  // why there is no whole state, or no newer one
 
@@ -41,11 +41,11 @@ struct CheckpointSource {
   bool operator==(const CheckpointSource&) const = default;
 };
 
-// The state that a job's inputs hold in the place of what was submitted there.
+// The checkpoint that replaces the submitted contents of the checkpoint folder in a job's inputs.
 struct CheckpointInput {
   std::string folder;  // empty: the inputs are as submitted
   CheckpointSource source;
-  std::vector<ManifestEntry> replaced;  // what was submitted
+  std::vector<ManifestEntry> replaced;  // the submitted files that it replaces
 
   HANSA_FIELDS(folder, source, replaced)
   bool operator==(const CheckpointInput&) const = default;

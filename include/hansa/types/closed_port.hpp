@@ -11,19 +11,19 @@
 namespace hansa {
 
 struct ClosedPort {
-  SiteName site;         // whose port for files does not answer
-  std::string endpoint;  // where it should; empty: that site names none
+  SiteName site;         // the site whose port for files does not answer
+  std::string endpoint;  // the address of that port; empty: the site announces none
   WallTime since;
 
   bool operator==(const ClosedPort&) const = default;
 };
 
-// By the other site.
+// The key is the peer with which this site cannot exchange files.
 using ClosedPorts = std::map<SiteName, ClosedPort>;
 
-// What a job shows that waits for files: "FilesPortClosed(taihu:7701)".
+// The reason shown for a job that waits for files: "FilesPortClosed(taihu:7701)".
 Reason reason_of(const ClosedPort& port);
-// What its user and an operator can do.
+// What the job's user and an operator can do about the closed port.
 Reason advice_on(const ClosedPort& port);
 
 }  // namespace hansa

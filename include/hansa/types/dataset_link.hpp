@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-inline constexpr const char* object_stores_label = "hansa:object-stores";  // of sites that can fetch such a data set
+inline constexpr const char* object_stores_label = "hansa:object-stores";  // the host can fetch linked data sets
 
 struct BucketAddress {
   std::string endpoint;  // empty: Amazon's
@@ -17,7 +17,7 @@ struct BucketAddress {
   bool operator==(const BucketAddress&) const = default;
 };
 
-// Both are empty for a public bucket.
+// The credentials for a bucket. Both fields are empty for a public bucket.
 struct BucketKey {
   std::string id;
   std::string secret;

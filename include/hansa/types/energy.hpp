@@ -6,12 +6,12 @@
 namespace hansa {
 
 struct Energy {
-  double kwh = 0;  // 0: the pool names no watts
+  double kwh = 0;  // 0: the pool's power is not configured
   double co2_kg = 0;
-  bool knows_co2 = false;  // the site names the carbon of its power, which may be none
+  bool knows_co2 = false;  // the site states the carbon intensity of its power, which may be zero
 
   Energy times(double factor) const { return {kwh * factor, co2_kg * factor, knows_co2}; }
-  // What a peer says, made harmless.
+  // Returns these figures without the negative, huge or NaN values that a peer may send.
   Energy sane() const {
     constexpr double most = 1e12;
     if (!(kwh > 0 && kwh < most)) return {};

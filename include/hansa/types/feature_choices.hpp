@@ -1,4 +1,4 @@
-// What sbatch's --constraint leaves to choose.
+// The alternatives in sbatch's --constraint.
 #pragma once
 
 #include <string>
@@ -7,11 +7,11 @@
 
 namespace hansa {
 
-// A job wants one feature of each list.
+// A job needs one feature from each inner list.
 using FeatureChoices = std::vector<std::vector<std::string>>;
 
-// Of "a|b", "[a|b]" and "(a|b)&c". Empty for counts ("a*2"), for '!', for '|' and '&' without brackets between them,
-// and beyond 1,024 bytes: those only Slurm can judge.
+// Parses "a|b", "[a|b]" and "(a|b)&c". Returns nothing for what only Slurm can evaluate: counts ("a*2"), '!', a mix of
+// '|' and '&' without brackets, and texts over 1,024 bytes.
 FeatureChoices feature_choices_in(std::string_view constraint);
 
 }  // namespace hansa

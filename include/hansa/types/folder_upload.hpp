@@ -9,16 +9,16 @@ namespace hansa {
 
 struct UploadName {
   std::string dataset;
-  std::string selection;  // the client's word for exactly these files, such as a hash of their paths, sizes and times
+  std::string selection;  // the client's id for exactly these files, such as a hash of their paths, sizes and times
 };
 
-// Path, size and time identify a file: one that has changed begins anew.
+// Path, size and time identify a file, so the upload of a file that has changed starts again.
 struct FilePiece {
   std::string path;
   std::uint64_t size = 0;
   std::int64_t modified_ms = 0;
   std::uint64_t offset = 0;
-  std::string_view bytes{};  // none: only asks how much has arrived
+  std::string_view bytes{};  // empty: the client only asks how much has arrived
 };
 
 enum class UploadState : std::uint8_t { incomplete, storing, stored };

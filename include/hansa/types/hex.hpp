@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// -1 for what is no digit.
+// The value of a hexadecimal digit, or -1 for any other character.
 constexpr int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;
@@ -18,7 +18,7 @@ constexpr int hex_digit(char c) {
 
 std::string to_hex(const std::uint8_t* bytes, std::size_t size);
 
-// False unless `text` has exactly two digits for each of the bytes; those are undefined then.
+// Returns false unless `text` has exactly two digits for each byte. After a failure `bytes` is undefined.
 bool from_hex(std::string_view text, std::uint8_t* bytes, std::size_t size);
 template <std::size_t Size>
 bool from_hex(std::string_view text, std::array<std::uint8_t, Size>& bytes) {

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// 100,000 names at most.
+// Expands the list into single names, at most 100,000.
 Result<std::vector<std::string>> expand_host_list(std::string_view list);
 std::string compact_host_list(const std::vector<std::string>& hosts);
 

@@ -24,15 +24,15 @@ struct NamedOption {
 // What the origin notes at submission, to show it later. It is encoded as one text (option_texts.hpp).
 struct HomeOptions {
   std::vector<NamedOption> repeated;  // further options that Slurm's commands show
-  std::string array;                  // as typed, to submit it again
-  std::string secrets_sent;           // names of variables that hosts can read
+  std::string array;                  // the array option as typed, to submit the job again
+  std::string secrets_sent;           // the names of secret variables that are sent, so hosts can read them
   std::string secret_named;           // a withheld variable that the script uses
   std::vector<std::string> remarks;
-  std::string need, obstacle;  // as in HomeTies
+  std::string need, obstacle;  // why the job is tied to its home; see HomeTies
   bool needs_met = false;      // every site where the job may run has what it needs
-  std::string as_read;         // for the codec: a text of another release that these fields would not give back
-  std::string service;         // the name under which its tasks serve (service.hpp); empty: none
-  std::string health_path;     // of a service; empty: any answer shows that a replica is ready
+  std::string as_read;  // the encoded text as read, if another release wrote it and these fields cannot reproduce it
+  std::string service;  // the name under which its tasks serve (service.hpp); empty: none
+  std::string health_path;  // of a service; empty: any answer shows that a replica is ready
 
   HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read, service,
                health_path)
@@ -44,15 +44,15 @@ inline constexpr std::size_t mounts_per_job_max = 48;
 
 // A folder, a file or a data set that a user shows to a job (docs/users/mounts.md).
 struct Mount {
-  std::string source{};   // on its user's machine: absolute, and without links
-  std::string path{};     // as the job sees it
-  std::string dataset{};  // a name, in place of a source
+  std::string source{};   // the path on the user's machine: absolute, and without links
+  std::string path{};     // the path at which the job sees it
+  std::string dataset{};  // the name of a data set, instead of `source`
   bool writable = false;
   bool is_file = false;
-  bool is_own_path = false;  // on its user's machine, the path leads to the source
+  bool is_own_path = false;  // on the user's machine, `path` leads to `source`
   bool is_part = false;      // its files travel with the job's folder, or with another mount
-  bool is_copied = false;    // they travel among the job's inputs, else as a volume
-  bool stays = false;        // no other site may have them
+  bool is_copied = false;    // its files travel among the job's inputs; false: as a volume
+  bool stays = false;        // its files must not leave this site
 
   bool has_own_files() const { return dataset.empty() && !is_part; }
   bool is_volume() const { return has_own_files() && !is_copied; }
@@ -62,22 +62,22 @@ struct Mount {
 };
 
 struct JobHome {
-  // The submitter's local account, by the word of the kernel or of root. It reads and writes the folder. Empty: none.
+  // The submitter's local account, as the kernel or root reported it. The folder is accessed under it. Empty: none.
   std::string account;
-  bool runs_as_account = false;  // at home; else the job runs as the site's user for jobs
-  // Submitted or requeued by a run that was not under that account. It gets no more of the account than that run had.
+  bool runs_as_account = false;  // at home the job runs as `account`; false: as the site's user for jobs
+  // A run without that account submitted or requeued this job, so the job gets no more access than that run had.
   bool confined = false;
 
   std::string folder;         // the submission folder, absolute; empty: the job has none
-  std::string start_folder;   // absolute; the names of the streams are relative to it
+  std::string start_folder;   // absolute; stdout_path and stderr_path are relative to it
   bool in_place = false;      // at home the job runs in the folder itself, else in a copy
-  bool folder_stays = false;  // no copy is ever made: only the streams come back
+  bool folder_stays = false;  // the folder is never copied: only stdout and stderr come back
 
   std::string mail_types;  // "BEGIN,END"
   std::string mail_user;
-  std::uint32_t restarts = 0;  // by its user, or after a run of a job with a folder died
+  std::uint32_t restarts = 0;  // how often its user restarted it, or a run of a job with a folder died
 
-  // What Slurm's commands repeat of a submission.
+  // Details of the submission that Slurm's commands display.
   std::string command;
   std::string stdout_path;
   std::string stderr_path;
@@ -88,29 +88,29 @@ struct JobHome {
 
   std::vector<std::string> withheld;  // variables that no other site gets
 
-  // Whose job it is, beside its user's name (job_rights.hpp).
+  // The next fields decide, together with the user's name, who owns the job (job_rights.hpp).
   std::uint64_t parent = 0;  // the number of the job that submitted it; 0: a person did
-  bool family_only = false;  // another site had a say in it: wherever it runs, it speaks for its family only
-  bool by_token = false;     // of a token that lacks the local account of its name
-  bool by_namesake = false;  // and such an account existed
+  bool family_only = false;  // another site could influence it, so it may act only on itself and its children
+  bool by_token = false;     // submitted with a token that does not carry the local account of the same name
+  bool by_namesake = false;  // by_token, and a local account of that name existed
 
-  std::string budget;                // that pays; empty: none
+  std::string budget;                // the budget that pays; empty: none
   std::uint64_t family = 0;          // the number of its first ancestor, where policy caps what descendants cost
   std::vector<CostCap> cost_caps{};  // those of its ancestors, then its own
-  Amount run_cost_max = amount_max;  // of each run and task by itself; descendants do not inherit it
+  Amount run_cost_max = amount_max;  // the limit for each single run or task; descendants do not inherit it
 
-  // Of the submitting process, by its own word: the group counts only if the account is a member.
+  // The submitting process states these two itself, so `group` counts only if the account is a member of it.
   std::uint32_t umask = 022;
   std::int64_t group = -1;
 
-  std::string folder_id{};          // tells the folder from a later one at its path; empty: unknown
-  std::uint64_t payload_bytes = 0;  // of an organisation's job, while the journal keeps its payload
+  std::string folder_id{};          // tells the folder from a later one at the same path; empty: unknown
+  std::uint64_t payload_bytes = 0;  // for an organisation's job: the payload's size, while the journal keeps it
 
   std::vector<Mount> mounts{};
-  std::string users_home{};  // of a job with mounts: what ~ meant to its user
+  std::string users_home{};  // for a job with mounts: its user's home folder (~)
   // Folder and mounts lie where this site can't reach them. The user's command sent them, and merges the results.
   bool is_remote = false;
-  std::string rental{};  // that --reservation names
+  std::string rental{};  // the rental that --reservation names
 
   bool limits_each_run() const { return run_cost_max != amount_max; }
   bool has_cost_limit() const { return limits_each_run() || !cost_caps.empty(); }
@@ -121,10 +121,10 @@ struct JobHome {
   bool has_users_files() const { return has_folder() || mounts_files(); }
   bool sends_users_files() const { return folder_travels() || mounts_files(); }
   bool merges_results() const { return has_folder() || copies_mounts(); }
-  // A run at home needs no copy of anything.
+  // Whether a run at home works directly on its user's files, and so needs no copies.
   bool sees_users_files() const { return !is_remote && (has_folder() ? in_place : runs_as_account); }
 
-  // A bidder learns only where it would have to mount.
+  // The part that bidders may see: only the paths at which they would have to mount something.
   JobHome for_bidders(bool with_folder) const {
     JobHome shown{.folder = with_folder ? folder : ""};
     for (const auto& mount : mounts) shown.mounts.push_back({.path = mount.path});

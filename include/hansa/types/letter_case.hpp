@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// ASCII letters alone change, whatever the locale.
+// Changes only ASCII letters, whatever the locale.
 inline std::string in_lower_case(std::string_view text) {
   std::string lower(text);
   for (auto& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;

@@ -1,6 +1,6 @@
 // Maintenance: when an operator has drained a site or plans to, and why.
 //
-// In wall time: people say it, and it holds over restarts of the daemon and of the machine.
+// It uses wall time, because people enter the times, and they must outlast restarts of the daemon and the machine.
 #pragma once
 
 #include <string>
@@ -14,12 +14,12 @@ namespace hansa {
 struct Maintenance {
   WallTime from;         // unknown: none is planned
   WallTime until;        // unknown: it lasts until an operator resumes the site
-  std::string reason{};  // the operator's words; other sites are not told them
+  std::string reason{};  // the operator's text; it is not sent to other sites
 
   bool planned() const { return from.known(); }
   bool has_begun(WallTime now) const { return planned() && from <= now; }
   bool is_over(WallTime now) const { return until.known() && until <= now; }
-  // Whether something that starts now and may take so long would run into it.
+  // Whether a run that starts now with this time limit would overlap the maintenance.
   bool collides(WallTime now, Duration limit) const {
     return planned() && !is_over(now) && limit > std::chrono::milliseconds(from.unix_ms - now.unix_ms);
   }
@@ -30,7 +30,7 @@ struct Maintenance {
 
 // The drain and the windows begin and end independently. The site is drained while any of them lasts.
 struct MaintenancePlan {
-  Maintenance drain;                 // what an operator ordered to begin at once
+  Maintenance drain;                 // the drain that an operator ordered to begin at once
   std::vector<Maintenance> windows;  // sorted by their beginnings, which all differ; they may overlap
 
   HANSA_FIELDS(drain, windows)

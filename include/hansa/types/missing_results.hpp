@@ -1,7 +1,7 @@
-// Results that are missing, in an outcome.
+// Edits the missing results of an outcome.
 //
-// Outcome::missing names them. The code of Outcome::reason counts them, and its sentence names them at its end, since
-// release 0.1.0 reads nothing else.
+// They are recorded twice: Outcome::missing lists them, and Outcome::reason counts them in its code and names them at
+// the end of its sentence. Release 0.1.0 reads only that sentence.
 #pragma once
 
 #include <string>
@@ -14,22 +14,22 @@ namespace hansa {
 // "'out/a' changed while it was being read; 'out/b' was not made by the job; and 12 more"
 std::string to_text(const MissingResults& missing);
 
-// Names further results as missing, in both places.
+// Adds further missing results, both to Outcome::missing and to Outcome::reason.
 void add_missing(Outcome& outcome, const MissingResults& further);
 
-// Names these in the place of those that it named, in both places.
+// Replaces the missing results, both in Outcome::missing and in Outcome::reason.
 void replace_missing(Outcome& outcome, const MissingResults& missing);
 
-// What a reason says beside the results that are missing.
+// The reason without its part about missing results.
 Reason without_missing(const StatedReason& reason);
 
-// Says `further` before or after the outcome's reason. What is missing stays at the end.
+// Put `further` before or after the outcome's reason. The missing results stay at the end.
 void prepend_reason(Outcome& outcome, Reason further);
 void append_reason(Outcome& outcome, Reason further);
 
 // Adds "ResultsMissing(3)" to what a job shows as REASON.
 void mark_missing(Reason& reason, const MissingResults& missing);
-// Puts "ResultsInConflict(2)" first, where a narrow column shows it.
+// Puts "ResultsInConflict(2)" at the front of the reason, so that a narrow column still shows it.
 void mark_conflicts(Reason& reason, std::uint64_t count);
 
 // Whether results that the job made did not come home, or are in conflict.

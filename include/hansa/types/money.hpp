@@ -52,9 +52,9 @@ std::string format_amount(Amount amount);
 std::string format_money(const Money& money);
 // The nearest millionth of a price, from 0 to amount_max.
 Amount amount_of(double price);
-// Halves go away from zero.
+// Rounds halves away from zero.
 Amount rounded_to_cents(Amount amount);
-// "CNY" for "RMB", in either case; any other name stays.
+// Returns "CNY" for "RMB", in upper or lower case, and any other name unchanged.
 std::string standard_currency(std::string_view name);
 // A currency without a name matches every other.
 bool currencies_match(std::string_view a, std::string_view b);
@@ -62,7 +62,7 @@ bool currencies_match(std::string_view a, std::string_view b);
 // Billed units are accelerators, or cores in a pool without any. They count in millionths: a job may take a part.
 using MicroUnits = std::int64_t;
 
-// Rounded once, and at most amount_max.
+// Price × units × time, rounded once, and at most amount_max.
 Amount cost_of(Amount per_unit_hour, MicroUnits units, Duration time);
 
 // The price of a unit-hour until the next step, by the host's clock. The first step holds for earlier times too.
@@ -77,10 +77,10 @@ struct PriceStep {
 inline constexpr std::size_t price_steps_max = 128;
 
 struct HourlyPrices {
-  std::vector<PriceStep> steps;  // ascending; none where one price holds
-  Amount dearest;                // the highest mean over the time limit, of all starts that the run may have
+  std::vector<PriceStep> steps;  // ascending by time; empty if the price is constant
+  Amount dearest;                // the highest mean price over the time limit, among all possible starts
 
-  // Of a time of zero: the price at `start`.
+  // The mean price over `time` from `start`. For a time of zero, the price at `start`.
   Amount mean(WallTime start, Duration time) const;
 
   HANSA_FIELDS(steps, dearest)
@@ -89,20 +89,20 @@ struct HourlyPrices {
 
 // What a bid promises about money.
 struct Terms {
-  Money price;           // of a billed unit for an hour; with `hours`, the mean from the expected start
-  MicroUnits units = 0;  // of the whole run, on as many nodes as it may take
+  Money price;           // for one billed unit and hour; with `hours`, the mean from the expected start
+  MicroUnits units = 0;  // billed for the whole run, on the most nodes that it may take
   Duration time_limit{0};
   std::string pool;
   std::string model;
   Loan loan{};
-  std::string rental = {};  // of a rented day, or of a run on rented nodes
+  std::string rental = {};  // the rental's name, for a rented day or a run on rented nodes
   HourlyPrices hours{};
 
   bool exists() const { return !pool.empty(); }
   bool involves_money() const { return !price.amount.is_zero() || !price.currency.empty() || !hours.steps.empty(); }
   Amount dearest_price() const { return hours.steps.empty() ? price.amount : hours.dearest; }
   Amount most() const { return cost_of(dearest_price(), units, time_limit); }
-  // What a run in this time pays for a unit-hour. It is lowered where the run would cost more than most().
+  // The mean price of a unit-hour for a run in this period, lowered if the run would otherwise cost more than most().
   Amount mean_price(WallTime started, Duration time) const;
 
   HANSA_FIELDS(price, units, time_limit, pool, model, appended_group, loan, appended_group, rental, appended_group,
@@ -127,7 +127,7 @@ struct CostCap {
   bool operator==(const CostCap&) const = default;
 };
 
-// Of one job: its own, and those of its ancestors.
+// The most cost caps that one job can have: its own, and those of its ancestors.
 inline constexpr std::size_t cost_caps_max = 16;
 
 // The terms of an award, and who pays. The host repeats it in the run's charge.
@@ -136,8 +136,8 @@ struct Agreement {
   std::string budget;
   Month month = 0;                      // of the award
   std::uint64_t family = 0;             // as in JobHome
-  Signature signature;                  // the origin's; zero at home, and where the two sites share no list
-  std::vector<CostCap> cost_caps = {};  // that the run counts against, each with its job's number
+  Signature signature;                  // the origin's signature; zero at home, and where the two sites share no list
+  std::vector<CostCap> cost_caps = {};  // the caps that the run counts against, each with its job's number
 
   HANSA_FIELDS(terms, budget, month, family, appended_group, signature, appended_group, cost_caps)
   bool operator==(const Agreement&) const = default;
@@ -152,8 +152,8 @@ struct JobCost {
   Amount running;  // an estimate for the run that has no charge yet
   Amount set_aside;
   std::uint32_t runs_charged = 0;
-  Duration billed_time{0};             // of those
-  Amount voucher_part{};               // of `charged`
+  Duration billed_time{0};             // the sum over the charged runs
+  Amount voucher_part{};               // the part of `charged` that vouchers pay
   std::optional<Amount> mean_price{};  // of its last run, once that has started
 
   bool operator==(const JobCost&) const = default;

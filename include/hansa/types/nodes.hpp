@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// Without a node it stands for the whole pool, and without a pool for the whole site.
+// A node. With an empty `node` it stands for the whole pool, and with an empty `pool` for the whole site.
 struct NodePlace {
   std::string pool;
   std::string node;  // its name in Slurm or Kubernetes, or else its number in the pool
@@ -37,7 +37,7 @@ struct NodeView {
   };
   NodePlace place;
   std::uint32_t units = 0;
-  std::uint32_t units_used = 0;  // also by the batch system's own users
+  std::uint32_t units_used = 0;  // including those of the batch system's own users
   std::uint32_t units_down = 0;
   bool is_reserved = false;
   std::string why_closed;  // in the batch system's words

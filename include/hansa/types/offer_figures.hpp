@@ -7,10 +7,10 @@
 namespace hansa {
 
 struct OfferFigures {
-  Amount cost;              // of a run that takes its time limit, divided by `speed`
-  Energy energy;            // of that run
+  Amount cost;              // the cost of a run that uses its whole time limit, divided by `speed`
+  Energy energy;            // the energy of the same run
   double speed = 1;         // how many times faster the job runs there than on its slowest model
-  bool deferred = false;    // the price of a later hour: the job waits at its origin, and asks again then
+  bool deferred = false;    // the offer is for a later hour: the job waits at its origin, and asks again then
   bool late = false;        // it may end after the job's deadline
   bool unreliable = false;  // its site's broken promises cost more time than the job takes
 

@@ -1,7 +1,8 @@
-// The border to releases 0.1.0 and 0.2.0, whose journals, messages and wrappers say reasons in English sentences alone.
+// Reads the reasons of releases 0.1.0 and 0.2.0, whose journals, messages and wrappers have English sentences, no
+// codes.
 //
-// What comes in without a code gets one here, once, as it is decoded. Nothing behind the border reads a sentence. The
-// tables hold what those releases wrote, so they never change, whatever becomes of today's sentences.
+// A reason without a code gets one here, once, as it is decoded. No other code parses a sentence. The tables hold what
+// those releases wrote, so they never change, even when today's sentences do.
 #pragma once
 
 #include <span>
@@ -17,17 +18,17 @@ struct OldSentence {
 };
 
 std::span<const OldSentence> sentences_of_0_2_0();
-// Those that it worded otherwise.
+// The sentences that release 0.1.0 worded differently from 0.2.0.
 std::span<const OldSentence> sentences_of_0_1_0();
 
-// What is no known sentence is `said`.
+// Finds the code of an old sentence. An unknown sentence is returned as said(sentence).
 Reason read_old_sentence(std::string_view sentence);
 
-// For fields that hold an English sentence alone: the message of that area which says it, or else `said`. It serves to
-// show the sentence in another language; nothing decides by it.
+// Finds the message of `area` that has this English sentence, or else returns said(sentence). It is for fields that
+// hold only a sentence, so that they can be shown in another language. Base no decision on the result.
 Reason recognised(std::string_view sentence, MessageArea area);
 
-// Gives it the code of its sentence, unless it has one.
+// Gives the reason the code of its sentence, unless it has a code already.
 void add_code(StatedReason& reason);
 
 }  // namespace hansa

@@ -15,11 +15,11 @@ using OptionTexts = std::map<std::string, std::string>;
 OptionTexts option_texts(const PassedOptions& options);
 PassedOptions passed_options_in(OptionTexts texts);
 
-// A line each: "ntasks=4".
+// The options as text, one on each line: "ntasks=4".
 std::string option_lines(const HomeOptions& options);
 HomeOptions home_options_in(std::string_view lines);
 
-// One field. An option that is not set has no text.
+// These convert a single option to and from its text. An option that is not set has no text.
 std::optional<std::string> option_text(const std::optional<std::string>& value);
 std::optional<std::string> option_text(const std::optional<std::uint32_t>& value);
 std::optional<std::string> option_text(const std::optional<WarningSignal>& value);  // "10@60", "B:10@60"

@@ -11,20 +11,20 @@
 
 namespace hansa {
 
-// These reach the wrapper, as RunSpec::launch. Their names must differ from those of RunSpec::to_text().
+// The options that reach the wrapper, as RunSpec::launch. Their names must differ from those of RunSpec::to_text().
 struct LaunchOptions {
   std::optional<std::uint32_t> umask;
-  std::optional<std::string> limits;    // the submitter's (src/base/os/process_limits.hpp)
+  std::optional<std::string> limits;    // the submitter's resource limits (src/base/os/process_limits.hpp)
   std::optional<std::string> setup;     // lines of shell that run before the script
-  std::optional<std::uint32_t> idle_s;  // the job is a session, and stops when it has been idle for so long; 0: never
-  // Pyxis's, for a job with an image. Unless it asks, it can write there only where the host has layers.
+  std::optional<std::uint32_t> idle_s;  // a session stops after this many idle seconds; 0: never
+  // Pyxis's --container-* options. Unless the job asks, its image is writable only where the host has layers.
   std::optional<std::string> image_workdir;
   bool writes_image = false;
   bool keeps_image = false;
   bool is_root_inside = false;
   bool runs_entrypoint = false;
-  bool reach = false;                // it needs a host that lets its user enter it
-  std::optional<std::string> ports;  // their names: "web,board"
+  bool reach = false;                // the job needs a host that lets its user open a shell or a port in it
+  std::optional<std::string> ports;  // the names of the job's ports: "web,board"
 
   static void visit_options(auto& self, const auto& visit) {
     visit("umask", self.umask);
@@ -46,7 +46,7 @@ struct LaunchOptions {
 struct WarningSignal {
   std::uint32_t number = 0;
   std::uint32_t before_s = 0;
-  bool to_script = false;  // alone, not to what it started
+  bool to_script = false;  // signal only the script, not the processes that it started
 
   bool operator==(const WarningSignal&) const = default;
 };
@@ -57,18 +57,18 @@ struct PassedOptions : LaunchOptions {
   std::optional<std::uint32_t> group;
   std::optional<std::string> propagate;  // the limits that the user named
   std::optional<std::string> account, qos, comment, command, mail_types, mail_user, open_mode;
-  std::optional<std::string> chdir;  // a folder that does not travel
+  std::optional<std::string> chdir;  // a working directory that is not sent with the job
   std::optional<WarningSignal> signal;
-  bool hides_home = false;  // from a run in an image at its own site
+  bool hides_home = false;  // hide the home folder from a run in an image at its own site
   bool overcommit = false;
-  bool tasks_implied = false;  // clients send "ntasks" also when the user gave no number
+  bool tasks_implied = false;  // the user gave no number of tasks; clients send "ntasks" anyway
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
-  bool tasks_by_node = false;  // with a range of nodes, --ntasks-per-node alone leaves their number open
+  bool tasks_by_node = false;  // the number of tasks is --ntasks-per-node times the nodes granted from a range
   // The origin sets these three.
   std::optional<std::string> sent_from;  // the folder's path at home, at which the run may see its copy
-  bool returns_home = false;             // it takes what the job leaves in its temporary home; older ones refuse that
-  bool hands_on = false;                 // it wants all that a run has changed if the job runs again (S46)
-  // Options of sbatch that a host repeats by name, to its Slurm and in variables; and those of other releases.
+  bool returns_home = false;  // the origin accepts files from the job's temporary home; older ones refuse them
+  bool hands_on = false;      // the origin wants all files that a run changed, if the job runs again (S46)
+  // Options of sbatch that a host passes on by name, to its Slurm and in variables, and options of other releases.
   std::map<std::string, std::string> words;
 
   static void visit_options(auto& self, const auto& visit) {
@@ -96,10 +96,10 @@ struct PassedOptions : LaunchOptions {
   bool operator==(const PassedOptions&) const = default;
 
   bool appends() const { return open_mode == "append"; }
-  // These read `words`.
+  // These three look an option up in `words`.
   bool has(const std::string& name) const { return words.contains(name); }
   std::string text(const std::string& name) const { return has(name) ? words.at(name) : ""; }
-  std::uint64_t count(const std::string& name) const;  // in "4", "2048M" or "a100:2"; 0 without one
+  std::uint64_t count(const std::string& name) const;  // the number in "4", "2048M" or "a100:2"; else 0
   std::uint64_t tasks_on(std::uint64_t nodes) const {
     return tasks_by_node ? nodes * count("ntasks-per-node") : count("ntasks");
   }

@@ -12,15 +12,15 @@ namespace hansa {
 inline constexpr std::size_t organisation_id_size = 8;
 inline constexpr std::size_t person_id_size = 16;
 
-// Without a person: what all names of the organisation begin with.
+// Builds a user name. With an empty `person` it returns the prefix of all names in the organisation.
 std::string platform_user(std::string_view organisation, std::string_view person = {});
 bool is_platform_user(std::string_view user);
-// Both are empty for other users.
+// Both return an empty string for a user who is not on the platform.
 std::string organisation_id_of(std::string_view user);
 std::string person_id_of(std::string_view user);
-// Who counts as one in all that is shared: "org:ORGANISATION", or any other user alone.
+// The party whose share of a resource this user draws on: "org:ORGANISATION", or else the user's own name.
 std::string party_of(const std::string& user);
-// In a filter, "org:ORGANISATION" stands for all its users.
+// Whether `name` is "org:ORGANISATION" for this user's organisation. In a filter, that matches all its users.
 bool names_organisation_of(std::string_view name, std::string_view user);
 
 }  // namespace hansa

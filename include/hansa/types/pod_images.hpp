@@ -1,4 +1,4 @@
-// What a site whose jobs run in pods asks of their images. It says so by labels, so that an origin knows beforehand.
+// What a site that runs jobs in pods requires of their images. Its labels tell origins in advance.
 #pragma once
 
 #include <algorithm>
@@ -11,10 +11,10 @@
 
 namespace hansa {
 
-// Its nodes pull an image by its name, so an archive can't reach them.
+// The site's nodes pull images by name from a registry, so it cannot run an image from an archive.
 inline constexpr const char* pulls_images_label = "hansa:pulls-images";
 
-// The pool has no default image.
+// The label that says that this pool has no default image, so jobs must name one.
 inline std::string needs_image_label(const std::string& pool) {
   return "hansa:needs-image:" + pool;
 }

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// A run has one part on each of its nodes.
+// What runs take of a pool. A run counts as one part for each node that it is on.
 struct PoolUse {
   NodeResources resources;
   std::uint32_t parts = 0;
@@ -28,7 +28,7 @@ struct PoolUse {
 
 struct PoolLimit {
   PoolUse most;
-  NodeResources overhead = {};  // of each part
+  NodeResources overhead = {};  // added for each part
   Instant until = end_of_time;  // when it is expected to be lifted
 
   NodeResources cost_of(PoolUse use) const { return use.resources += PoolUse::of(use.parts, overhead).resources; }
@@ -36,7 +36,7 @@ struct PoolLimit {
   bool operator==(const PoolLimit&) const = default;
 };
 
-// A run that passes it alone can't start, whatever else ends.
+// A limit for a single run. A run that exceeds it can't start, even when the pool is empty.
 struct PoolCeiling {
   PoolLimit limit;
   std::string why;  // in the batch system's words

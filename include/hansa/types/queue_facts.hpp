@@ -6,18 +6,18 @@
 
 namespace hansa {
 
-// A run on one node that is expected to take no longer may go before all others.
+// A run on one node that is expected to end within this time may go before all others.
 inline constexpr Duration brief_run_max = std::chrono::minutes(5);
 
 struct QueueFacts {
-  Duration expected_run{0};   // 0: the host says nothing, as under Slurm
-  Duration yields_for{0};     // shorter runs that come so much later may pass it
-  bool is_protected = false;  // none passes it any more
+  Duration expected_run{0};   // 0: the host gives no estimate, as under Slurm
+  Duration yields_for{0};     // shorter runs that arrive up to this much later may overtake it
+  bool is_protected = false;  // no run may overtake it any more
   bool by_history = false;    // estimates use learned run times, not limits alone
-  bool within_share = false;  // it stands before the jobs of sites that ask for much, for their size
+  bool within_share = false;  // it goes before the jobs of sites that ask for much, relative to their size
   bool has_turn = false;      // fair shares moved it to the front
-  bool gives_way = false;     // they moved a run before it, whose owner has used less
-  bool reclaims = false;      // lent runs have got their notice for it
+  bool gives_way = false;     // fair shares put a run ahead of it whose owner has used less
+  bool reclaims = false;      // lent runs have been given notice to make room for it
 
   HANSA_FIELDS(expected_run, yields_for, is_protected, by_history, within_share, appended_group, has_turn, gives_way,
                appended_group, reclaims)

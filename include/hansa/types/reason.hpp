@@ -31,13 +31,13 @@ struct MessageEntry {
   std::string_view chinese;
 };
 
-// The codes of one catalogue: AREA_messages.
+// The range of codes in one catalogue. Each "messages/AREA.hpp" has one, named AREA_messages.
 struct MessageArea {
   ReasonId first;
   std::size_t count;
 };
 
-// In the order of their codes.
+// All messages, in the order of their codes.
 std::span<const MessageEntry> all_messages();
 const MessageEntry& message_entry(ReasonId code);
 
@@ -54,7 +54,7 @@ struct ReasonValue {
   ReasonValue(std::string_view called, Duration time) : ReasonValue(called, seconds(time)) {}
   ReasonValue(std::string_view called, Reason reason);
   ReasonValue(std::string_view called, std::vector<Reason> reasons);
-  // Defined where Reason is complete.
+  // These are defined out of line, because Reason is still incomplete here.
   ReasonValue(const ReasonValue& other);
   ReasonValue(ReasonValue&& other) noexcept;
   ReasonValue& operator=(const ReasonValue& other);
@@ -71,7 +71,7 @@ struct Reason {
   Reason() = default;
   Reason(ReasonId what, std::vector<ReasonValue> with = {}) : code(what), values(std::move(with)) {}
 
-  // The value that holds what add() adds.
+  // The name of the value in which add() collects further reasons.
   static constexpr std::string_view also = "also";
 
   ReasonId code = ReasonCode::none;
@@ -79,22 +79,22 @@ struct Reason {
 
   bool empty() const { return code == ReasonCode::none; }
   const ReasonValue* find(std::string_view name) const;
-  // The text of that name; empty when there is none.
+  // The text value with this name; empty when there is none.
   std::string_view text(std::string_view name) const;
-  // The first reason of that name; empty when there is none.
+  // The first nested reason in the value with this name; empty when there is none.
   Reason within(std::string_view name) const;
-  // Says `further` after this one, or instead of it when this one is empty.
+  // Appends `further` to this reason, or replaces this reason if it is empty.
   void add(Reason further);
 
   bool operator==(const Reason& other) const;
 };
 
-// Words that have no code.
+// Wraps free text that has no code as a reason.
 Reason said(std::string_view text);
-// For values that the API has as texts: `name` is the English sentence of `cause`, and NAME_reason is `cause` itself,
-// from which other languages make theirs.
+// Adds `cause` to `reason` twice: as an English sentence under `name`, since the API has that value as text, and as a
+// reason under NAME_reason, from which other languages make their sentence.
 Reason quoting(Reason reason, std::string_view name, const Reason& cause);
-// What is wrong with the field of this name, or with a field within it: "resources.nodes".
+// Attributes `why` to the field `name`. Nested calls build a path such as "resources.nodes".
 Reason in_field(std::string_view name, Reason why);
 
 std::string_view to_word(ReasonId code);  // "too_busy"
@@ -105,15 +105,15 @@ ReasonId code_of(ReturnReason reason);
 
 enum class Language : std::uint8_t { en, zh };
 
-// With slots for its values, as src/base/messages/README.md describes them.
+// The sentence of a code, with slots for its values, as src/base/messages/README.md describes them.
 std::string_view sentence_of(ReasonId code, Language language);
 
 // The sentence, or the REASON word of a job: "policy: night: it accepts jobs only 20:00-06:00, and it is 12:00 on mon".
 std::string to_text(const Reason& reason, Language language = Language::en);
 
-// Of this process, set before it starts threads. The daemon never sets it, so its logs and answers are English.
+// Sets the process's language, before threads start. The daemon never calls it, so its logs and answers are English.
 void use_language(Language language);
-// In the language of this process.
+// Like to_text(), in the language that use_language() has set.
 std::string to_local_text(const Reason& reason);
 
 // Errors that programs can act on. `text` is the reason's sentence, in the language of this process.
@@ -141,7 +141,7 @@ inline Error internal_error(Reason why) {
 }
 // "SUBJECT: why", for an option, a key or a file.
 Reason concerning(std::string_view subject, const Error& error);
-// Why it happened: `said` for an error whose text has no code.
+// The reason of an error, or said(text) if the error has no code.
 Reason reason_of(const Error& error);
 
 }  // namespace hansa

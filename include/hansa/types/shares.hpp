@@ -25,7 +25,7 @@ enum class ShareKind : std::uint8_t { site, budget, user };
 struct ShareFigures {
   double weight = 1;
   double usage = 0;
-  double spread = 0;  // the part of the usage that is chance, judged by how much its runs differ; 0 to 1
+  double spread = 0;  // the relative standard error of `usage`, from how much its runs differ; 0 to 1
 
   HANSA_FIELDS(weight, usage, spread)
   bool operator==(const ShareFigures&) const = default;
@@ -41,10 +41,10 @@ struct ShareClaim {
   bool operator==(const ShareClaim&) const = default;
 };
 
-// Sums in which older runs fade.
+// Sums of usage that decay, so that older runs count less.
 struct UsageSums {
   double usage = 0;
-  double runs = 0;  // that ended; the next two are the sum of their sizes, and of the squares
+  double runs = 0;  // the number of ended runs; the next two sum their core-seconds, and the squares of those
   double sizes = 0;
   double squares = 0;
 
@@ -52,7 +52,7 @@ struct UsageSums {
   bool operator==(const UsageSums&) const = default;
 };
 
-// Without a budget and a user it names the origin as a whole.
+// Names a fair-share account. Without a budget and a user it names the origin as a whole.
 struct ShareName {
   SiteName origin;
   std::string budget;
@@ -80,12 +80,12 @@ struct KeptShares {
   bool operator==(const KeptShares&) const = default;
 };
 
-// An account among those that it competes with: an origin with this site's budgets and users and with other origins,
-// a budget or a user with those of the same origin or budget.
+// An account, relative to those that it competes with. An origin competes with other origins and with this site's
+// budgets and users. A budget or a user competes within its origin or budget.
 struct ShareView {
   ShareName name;
   double weight = 1;
-  double usage = 0;  // of a budget or a user: at all sites
+  double usage = 0;  // for a budget or a user: the usage at all sites
   double usage_here = 0;
   double part_by_weight = 0;
   double part_of_usage = 0;

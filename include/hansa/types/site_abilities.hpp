@@ -12,31 +12,31 @@ inline constexpr const char* hands_on_label = "hansa:hands-on";  // collects all
 inline constexpr const char* sponsor_votes_label = "hansa:sponsor-votes";
 inline constexpr const char* variants_label = "hansa:variants";
 inline constexpr const char* isolates_label = "hansa:isolates";  // a guest reaches no files or processes of another
-inline constexpr const char* glibc_label = "hansa:glibc";        // with "=2.36"
+inline constexpr const char* glibc_label = "hansa:glibc";        // followed by the version: "=2.36"
 inline constexpr const char* separate_network_label = "hansa:separate-network";  // no guest reaches another's ports
 inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
 
-inline constexpr const char* setup_label = "hansa:setup";  // also --container-workdir, and the variables of a SIF file
+inline constexpr const char* setup_label = "hansa:setup";  // setup lines, --container-workdir, a SIF file's variables
 inline constexpr const char* writable_images_label = "hansa:writable-images";
 inline constexpr const char* root_inside_label = "hansa:root-inside";
 inline constexpr const char* entrypoint_label = "hansa:entrypoint";
 inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
 
-inline constexpr const char* reach_label = "hansa:reach";  // it knows streams; its policy says into whose jobs
+inline constexpr const char* reach_label = "hansa:reach";  // supports streams; its policy says into whose jobs
 
-// It mounts single files of an environment, and leaves a job the modules that it brings.
+// The host mounts single files of an environment, and lets a job use the modules that it brings.
 inline constexpr const char* environment_files_label = "hansa:environment-files";
 inline constexpr const char* brought_modules_label = "hansa:brought-modules";
 // An environment's volume with a file of this name stands for that file.
 inline constexpr const char* single_file_name = ".hansa-file";
 
-// It knows which programs its guests find, and declines a job that calls another. An operator adds "program:povray".
+// The host knows which programs guests have, and declines a job that calls another. Operators add "program:povray".
 inline constexpr const char* lists_programs_label = "hansa:programs";
 inline constexpr std::string_view program_prefix = "program:";
 
-// Variables by which the command speaks to the job's wrapper. Each line has two texts with a tab between them.
-inline constexpr const char* system_files_variable = "HANSA_SYSTEM_FILES";  // what the file is part of, and its path
-inline constexpr const char* links_variable = "HANSA_LINKS";  // a link of the job's folder, and its target in a mount
+// Variables by which the `hansa` command passes lists to the job's wrapper. Each line has two tab-separated fields.
+inline constexpr const char* system_files_variable = "HANSA_SYSTEM_FILES";  // what a file is part of, and its path
+inline constexpr const char* links_variable = "HANSA_LINKS";  // a link in the job's folder, and its target in a mount
 inline constexpr const char* makes_links_label = "hansa:links";
 
 // "python", "python3", "python3.11"
@@ -44,7 +44,7 @@ inline bool is_python_name(std::string_view name) {
   return name.starts_with("python") && name.find_first_not_of("0123456789.", 6) == name.npos;
 }
 
-// A program of the system, and the name of the file that it leads to: "hansa:interpreter:/usr/bin/python3=python3.11".
+// Announces a system program and the file that its link resolves to: "hansa:interpreter:/usr/bin/python3=python3.11".
 inline std::string interpreter_label(std::string_view path, std::string_view real_name) {
   return std::string(interpreter_prefix).append(path).append("=").append(real_name);
 }

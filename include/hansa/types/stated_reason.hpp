@@ -19,9 +19,9 @@ struct StatedReason {
   StatedReason(Reason reason) : sentence(to_text(reason)), coded(std::move(reason)) {}
   StatedReason(ReasonId code, std::vector<ReasonValue> values = {}) : StatedReason(Reason(code, std::move(values))) {}
 
-  // Pointers: most of 100,000 records have no reason.
+  // Both are held by pointer to save memory: a site has 100,000 records, and most have no reason.
   Rare<std::string> sentence;
-  Rare<Reason> coded;  // empty beside a sentence: an older release wrote words that have no code
+  Rare<Reason> coded;  // empty although there is a sentence if an older release wrote text that has no code
 
   bool empty() const { return !has_code() && sentence->empty(); }
   bool has_code() const { return !coded->empty(); }
@@ -34,7 +34,7 @@ struct StatedReason {
 // Code and values as one string, "exit_code(code#3;)", as docs/contributors/protocol/byte-format.md describes it. To a
 // reader that does not know it, it is one field to skip, however deep its reasons nest.
 std::string pack_reason(const Reason& reason);
-// Total. Empty for what is malformed, above the limits, or has a code that this release does not take from outside.
+// Never fails. Returns an empty reason for malformed or oversized input, or a code that is not accepted from outside.
 Reason unpack_reason(std::string_view packed);
 
 }  // namespace hansa

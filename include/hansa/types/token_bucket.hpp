@@ -1,5 +1,5 @@
-// TokenBucket: a rate with room for bursts. It holds at most `capacity` tokens and fills at a steady rate; what happens
-// takes tokens.
+// TokenBucket: a rate limit that allows bursts. The bucket holds at most `capacity` tokens and refills at a steady
+// rate. Each event takes tokens out.
 #pragma once
 
 #include <algorithm>
@@ -15,16 +15,16 @@ struct TokenRate {
 
 class TokenBucket {
  public:
-  // Full.
+  // The bucket starts full.
   TokenBucket(const TokenRate& rate, Instant now) : tokens_(rate.capacity), at_(now) {}
 
-  // How many there are now. The rate may differ from call to call: an operator can change it.
+  // Returns how many tokens there are now. The rate may differ from call to call, since an operator can change it.
   double refill(const TokenRate& rate, Instant now) {
     tokens_ = std::min(rate.capacity, tokens_ + seconds(now - at_) * rate.per_second);
     at_ = now;
     return tokens_;
   }
-  // After refill(), and no more than that.
+  // Call refill() first, and take no more than it returned.
   void take(double tokens) { tokens_ -= tokens; }
 
  private:

@@ -12,13 +12,13 @@
 
 namespace hansa {
 
-// The values stand for each {} of the English text in turn; a translation places them as {1}, {2}.
+// Values fill the {} of the English text in order. A translation can reorder them as {1}, {2}.
 struct Translation {
   std::string_view english;
   std::string_view other;
 };
 
-// Of this process, set before it starts threads. Without one, as in the daemon, texts stay English.
+// Sets the process's translations; call it before threads start. Without them, as in the daemon, texts stay English.
 void use_catalogue(std::span<const Translation> catalogue);
 
 std::string translate(std::string_view source, std::initializer_list<std::string_view> values);

@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-// Servers of code also take a token in the place of the user's name, so a long name in an HTTP URL counts too.
+// Git servers also accept a token in place of the user name, so a long user name in an HTTP URL counts as a password.
 inline bool has_url_password(std::string_view text) {
   constexpr std::size_t token_letters_min = 20;
   for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 1)) {

@@ -8,14 +8,14 @@
 
 namespace hansa {
 
-// How many bytes at the front are UTF-8; text.size() when all are.
+// The length of the longest prefix that is valid UTF-8; text.size() if the whole text is.
 std::size_t utf8_length(std::string_view text);
 
 inline bool is_utf8(std::string_view text) {
   return utf8_length(text) == text.size();
 }
 
-// The front of a text, of `bytes_max` at most. It never ends within a character.
+// Cuts a text to at most `bytes_max` bytes, never in the middle of a character.
 inline std::string cut_to_bytes(std::string_view text, std::size_t bytes_max) {
   const auto continues = [&](std::size_t at) {
     return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80;
@@ -25,11 +25,11 @@ inline std::string cut_to_bytes(std::string_view text, std::size_t bytes_max) {
   return std::string(text.substr(0, end));
 }
 
-// A file as some editors save it, as the text that is meant: UTF-16 becomes UTF-8, and a byte-order mark goes. Whether
-// the rest is UTF-8 is for the caller to check.
+// Undoes what some editors do to a text file: converts UTF-16 to UTF-8, and removes a byte-order mark. The caller must
+// check whether the result is valid UTF-8.
 std::string text_of_file(std::string bytes);
 
-// For people, never as a value: each byte that is not UTF-8 becomes "\xE9".
+// Escapes each byte that is not UTF-8, as in "\xE9". Use the result only for display, never as a value.
 std::string shown_as_utf8(std::string_view text);
 
 }  // namespace hansa

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// The request with only the variant and the volumes for this pool. The same object when there is no choice.
+// The request with only the variant and the volumes for this pool. Returns the same object if there is no choice.
 Shared<JobRequest> as_run_in(const Shared<JobRequest>& request, const Pool& pool);
 
 // Gives the payload the script and the variables of the variant that as_run_in() left in `request`.

@@ -12,7 +12,7 @@
 
 namespace hansa {
 
-inline constexpr const char* volumes_label = "hansa:volumes";  // of sites that stage volumes
+inline constexpr const char* volumes_label = "hansa:volumes";  // announced by sites that stage volumes
 inline constexpr const char* makes_datasets_label = "hansa:makes-datasets";
 inline constexpr std::size_t output_datasets_max = 16;
 inline constexpr std::size_t volumes_per_job_max = 128;
@@ -33,7 +33,7 @@ struct Volume {
   std::string architecture{};  // empty: any
 
   // The origin fills these in at the submission.
-  std::uint32_t version = 0;  // of a data set
+  std::uint32_t version = 0;  // only for a data set
   std::uint64_t bytes = 0;
   std::uint64_t files = 0;
   // The first 8 bytes of the hashes of evenly spaced chunks. A host estimates from them how much of the volume it has.
@@ -66,8 +66,8 @@ struct OutputDataset {
 // How data sets pass from a job to the jobs that depend on it.
 struct JobDatasets {
   std::vector<OutputDataset> outputs;
-  std::vector<Volume> made;          // the versions that the origin has stored of them
-  std::vector<std::string> awaited;  // among the job's volumes: their version is open until its dependencies are met
+  std::vector<Volume> made;          // the versions of `outputs` that the origin has stored
+  std::vector<std::string> awaited;  // input data sets whose version is chosen once the job's dependencies are met
 
   HANSA_FIELDS(outputs, made, awaited)
   bool operator==(const JobDatasets&) const = default;
@@ -84,16 +84,16 @@ struct StagedVolume {
 // What a host's cache would have to fetch from an origin.
 struct VolumeEstimate {
   std::uint64_t missing_bytes = 0;
-  std::uint64_t bytes_per_second = 0;  // measured; 0: not yet
+  std::uint64_t bytes_per_second = 0;  // as measured; 0: not measured yet
 };
 
-// What bids ask of the cache. It answers from memory.
+// What a bid needs to know of the volume cache. Answers come from memory, without I/O.
 class VolumeEstimator {
  public:
   virtual ~VolumeEstimator() = default;
   // An Error when the volumes are beyond this site's limits.
   virtual Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const = 0;
-  // What it would give up on the disk of the site's state.
+  // The bytes that the cache could free on the disk that holds the site's state.
   virtual std::uint64_t idle_bytes() const { return 0; }
 };
 

@@ -15,15 +15,15 @@ namespace hansa {
 struct Voucher {
   IdentityKey city_key;
   std::string city;
-  std::string reference;  // the city's own; it tells equal vouchers apart
+  std::string reference;  // the city's own reference, which tells otherwise equal vouchers apart
   IdentityKey origin_key;
   std::string organisation;
   std::uint32_t basis_points = 0;   // hundredths of a percent
-  Money cap;                        // of each year, in whole cents
+  Money cap;                        // the most that it pays in each year, in whole cents
   std::vector<std::string> models;  // empty: all
   Month first_month = 0;
   Month last_month = 0;
-  bool billed_only = false;    // not for runs that get no bill of two owners
+  bool billed_only = false;    // it pays only for runs that appear on a bill between two owners
   bool covers_margin = false;  // it pays on the selling price, also where the host gets less
 
   HANSA_FIELDS(city_key, city, reference, origin_key, organisation, basis_points, cap, models, first_month, last_month,
@@ -31,7 +31,7 @@ struct Voucher {
   bool operator==(const Voucher&) const = default;
 };
 
-// An operator's word on whether vouchers with this key count.
+// The operator's decision on whether to accept vouchers that are signed with this key.
 struct City {
   IdentityKey key;
   std::string name;
@@ -46,7 +46,7 @@ struct VoucherRecord {
   std::string id;
   Signed<Voucher> voucher;
   bool withdrawn = false;
-  std::map<std::int32_t, Amount> used;  // by the year of the award: what the cap limits
+  std::map<std::int32_t, Amount> used;  // by the year of the award; the cap limits these sums
   std::map<Month, Amount> booked;       // by the month of the charge
 
   HANSA_FIELDS(id, voucher, withdrawn, used, booked)

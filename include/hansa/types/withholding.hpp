@@ -8,7 +8,7 @@ namespace hansa {
 enum class Withholding : std::uint8_t {
   nothing,
   secret_names,  // variables such as HF_TOKEN
-  credentials,   // variables with a password in a URL, and files with keys that --workdir or --input select
+  credentials,   // also variables with a password in a URL, and key files that --workdir or --input select
 };
 
 }  // namespace hansa

@@ -15,7 +15,7 @@ struct BidCount {
   std::string pool;
   SiteName origin;
   std::uint64_t won = 0;
-  std::uint64_t lost_free = 0;  // although the job could have started at once
+  std::uint64_t lost_free = 0;  // lost although the job could have started at once
   std::uint64_t lost_busy = 0;
 
   HANSA_FIELDS(month, pool, origin, won, lost_free, lost_busy)

@@ -13,20 +13,20 @@ struct PaymentTerms {
   std::string tax_number;
   std::string bank;
   std::string bank_account;
-  std::optional<std::uint32_t> tax_rate;  // that prices include, in millionths; nothing: not stated
+  std::optional<std::uint32_t> tax_rate;  // the rate that prices include, in millionths; absent: not stated
   std::uint32_t days = 0;                 // from closing to the due date; 0: none
 
   HANSA_FIELDS(tax_number, bank, bank_account, tax_rate, days)
   bool operator==(const PaymentTerms&) const = default;
 };
 
-// It moves no money: only the operator's top-up does.
+// An organisation's notice that it will transfer money. The balance changes only with the operator's top-up.
 struct TopUpRequest {
   std::string organisation;
   std::string reference;
   Amount amount;
   WallTime at;
-  bool is_settled = false;  // by a top-up with its reference, or dismissed
+  bool is_settled = false;  // a top-up with its reference has arrived, or it was dismissed
 
   HANSA_FIELDS(organisation, reference, amount, at, is_settled)
 };
@@ -36,11 +36,11 @@ struct TopUpRequest {
 struct ListTopUpRequests {
   std::string organisation;  // empty: all
 };
-// The same reference counts once.
+// Announces a transfer. Repeating a reference has no effect.
 struct RequestTopUp {
   std::string organisation;
   Amount amount;
-  std::string reference;  // the next one, as it was shown; may be empty
+  std::string reference;  // the next_reference that the user was shown; may be empty
 };
 struct DismissTopUpRequest {
   std::string organisation;

@@ -1,4 +1,4 @@
-// What a platform asks of its organisations. Contract: docs/contributors/protocol/selling.md.
+// The prices that a platform charges its organisations. Contract: docs/contributors/protocol/selling.md.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +12,12 @@ namespace hansa {
 
 // Margins and discounts are percentages.
 struct SellingPrices {
-  std::optional<Amount> margin{};             // on the host's price, for models that the list lacks
-  std::map<std::string, Amount> list{};       // of a unit-hour, by model
-  Amount reclaimable_discount{};              // off the list
+  std::optional<Amount> margin{};             // added to the host's price, for models that `list` lacks
+  std::map<std::string, Amount> list{};       // the price of a unit-hour, by model
+  Amount reclaimable_discount{};              // off the list price, for reclaimable runs
   std::map<std::string, Amount> discounts{};  // by organisation
   bool allows_loss = false;
-  Amount storage_price{};  // of a GiB for a day
+  Amount storage_price{};  // for one GiB and day
   Amount free_gib{};
   WallTime changed{};
 
@@ -28,7 +28,7 @@ struct SellingPrices {
 // --- Calls. Each is answered by BillingReport::selling. --------------------------------------------------------------
 
 struct ShowSelling {};
-// Keeps what is not given. An entry without a value is removed.
+// Changes the prices. Absent fields keep their values, and a map entry without a value is removed.
 struct SetSelling {
   using Entries = std::map<std::string, std::optional<Amount>>;
 
@@ -46,7 +46,7 @@ struct ChargeStorage {
   std::map<std::string, std::uint64_t> bytes;  // by organisation
 };
 
-// For one organisation, with its discount.
+// The storage price for one organisation, after its discount, and what it still owes.
 struct StorageView {
   Amount price;
   Amount free_gib;

@@ -8,14 +8,14 @@
 
 namespace hansa {
 
-inline constexpr const char* sandbox_label = "hansa:sandbox";                  // a guest has only what it is given
-inline constexpr std::string_view denial_prefix = "hansa:denies:";             // with the name of each that holds
+inline constexpr const char* sandbox_label = "hansa:sandbox";       // a guest has only what it is given
+inline constexpr std::string_view denial_prefix = "hansa:denies:";  // followed by the name of each denial in force
 inline constexpr const char* memory_by_share_label = "hansa:memory-by-share";  // see ResourceRequest
 
 struct GuestDenial {
   std::string name;  // "files"
   Reason what;
-  Reason remedy;  // empty: it holds
+  Reason remedy;  // empty: the denial is in force
 
   bool operator==(const GuestDenial&) const = default;
 };

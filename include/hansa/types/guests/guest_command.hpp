@@ -12,9 +12,9 @@ namespace hansa {
 struct GuestCommand {
   std::vector<std::string> words;        // the first is the program's absolute path
   std::vector<std::string> environment;  // "NAME=value"; it gets none of the host's
-  std::string folder;                    // where it starts and may write; the folder is given to its user
-  std::string output;                    // the file in that folder that gets its standard output
-  std::function<bool()> goes_on;         // asked several times a second; false ends it
+  std::string folder;             // its working directory, which is handed to its user so that it can write there
+  std::string output;             // the file in that folder that gets its standard output
+  std::function<bool()> goes_on;  // polled several times a second; false stops the program
   GuestNetwork network = GuestNetwork::none;
   std::vector<std::string> reachable{};  // as in GuestRights
 };

@@ -8,14 +8,14 @@
 
 namespace hansa {
 
-// Of a notice, and of a least run.
+// The longest notice, and the longest least run, that a loan may have.
 inline constexpr Duration loan_time_max = std::chrono::days(30);
 
 // The terms on which a host may end a run. A run without them is firm.
 struct Loan {
   bool by_time = false;  // a run that the host ends pays up to its notice, not up to its last checkpoint
   Duration notice{0};
-  Duration least_run{0};  // before the first notice; a run that the host ends sooner is free
+  Duration least_run{0};  // no notice comes before this time; a run that the host ends sooner is free
 
   bool exists() const { return by_time; }
 
@@ -23,13 +23,13 @@ struct Loan {
   bool operator==(const Loan&) const = default;
 };
 
-// --reclaimable
+// What a job asks for with --reclaimable.
 struct LoanWish {
   static constexpr std::uint32_t runs_in_vain_max = 3;
 
   bool wished = false;
   Duration least_notice{0};
-  std::uint32_t runs_in_vain = 0;  // preempted in a row, without a new checkpoint or file
+  std::uint32_t runs_in_vain = 0;  // runs in a row that were preempted without a new checkpoint or file
 
   bool holds() const { return wished && runs_in_vain < runs_in_vain_max; }
   bool takes(const Loan& loan) const { return holds() && loan.notice >= least_notice; }
@@ -42,7 +42,7 @@ struct LoanWish {
 struct LendTerms {
   Loan loan{.by_time = true, .notice = std::chrono::minutes(2), .least_run = std::chrono::minutes(30)};
   double price_factor = 1;
-  Duration yields_to{0};  // firm guests with at most this time limit reclaim too
+  Duration yields_to{0};  // firm guests with at most this time limit may preempt lent runs too
 
   bool operator==(const LendTerms&) const = default;
 };

@@ -12,15 +12,15 @@
 
 namespace hansa {
 
-// Signed by the host.
+// The terms of a rental, which the host signs.
 struct RentalOffer {
   SiteName host;
   SiteName renter;
   IdentityKey host_key;
   IdentityKey renter_key;
-  Terms day;                         // what each day is billed on; it has the rental's name
+  Terms day;                         // the terms on which each day is billed; they carry the rental's name
   std::vector<std::uint32_t> nodes;  // their numbers in the pool, ascending
-  WallTime from;                     // a midnight of the host
+  WallTime from;                     // a midnight in the host's time zone
   std::uint32_t days = 0;
   std::int32_t utc_offset_minutes = 0;
   WallTime made;
@@ -31,39 +31,39 @@ struct RentalOffer {
   bool operator==(const RentalOffer&) const = default;
 };
 
-// The renter accepts, either site signs an early end, and the rest is the host's.
+// The renter signs `accept`, either site signs `end` to agree to an early end, and the host signs the other kinds.
 enum class RentalActKind : std::uint8_t { accept, confirm, withdraw, end, close };
 enum class Withdrawal : std::uint8_t { none, by_host, by_renter, expired, credit_limit, nodes_taken, renter_restored };
 
 struct RentalAct {
-  ContentHash offer{};  // of its bytes
+  ContentHash offer{};  // the hash of the offer's bytes
   RentalActKind kind = RentalActKind::accept;
   bool by_host = false;
   WallTime at{};
   std::string user{};  // the operator; empty where the daemon acted
-  // Of an acceptance: the days are the tasks of `job`, and each has a signed agreement, like an award.
+  // Only in an acceptance: the days are the tasks of `job`, and each has a signed agreement, like an award.
   JobId job{};
   std::string budget{};
   Month month = 0;
   std::vector<Signature> awards{};
-  ContentHash confirmed{};  // the acceptance
+  ContentHash confirmed{};  // in a confirmation: the hash of the acceptance
   Withdrawal why = Withdrawal::none;
-  std::uint32_t days = 0;  // that a closed rental lasts
+  std::uint32_t days = 0;  // in a close: how many days the rental lasts
 
   HANSA_FIELDS(offer, kind, by_host, at, user, job, budget, month, awards, confirmed, why, days)
   bool operator==(const RentalAct&) const = default;
 };
 
-// It only gains acts, so two copies merge by union.
+// Acts are only ever added to a contract, so two copies merge by taking the union of their acts.
 struct RentalContract {
   Signed<RentalOffer> offer;
-  std::vector<Signed<RentalAct>> acts{};  // by time
+  std::vector<Signed<RentalAct>> acts{};  // sorted by time
 
   HANSA_FIELDS(offer, acts)
   bool operator==(const RentalContract&) const = default;
 };
 
-// No run has the epoch 0.
+// The days of a rental are billed under keys with the epoch 0, which no real run has.
 inline bool is_rented_day(const RunKey& run) {
   return run.epoch.value == 0;
 }
@@ -76,13 +76,13 @@ struct OfferRental {
   std::uint64_t nodes = 0;
   std::string from;  // "2027-03-01", "today" or "tomorrow"
   std::uint64_t days = 0;
-  Amount price;                     // of a unit for an hour
-  std::uint64_t valid_s = 259'200;  // and at most until its first day is over
+  Amount price;                     // for one unit and hour
+  std::uint64_t valid_s = 259'200;  // the offer expires after this time, or when its first day is over
 };
 struct AcceptRental {
   std::string name;
   std::string budget{};
-  std::string organisation{};  // whose budget it is
+  std::string organisation{};  // the organisation that owns `budget`
 };
 // Withdraws or declines an offer, or signs the early end of a contract.
 struct EndRental {
@@ -103,11 +103,11 @@ struct RentalView {
   std::uint32_t days = 0;
   std::uint32_t days_charged = 0;
   Amount charged{};
-  double unit_hours = 0;  // that it has lasted so far
+  double unit_hours = 0;  // the unit-hours rented so far
   double unit_hours_used = 0;
   double units_in_use = 0;
-  std::uint32_t nodes_missing = 0;  // only the host knows
-  std::string command{};            // that Slurm's administrator has to run
+  std::uint32_t nodes_missing = 0;  // known only at the host
+  std::string command{};            // a command that Slurm's administrator has to run
   bool rests_on_taints = false;
 };
 

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// A machine runs only at hosts that keep its packages and make copies for its sbatch. Both came with this label.
+// A development machine needs a host that keeps its packages, and copies its workspace for sbatch. This label says so.
 inline constexpr const char* machine_host_label = workspace_copies_label;
 
 inline bool is_of_dev_machine(const JobRequest& request) {

@@ -7,7 +7,7 @@
 namespace hansa {
 
 inline constexpr const char* workspace_copies_label = "hansa:workspace-copies";
-// Begins the name of its volume.
+// The prefix of a copy's volume name.
 inline constexpr std::string_view workspace_copy_prefix = "workspace-copy:";
 
 inline bool is_workspace_copy(const Volume& volume) {
@@ -35,7 +35,7 @@ inline std::string copied_workspace_in(const std::vector<Volume>& volumes) {
   return found == volumes.end() ? "" : workspace_name_of(*found);
 }
 
-// Where a job with a copy starts. `workdir` is relative.
+// The working directory of a job whose home is a workspace copy. `workdir` is relative to that home.
 inline std::string start_in_copy(const std::string& workdir) {
   return workspace_path + (workdir.empty() ? "" : "/" + workdir);
 }
