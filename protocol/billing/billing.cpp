@@ -32,7 +32,8 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   arrays.restore();
 }
 
-// Runs and rented days return after a restore with their whole cost, before it is known what is left of the caps.
+// After a restore, runs and rented days reserve their whole cost, as the vouchers' caps are not known yet. Once they
+// are, the vouchers take over their parts again.
 static void promise_vouchers_again(billing::Reservations& reservations, Effects& out) {
   for (const auto& [run, reserved] : reservations.all()) {
     if (!reserved.host.empty() && reserved.promised.amount.is_zero()) reservations.promise_voucher(run, out);
@@ -67,7 +68,7 @@ void Billing::hear(Now now, const SiteName& from, const Finished& message, Effec
   charge_for_host(now, *reserved, message.outcome, billing::cause_of(message.outcome), out);
 }
 
-// Only a run whose lease ended may have started. A host without a shared list does not say for how long.
+// A returned run has started only if its lease ended. A host without a shared list does not report how long it ran.
 void Billing::hear(Now now, const SiteName& from, const Return& message, Effects& out) {
   if (message.text.why().code != ReasonCode::lease_over_here) return hear_revoked(from, message.run, out);
   const auto* reserved = reservations.find(message.run);
@@ -75,8 +76,8 @@ void Billing::hear(Now now, const SiteName& from, const Return& message, Effects
   charge_for_host(now, *reserved, {.state = FinalState::cancelled, .ended = now.wall}, ChargeCause::lease_over, out);
 }
 
-// A host also says Revoked of a run that it no longer knows, and whose charge may be on its way. So only a move takes
-// its word at once; in all other cases ListSync asks.
+// A host also sends Revoked for a run that it has forgotten, whose charge may still be on its way. So with a shared
+// list, only a move releases the money at once. In all other cases ListSync asks the host first.
 void Billing::hear_revoked(const SiteName& from, const RunKey& run, Effects& out) {
   const auto* reserved = reservations.find(run);
   if (!reserved || reserved->host != from || from == site.self) return;
@@ -119,7 +120,7 @@ void Billing::charge_for_host(Now now, const billing::Reservation& reserved, con
 // An older origin sends no agreement. The host then charges by the terms of its bid, in a list of its own.
 bool Billing::admit(const SiteName& from, AwardTask& task) const {
   constexpr std::size_t budget_bytes_max = 64;
-  if (!host.bidder().is_live(task.bid, from)) return true;  // Host refuses it
+  if (!host.bidder().is_live(task.bid, from)) return true;  // Host refuses an award without a live bid
   const auto& terms = host.bidder().terms_of(task.bid);
   if (task.agreement->signature.is_zero() || !terms.exists())
     task.agreement = terms.exists() ? Shared(Agreement{.terms = terms}) : Shared<Agreement>();

@@ -1,8 +1,8 @@
 // Billing: budgets, charges and bills, without a master.
 //
 // Problem: sites of different owners must agree on what each owes, and no user may spend more than a budget has. Idea:
-// the origin decides every award, so it alone keeps its budgets, and sets the most that a run can cost aside in the
-// award's commit. The host writes each run's charge into a numbered, signed list, which both sites keep.
+// the origin decides every award, so it alone keeps its budgets, and the award's commit sets aside the most that the
+// run can cost. The host writes each run's charge into a numbered, signed list, which both sites keep.
 //
 // It reads Origin and Host and changes neither. Contract and invariants: docs/contributors/protocol/08-billing.md.
 #pragma once
@@ -21,32 +21,32 @@
 namespace hansa {
 
 struct Billing {
-  // Both sides of the handoff outlive it.
+  // `own_jobs` and `runs_here` must outlive this object.
   Billing(billing::Context context, const Origin& own_jobs, const Host& runs_here)
       : site(std::move(context)), origin(own_jobs), host(runs_here) {}
   Billing(const Billing&) = delete;
   Billing& operator=(const Billing&) = delete;
 
-  // After Origin and Host.
+  // Call it after Origin and Host are restored.
   void restore(const billing::Documents& documents, Effects& out);
 
-  // --- The origin's side. What a host says is heard before Origin hears it.
+  // --- The origin's side. Pass a host's message here before Origin handles it.
   void job_changed(Now now, const JobId& id, Effects& out);
   void hear(Now now, const SiteName& from, const Finished& message, Effects& out);
   void hear(Now now, const SiteName& from, const Return& message, Effects& out);
   void hear_revoked(const SiteName& from, const RunKey& run, Effects& out);
-  // Jobs that may have their money now.
+  // Returns the jobs that waited for money and should be placed again now.
   std::vector<JobId> take_woken(Now now, Effects& out);
 
   // --- The host's side. Gives a new award the terms of its bid; false when it must be refused.
   bool admit(const SiteName& from, AwardTask& task) const;
-  // Whether a restored site knows again if this run has a charge, and which voucher pays for it.
+  // Whether a run that outlived a restore can be charged yet: the site must know its earlier charges and its voucher.
   bool can_charge_spared(const RunKey& key) const;
 
   // Why a guest gets no bid for the rental that it asks for.
   std::optional<Reason> against_renter(Now now, const SiteName& from, const JobRequest& request) const;
 
-  // Last in each step: awards get their agreements, answers their costs, and peers the new charges.
+  // Call it last in each step. It adds agreements to awards and costs to answers, and sends new charges to peers.
   void complete(Now now, Effects& out);
 
   billing::Context site;

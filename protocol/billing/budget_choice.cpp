@@ -12,14 +12,14 @@ namespace hansa::billing {
 
 namespace {
 
-// A member names a budget with or without the organisation, and can name no other's.
+// A member may name a budget with or without the organisation's prefix, but never a budget of another organisation.
 const Budget* selected_for(const Budgets& budgets, const std::string& organisation, const std::string& name) {
   const bool is_short = !organisation.empty() && organisation_of(name).empty();
   const auto* named = is_short ? budgets.find(budget_of(organisation, name)) : budgets.selected_by(name);
   return named && organisation_of(named->name) == organisation ? named : nullptr;
 }
 
-// A host can submit in the name of a job that it runs, so such a job has no choice.
+// A job that another job submits must use its parent's budget, because the parent's host can submit in its name.
 Result<const Budget*> inherited_budget(const Budgets& budgets, const JobHome& parent, const JobRequest& request) {
   const auto* named = selected_for(budgets, organisation_id_of(request.user), request.home->billing_account);
   if (named && named->name != parent.budget)
@@ -27,7 +27,7 @@ Result<const Budget*> inherited_budget(const Budgets& budgets, const JobHome& pa
   return budgets.find(parent.budget);
 }
 
-// Null for a main budget that is still untouched.
+// The budget of an organisation's member. Null means the main budget, if that has no record yet.
 Result<const Budget*> members_budget(const Budgets& budgets, const Caller& caller, const JobRequest& request,
                                      const Budget* named) {
   const auto organisation = organisation_id_of(request.user);
@@ -38,7 +38,7 @@ Result<const Budget*> members_budget(const Budgets& budgets, const Caller& calle
   return refusal({ReasonCode::budget_not_granted, {{"budget", short_name_of(budget->name)}}});
 }
 
-// A job that runs again keeps its budget.
+// A job that runs again already has `home.budget`, and keeps it.
 Result<const Budget*> named_budget(const Budgets& budgets, const Caller& caller, const JobRequest& request) {
   const auto& home = *request.home;
   const auto organisation = organisation_id_of(request.user);
@@ -50,7 +50,7 @@ Result<const Budget*> named_budget(const Budgets& budgets, const Caller& caller,
   return refusal({ReasonCode::budget_not_yours, {{"budget", named->name}, {"user", person}}});
 }
 
-// A job that names a rental and no budget takes the rental's, if its user may.
+// A job that names a rental and no budget uses the rental's budget, if its user may use that budget.
 Result<const Budget*> own_budget(const Billing& books, const Caller& caller, const JobRequest& request) {
   const auto* rental = rental_named_by(books, request);
   const auto& home = *request.home;
@@ -63,7 +63,7 @@ Result<const Budget*> own_budget(const Billing& books, const Caller& caller, con
   return named_budget(books.budgets, caller, request);
 }
 
-// A member's job is never without a budget.
+// The name of the budget that pays. The job of an organisation's member falls back to the main budget.
 std::string payer_of(const Budget* chosen, const std::string& organisation) {
   if (chosen != nullptr) return chosen->name;
   return organisation.empty() ? "" : budget_of(organisation, main_budget);

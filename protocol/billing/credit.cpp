@@ -22,7 +22,7 @@ CreditView Credit::view(const SiteName& origin, const IdentityKey& key) const {
   return credit;
 }
 
-// A restored host knows what it is owed only when the origin has sent its lists back.
+// A restored host grants no credit until the origin has sent its lists back, since only they show what is owed.
 std::optional<Reason> Credit::refuse(const SiteName& origin, Amount more) const {
   const auto limit = limit_of(origin);
   if (!limit || more.is_zero()) return std::nullopt;
@@ -33,7 +33,7 @@ std::optional<Reason> Credit::refuse(const SiteName& origin, Amount more) const 
   return Reason(ReasonCode::credit_limit, {{"most", text(more)}, {"left", text(left)}, {"limit", text(*limit)}});
 }
 
-// An origin does not say that a job has stopped waiting. It only stops asking.
+// An origin never reports that a job has stopped waiting. So a decline counts for ten minutes, unless it is repeated.
 void Credit::note_declined(Now now, const SiteName& origin, Amount most) {
   auto& last = declined_[origin];
   last = {now.instant < last.until ? last.since : now.wall, now.instant + std::chrono::minutes(10), most};

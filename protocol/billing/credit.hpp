@@ -14,18 +14,18 @@ namespace hansa::billing {
 
 class Credit {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Credit(const Context& site, const ChargeLists& lists, const Bills& bills, const Metering& metering,
          const Recovery& recovery, const Rentals& rentals)
       : site_(site), lists_(lists), bills_(bills), metering_(metering), recovery_(recovery), rentals_(rentals) {}
 
-  // Why the origin's limit leaves no room for so much more; nothing when it does.
+  // Why the origin's credit limit does not allow `more` on top of what it owes; nothing if it does.
   std::optional<Reason> refuse(const SiteName& origin, Amount more) const;
   std::vector<CreditView> views() const;
 
-  // A job that could cost so much got no bid.
+  // Records that a job which could cost `most` got no bid because of the credit limit.
   void note_declined(Now now, const SiteName& origin, Amount most);
-  // Origins whose limit has lately kept a job away and still would, and since when.
+  // The origins whose credit limit has recently blocked a job and still would, each with the time when that began.
   std::map<SiteName, WallTime> held(Now now) const;
 
  private:

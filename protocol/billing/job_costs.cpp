@@ -16,7 +16,7 @@ void add_set_aside(const Billing& books, const JobId& id, JobCost& cost) {
   }
 }
 
-// Null once the run has its charge.
+// The terms of a run that has no charge yet; null once it has one.
 const Terms* open_terms(const Billing& books, const RunKey& key) {
   if (const auto* reserved = books.reservations.find(key)) return &reserved->payers_terms();
   const auto* run = books.host.find(key);

@@ -18,7 +18,7 @@ std::vector<ListHead> ListSync::heads_for(const SiteName& peer) const {
 
 bool ListSync::is_settled(const SiteName& peer) {
   if (!rentals_.is_settled(peer) || asked_to_bill_.contains(peer)) return false;
-  // This site's disk may be empty, and the peer may have taken a late message of its former life for its present heads.
+  // Ask each peer once: this site may have lost its disk, and the peer may have taken a late message for its heads.
   if (!heard_.contains(peer) && site_.peers.is_connected(peer) && site_.keeps_charges(peer)) return false;
   if (booking_.has_doubles(site_.peers.identity_of(peer))) return false;
   for (const auto& own : heads_for(peer)) {
@@ -65,13 +65,13 @@ void ListSync::tick(Now now, Effects& out) {
   }
 }
 
-// The peer's name may be another site's by now.
+// The keys are checked too, because another site may have the peer's name by now.
 bool ListSync::is_reachable(const ChargeList& list) const {
   const auto& peer = lists_.peer_of(list);
   return site_.peers.is_connected(peer) && is_between_us(peer, list);
 }
 
-// Charges leave first, so that a job has its cost when its user hears of its end.
+// Charges are sent before the step's other messages, so that a job has its cost when its user hears of its end.
 void ListSync::send_news(Now now, Effects& out) {
   for (const auto& peer : rentals_.take_peers_to_tell()) ask_now(now, peer);
   const auto others = static_cast<std::ptrdiff_t>(out.send_durable.size());
@@ -89,7 +89,7 @@ void ListSync::send_news(Now now, Effects& out) {
   }
 }
 
-// At most two messages are unacknowledged.
+// Sends the next charges that the peer lacks. At most two such messages are unacknowledged at a time.
 void ListSync::send_charges(const SiteName& to, const ListId& id, Copy& copy, Effects& out) const {
   constexpr std::size_t message_bytes_max = 1u << 20;
   const auto& record = lists_.at(id);

@@ -20,7 +20,7 @@ namespace hansa::billing {
 
 class ListSync {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   ListSync(const Context& site, ChargeLists& lists, Bills& bills, Reservations& reservations, Booking& booking,
            const Metering& metering, Recovery& recovery, Rentals& rentals)
       : site_(site),
@@ -35,15 +35,15 @@ class ListSync {
   void step(Now now, const SiteName& from, const Charges& message, Effects& out);
   void step(Now now, const SiteName& from, const AskCharges& message, Effects& out);
   void step(Now now, const SiteName& from, const ChargesAck& message, Effects& out);
-  // A new connection: the peer may have been restored.
+  // Call it for each new connection: the peer may have been restored, so the lists are compared again.
   void greeted(Now now, const SiteName& peer);
   void ask_now(Now now, const SiteName& peer) { timers_.set(peer, now.instant); }
-  // Before this site leaves. An older peer closes its bills only when its operator does.
+  // Asks a peer to close its bills before this site leaves. At an older release, only the peer's operator can do so.
   void ask_for_last_bills(Now now, const SiteName& peer);
   void stop_asking_for_bills() { asked_to_bill_.clear(); }
-  // Both are known to have the same.
+  // Whether this site and the peer are known to have the same lists, bills and contracts.
   bool is_settled(const SiteName& peer);
-  // Peers that have returned all that they kept sealed for this restored site.
+  // The peers that have returned all sealed records that they kept for this restored site.
   const std::set<SiteName>& sealed_back() const { return sealed_back_; }
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
@@ -51,27 +51,27 @@ class ListSync {
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const { return timers_.next(); }
 
-  // Empty until the peer has said it.
+  // Both are empty until the peer has sent them.
   std::string legal_name_of(const SiteName& peer) const;
   std::string tax_number_of(const SiteName& peer) const;
 
  private:
   struct Copy {
-    ListHead head;           // as the peer last named it
-    std::uint64_t sent = 0;  // charges up to this one are there, or on their way
+    ListHead head;           // as the peer last reported it
+    std::uint64_t sent = 0;  // the peer has the charges up to this number, or they are on their way
     bool bills_sent = false;
   };
   struct Peer {
     std::map<ListId, Copy> copies;
     bool has_more = false;
-    bool asked = false;  // its next answer shows what was lost
+    bool asked = false;  // AskCharges was sent; what the answer still lacks was lost, and is sent again
     std::uint32_t tries = 0;
     std::string legal_name;
     std::string tax_number;
   };
 
   std::vector<ListHead> heads_for(const SiteName& peer) const;
-  // Asks the peer soon, unless nothing is open with it.
+  // Schedules an AskCharges to the peer, with backoff, unless both sites are settled.
   void watch(Now now, const SiteName& peer);
   bool is_reachable(const ChargeList& list) const;
   void compare(Now now, const SiteName& from, const std::vector<ListHead>& heads, bool resend, Effects& out);
@@ -96,13 +96,13 @@ class ListSync {
   Rentals& rentals_;
   std::set<SiteName> asked_to_bill_;
   std::map<SiteName, Peer> peers_;
-  std::set<SiteName> heard_;  // peers that have named their heads to this daemon
+  std::set<SiteName> heard_;  // peers that have sent their list heads since this daemon started
   std::set<SiteName> sealed_back_;
-  std::set<SiteName> put_off_;  // hosts whose charges wait for all sealed lists
+  std::set<SiteName> put_off_;  // hosts whose charges are put off until all sealed lists have returned
   Timers<SiteName> timers_;
 };
 
-// In one message.
+// The most charges, and the most open runs, in one message.
 inline constexpr std::size_t charges_max = 128;
 inline constexpr std::size_t open_runs_max = 8'192;
 

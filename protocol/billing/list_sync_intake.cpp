@@ -1,4 +1,4 @@
-// ListSync: what a peer says.
+// ListSync: handles the messages of peers.
 #include "protocol/billing/list_sync.hpp"
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 namespace hansa::billing {
 namespace {
 
-// A host that has lost a contract takes it only from an answer to its present store: a message that was long on its way
-// does not tell of the days that were charged meanwhile.
+// Whether the news has a contract that this host signed and has lost. The host takes it only from an answer that names
+// its present store, because a delayed message may not cover the days that were charged meanwhile.
 bool has_lost_contract(const RentalNews& news, const Rentals& rentals, const Signatures& crypto) {
   return std::ranges::any_of(news.contracts, [&](const auto& bytes) {
     const auto contract = from_bytes<RentalContract>(*bytes);
@@ -30,7 +30,7 @@ bool ListSync::is_between_us(const SiteName& from, const ChargeList& list) const
   return (host == own && origin == peer) || (host == peer && origin == own);
 }
 
-// Only news is acknowledged, so no answer leads to another for ever. A lost answer is asked for.
+// Only a message with news is acknowledged, so two sites never answer each other for ever. AskCharges covers lost acks.
 void ListSync::step(Now now, const SiteName& from, const Charges& message, Effects& out) {
   const auto list = from_bytes<ChargeList>(*message.list);
   if (!list || !is_between_us(from, *list) || message.charges.size() > charges_max || message.bills.size() > 1) return;
@@ -56,12 +56,12 @@ void ListSync::step(Now now, const SiteName& from, const Charges& message, Effec
   watch(now, from);
 }
 
-// False when the charges behind it can't follow either.
+// Takes in one charge. Returns false if it is not accepted; the charges after it must then be skipped too.
 bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std::string& bytes, Effects& out) {
   const bool is_sealed = list.kind == ListKind::sealed;
   if (bytes.size() > (is_sealed ? 256u << 10 : 8u << 10)) return false;
   const auto line = from_bytes<SignedCharge>(bytes);
-  // The peer has it from a bill's file, and can't prove it to a restored host. That file restores it here too.
+  // The peer has an unsigned charge from a bill's file. This restored host must import that file, so report a fork.
   if (line && line->signature.is_zero() && lists_.is_own(list) && lists_.admit(id, list) &&
       line->value.id.number == lists_.at(id).count + 1)
     lists_.report_fork(now, id, out);
@@ -77,7 +77,7 @@ bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std
     return false;
   }
   if (is_next && must_wait(list, charge)) return false;
-  // An organisation's charge waits for the vouchers, and for the part that one of them paid of it.
+  // After a restore, an organisation's charge waits for the sealed records: they say what a voucher paid of it.
   if (is_next && !lists_.is_own(list) && !organisation_of(charge.agreement.budget).empty() && awaits_sealed()) {
     put_off_.insert(list.host);
     return false;
@@ -92,7 +92,7 @@ bool ListSync::awaits_sealed() const {
   });
 }
 
-// `ahead`: the lists of which the peer has more.
+// Notes when a peer has returned all sealed lists. `ahead` holds the lists of which the peer has more than this site.
 void ListSync::note_sealed(Now now, const SiteName& from, const std::map<ListId, ListHead>& ahead) {
   for (const auto& [id, head] : ahead) {
     if (head.count > 0 && (!lists_.all().contains(id) || lists_.at(id).list.kind == ListKind::sealed)) return;
@@ -101,7 +101,7 @@ void ListSync::note_sealed(Now now, const SiteName& from, const std::map<ListId,
   for (const auto& peer : std::exchange(put_off_, {})) ask_now(now, peer);
 }
 
-// A correction waits for its charge, which may be in another list. And a peer may fill only so much of this disk.
+// A correction waits for the charge that it corrects. And a peer may store at most 1 GiB of lines that match no award.
 bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
   constexpr std::uint64_t unasked_bytes_max = 1u << 30;
   if (charge.cause == ChargeCause::correction && !lists_.find(charge.corrects)) {
@@ -116,7 +116,7 @@ bool ListSync::must_wait(const ChargeList& list, const Charge& charge) const {
 }
 
 void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Effects& out) {
-  if (recovery_.awaits(from)) peers_[from].tries = 0;  // it listens to this restored site now
+  if (recovery_.awaits(from)) peers_[from].tries = 0;  // the peer listens to this restored site now: no backoff
   compare(now, from, message.heads, true, out);
   const bool is_sure = !has_lost_contract(*message.rentals, rentals_, site_.crypto);
   rentals_.hear(now, from, *message.rentals, is_sure && !peers_[from].has_more, out);
@@ -128,7 +128,7 @@ void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Ef
   for (const auto& run : message.runs) {
     if (!metering_.is_open(run) && answer.over.size() < open_runs_max) answer.over.push_back(run);
   }
-  // Once this site believes the new store, it accepts no award of a former one.
+  // List open runs only once the new store is believed: from then on, no award of a former store can add to them.
   if (!message.restored.is_zero() && site_.peers.store_of(from) == message.restored) {
     answer.open = metering_.open_of_former_stores(from, message.restored);
     if (answer.open.size() <= open_runs_max) answer.restored = message.restored;

@@ -8,7 +8,7 @@
 namespace hansa::billing {
 namespace {
 
-// So often a daemon notes that it still serves an active rental.
+// The interval at which the daemon records that it is still running and serving an active rental.
 constexpr std::int64_t attendance_ms = 300'000;
 
 void add_missing_time(const RentalOffer& offer, WallTime begin, WallTime end, std::uint32_t nodes, Shortfall& to) {
@@ -20,7 +20,7 @@ void add_missing_time(const RentalOffer& offer, WallTime begin, WallTime end, st
   }
 }
 
-// With the time since the last change of the missing nodes.
+// The rental's shortfall up to `now`: the stored one, plus the time since it was last updated.
 Shortfall shortfall_until(const Rental& rental, WallTime now) {
   auto shortfall = rental.shortfall;
   if (!shortfall.since.known()) return {.since = now};
@@ -40,7 +40,7 @@ struct RentalHost {
     return nodes.size() >= rental.offer().nodes.size() && std::ranges::includes(free, nodes);
   }
 
-  // The draft is gone afterwards.
+  // Turns a draft into an offer once Slurm has reserved its nodes. That invalidates `draft`.
   void offer_if_reserved(const Rental& draft) {
     auto offer = draft.offer();
     offer.nodes = books.rented_nodes.reserved_for(now, offer);
@@ -71,7 +71,7 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::confirm, .confirmed = hash}, out);
   }
 
-  // No firm run is stopped for it, and none outlasts the days that are paid.
+  // Closes a rental early once its end is agreed. It waits for firm runs: none is stopped, or outlasts the paid days.
   void close_if_agreed(const Rental& rental) {
     const auto& contract = rental.contract;
     const bool by_host = act_of(contract, RentalActKind::end, true) != nullptr;
@@ -85,19 +85,19 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::close, .days = days}, out);
   }
 
-  // From when on nothing shows that the daemon ran; nothing if it has run all the time.
+  // Since when there is no evidence that the daemon ran; nothing if it has run all the time.
   std::optional<WallTime> absent_since(const Rental& rental) const {
     const auto& noted = rental.shortfall;
     if (noted.counted_by == books.site.store)
       return rental.is_unattended ? std::optional(WallTime{noted.since.unix_ms + attendance_ms}) : std::nullopt;
-    // Release 0.4.0 wrote no notes, so after an upgrade their lack shows no absence.
+    // Release 0.4.0 did not record that it ran, so after an upgrade a missing record is no sign of an absence.
     if (noted.counted_by.is_zero() && rental.is_unattended && books.recovery.is_complete()) return std::nullopt;
-    // The later notes were lost with the disk. A contract that has returned from peers has none at all.
+    // After a restore, later records were lost with the disk. A contract that peers returned has no record at all.
     return noted.since.known() ? noted.since : act_of(rental.contract, RentalActKind::confirm, true)->at;
   }
 
-  // Without the daemon no job could start, so a node counts only as long as its run went on. False while the runs are
-  // still looked for.
+  // Counts the daemon's downtime as missing node time. No job could start then, so a node was delivered only while its
+  // run went on. Returns false while the backend is still looking for the runs.
   bool count_absence(const Rental& rental) {
     const auto missed = absent_since(rental);
     if (!missed) return true;
@@ -207,7 +207,7 @@ std::optional<WallTime> attend_to_rentals(Now now, Billing& books, Effects& out)
   for (const auto* rental : unfinished_rentals(books.rentals)) {
     const auto& offer = rental->offer();
     auto due = is_binding(rental->contract) ? start_of_day(offer, days_begun(offer, now.wall)) : offer.expires;
-    if (due <= now.wall) due = {now.wall.unix_ms + rental_day_ms};  // it waits for a peer
+    if (due <= now.wall) due = {now.wall.unix_ms + rental_day_ms};  // overdue because it waits for a peer
     if (is_binding(rental->contract) && now.wall >= offer.from) {
       const WallTime attendance{rental->shortfall.since.unix_ms + attendance_ms};
       due = std::min(due, attendance > now.wall ? attendance : WallTime{now.wall.unix_ms + attendance_ms});

@@ -7,12 +7,12 @@
 
 namespace hansa::billing {
 
-// Idempotent. Returns when time alone gives it more to do; nothing once all rentals are over and charged.
+// Idempotent. Returns when to call it again if nothing else happens; nothing once all rentals are over and charged.
 std::optional<WallTime> attend_to_rentals(Now now, Billing& books, Effects& out);
 
-// This host was restored, and only the renter knows which days have a charge.
+// Whether this host was restored and has not heard the renter yet, so it can't know which days it has charged.
 bool may_have_lost_days(const Billing& books, const Rental& rental);
-// It leaves, and will never know: the past days of such rentals get charges of zero.
+// For a host that leaves before it has heard its renters: the past days of their rentals get charges of zero.
 void waive_lost_days(Now now, Billing& books, Effects& out);
 
 }  // namespace hansa::billing

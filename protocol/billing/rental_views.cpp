@@ -16,7 +16,7 @@ double hours_between(WallTime from, WallTime until) {
   return std::max(0.0, static_cast<double>(until.unix_ms) - static_cast<double>(from.unix_ms)) / 3.6e6;
 }
 
-// Runs that have no charge yet.
+// Adds the use of the runs that have no charge yet.
 void add_running(Now now, const Billing& books, const Rental& rental, RentalView& view) {
   const auto add = [&](const Terms& terms, WallTime started) {
     if (terms.rental != rental.name() || !started.known()) return;
@@ -48,7 +48,7 @@ std::string reservation_command(Now now, const Billing& books, const RentalOffer
          " NodeCnt=" + std::to_string(offer.nodes.size()) + " Users=" + users;
 }
 
-// Hansa changes no reservation itself.
+// The command that Slurm's administrator must run, if any. Hansa itself never changes a reservation.
 std::string slurm_command(Now now, const Billing& books, const Rental& rental, RentalState state) {
   if (state == RentalState::preparing) return reservation_command(now, books, rental.offer());
   const bool is_left_over = state >= RentalState::ended && !books.rented_nodes.of(now.wall, rental).empty();
@@ -112,7 +112,7 @@ std::optional<Reason> why_not_on(const Rental& rental, const Pool* pool, const J
   return std::nullopt;
 }
 
-// By naming the pool, a job without accelerators may use its nodes too.
+// The rental's pool is added to the request, so that a job without accelerators may use the rented nodes too.
 void note_named_rental(const Billing& books, Shared<JobRequest>& request) {
   request = sent_to_rental(request, "");
   const auto* rental = rental_named_by(books, *request);

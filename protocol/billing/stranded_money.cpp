@@ -38,7 +38,7 @@ std::map<SiteName, StrandedAtHost> stranded_at_hosts(const Billing& books, const
   return hosts;
 }
 
-// Further budgets are named once the first ones are settled, so that the commands stay short.
+// Names only the first ten budgets, to keep the commands short. The others appear once those are settled.
 Reason advice_to_origin(const Billing& books, const SiteName& host, const StrandedAtHost& stranded,
                         Separation separation) {
   constexpr std::size_t budgets_named_max = 10;
@@ -81,7 +81,7 @@ void add_undelivered_charges(const Billing& books, const SeparationFrom& separat
   }
 }
 
-// Only a ban of its own lets this site do anything about runs that have no charge yet.
+// Counts runs without a charge only for origins that this site has banned: only then can its operator do anything.
 void add_guests_of_banned_sites(const Billing& books, const SeparationFrom& separation_from, MostByOrigin& sums) {
   const auto is_banned = [&](const auto& live) { return separation_from(live.first) == Separation::banned_here; };
   if (std::ranges::none_of(books.metering.live(), is_banned)) return;

@@ -14,11 +14,11 @@ enum class Separation : std::uint8_t {
   none,         // the site is connected, or has not been away for long
   banned_here,  // this site has banned it
   silent,       // it is down, is no peer any more, or has banned this site
-  unlinked,     // other sites reach it and this one does not, which is also how its ban looks from here
+  unlinked,     // other sites reach it but this one does not, as when it has banned this site
 };
 using SeparationFrom = std::function<Separation(const SiteName&)>;
 
-// Adds one warning for each such host and each such origin. The caller must be one who may list this site's bills.
+// Adds one warning for each host and each origin with stranded money. The caller must have the right to list bills.
 void add_stranded_money(Now now, const Billing& books, const SeparationFrom& separation_from, const Caller& caller,
                         std::vector<SiteProblem>& problems);
 

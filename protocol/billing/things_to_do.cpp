@@ -11,7 +11,7 @@ namespace {
 
 using ThingsToDo = std::vector<SiteProblem>;
 
-// The oldest of one kind, so that a year of neglect still fits on a screen.
+// Adds the oldest problems of one kind and counts the rest, so that a year of neglect still fits on a screen.
 void add_oldest_bills(ThingsToDo found, ReasonId further, ThingsToDo& all) {
   constexpr std::size_t named_max = 5;
   std::stable_sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.since < b.since; });
@@ -22,7 +22,7 @@ void add_oldest_bills(ThingsToDo found, ReasonId further, ThingsToDo& all) {
   all.insert(all.end(), found.begin(), found.end());
 }
 
-// The other owner's signature matters only while money is open.
+// Warns of overdue and unsigned bills. The other owner's signature is missed only while money is unpaid.
 void add_open_bills(Now now, const Billing& books, ThingsToDo& all) {
   ThingsToDo overdue, not_signed;
   for (const auto& entry : books.bills.all()) {

@@ -10,7 +10,7 @@
 
 namespace hansa::billing {
 
-// Of one hour on `units` of the pool. The carbon is the average over a run of `length` from `start`.
+// The energy of one hour on `units` of the pool. The carbon is the average over a run of `length` from `start`.
 Energy energy_per_hour(const BillingOptions& site, const Pool& pool, MicroUnits units, WallTime start, Duration length);
 
 // The moments within a day after `from` at which the carbon changes. Later days repeat them.

@@ -4,7 +4,7 @@
 
 namespace hansa::billing {
 
-// A mean is highest where the run begins or ends at a step, or at the first or last start.
+// The mean price is highest for a run that begins or ends at a step, or starts at `first` or `last`. So try only those.
 void set_hours(Terms& terms, std::vector<PriceStep> steps, WallTime first, WallTime last) {
   if (steps.size() < 2) return;
   auto& hours = terms.hours = {std::move(steps), terms.price.amount};

@@ -7,12 +7,12 @@
 
 namespace hansa::billing {
 
-// When the month begins in the first time zone.
+// When the month begins in the earliest time zone, UTC+14.
 inline WallTime earliest_start_of(Month month) {
   return start_of_month(month, 14 * 60);
 }
 
-// The time by which queries find a row. A host may have written a late one long before it arrived.
+// The time under which queries find a row. A late row counts in its statement's month, however early the host wrote it.
 inline WallTime filed_at(const ChargeRow& row) {
   const auto written = row.charge.value.written;
   return row.late_month == 0 ? written : std::max(written, earliest_start_of(row.late_month));

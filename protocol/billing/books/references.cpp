@@ -11,7 +11,7 @@ struct FoldedRange {
   char32_t to;
 };
 
-// Wide forms first, so that their capitals are lowered too.
+// Full-width forms are folded first, so that the later ranges lower their capitals too.
 constexpr FoldedRange folded_ranges[] = {{U'！', U'～', U'!'}, {0x3000, 0x3000, U' '}, {U'￥', U'￥', U'¥'},
                                          {U'A', U'Z', U'a'},   {U'À', U'Ö', U'à'},     {U'Ø', U'Þ', U'ø'},
                                          {U'Α', U'Ω', U'α'},   {U'А', U'Я', U'а'}};

@@ -1,4 +1,4 @@
-// References of payments, as people type them: "ＰＯ－１２" and "po-12" are one.
+// Compares payment references as people type them: "ＰＯ－１２" and "po-12" are the same.
 #pragma once
 
 #include <algorithm>
@@ -8,10 +8,10 @@
 
 namespace hansa::billing {
 
-// Without regard to width, and to the case of Latin-1, Greek and Cyrillic letters.
+// Ignores character width, and the case of Latin-1, Greek and Cyrillic letters.
 bool is_same_reference(std::string_view a, std::string_view b);
 
-// An exact match comes first: older records may differ by case alone.
+// An exact match is preferred, because older records may differ only in case.
 template <class Record>
 auto find_reference(const std::map<std::string, Record>& records, const std::string& reference) {
   if (records.contains(reference)) return records.find(reference);

@@ -7,7 +7,7 @@
 
 namespace hansa::billing {
 
-// An operator, or that organisation's administrator.
+// Whether the caller is an operator, or an administrator of that organisation.
 bool manages(const Caller& caller, const std::string& organisation);
 bool sees_budget(const Budgets& budgets, const Caller& caller, const Budget& budget);
 

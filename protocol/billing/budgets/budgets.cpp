@@ -114,14 +114,14 @@ void Budgets::charge(Now now, const Agreement& agreement, const ChargeRow& row, 
   save(now, record, out);
 }
 
-// Members are warned once, and again after a top-up or in a new month.
+// Saves the record, and warns members of a low balance: once, and again after a top-up or in a new month.
 void Budgets::save(Now now, BudgetRecord& record, Effects& out) const {
   const auto seen = view(now, record.budget.name);
   if (seen.low && record.warned != seen.month) {
     const auto text = to_text(low_warning(seen));
     for (const auto& member : record.budget.members)
       out.events.push_back({.kind = "budget_low", .at = now.wall, .site = site_.self, .text = text, .user = member});
-    if (const auto& name = record.budget.name; !organisation_of(name).empty()) {  // only for the daemon's mail
+    if (const auto& name = record.budget.name; !organisation_of(name).empty()) {  // the daemon mails this event
       const auto balance = format_money({rounded_to_cents(seen.balance), seen.budget.currency});
       out.events.push_back({.kind = "balance_low", .at = now.wall, .site = site_.self, .text = balance, .user = name});
     }
@@ -135,7 +135,7 @@ Budgets::ByMonth Budgets::set_aside_in(const std::string& name) const {
   return found == set_aside_.end() ? ByMonth() : found->second;
 }
 
-// What other months left of their allowances has lapsed.
+// The budget's balance less `used`. Unused allowance counts only for the current month: that of others has lapsed.
 Amount Budgets::left(Now now, const BudgetRecord& record, ByMonth used) const {
   const auto current = site_.month_at(now.wall);
   auto sum = record.added + (record.months.contains(current) ? Amount{} : record.budget.monthly);
@@ -202,7 +202,7 @@ std::vector<const Budget*> Budgets::of(const std::string& organisation) const {
   return found;
 }
 
-// A closed one counts last, but it counts: its members would else spend without a limit.
+// A closed budget ranks last, but is still chosen: without a budget, its members would spend without a limit.
 const Budget* Budgets::default_of(const std::string& person, const std::string& organisation) const {
   const auto rank = [](const Budget& budget) { return std::tuple(budget.closed, !budget.is_default, budget.created); };
   const Budget* best = nullptr;

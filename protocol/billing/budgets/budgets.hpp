@@ -26,35 +26,35 @@ class Budgets {
   using ByMonth = std::map<Month, Amount>;
 
   explicit Budgets(const Context& site) : site_(site) {}
-  // Families that are not among `families` have no job any more, and are dropped.
+  // `families` returns the families that still have a job. The records of all others are dropped.
   void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& families, Effects& out);
 
-  // --- All are idempotent: the later settings win, and a reference counts once. False when nothing changed.
+  // --- Each put() is idempotent, and returns false if nothing changed. Later settings win; a reference counts once.
   bool put(Now now, const Budget& budget, Effects& out);
   bool put(Now now, const BudgetEntry& entry, Effects& out);
   bool put(Now now, const BudgetMove& move, Effects& out);
-  // An organisation's main budget needs no creation. It is saved with its first change.
+  // Makes an organisation's main budget exist in memory. It is saved with its first change.
   void open_main(const std::string& organisation) { record_of(budget_of(organisation, main_budget)); }
 
-  // Fixes the allowance of the agreement's month, before something is set aside in it.
+  // Records the allowance for the agreement's month. Call it before money is set aside in that month.
   void open_month(const Agreement& agreement, Effects& out);
-  // Neither is persisted: reservations are. A family counts what is promised too.
+  // These sums are not persisted, but rebuilt from the reservations. A family also counts what vouchers promise.
   void set_aside(const Reservation& reservation);
   void release(const Reservation& reservation);
-  // Caps count all that the row books, and the budget what its voucher leaves.
+  // Books a charge. Cost caps count its whole amount, and the budget only the part that no voucher pays.
   void charge(Now now, const Agreement& agreement, const ChargeRow& row, Effects& out);
 
   // What a new run may set aside if `freed` is released first; nothing where there is no limit.
   std::optional<Amount> available(Now now, const std::string& name,
                                   const std::vector<const Reservation*>& freed = {}) const;
-  // For costs in several months, of which each may use only its own allowance.
+  // What is available for costs in several months, where each month may use only its own allowance.
   std::optional<Amount> available_for(const std::string& name, ByMonth costs) const;
   std::optional<Amount> available_to_family(std::uint64_t family, const std::vector<const Reservation*>& freed) const;
-  // Budgets that have more available than at the last call; the empty name stands for jobs without one.
+  // The budgets that have more available than at the last call. The empty name stands for jobs without a budget.
   std::set<std::string> take_raised() { return std::exchange(raised_, {}); }
 
-  // --- budget_currencies.cpp: at a site without a currency, the first one that a payer meets stays (B3a).
-  // Empty while there is none.
+  // --- budget_currencies.cpp. At a site without a currency, a budget or job keeps that of its first paid award (B3a).
+  // Until then, currency_of() is empty.
   std::string currency_of(const std::string& budget) const;
   std::string currency_of(const JobHome& home, std::uint64_t job) const;
   void keep_currency(const Agreement& agreement, std::uint64_t job, Effects& out);
@@ -70,16 +70,16 @@ class Budgets {
   const CostCaps& caps() const { return caps_; }
   const std::map<std::string, BudgetRecord>& all() const { return records_; }
   const Budget* find(const std::string& name) const;
-  // By its name, or by one of its accounts.
+  // The budget that has this name, or lists it among its accounts.
   const Budget* selected_by(const std::string& account) const;
-  // The empty name stands for the budgets that the operator keeps.
+  // The budgets of an organisation. The empty name stands for the budgets that the operator keeps.
   std::vector<const Budget*> of(const std::string& organisation) const;
   const Budget* default_of(const std::string& person, const std::string& organisation = "") const;
-  // To a member of the budget's organisation.
+  // Whether `person`, a member of the budget's organisation, may use the budget.
   bool is_granted(const Budget& budget, const std::string& person) const;
   const std::map<std::string, BudgetMove>& moves_of(const std::string& organisation) const;
   const std::map<std::string, BudgetEntry>& entries_of(const std::string& name) const;
-  // Without entries, runs and waiting jobs.
+  // The view leaves out entries, runs and waiting jobs.
   BudgetView view(Now now, const std::string& name) const;
 
  private:

@@ -6,7 +6,7 @@
 
 namespace hansa::billing {
 
-// A run that was written off frees its budget, but its charge may still come.
+// A run that was written off frees its budget, but still counts against caps, because its charge may yet come.
 static Amount held_by(const Reservation& reservation) {
   return reservation.host.empty() ? reservation.amount : reservation.payers_terms().most();
 }
@@ -56,7 +56,7 @@ std::vector<CostCap> caps_of(const JobRecord& job) {
   return caps;
 }
 
-// A script that submits itself again names the same cap each time, and that of its first ancestor binds sooner.
+// A cap that is not lower than the inherited one is left out. Else a script that resubmits itself would pile them up.
 Result<std::vector<CostCap>> inherit_caps(const JobRecord* parent, const std::vector<CostCap>& asked) {
   auto caps = parent != nullptr ? caps_of(*parent) : std::vector<CostCap>();
   if (asked.empty() || asked.back().job != 0) return caps;

@@ -15,15 +15,15 @@ namespace hansa::billing {
 
 class CostCaps {
  public:
-  // Caps that `alive` does not name bind no job any more, and are dropped.
+  // `alive` returns the jobs whose caps still bind some job. The records of all other caps are dropped.
   void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& alive, Effects& out);
 
-  // Neither is persisted: reservations are.
+  // These sums are not persisted, but rebuilt from the reservations.
   void hold(const Reservation& reservation);
   void release(const Reservation& reservation);
   void charge(const Agreement& agreement, Amount amount, Effects& out);
 
-  // What the tightest of these leaves a new run if `freed` is released first; nothing without a cap.
+  // What the tightest of `caps` leaves for a new run if `freed` is released first; nothing without a cap.
   std::optional<Amount> available(const std::vector<CostCap>& caps,
                                   const std::vector<const Reservation*>& freed = {}) const;
 
@@ -35,9 +35,9 @@ class CostCaps {
   std::map<std::uint64_t, Use> uses_;
 };
 
-// Each with the number of the job that it belongs to.
+// The job's caps, each with the number of the job that it belongs to.
 std::vector<CostCap> caps_of(const JobRecord& job);
-// For a new job that `parent` submits (null: a person does) with `asked`. Only its own cap counts of those.
+// The caps of a new job: those of `parent` (null if a person submits it), plus the job's own cap from `asked`.
 Result<std::vector<CostCap>> inherit_caps(const JobRecord* parent, const std::vector<CostCap>& asked);
 
 }  // namespace hansa::billing

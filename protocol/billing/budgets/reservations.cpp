@@ -73,7 +73,7 @@ void Reservations::release_unused(const RunKey& run, Effects& out) {
   const auto* next = find({run.job, run.epoch.next()});
   if (unused && next && next->host.empty() && keeps(MoneyRule::move_keeps_money)) {
     auto kept = *next;
-    // An earlier month's allowance has lapsed: only what the new run needs is known to be covered.
+    // If the unused run is of an earlier month, its allowance has lapsed: keep only what the new run needs.
     kept.amount =
         unused->agreement.month == kept.agreement.month ? kept.amount + unused->amount : kept.payers_terms().most();
     put(kept, out);
@@ -81,7 +81,7 @@ void Reservations::release_unused(const RunKey& run, Effects& out) {
   release(run, out);
 }
 
-// Time limits are over-stated, so most of a promise is never used. It must not keep the cap from a run that ends.
+// Users overstate time limits, so most promises go unused. They must not keep a voucher from paying for an ended run.
 void Reservations::free_cap_for(Now now, const RunKey& run, Effects& out) {
   const auto* ending = find(run);
   if (ending == nullptr) return;
@@ -106,11 +106,11 @@ void Reservations::free_cap_for(Now now, const RunKey& run, Effects& out) {
 std::vector<SiteName> Reservations::follow(const JobId& id, Effects& out) {
   std::vector<SiteName> hosts;
   for (const auto* each : of_job(id)) {
-    if (is_rented_day(each->run)) continue;  // its contract decides
+    if (is_rented_day(each->run)) continue;  // the rental's contract decides when a day is released
     const auto* job = origin_.find(id);
     if (job && std::holds_alternative<Delegated>(job->record.state)) unconfirmed_.erase({id, job->record.epoch});
     if (is_free(*each, job)) {
-      // A run of a restored site may still turn up, and a sale that is older than the backup does not return.
+      // Keep the sale: a run from before a restore may still turn up, and peers return no sale older than the backup.
       if (id.store != site_.store && !each->host.empty() && !organisation_of(each->agreement.budget).empty())
         budgets_.selling().put(Sale{each->run, each->sold_on}, out);
       release(each->run, out);
@@ -161,7 +161,7 @@ std::vector<const Reservation*> Reservations::passed_on_by(const JobRecord& job)
 
 bool Reservations::is_given_up(const Reservation& reservation) const {
   if (reservation.host.empty() || reservation.host == site_.self) return false;
-  if (is_rented_day(reservation.run)) {  // a connected site of the host's name may be another one
+  if (is_rented_day(reservation.run)) {  // a connected site with the host's name may be a different site
     return !site_.peers.is_connected(reservation.host) ||
            site_.peers.identity_of(reservation.host) != reservation.host_key;
   }

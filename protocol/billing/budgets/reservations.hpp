@@ -15,23 +15,23 @@ namespace hansa::billing {
 
 class Reservations {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Reservations(const Context& site, const Origin& origin, Budgets& budgets)
       : site_(site), origin_(origin), budgets_(budgets) {}
-  // After the origin has its jobs again.
+  // Call it after Origin is restored.
   void restore(const Documents& documents, Effects& out);
 
-  // Replaces what was kept for that run.
+  // Stores the reservation, and replaces any earlier one for the same run.
   void put(const Reservation& reservation, Effects& out);
-  // Of an earlier award: it gets its sale, and sets the most aside that this can cost.
+  // For a run that was awarded earlier: looks up its selling terms, and sets aside the most that they can cost.
   void put_as_sold(Reservation reservation, Effects& out);
-  // For a reservation that has no promise yet.
+  // Lets a voucher promise its part of the run's cost. The reservation must not have a promise yet.
   void promise_voucher(const RunKey& run, Effects& out);
   void awarded(const Reservation& reservation, Effects& out);
   void release(const RunKey& run, Effects& out);
-  // The run never started: a job that moves keeps the money.
+  // Releases the money of a run that never started. A job that is moving keeps that money for its next run.
   void release_unused(const RunKey& run, Effects& out);
-  // Before its charge is booked: other runs give promises back, as far as their budgets can take them over.
+  // Call it before booking a run's charge. Other runs return voucher promises, as far as their budgets cover that.
   void free_cap_for(Now now, const RunKey& run, Effects& out);
   // Releases what the job's state shows to be free. Returns the hosts that must be asked about the rest.
   std::vector<SiteName> follow(const JobId& id, Effects& out);
@@ -39,11 +39,11 @@ class Reservations {
   const std::map<RunKey, Reservation>& all() const { return all_; }
   const Reservation* find(const RunKey& run) const;
   std::vector<const Reservation*> of_job(const JobId& id) const;
-  // What the job's next run takes over: that of a run which waits in a queue, and that of a move.
+  // The reservations that the job's next run takes over: that of a run which waits in a queue, and that of a move.
   std::vector<const Reservation*> passed_on_by(const JobRecord& job) const;
-  // The job has left this run behind, or a restore has renamed the job.
+  // Whether the job has left this run behind, or a restore has renamed the job.
   bool is_given_up(const Reservation& reservation) const;
-  // Those of shared lists, up to 4,096.
+  // The given-up runs at this host that a shared list would charge, at most 4,096.
   std::vector<RunKey> given_up_at(const SiteName& host) const;
   // The MicroUnits of all runs that were awarded to a rental.
   double units_in(const std::string& rental) const { return rented_.contains(rental) ? rented_.at(rental) : 0; }

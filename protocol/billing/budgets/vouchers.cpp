@@ -9,7 +9,7 @@ void Vouchers::restore(const Documents& documents) {
   for (const auto& record : voucher_table.load(documents)) index(records_[record.id] = record);
 }
 
-// After a restore, a charge may name a voucher before that is back: the record then has only its sums.
+// After a restore, a charge may return before its voucher. The record then has only sums, and is not indexed.
 void Vouchers::index(const VoucherRecord& record) {
   if (!record.voucher.value.organisation.empty()) ids_.emplace(record.voucher.value.organisation, record.id);
 }
@@ -87,7 +87,7 @@ std::vector<Subsidy> Vouchers::promised_away_from(const Reservation& reservation
   return parts;
 }
 
-// Promises don't count: those of a backup may have been kept or taken over since.
+// Promises are ignored here: those in a backup may since have been paid, or taken over by a budget.
 Subsidy Vouchers::within_cap(Subsidy subsidy, Amount awaited) const {
   if (const auto* record = find(subsidy.voucher)) {
     const auto used = record->used.contains(subsidy.year) ? record->used.at(subsidy.year) : Amount{};

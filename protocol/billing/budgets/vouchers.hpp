@@ -1,4 +1,4 @@
-// Vouchers: which cities count at this origin, what each voucher has paid, and what it has promised to open runs.
+// Vouchers: which cities this origin trusts, what each voucher has paid, and what it has promised to open runs.
 //
 // One voucher pays for a run: the one that pays most. Its part is fixed in the commit that books the charge.
 // Invariant: in each year, used + promised ≤ the cap.
@@ -21,21 +21,21 @@ class Vouchers {
   explicit Vouchers(const Context& site) : site_(site) {}
   void restore(const Documents& documents);
 
-  // --- Both are idempotent: the later word on a city wins, and a withdrawal is final. False when nothing changed.
+  // --- Both are idempotent, and return false if nothing changed. A city's later entry wins; a withdrawal is final.
   bool put(const City& city, Effects& out);
-  bool put(const VoucherRecord& voucher, Effects& out);  // its sums are not read
+  bool put(const VoucherRecord& voucher, Effects& out);  // ignores the record's sums
 
-  // The best part of a run's cost. A promise to that run holds even if its voucher no longer counts.
+  // The largest part of a run's cost that any voucher pays. A promise to the run holds even after a withdrawal.
   Subsidy for_run(const Agreement& agreement, bool is_billed, const Resale& cost, const Subsidy& promised = {}) const;
-  // The part of a difference to the run whose charge and earlier corrections are `lines`.
+  // The voucher's part of a correction by `difference`. `lines` are the run's charge and its earlier corrections.
   Subsidy for_correction(const std::vector<ChargeRow>& lines, const Resale& difference) const;
-  // What each voucher might pay for this run, but has promised to others.
+  // What each voucher might pay for this run, but has promised to other runs.
   std::vector<Subsidy> promised_away_from(const Reservation& reservation) const;
-  // Of a part that returns after a restore: other charges may have returned first.
+  // Limits a part to what its voucher's cap has left. After a restore, other charges may have returned first.
   Subsidy within_cap(Subsidy subsidy, Amount awaited = {}) const;
   void book(const ChargeRow& row, Effects& out);
 
-  // Not persisted: reservations are.
+  // Promises are not persisted here, but rebuilt from the reservations.
   void promise(const Subsidy& subsidy) { promised_[{subsidy.voucher, subsidy.year}] += subsidy.amount; }
   void release(const Subsidy& subsidy) { promised_[{subsidy.voucher, subsidy.year}] -= subsidy.amount; }
   // Whether a voucher or a city has changed since the last call.
@@ -44,7 +44,7 @@ class Vouchers {
   const std::map<IdentityKey, City>& cities() const { return cities_; }
   bool trusts(const IdentityKey& city) const { return cities_.contains(city) && cities_.at(city).trusted; }
   const VoucherRecord* find(const std::string& id) const;
-  // The empty name stands for all organisations.
+  // The vouchers of an organisation. The empty name stands for all organisations.
   std::vector<const VoucherRecord*> of(const std::string& organisation) const;
   VoucherView view(Now now, const VoucherRecord& record) const;
 
@@ -56,7 +56,7 @@ class Vouchers {
   const Context& site_;
   std::map<IdentityKey, City> cities_;
   std::map<std::string, VoucherRecord> records_;
-  std::set<std::pair<std::string, std::string>> ids_;  // by organisation
+  std::set<std::pair<std::string, std::string>> ids_;  // (organisation, voucher id)
   std::map<std::pair<std::string, std::int32_t>, Amount> promised_;
   bool changed_ = false;
 };

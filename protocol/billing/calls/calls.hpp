@@ -1,4 +1,4 @@
-// What people ask about budgets and bills.
+// The API calls about budgets and bills.
 #pragma once
 
 #include "hansa/types/platform_user.hpp"
@@ -9,12 +9,12 @@ namespace hansa::billing {
 
 bool only_reads(const BillingRequest& request);
 ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out);
-// Up to now, because one of the two sites leaves.
+// Closes the bills with this peer up to the present moment, because one of the two sites leaves the federation.
 void close_last_bills(Now now, Billing& books, const SiteName& peer, Effects& out);
-// Forked lists, and peers that a restored site waits for.
+// Adds problems for forked lists, and for peers that a restored site still waits for.
 void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& problems);
 
-// One call, whose caller may make it. A call that fails changes nothing.
+// Carries out one call, after the caller's right to make it was checked. A call that fails changes nothing.
 struct CallHandler {
   Now now;
   Billing& books;
@@ -89,7 +89,7 @@ struct CallHandler {
 
 Error no_budget(const std::string& name);
 Error too_many(std::string_view what, std::size_t most);
-// One line of 1 to 256 bytes.
+// Accepts one line of 1 to 256 bytes.
 Status check_text(std::string_view field, const std::string& text);
 Status check_amount(std::string_view field, Amount amount, Amount least, Amount most);
 

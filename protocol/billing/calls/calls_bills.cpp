@@ -20,7 +20,7 @@ bool is_billed(const ListRecord& record) {
   return list.kind == ListKind::shared || !list.currency.empty() || !record.sum.is_zero();
 }
 
-// An origin that writes a bill for an older host does not know how that host is paid.
+// The names and payment details for a bill. An origin that writes one for an older host lacks the host's details.
 BillText parties_of(const Billing& books, const ChargeList& list) {
   const auto& own = books.site.options;
   const auto& peer = books.lists.peer_of(list);
@@ -55,7 +55,7 @@ ListView list_view(Now now, const ListId& id, const ListRecord& record, const Bi
 
 }  // namespace
 
-// A restored site first gets back what it did since its backup.
+// A restored site changes no bill until the peer has returned what happened since the backup.
 Result<const Bill*> CallHandler::bill_to_change(const std::string& name) const {
   const auto* bill = books.bills.named(name);
   if (bill == nullptr) return not_found({ReasonCode::bill_not_found, {{"bill", name}}});
@@ -128,7 +128,7 @@ Status CallHandler::operator()(const SignBill& call) {
   return add(bill, std::move(signature));
 }
 
-// The daemon has already objected to what it did not book.
+// The objection covers only the booked amount, since the daemon has already objected to the rest.
 Status CallHandler::operator()(const ObjectToCharge& call) {
   const auto found = bill_to_change(call.bill);
   if (!found) return found.error();

@@ -13,7 +13,7 @@ namespace hansa::billing {
 namespace {
 
 constexpr std::size_t budgets_max = 10'000;
-constexpr std::size_t budget_names_max = 1'000;  // members, or accounts
+constexpr std::size_t budget_names_max = 1'000;  // the most members, and the most accounts, of one budget
 constexpr std::size_t budget_entries_max = 10'000;
 constexpr std::size_t budget_name_bytes_max = 64;
 constexpr std::size_t runs_shown_max = 1'000;
@@ -22,7 +22,7 @@ Error kept_by_organisation(const std::string& name) {
   return refusal({ReasonCode::budget_of_organisation, {{"budget", name}}});
 }
 
-// Letters of any script.
+// A name may have letters of any script, digits, '-', '_' and '.'.
 Status check_budget_name(const std::string& name) {
   const auto is_letter = [](unsigned char c) {
     return c >= 0x80 || (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z');
@@ -130,7 +130,7 @@ Status CallHandler::enter(const AddToBudget& call) {
   return success();
 }
 
-// The terms are kept: a charge that comes after all is still booked.
+// The reservation stays with an amount of zero, so that a charge which comes after all is still booked.
 Status CallHandler::operator()(const WriteOff& call) {
   if (!books.budgets.find(call.name)) return no_budget(call.name);
   const auto is_named = [&](const JobId& id) {
@@ -144,7 +144,7 @@ Status CallHandler::operator()(const WriteOff& call) {
     report.written_off += std::exchange(rest.amount, {});
     rest.promised = {};
     books.reservations.put(rest, out);
-    // A job that moves had counted on this money for its next run (B8).
+    // A job that is moving had counted on this money for its next run, so set that run's whole cost aside (B8).
     const auto* next = books.reservations.find({run.job, run.epoch.next()});
     if (next == nullptr || !next->host.empty()) continue;
     auto whole = *next;
@@ -154,7 +154,7 @@ Status CallHandler::operator()(const WriteOff& call) {
   return (*this)(ListBudgets{call.name});
 }
 
-// A job at another site is not told what its user could spend.
+// A job that another site can control (family_only) sees no budgets, so that site can't learn what the user may spend.
 Status CallHandler::operator()(const ListBudgets& call) {
   for (const auto& [name, record] : books.budgets.all()) {
     if (!record.exists() || (!call.name.empty() && name != call.name) || caller.family_only) continue;

@@ -17,7 +17,7 @@ Status check_books_returned(const Billing& books) {
   return overloaded({ReasonCode::charges_awaited, {{"site", awaited.front().value}}});
 }
 
-// In the currency of the last.
+// The job's charges that this site can refund: those it wrote as the host, in the currency of the last one.
 Result<std::vector<ChargeRow>> refundable_rows(const Billing& books, const JobName& name) {
   const JobId id{.number = name.number, .task = name.task};
   auto rows = books.lists.of_job(name.site, id);
@@ -30,7 +30,7 @@ Result<std::vector<ChargeRow>> refundable_rows(const Billing& books, const JobNa
   return rows;
 }
 
-// One refund has a line for each run that it reaches.
+// Whether this refund was made before. A refund has one line for each run, and all are written at the same time.
 bool is_refunded(const std::vector<ChargeRow>& rows, const RefundCharge& call) {
   std::map<WallTime, Amount> refunds;
   for (const auto& row : rows) {
@@ -40,7 +40,7 @@ bool is_refunded(const std::vector<ChargeRow>& rows, const RefundCharge& call) {
   return std::ranges::any_of(refunds, [&](const auto& refund) { return refund.second == call.amount; });
 }
 
-// `difference` is at the payer's price. The pool and the margin bear it in proportion.
+// `difference` is at the payer's price. The host's amount and the platform's margin shrink in proportion.
 void write_refund(Now now, Billing& books, const ChargeRow& row, Amount difference, const std::string& text,
                   Effects& out) {
   const auto& charge = row.charge.value;

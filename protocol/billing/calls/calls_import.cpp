@@ -5,7 +5,7 @@
 namespace hansa::billing {
 namespace {
 
-// The bill's signature covers its last hash, and so each of its charges.
+// Whether the file has exactly the bill's charges. The bill's signature covers the last hash, and so every charge.
 bool is_whole_bill(const ImportBill& file, const Signatures& crypto) {
   BillCheck check(file.bill.text.value, crypto);
   for (const auto& charge : file.charges) {
@@ -14,7 +14,7 @@ bool is_whole_bill(const ImportBill& file, const Signatures& crypto) {
   return !file.charges.empty() && check.is_complete() && is_authentic(file.bill, crypto);
 }
 
-// Where the charges here end, those of the file go on.
+// Whether the file's charges agree with the list at this site: they continue its hash chain, or are part of it.
 bool continues_list(const ImportBill& file, const ListRecord& here, const Billing& books) {
   const auto& text = file.bill.text.value;
   if (here.count < text.last) return file.charges.at(here.count + 1 - text.first).value.previous == here.last;

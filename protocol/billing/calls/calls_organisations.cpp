@@ -64,7 +64,7 @@ Status CallHandler::operator()(const ShowBalance& call) {
   return success();
 }
 
-// The sum is bounded, so that no balance saturates.
+// The sum of all top-ups is limited to amount_max, so that no balance saturates.
 Status CallHandler::operator()(const TopUp& call) {
   books.budgets.open_main(call.organisation);
   const auto name = budget_of(call.organisation, main_budget);

@@ -50,7 +50,7 @@ std::string next_rental_name(const Billing& books) {
   return books.site.self.value + "-r" + std::to_string(last + 1);
 }
 
-// Its nodes are still to be chosen.
+// Builds the offer for a call, without choosing its nodes yet.
 Result<RentalOffer> offer_text(Now now, const Billing& books, const OfferRental& call) {
   const auto& site = books.site;
   const auto* pool = books.rented_nodes.pool_named(call.pool);
@@ -83,7 +83,7 @@ Result<RentalOffer> offer_text(Now now, const Billing& books, const OfferRental&
                      .expires = {std::min(expires, from->unix_ms + rental_day_ms)}};
 }
 
-// Under Slurm an operator may well repeat the command once the reservation is made.
+// Finds an equal offer that is still open. Under Slurm, operators may repeat the command after making the reservation.
 const Rental* same_open_offer(const Rentals& rentals, RentalOffer text) {
   for (const auto& [id, rental] : rentals.all()) {
     const auto& its = rental.offer();

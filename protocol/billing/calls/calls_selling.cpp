@@ -9,13 +9,13 @@
 namespace hansa::billing {
 namespace {
 
-// All prices fit into one sealed line.
+// These limits keep all prices small enough for one sealed line.
 constexpr std::size_t list_prices_max = 200;
 constexpr std::size_t discounts_max = 4'000;
 constexpr Amount margin_max{1'000 * one_million};
 constexpr Amount selling_price_max{one_million * one_million};
 constexpr std::int64_t storage_day_ms = 86'400'000;
-// A clock that is wrong by years must not empty all balances.
+// The most days of storage that are charged in arrears, so that a clock that is years off cannot empty all balances.
 constexpr std::int32_t missed_days_max = 92;
 
 void change_entries(const SetSelling::Entries& changes, std::map<std::string, Amount>& entries) {
@@ -59,7 +59,7 @@ Status check_selling(const SellingPrices& prices) {
   return success();
 }
 
-// Else a restore would take them for sales that were lost, and apply the new prices.
+// Records that open runs have no selling terms. Else a restore would take their sales for lost, and apply new prices.
 void seal_open_runs_as_unsold(Now now, Billing& books, Effects& out) {
   std::set<RunKey> runs;
   for (const auto& [run, reserved] : books.reservations.all()) {
@@ -68,7 +68,7 @@ void seal_open_runs_as_unsold(Now now, Billing& books, Effects& out) {
   for (const auto& run : runs) books.booking.seal(now, {Sale{run, {}}}, out);
 }
 
-// The main budget if it covers `due`, else the one that has most.
+// Chooses who pays for storage: the main budget if it covers `due`, else the budget that has most available.
 std::pair<Amount, std::string> storage_payer(Now now, const Billing& books, const std::string& organisation,
                                              Amount due) {
   std::pair<Amount, std::string> best;
@@ -80,7 +80,7 @@ std::pair<Amount, std::string> storage_payer(Now now, const Billing& books, cons
   return best;
 }
 
-// Its key follows from the organisation and the day, so a line that returns twice after a restore counts once.
+// The line's key is made from the organisation and the day, so a line that returns twice after a restore counts once.
 Charge storage_line(const Context& site, const StorageAccount& account, const Terms& terms, const std::string& budget) {
   JobId day{.task = account.day};
   std::copy_n(site.crypto.hash(account.organisation).bytes.begin(), day.store.bytes.size(), day.store.bytes.begin());
@@ -92,7 +92,7 @@ Charge storage_line(const Context& site, const StorageAccount& account, const Te
               .billed_units = terms.units,
               .started = {midnight},
               .ended = {midnight + storage_day_ms}};
-  line.agreement.terms.price.amount = {};  // nothing is bought
+  line.agreement.terms.price.amount = {};  // no host is paid for storage
   return line;
 }
 
@@ -105,7 +105,7 @@ Terms storage_terms(const StorageView& storage, std::uint64_t bytes, const std::
           .pool = "storage"};
 }
 
-// No budget is overdrawn: what it lacks is owed, and comes with a later day's line.
+// Charges one day of storage. No budget is overdrawn: the unpaid rest is owed, and added to a later day's line.
 void charge_storage(Now now, Billing& books, const std::string& organisation, std::int32_t day, std::uint64_t bytes,
                     Effects& out) {
   const auto& site = books.site;
@@ -136,7 +136,7 @@ Status CallHandler::operator()(const ShowSelling&) {
   return success();
 }
 
-// A restored site first gets its latest prices back.
+// A restored site changes no price until its peers have returned the latest prices.
 Status CallHandler::operator()(const SetSelling& call) {
   if (const auto awaited = books.recovery.awaited(); !awaited.empty())
     return overloaded({ReasonCode::charges_awaited, {{"site", awaited.front().value}}});
@@ -153,8 +153,8 @@ Status CallHandler::operator()(const SetSelling& call) {
   return (*this)(ShowSelling{});
 }
 
-// The account without an organisation has the last day that was measured. Nobody adds data while the platform is down,
-// so an organisation that paid for that day has stored today's amount ever since.
+// The account with the empty name holds the last day that was measured. Nobody adds data while the platform is down, so
+// an organisation that paid for that day is charged today's amount for each day since.
 Status CallHandler::operator()(const ChargeStorage& call) {
   if (!books.recovery.is_complete()) return (*this)(ShowSelling{});
   auto& selling = books.budgets.selling();

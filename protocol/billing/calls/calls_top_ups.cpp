@@ -16,7 +16,7 @@ bool is_topped_up(const Budgets& budgets, const std::string& organisation, const
   return find_reference(entries, reference) != entries.end();
 }
 
-// "3FA91C07T12": banks pass capitals and digits on unchanged.
+// A reference such as "3FA91C07T12". It has only capitals and digits, because banks pass those on unchanged.
 std::string next_reference_of(const Budgets& budgets, const std::string& organisation) {
   std::string prefix;
   for (const char c : organisation) prefix += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;

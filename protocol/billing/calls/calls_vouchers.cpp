@@ -10,7 +10,7 @@ namespace hansa::billing {
 namespace {
 
 constexpr std::size_t cities_max = 1'000;
-constexpr std::size_t vouchers_max = 1'000;  // of one organisation
+constexpr std::size_t vouchers_max = 1'000;  // for one organisation
 
 Error no_voucher(const std::string& id) {
   return not_found({ReasonCode::voucher_not_found, {{"voucher", id}}});

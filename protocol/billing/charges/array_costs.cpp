@@ -23,7 +23,7 @@ void add_charge(const ChargeRow& row, const JobId& job, WallTime submitted, JobC
 }
 
 void ArrayCosts::restore() {
-  lists_.take_of_own_tasks();  // they are read below
+  lists_.take_of_own_tasks();  // discard these rows: the loop below reads them again
   if (!lists_.has_money()) return;
   for (const auto& [id, job] : origin_.jobs()) {
     if (id.task == JobId::no_task) continue;

@@ -1,7 +1,7 @@
 // ArrayCosts: what the tasks of each of this site's arrays were charged together.
 //
-// An array may have a million tasks, too many to read their charges for each answer. The sums are not persisted: the
-// start reads the charges of the tasks that are still in the history.
+// An array may have a million tasks, too many to read their charges for each answer. The sums are not persisted: at its
+// start the daemon reads the charges of the tasks that are still in the history.
 #pragma once
 
 #include <map>
@@ -13,10 +13,10 @@ namespace hansa::billing {
 
 class ArrayCosts {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   ArrayCosts(const Context& site, const Origin& origin, ChargeLists& lists)
       : site_(site), origin_(origin), lists_(lists) {}
-  // After the origin has its jobs again.
+  // Call it after Origin is restored.
   void restore();
 
   void add_new_charges();
@@ -30,10 +30,10 @@ class ArrayCosts {
   const Origin& origin_;
   ChargeLists& lists_;
   std::map<JobId, JobCost> sums_;
-  std::size_t kept_ = 0;  // by the last drop_forgotten()
+  std::size_t kept_ = 0;  // the size of sums_ after the last drop_forgotten()
 };
 
-// A restore renames a job's store. A job from before it may also have had this number: its charges are left out.
+// Adds a charge to a job's cost. It skips the charges of an earlier job that had the same number before a restore.
 void add_charge(const ChargeRow& row, const JobId& job, WallTime submitted, JobCost& cost);
 
 }  // namespace hansa::billing

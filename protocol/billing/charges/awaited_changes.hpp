@@ -10,7 +10,7 @@
 
 namespace hansa::billing {
 
-// By the journal alone, before the controller runs.
+// Answers from the journal alone, for use before the controller runs.
 inline bool may_await_changes(const Documents& documents, const StoreId& store) {
   for (const auto& kept : recovery_table.load(documents)) {
     if (kept.store == store) return !kept.complete || !changes_table.load(documents).empty();
@@ -18,7 +18,7 @@ inline bool may_await_changes(const Documents& documents, const StoreId& store) 
   return !former_stores_in(documents).empty();
 }
 
-// Each change is with two holders, so one absent peer need not lock everybody out. A peer in `sealed_back` has returned
+// Two holders keep each change, so one absent peer need not lock all users out. A peer in `sealed_back` has returned
 // its changes, although its charges may still wait for that absent peer.
 inline bool awaits_changes(const Context& site, const Recovery& recovery, const std::set<SiteName>& sealed_back) {
   if (recovery.is_complete()) return false;

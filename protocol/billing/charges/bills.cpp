@@ -9,7 +9,7 @@ namespace hansa::billing {
 
 namespace {
 
-// Both sites keep the same order. A restored site may sign again, so there is room for a few signatures.
+// Inserts an act in the order that both sites keep. A restored site may sign again, so a few signatures are allowed.
 bool insert_act(Bill& bill, const Signed<BillAct>& act) {
   const bool signs = act.value.kind == BillActKind::signature;
   const auto is_alike = [&](const auto& other) {
@@ -96,7 +96,7 @@ bool Bills::merge(Now now, const ListId& list, const Bill& theirs, Effects& out)
   return has_news;
 }
 
-// One whose charges or whose predecessor are not here yet comes again.
+// Accepts a peer's bill if it matches the list. If its charges or the previous bill are missing, it comes again later.
 bool Bills::accept(Now now, const ChargeRef& first, const Signed<BillText>& text, Effects& out) {
   constexpr std::size_t bill_bytes_max = 4'096;
   if (const auto known = bills_.find(first); known != bills_.end() && known->second.text == text) return true;
@@ -142,7 +142,7 @@ void Bills::add_up(const ListId& list) {
     const auto paid = sum_of(*bill, BillActKind::payment);
     sums.last = text.last;
     sums.billed += text.sum;
-    // A bill that is paid in cents leaves no debt of millionths.
+    // A bill that is paid to the cent counts as fully paid, so that rounding leaves no debt.
     sums.paid += !paid.is_zero() && paid == rounded_to_cents(text.sum) ? text.sum : paid;
     sums.hash = site_.crypto.hash(to_hex(sums.hash) + to_bytes(*bill));
   }
@@ -161,7 +161,7 @@ std::vector<const Bill*> Bills::of(const ListId& list) const {
   return found;
 }
 
-// A peer can give two bills one name. Then neither is signed or paid by mistake.
+// Returns null if a peer has given two bills the same name, so that neither is signed or paid by mistake.
 const Bill* Bills::named(const std::string& name) const {
   const Bill* found = nullptr;
   for (const auto& [first, bill] : bills_) {

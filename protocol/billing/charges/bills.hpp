@@ -14,31 +14,31 @@ namespace hansa::billing {
 
 class Bills {
  public:
-  // Of one site in one bill, beside its signature.
+  // The most objections and payments that one site may add to one bill.
   static constexpr std::size_t acts_max = 256;
 
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Bills(const Context& site, ChargeLists& lists) : site_(site), lists_(lists) {}
   void restore(const Documents& documents);
 
-  // The next bill of a list that this site writes: up to `until`, or to the end of its first charge's month. Null when
-  // no charge is that old. `text` has the names and the contract.
+  // Closes the next bill of a list that this site writes: up to `until`, or to the end of its first charge's month.
+  // Returns null if no unbilled charge is that old. `text` supplies the names and the contract.
   const Bill* close(Now now, const ListId& list, WallTime until, BillText text, Effects& out);
-  // Completes and signs it. False when the bill has too many.
+  // Completes and signs the act, and adds it to the bill. Returns false if the bill has too many acts.
   bool add(Now now, const Bill& bill, BillAct act, Effects& out);
-  // From the other site. False when it brings nothing new.
+  // Merges the other site's copy of a bill. Returns false if that brings nothing new.
   bool merge(Now now, const ListId& list, const Bill& theirs, Effects& out);
-  // Those that this site changed since the last call, by their first charges.
+  // The bills that this site has changed since the last call, each named by its first charge.
   std::set<ChargeRef> take_changed() { return std::exchange(changed_, {}); }
 
   const std::map<ChargeRef, Bill>& all() const { return bills_; }
   std::vector<const Bill*> of(const ListId& list) const;
   const Bill* named(const std::string& name) const;
   struct Totals {
-    std::uint64_t last = 0;  // charge that has a bill
+    std::uint64_t last = 0;  // the number of the last charge that is billed
     Amount billed;
     Amount paid;
-    ContentHash hash;  // of them all
+    ContentHash hash;  // over all bills of the list
   };
   Totals totals(const ListId& list) const;
 

@@ -8,7 +8,7 @@
 
 namespace hansa::billing {
 
-// A line for storage belongs to no run either, but names no rental.
+// A storage line has the epoch 0 like a rented day, so the rental's name tells the two apart.
 static bool is_of_rented_day(const RunKey& run, const Agreement& agreement) {
   return is_rented_day(run) && !agreement.terms.rental.empty();
 }
@@ -32,7 +32,7 @@ Signature Booking::sign_award(const Reservation& reservation) const {
       award_kind, to_bytes(AwardText{reservation.run, reservation.host_key, reservation.user, reservation.agreement}));
 }
 
-// Of the current store only reservations count: a host must not charge for an award that it refused.
+// A signature proves an award only for a former store. Else a host could charge for an award that it has refused.
 bool Booking::is_former_award(const AwardText& award) const {
   return award.run.job.store != site_.store && is_awarded_by(site_.crypto.identity(), award, site_.crypto);
 }
@@ -46,13 +46,13 @@ void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
   reservations_.follow(open.run.job, out);
 }
 
-// A guest's budget is its origin's, and must not count for one of that name here.
+// A guest's row names no budget: that budget is its origin's, and a budget here may have the same name.
 ChargeRow Booking::as_written(const ChargeList& list, const SignedCharge& charge) const {
   const auto& line = charge.value;
   const auto month = is_of_rented_day(line.run, line.agreement) ? lists_.month_of_day(line) : line.agreement.month;
   if (list.origin == site_.self)
     return {.charge = charge, .month = month, .user = line.user, .budget = line.agreement.budget};
-  // An origin names the month, and may name any.
+  // The origin chose the month and could send any value, so use it only within two years of the run's end.
   const bool is_likely = std::abs(std::int64_t{month} - site_.month_at(line.ended)) <= 2 * std::int64_t{12};
   return {.charge = charge,
           .month = is_likely ? month : 0,
@@ -94,7 +94,7 @@ void Booking::write_row(Now now, const ChargeList& list, ChargeRow row, Effects&
   const auto month = is_of_rented_day(charge.run, charge.agreement) ? row.month : charge.agreement.month;
   budgets_.charge(now, in_month(charge.agreement, month), row, out);
   const bool is_limited = !row.budget.empty() || !charge.agreement.cost_caps.empty();
-  // A statement lists free runs too.
+  // An organisation's rows are sealed even for free runs, because its statement lists those too.
   if ((is_limited && !charge.amount.is_zero()) || !organisation_of(row.budget).empty()) seal(now, {row}, out);
 }
 
@@ -106,7 +106,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
     if (lists_.is_own(list) && list.kind == ListKind::sealed) recover(now, charge.value, out);
     return;
   }
-  // Only one of the two charges is booked, whichever came first, and that one stays.
+  // The host withdraws a second charge for a run. This site has booked only one of the two, so it books no withdrawal.
   if (is_withdrawal(charge.value)) {
     lists_.keep({.charge = charge, .fault = ChargeFault::charged_twice}, out);
     return;
@@ -181,7 +181,7 @@ Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& 
   return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0, .cost_caps = caps};
 }
 
-// While no holder is reachable, an earlier one gets the copy later.
+// The sites that get sealed records. While no holder is reachable, an earlier holder is used, and gets them later.
 std::vector<SiteName> Booking::holders() const {
   auto sites = site_.peers.holders();
   std::erase_if(sites, [this](const SiteName& site) { return !site_.keeps_charges(site); });
@@ -208,7 +208,7 @@ void Booking::seal(Now now, const OwnRecord& record, Effects& out, const SiteNam
   }
 }
 
-// Two refunds of a job may give one of its runs equal lines.
+// Two refunds of a job may give one run equal lines, so corrections are also compared by margin and time.
 static bool is_same_line(const ChargeRow& one, const ChargeRow& other) {
   const auto &line = one.charge.value, &again = other.charge.value;
   if (!line.says_the_same_as(again)) return false;
@@ -216,7 +216,7 @@ static bool is_same_line(const ChargeRow& one, const ChargeRow& other) {
          (one.margin == other.margin && (one.host != one.origin || line.written == again.written));
 }
 
-// Each holder may have a part, and two may have the same. So a charge gets a new number, in the list of this store.
+// Applies a returned record. Holders may return overlapping sets, so a charge is skipped if known, else numbered anew.
 void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   const auto record = from_bytes<OwnRecord>(site_.crypto.unseal(sealed.text).value_or(""));
   if (!record) return;

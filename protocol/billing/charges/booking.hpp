@@ -1,8 +1,8 @@
 // Booking: what an origin accepts of each charge, and takes from the budget.
 //
-// A charge is kept as it came. No more is booked than the terms of its award allow, and a run is booked once.
-// What has no second party (budgets, entries, vouchers, one-sided charges) goes sealed to the holders, and returns
-// after a restore.
+// A charge is kept as it came. No more is booked than the terms of its award allow, and a run is booked once. Records
+// that no other site has (budgets, entries, vouchers, one-sided charges) are *sealed*: they go encrypted to the
+// holders, and return after a restore.
 #pragma once
 
 #include "protocol/billing/budgets/reservations.hpp"
@@ -12,35 +12,35 @@ namespace hansa::billing {
 
 class Booking {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Booking(const Context& site, ChargeLists& lists, Budgets& budgets, Reservations& reservations)
       : site_(site), lists_(lists), budgets_(budgets), reservations_(reservations) {}
 
   Signature sign_award(const Reservation& reservation) const;
-  // A host names a run of a former store of this site: money is set aside for it again.
+  // Sets money aside again for a run that a host reports as open, and that this site awarded before its restore.
   void reopen(const SiteName& host, const OpenRun& open, Effects& out);
 
-  // The next charge of a list, from the other site that keeps it.
+  // Takes in the next charge of a list from the other site that keeps the list.
   void receive(Now now, const SignedCharge& charge, Effects& out);
-  // A charge that this site writes, for a guest or for its own user.
+  // Writes and books a charge of this site, for a guest or for its own user.
   void write(Now now, const ChargeList& list, const Charge& charge, Effects& out);
-  // A refund or a day's storage, for which an organisation pays `paid`.
+  // Writes a refund or a day's storage, for which an organisation pays `paid`.
   void write_sold(Now now, const ChargeList& list, const Charge& charge, const Shared<Terms>& sold_on, Amount paid,
                   Effects& out);
-  // Sends it to the holders, and to one more site if that keeps sealed lists.
+  // Sends the record encrypted to the holders, and to `also` if that site keeps sealed lists.
   void seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also = {});
-  // Rentals sets it.
+  // Set by Rentals. It is called for each sealed contract that returns after a restore.
   std::function<void(Now, const ConfirmedContract&, Effects&)> on_returned_contract = [](auto&&...) {};
 
-  // --- booking_returned.cpp: what has come back from the holders, and waits for its use.
+  // --- booking_returned.cpp: records that the holders have returned, and that cannot be applied yet.
   void restore(const Documents& documents);
-  // No more charges return.
+  // Drops the voucher parts that still wait for their charges. Call it once no more charges can return.
   void drop_parts(Effects& out);
   ExchangedChanges exchange(Now now, const ExchangeChanges& call, Effects& out);
 
-  // --- booking_doubles.cpp: runs of which restores have left this host several charges (B25a).
+  // --- booking_doubles.cpp: runs that this host has charged more than once because of restores (B25a).
   bool has_doubles(const IdentityKey& origin) const;
-  // Call it when the origin has returned all that it has: that may hold the withdrawals.
+  // Call it only after the origin has returned all its lines, because they may already include the withdrawals.
   void withdraw_doubles(Now now, const IdentityKey& origin, Effects& out);
 
  private:
@@ -52,7 +52,7 @@ class Booking {
   void write_own(Now now, const ChargeList& list, ChargeRow row, Effects& out);
   void write_row(Now now, const ChargeList& list, ChargeRow row, Effects& out);
   ChargeRow as_written(const ChargeList& list, const SignedCharge& charge) const;
-  // Both fill in what is accepted, and return who pays.
+  // Both write into `row` what this site accepts of the charge, and return the agreement that says who pays.
   Agreement judge_run(const ChargeList& list, ChargeRow& row, Effects& out);
   Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
   std::vector<SiteName> holders() const;
@@ -63,7 +63,7 @@ class Booking {
   void keep(Now now, const OutsideChanges& changes, Effects& out);
   std::optional<BookedPart> take_part(ChargeRef charge, Effects& out);
   void settle_part(Now now, ChargeRow& row, Effects& out);
-  // booking_sales.cpp. The first two add sale and margin to a row that has its booked amount.
+  // booking_sales.cpp. The first two add the selling terms and the margin to a row whose booked amount is set.
   void sell_run(const Agreement& agreed, ChargeRow& row) const;
   void sell_correction(Now now, const std::vector<ChargeRow>& lines, ChargeRow& row) const;
   void keep(const Sale& sale, Effects& out);
@@ -74,7 +74,7 @@ class Booking {
   Reservations& reservations_;
   std::map<ChargeRef, BookedPart> parts_;
   std::set<std::string> changes_;
-  std::set<ChargeRef> doubles_;  // a line of each such run
+  std::set<ChargeRef> doubles_;  // one line of each run that has several charges
 };
 
 Charge correction_of(const Charge& charge, Amount difference, const std::string& text);

@@ -1,5 +1,5 @@
-// Booking: sealed records that can't be applied as they return. A voucher's part waits for its charge, and is promised
-// meanwhile, so that no newer charge uses up the cap. Changes outside the journal wait for the daemon.
+// Booking: sealed records that can't be applied when they return. A voucher's part waits for its charge, and counts as
+// promised meanwhile, so that no newer charge uses up the cap. Changes outside the journal wait for the daemon.
 #include <algorithm>
 
 #include "protocol/billing/charges/booking.hpp"
@@ -35,12 +35,13 @@ std::optional<BookedPart> Booking::take_part(ChargeRef charge, Effects& out) {
   return part.mapped();
 }
 
-// A host's refund that made room in the cap may still be on its way.
+// A returned part that fits the cap is kept whole, despite awaited parts: a refund that made room may still arrive.
 Subsidy Booking::part_after_restore(const Subsidy& part) const {
   return budgets_.vouchers().within_cap(part) == part ? part : beside_awaited_parts(part);
 }
 
-// What a backup promises to a run may have been booked for another since, whose charge has not returned yet.
+// Limits a part to what the cap leaves after the sealed parts whose charges have not returned yet. What the backup
+// promises to one run may since have been paid for another.
 Subsidy Booking::beside_awaited_parts(const Subsidy& part) const {
   Amount awaited;
   for (const auto& [charge, other] : parts_) {

@@ -19,7 +19,7 @@ void Booking::sell_run(const Agreement& agreed, ChargeRow& row) const {
   row.margin = (booked < allowed ? in_proportion(full, booked, allowed) : full) - booked;
 }
 
-// It is passed on in proportion. The platform bears what the sale's terms, the budget or --max-cost do not cover.
+// Passes a correction on in proportion. The platform bears what the sale's terms, the budget or --max-cost exclude.
 void Booking::sell_correction(Now now, const std::vector<ChargeRow>& lines, ChargeRow& row) const {
   if (lines.empty() || !lines.front().sold_on->exists()) return;
   const auto& first = lines.front();
@@ -44,7 +44,7 @@ void Booking::write_sold(Now now, const ChargeList& list, const Charge& charge, 
   write_own(now, list, std::move(row), out);
 }
 
-// A host may have named the run as open before its sale returned.
+// Stores a returned sale. A host may have reported the run as open before, so its reservation is updated too.
 void Booking::keep(const Sale& sale, Effects& out) {
   if (!lists_.of_run(site_.self, sale.run).empty()) return;
   budgets_.selling().put(sale, out);

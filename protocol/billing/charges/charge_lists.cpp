@@ -62,7 +62,7 @@ ChargeRow ChargeLists::write(Now now, const ListId& id, ChargeRow row, Effects& 
   auto& charge = row.charge.value;
   charge.id = {id, record.count + 1};
   charge.previous = record.last;
-  // Only bills need the order. Lines at home get none, and keep their time when they return after a restore.
+  // Only bills need ascending times. Lines at home get no bill, so they keep their time when a restore returns them.
   if (record.list.host != record.list.origin || !charge.written.known())
     charge.written = std::max(now.wall, record.last_written);
   for (auto* name : {&charge.job_name, &charge.user, &row.user}) {
@@ -70,7 +70,7 @@ ChargeRow ChargeLists::write(Now now, const ListId& id, ChargeRow row, Effects& 
   }
   row.charge.bytes = to_bytes(charge);
   if (record.list.is_at_both_sites()) grown_.insert(id);
-  // Most runs are free or at home, and nobody else ever reads their lists.
+  // Skip the signature for a free run in a list that only this site keeps: most runs are such, and nobody checks it.
   if (record.list.is_at_both_sites() || !charge.amount.is_zero())
     row.charge.signature = site_.crypto.sign(charge_kind, row.charge.bytes);
   row.booked.amount = charge.amount;
@@ -105,7 +105,7 @@ ChargeRow ChargeLists::keep(ChargeRow row, Effects& out) {
   return row;
 }
 
-// Commits keep their order, so one question answers for a whole batch.
+// Forgets recent rows that are in the journal. Commits keep their order, so one lookup answers for a whole batch.
 void ChargeLists::drop_committed() {
   constexpr std::size_t batch = 32;
   if (site_.journal == nullptr || recent_.size() % batch != 0) return;

@@ -19,7 +19,7 @@ namespace hansa::billing {
 
 class ChargeLists {
  public:
-  // Of one writer, shared with one peer. Beyond it a peer's further lists are ignored.
+  // The most lists that one writer may share with one peer. A peer's further lists are ignored.
   static constexpr std::size_t lists_max = 256;
 
   explicit ChargeLists(const Context& site) : site_(site) {}
@@ -27,24 +27,24 @@ class ChargeLists {
 
   // The list that this site writes now for these sites and this currency.
   ListId current(Now now, ChargeList wanted);
-  // Makes a list known that a peer shows. False when there are too many.
+  // Registers a list that a peer has sent. Returns false if there are too many lists.
   bool admit(const ListId& id, const ChargeList& list);
 
   // Numbers and signs `row.charge.value`, and keeps the row.
   ChargeRow write(Now now, const ListId& id, ChargeRow row, Effects& out);
-  // The row's charge must be the next of its list.
+  // Appends the row to its list and persists it. The row's charge must be the next of that list.
   ChargeRow keep(ChargeRow row, Effects& out);
   void acknowledge(const ListId& id, std::uint64_t count, Effects& out);
-  // The two sites have different charges under one number. The writer goes on in a new list.
+  // Records that the two sites have different charges under one number. The writer goes on in a new list.
   void report_fork(Now now, const ListId& id, Effects& out);
-  // Lists at both sites to which this one has written since the last call.
+  // The lists that both sites keep, and that this site has written to since the last call.
   std::set<ListId> take_grown() { return std::exchange(grown_, {}); }
-  // What of_job() has gained since the last call, for the tasks of this site's arrays.
+  // The rows that were added since the last call for tasks of this site's arrays.
   std::vector<std::shared_ptr<const ChargeRow>> take_of_own_tasks() { return std::exchange(of_own_tasks_, {}); }
 
-  // Hears each new charge that names a rental.
+  // Called for each new charge that names a rental.
   std::function<void(const ChargeRow&, Effects&)> on_rented = [](const ChargeRow&, Effects&) {};
-  // In which month a line of a rented day counts.
+  // Returns the month in which the charge of a rented day counts.
   std::function<Month(const Charge&)> month_of_day = [](const Charge& line) { return line.agreement.month; };
 
   const std::map<ListId, ListRecord>& all() const { return lists_; }
@@ -54,7 +54,7 @@ class ChargeLists {
   bool is_host(const ChargeList& list) const { return list.host_key == site_.crypto.identity(); }
   const SiteName& peer_of(const ChargeList& list) const { return is_host(list) ? list.origin : list.host; }
   bool has_money() const { return has_money_; }
-  // A platform may sell what costs it nothing.
+  // Makes has_money() true. A platform may charge for runs that cost it nothing, so its lists may show no money.
   void expect_money() { has_money_ = true; }
 
   std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const;
@@ -72,7 +72,7 @@ class ChargeLists {
   const Context& site_;
   std::map<ListId, ListRecord> lists_;
   std::map<IdentityKey, std::vector<ListId>> by_peer_;
-  std::deque<std::shared_ptr<const ChargeRow>> recent_;  // in the order of their commits
+  std::deque<std::shared_ptr<const ChargeRow>> recent_;  // rows that may not be committed yet, in commit order
   std::set<ListId> grown_;
   std::vector<std::shared_ptr<const ChargeRow>> of_own_tasks_;
   bool has_money_ = false;

@@ -62,7 +62,7 @@ std::optional<Reason> Funding::why_not_taken(Now now, const JobRequest& request,
   return Reason(ReasonCode::bid_not_covered, {{"most", shown(most)}});
 }
 
-// A budget keeps its currency when the site changes to another.
+// Whether a budget can't pay now: it is closed, awaits a restore, or has a currency that the site no longer uses.
 bool Funding::is_blocked(const std::string& budget) const {
   if (budget.empty()) return false;
   const auto* found = budgets_.find(budget);
@@ -107,7 +107,7 @@ bool Funding::covers(Now now, const JobId& id, const HomeOffer& offer) {
     return false;
   }
   const auto terms = payers_terms(*job->record.request, offer);
-  // A move has no promise until its award, so it needs all of it in the budget.
+  // A job that moves gets no voucher promise until its award, so its budget must cover the whole cost.
   const bool needs_all = std::holds_alternative<Delegated>(job->record.state);
   const auto part = needs_all ? Amount{} : subsidy_for(now, *job->record.request, offer).amount;
   const bool is_covered = terms.most() <= std::max(available_to(now, job->record, part), Amount{});
@@ -157,7 +157,7 @@ void Funding::move(Now now, const JobId& id, const HomeOffer& offer, Effects& ou
   const auto& job = origin_.find(id)->record;
   if (!is_limited(*job.request)) return;
   const auto agreement = agreement_on(now, job, offer);
-  // What the waiting run has counts only as far as its release would make it available.
+  // The waiting run's money counts only as far as releasing it would make it available: its month may have lapsed.
   const auto* waiting = reservations_.find({id, job.epoch});
   auto passed_on = waiting ? waiting->amount : Amount{};
   if (const auto without = budgets_.available(now, agreement.budget); without && waiting)

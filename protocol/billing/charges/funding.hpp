@@ -18,7 +18,7 @@ namespace hansa::billing {
 
 class Funding {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Funding(const Context& site, const Origin& origin, Budgets& budgets, Reservations& reservations, Booking& booking,
           const Recovery& recovery)
       : site_(site),
@@ -28,7 +28,7 @@ class Funding {
         booking_(booking),
         recovery_(recovery) {}
 
-  // For a bid without terms they are made from its price.
+  // The offer's terms. For a bid without terms, they are derived from its price.
   Terms terms_of(const JobRequest& request, const HomeOffer& offer) const;
   // What a voucher would pay of the most that the offer can cost.
   Subsidy subsidy_for(Now now, const JobRequest& request, const HomeOffer& offer) const;
@@ -40,18 +40,18 @@ class Funding {
   Terms payers_terms(const JobRequest& request, const HomeOffer& offer) const;
   double payers_price_per_hour(const JobRequest& request, const HomeOffer& offer) const;
   std::optional<Reason> why_not_sold(Now now, const JobRequest& request, const HomeOffer& offer) const;
-  // Whether its run, which has not started, could now bring a loss. take_woken() names the job when that begins.
+  // Whether the job's unstarted run could now make a loss. take_woken() returns the job when that time comes.
   bool is_too_late_to_sell(Now now, const JobRecord& job);
 
-  // --- Where these say no, a pending job waits until take_woken() names it.
-  // False while its budget is closed, or its balance unknown after a restore.
+  // --- When one of these two returns false, a pending job waits until take_woken() returns it. may_ask() is false
+  // while the job's budget is closed, or its balance is unknown after a restore.
   bool may_ask(Now now, const JobId& id);
   bool covers(Now now, const JobId& id, const HomeOffer& offer);
 
   // --- For offers that are covered.
   // Sets money aside for the run that the job has just been given.
   Shared<Agreement> award(Now now, const JobId& id, const HomeOffer& offer, Effects& out);
-  // The job is taken back from a queue: the larger of both amounts stays aside.
+  // For a job that is taken back from a queue: keeps the larger of the old and the new amount set aside.
   void move(Now now, const JobId& id, const HomeOffer& offer, Effects& out);
 
   // --- Jobs that wait (funding_waits.cpp).
@@ -64,12 +64,12 @@ class Funding {
   bool waits_for_money(const JobId& id) const { return waits_.contains(id); }
 
  private:
-  // The cheapest offer that was not covered.
+  // What a job waits for: the cheapest offer that its money did not cover.
   struct Wait {
     std::string budget;
     SiteName site;
     Terms terms;
-    Amount needed;    // of the budget: the most that it can cost, less what a voucher can promise
+    Amount needed;    // what the budget must have: the most that the run can cost, less a voucher's promise
     Reason unsold{};  // why the platform sells none of the offers
   };
 
@@ -79,7 +79,7 @@ class Funding {
   bool is_blocked(const std::string& budget) const;
   bool is_blocked(const JobHome& home) const;
   std::optional<Amount> left_by_caps(const JobRecord& job) const;
-  // A voucher's part adds to the budget, but to no cap.
+  // What the job may spend. A voucher's part adds to the budget, but not to any cost cap.
   Amount available_to(Now now, const JobRecord& job, Amount voucher_part) const;
   Agreement agreement_on(Now now, const JobRecord& job, const HomeOffer& offer) const;
   void wait(Now now, const JobRecord& job, const SiteName& site, const Terms& terms, Amount needed);
@@ -92,7 +92,7 @@ class Funding {
   Reservations& reservations_;
   Booking& booking_;
   const Recovery& recovery_;
-  Shared<Agreement> last_;  // equal jobs share one
+  Shared<Agreement> last_;  // the last agreement made, so that equal jobs share one object
   std::map<JobId, Wait> waits_;
   std::map<std::string, std::set<std::pair<Amount, JobId>>> lines_;  // by budget, the cheapest first
   Timers<JobId> losses_;

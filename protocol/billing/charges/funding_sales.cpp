@@ -5,7 +5,7 @@
 
 namespace hansa::billing {
 
-// A run on rented nodes is paid for with its days.
+// Whether the platform's prices apply. They don't for a run on rented nodes, which is paid for with the rental's days.
 static bool is_resold(const Selling& selling, const JobRequest& request, const HomeOffer& offer) {
   return selling.has_prices_for(request.user) && request.wishes.rental.empty() && offer.terms->rental.empty();
 }
@@ -51,7 +51,8 @@ Resale Funding::most_of(const JobRequest& request, const HomeOffer& offer) const
   return worst_for_budget(terms_of(request, offer), payers_terms(request, offer));
 }
 
-// No money ends this wait, and that for any offer which is sold takes its place.
+// The platform sells the job none of the offers, so money does not end this wait. If another offer is sold but not
+// covered, the wait for that offer takes precedence.
 void Funding::wait_for_price(Now now, const JobRecord& job, const Reason& why) {
   if (const auto known = waits_.find(job.id); known != waits_.end() && known->second.terms.exists()) return;
   wait(now, job, {}, {}, {});

@@ -12,12 +12,12 @@ namespace hansa::billing {
 
 namespace {
 
-// A month may begin, or a job that was woken may leave the money to the next.
+// Waits are checked this often, since a new month may begin, or a woken job may leave its money to the next job.
 constexpr Duration look_at_waits_every = std::chrono::seconds(10);
-// Prices change by the hour.
+// All waiting jobs ask for offers again this often, because prices change by the hour.
 constexpr Duration price_again_every = std::chrono::minutes(15);
 
-// As --time reads it.
+// Formats a duration as a value for --time: "1:30:00".
 std::string time_option(Duration time) {
   const auto all = time / std::chrono::seconds(1);
   const auto two_digits = [](std::int64_t part) { return std::to_string(100 + part).substr(1); };
@@ -56,7 +56,7 @@ void Funding::follow(const JobId& id) {
   if (waits_.contains(id) && !origin_.is_placeable(id)) end_wait(id);
 }
 
-// Only as many as the money covers: each end of a job would else wake a hundred thousand.
+// Wakes only as many jobs as the money covers. Else each job that ends could wake a hundred thousand.
 void Funding::wake_covered(Now now, const std::string& budget, std::vector<JobId>& woken) const {
   const auto line = lines_.find(budget);
   if (line == lines_.end() || is_blocked(budget)) return;
@@ -97,7 +97,7 @@ std::optional<Instant> Funding::deadline() const {
 }
 
 void Funding::explain(Now now, JobView& view) const {
-  if (!view.array_counts.empty()) {  // an array tells what its first waiting task lacks
+  if (!view.array_counts.empty()) {  // an array shows what its first waiting task lacks
     if (!view.next.empty() && view.next.code != ReasonCode::next_tasks) return;
     const auto first = waits_.upper_bound(view.id);
     if (first == waits_.end() || first->first.number != view.id.number) return;

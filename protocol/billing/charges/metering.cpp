@@ -35,7 +35,7 @@ void Metering::restore(const Documents& documents, Effects& out) {
   }
 }
 
-// Own runs that wait are left out: there may be a million of them.
+// This site's own runs are tracked only once they start, because a million of them may wait.
 void Metering::open(const RunRecord& run, Effects& out) {
   const bool is_guest = run.origin != site_.self;
   if (!is_guest && run.state != RunState::started) return;
@@ -86,7 +86,7 @@ void Metering::close(Now now, const RunRecord& run, const std::vector<Pool>& poo
 void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, const std::vector<Pool>& pools,
                       Effects& out) {
   const bool is_shared = !run.agreement->signature.is_zero();
-  // A journal from the past may have got this run's charge back from the origin.
+  // After a restore, the origin may have returned this run's charge already. Do not charge it twice.
   if ((run.spared ? keeps(MoneyRule::spared_run_is_charged_once) : is_shared) &&
       !lists_.of_run(run.origin, run.key).empty())
     return;
@@ -101,13 +101,13 @@ void Metering::charge(Now now, const RunRecord& run, const RunMarks& marks, cons
               .nodes = shape.nodes,
               .billed_units = pool ? billed_units(*pool, shape) : run.agreement->terms.units,
               .cause = run.state == RunState::returned ? ChargeCause::lease_over : cause_of(outcome)};
-  // A free run may use any pool, and one from an older journal has no terms.
+  // Make terms from the pool that was used: a free run may use any pool, and a run from an older journal has no terms.
   if (pool && !is_shared && !line.agreement.terms.involves_money() && !line.agreement.terms.loan.exists())
     line.agreement.terms = terms_in(*pool, shape, run.request->resources, {});
   if (const auto time = outcome.usage.elapsed; pool != nullptr && time > Duration{0})
     line.energy =
         energy_per_hour(site_.options, *pool, line.billed_units, outcome.started, time).times(seconds(time) / 3600);
-  // The state that a job saves as it is ended is first seen when its outputs are collected.
+  // A checkpoint that a job saves while it is stopped shows only in the outcome, so take the later of the two times.
   const auto last_saved = outcome.checkpoint->exists() ? outcome.checkpoint->written : WallTime{};
   measure(line, outcome, marks.stopped, std::max(marks.checkpoint, last_saved));
   booking_.write(now,

@@ -11,21 +11,21 @@ namespace hansa::billing {
 
 class Metering {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Metering(const Context& site, const Host& host, const ChargeLists& lists, Reservations& reservations,
            Booking& booking)
       : site_(site), host_(host), lists_(lists), reservations_(reservations), booking_(booking) {}
-  // After the host has its runs again.
+  // Call it after Host is restored.
   void restore(const Documents& documents, Effects& out);
 
   void follow(Now now, const RunKey& key, const std::vector<Pool>& pools, Effects& out);
   void checkpoint_made(Now now, const RunKey& key, Effects& out);
 
-  // Of guests, and of own runs that have started.
+  // Whether the run is still to be charged. Guests count from their award, and this site's runs from their start.
   bool is_open(const RunKey& key) const { return open_.contains(key); }
   // The most that each origin's open runs can cost.
   const std::map<SiteName, Amount>& live() const { return live_; }
-  // Those with a signed award from another store of that origin.
+  // The open runs whose signed award is from a store of this origin other than `current`.
   std::vector<OpenRun> open_of_former_stores(const SiteName& origin, const StoreId& current) const;
 
  private:

@@ -23,7 +23,7 @@ void Recovery::heard(const SiteName& peer, Effects& out) {
   recovery_table.put("", record_, out);
 }
 
-// The beginning and the end are saved with the next commit: a crash before that only makes the site look again.
+// The wait's beginning and end are saved with the next commit. A crash before that only repeats the check.
 bool Recovery::completes(Effects& out) {
   const bool ends = !record_.complete && site_.peers.all() && awaited().empty();
   if (ends) {
@@ -34,14 +34,14 @@ bool Recovery::completes(Effects& out) {
   return ends;
 }
 
-// An older site keeps no list for this one. Its record shows that.
+// A peer of an older release keeps no list for this site, as its labels show, so it is not awaited.
 bool Recovery::awaits(const SiteName& peer) const {
   if (record_.complete || std::find(record_.heard.begin(), record_.heard.end(), peer) != record_.heard.end())
     return false;
   return site_.peers.record_of(peer) == nullptr || site_.keeps_charges(peer);
 }
 
-// Messages name the first. A peer that is connected may only be waiting for an absent one, so those come first.
+// Absent peers come first, because messages name the first one, and a connected peer may just be waiting for them.
 std::vector<SiteName> Recovery::awaited() const {
   auto peers = site_.peers.all().value_or(std::vector<SiteName>());
   std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });

@@ -13,9 +13,9 @@ class Recovery {
   explicit Recovery(const Context& site) : site_(site) {}
   void restore(const Documents& documents);
 
-  // It has sent all that it has, or an operator has forgotten it.
+  // Stops waiting for this peer: it has sent all that it has, or an operator has forgotten it.
   void heard(const SiteName& peer, Effects& out);
-  // True once, when nobody is awaited any more.
+  // Returns true exactly once, when the last awaited peer has been heard.
   bool completes(Effects& out);
 
   bool is_complete() const { return record_.complete; }

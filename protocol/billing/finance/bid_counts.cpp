@@ -44,7 +44,7 @@ void BidCounts::awarded(const BidId& bid) {
   for (auto call = open_.rbegin(); call != open_.rend(); ++call) {
     for (const auto& [pool, ids] : call->bids) {
       if (std::find(ids.begin(), ids.end(), bid) == ids.end()) continue;
-      if (call->lost_in == nullptr) return;  // won by another of its tasks
+      if (call->lost_in == nullptr) return;  // another task of this call has already counted it as won
       auto& lost = to_change(*std::exchange(call->lost_in, nullptr));
       --(call->was_free ? lost.lost_free : lost.lost_busy);
       ++to_change({lost.month, pool, lost.origin}).won;

@@ -17,11 +17,11 @@ class BidCounts {
   explicit BidCounts(const Context& site) : site_(site) {}
   void restore(const Documents& documents);
 
-  // The answers to one call. Those without ids are quotes, and don't count.
+  // Counts the bids that answer one call. Bids without ids are quotes, and don't count.
   void offered(Now now, const SiteName& origin, const std::vector<Bid>& bids);
   void awarded(const BidId& bid);
 
-  // Counts join a commit that is made anyway, and cause at most one an hour.
+  // Saves the counts with a commit that is made anyway. On their own, they cause at most one commit an hour.
   void keep_if_due(Now now, Effects& out);
   void keep(Effects& out);
 
@@ -32,7 +32,7 @@ class BidCounts {
     Instant until;
     BidCount* lost_in = nullptr;
     bool was_free = false;
-    std::vector<std::pair<std::string, std::vector<BidId>>> bids{};  // with their pools
+    std::vector<std::pair<std::string, std::vector<BidId>>> bids{};  // the bid ids, by pool
   };
 
   BidCount& to_change(const BidCount& like);

@@ -7,7 +7,7 @@
 
 namespace hansa::billing {
 
-// A day in the issuer's time zone. Another site may have written all three values.
+// A day in the issuer's time zone. The arguments are clamped, because another site may have written them.
 class DueDate {
  public:
   DueDate(WallTime issued, std::uint32_t days, std::int32_t utc_offset_minutes)

@@ -8,11 +8,11 @@ namespace hansa::billing {
 class TopUpRequests {
  public:
   void restore(const Documents& documents);
-  // In any order, and more than once: a settled request stays settled.
+  // Idempotent, and the order of calls does not matter: a settled request stays settled.
   void put(const TopUpRequest& request, Effects& out);
 
   const TopUpRequest* find(const std::string& reference) const;
-  // The empty name stands for all organisations.
+  // The open requests of an organisation. The empty name stands for all organisations.
   std::vector<TopUpRequest> open_of(const std::string& organisation) const;
 
  private:

@@ -11,7 +11,7 @@ namespace hansa::billing {
 template <class T>
 std::string to_bytes(const T& value);
 
-// Within the bounds of a frame.
+// Decodes a value under the size limits of a frame.
 template <class T>
 Result<T> from_bytes(std::string_view bytes);
 

@@ -1,4 +1,4 @@
-// What all parts of billing know of their site and its peers. It only answers.
+// What all parts of billing may look up about their site and its peers.
 #pragma once
 
 #include <functional>
@@ -22,7 +22,7 @@ struct Peers {
   // Null until the site was heard of.
   std::function<const SiteRecord*(const SiteName&)> record_of = [](const SiteName&) { return nullptr; };
   std::function<bool(const SiteName&)> is_connected = [](const SiteName&) { return false; };
-  // Nothing until the configuration was read.
+  // All peers; nothing until the configuration has been read.
   std::function<std::optional<std::vector<SiteName>>()> all = [] { return std::vector<SiteName>(); };
   std::function<std::vector<SiteName>()> holders = [] { return std::vector<SiteName>(); };
 };

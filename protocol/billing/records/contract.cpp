@@ -10,7 +10,7 @@
 namespace hansa::billing {
 namespace {
 
-// A restored site may repeat an act.
+// The most acts of one kind by one site. It is more than 1 because a restored site may repeat an act.
 constexpr std::ptrdiff_t acts_alike_max = 4;
 
 bool is_calendar_time(WallTime time) {
@@ -41,7 +41,7 @@ bool is_sound_act(const RentalOffer& offer, const RentalAct& act, const Signatur
   return true;
 }
 
-// Statements and claims find an organisation's charges by their users. No member has this id.
+// Statements and claims find an organisation's charges by user name, so rented days get a person id of zeros.
 std::string user_of_days(const RentalAct& acceptance) {
   const auto organisation = organisation_of(acceptance.budget);
   return organisation.empty() ? acceptance.user : platform_user(organisation, std::string(person_id_size, '0'));

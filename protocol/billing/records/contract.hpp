@@ -25,23 +25,23 @@ std::optional<WallTime> parse_day(const std::string& text, WallTime now, std::in
 std::string format_day(WallTime time, std::int32_t utc_offset_minutes);
 Amount price_of_days(const RentalOffer& offer, std::uint32_t days);
 
-// Null when that site has made none.
+// The first act of this kind by the host or by the renter; null if that site has made none.
 const RentalAct* act_of(const RentalContract& contract, RentalActKind kind, bool by_host);
-// The one that the host confirmed, else the first.
+// The acceptance that the host confirmed. Before a confirmation, the first acceptance.
 const Signed<RentalAct>* acceptance_of(const RentalContract& contract, const Signatures& crypto);
-// Confirmed, and not withdrawn.
+// Whether the contract is confirmed, and not withdrawn.
 bool is_binding(const RentalContract& contract);
-// After an early end, fewer than were offered. None once it is withdrawn.
+// How many days the rental lasts: fewer than were offered after an early end, and 0 once it is withdrawn.
 std::uint32_t days_of(const RentalContract& contract);
 WallTime end_of(const RentalContract& contract);
-// By when new runs must end: once both sites have signed an early end, with the present day.
+// By when new runs must end. Once both sites have signed an early end, that is the end of the present day.
 WallTime last_use_of(const RentalContract& contract, WallTime now);
 RentalState state_of(const RentalContract& contract, WallTime now);
-// With its signature, once the acceptance has one.
+// The award under which a day is billed. It includes the day's signature if the acceptance has it already.
 AwardText award_of_day(const RentalOffer& offer, const RentalAct& acceptance, std::uint32_t day);
 
 bool is_authentic(const RentalContract& contract, const Signatures& crypto);
-// False when it is there already, or the contract has too many of its kind.
+// Returns false if the contract has this act already, or too many of its kind.
 bool add_act(RentalContract& contract, const Signed<RentalAct>& act);
 
 std::string_view word_of(RentalState state);

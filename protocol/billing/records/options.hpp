@@ -1,4 +1,4 @@
-// What a site's operator says about money.
+// The operator's settings for billing.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct BillingOptions {
   std::string legal_name;               // of the site's owner, for bills
   bool budget_required = false;         // a job without a budget is refused
   bool prices_required = false;         // where some pools have a price, the others take no guests
-  std::uint32_t warn_percent = 10;      // members are warned when less of a budget is left
+  std::uint32_t warn_percent = 10;      // members are warned when less than this part of a budget is left
   // Grams of CO2 for a kWh: one value, or one for each hour of the local day. Empty: unknown.
   std::vector<double> carbon_by_hour = {};
   PaymentTerms payment{};

@@ -23,8 +23,8 @@ struct ListRecord {
   Amount sum;
   Amount booked;
   std::uint64_t acknowledged = 0;
-  std::uint64_t unasked_bytes = 0;  // of lines that answer no award
-  WallTime forked;                  // when that was noticed
+  std::uint64_t unasked_bytes = 0;  // the size of the peer's lines that answer no award
+  WallTime forked;                  // when a fork was noticed; unknown: there is none
 
   HANSA_FIELDS(list, count, last, last_written, sum, booked, acknowledged, unasked_bytes, forked)
 };
@@ -42,7 +42,7 @@ struct BudgetRecord {
   Amount added;
   std::map<Month, BudgetMonth> months;
   Amount full;       // the balance after the last top-up
-  Month warned = 0;  // in which its members were told that it is low
+  Month warned = 0;  // the month in which its members were told that it is low
 
   bool exists() const { return budget.created.known(); }
 
@@ -58,11 +58,11 @@ struct Reservation {
   std::string user;
   Agreement agreement;
   Amount amount;            // set aside; zero once written off
-  Subsidy promised{};       // by a voucher
-  Shared<Terms> sold_on{};  // none where the payer has the host's terms
-  Month day_month = 0;      // of a rented day
+  Subsidy promised{};       // the part that a voucher has promised to pay
+  Shared<Terms> sold_on{};  // the platform's selling terms; unset if the payer pays the host's price
+  Month day_month = 0;      // for a rented day: the month in which it counts
 
-  // As budgets and vouchers count it. The signed agreement of a rented day names the month of the acceptance.
+  // The month in which budgets and vouchers count it. A rented day's signed agreement names the acceptance's instead.
   Month month() const { return day_month != 0 ? day_month : agreement.month; }
   Agreement as_booked() const { return in_month(agreement, month()); }
   const Terms& payers_terms() const { return sold_on->exists() ? *sold_on : agreement.terms; }
@@ -84,7 +84,7 @@ struct FamilyRecord {
   HANSA_FIELDS(family, charged)
 };
 
-// In which a job pays, with its tasks and what counts against its caps, where neither site nor budget names one.
+// The currency of a job, its tasks and the descendants under its caps, where neither site nor budget names one.
 struct JobCurrency {
   std::uint64_t job = 0;
   std::string currency;
@@ -92,12 +92,12 @@ struct JobCurrency {
   HANSA_FIELDS(job, currency)
 };
 
-// What the charge of a run here needs beside the run's record.
+// What this host must remember, beside a run's record, to charge the run.
 struct RunMarks {
   RunKey run;
   IdentityKey origin_key;
   WallTime stopped;
-  WallTime checkpoint;  // its last whole one
+  WallTime checkpoint;  // when it made its last complete checkpoint
 
   HANSA_FIELDS(run, origin_key, stopped, checkpoint)
 };
@@ -121,23 +121,23 @@ struct BookedPart {
   HANSA_FIELDS(charge, subsidy, appended_group, late_month, appended_group, sold_on, margin)
 };
 
-// Of an organisation's run, or of all days of its rental.
+// The selling terms of an organisation's run, or of all days of its rental.
 struct Sale {
   RunKey run;
-  Shared<Terms> terms;  // none: the host's hold
+  Shared<Terms> terms;  // unset: the host's terms apply
 
   HANSA_FIELDS(run, terms)
 };
 
 struct StorageAccount {
   std::string organisation;
-  std::int32_t day = 0;  // the last that was counted, since 1970
+  std::int32_t day = 0;  // the last day that was counted, in days since 1970
   Amount owed{};         // what its budgets did not cover
 
   HANSA_FIELDS(organisation, day, owed)
 };
 
-// Of ExchangeChanges.
+// Changes from outside the journal, as ExchangeChanges passes them in.
 struct OutsideChanges {
   std::string bytes;
 
@@ -151,7 +151,7 @@ struct ConfirmedContract {
   HANSA_FIELDS(bytes)
 };
 
-// What no second site has, and holders therefore keep sealed.
+// A record that no other site has, so the holders keep an encrypted copy of it.
 struct OwnRecord {
   std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord, BookedPart, OutsideChanges,
                TopUpRequest, StatementClosing, SellingPrices, Sale, StorageAccount, ConfirmedContract>

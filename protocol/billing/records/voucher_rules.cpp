@@ -45,7 +45,7 @@ bool is_authentic(const Signed<Voucher>& voucher, const Signatures& crypto) {
          crypto.verify(voucher_kind, voucher.bytes, voucher.signature, voucher.value.city_key);
 }
 
-// Models go by the words of --gpus, but never by a pool's name: a host chooses that freely.
+// Models match as they do for --gpus, but never by a pool's name, because a host can choose that name freely.
 bool applies_to(const Voucher& voucher, const Agreement& agreement, bool is_billed) {
   Pool pool;
   pool.model = agreement.terms.model;
@@ -56,7 +56,7 @@ bool applies_to(const Voucher& voucher, const Agreement& agreement, bool is_bill
          (voucher.models.empty() || std::any_of(voucher.models.begin(), voucher.models.end(), is_named));
 }
 
-// In two steps, so that no product overflows.
+// Divides before it multiplies, so that no product overflows.
 Amount part_of(const Voucher& voucher, Amount cost) {
   const auto whole = std::max(cost, Amount{}).millionths;
   return {whole / basis_points_max * voucher.basis_points +

@@ -5,7 +5,7 @@
 
 namespace hansa::billing {
 
-// Origins know such a correction by this text and do not book it. So it is protocol, and no person may give it.
+// Origins recognise the correction by this text and do not book it. So the text is protocol, and no user may enter it.
 inline constexpr std::string_view withdrawal_text = "charged again after a restore";
 
 }  // namespace hansa::billing

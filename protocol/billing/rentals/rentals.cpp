@@ -40,7 +40,7 @@ Rental& Rentals::keep(Rental rental) {
 }
 
 const Rental& Rentals::save(Now now, Rental rental, Effects& out) {
-  if (rental.acceptance.awards.empty()) rental.follows_calendar = true;  // it had no acceptance before this change
+  if (rental.acceptance.awards.empty()) rental.follows_calendar = true;  // not accepted until now
   const auto& kept = keep(std::move(rental));
   rental_table.put(to_hex(kept.id), kept, out);
   if (!is_host(kept)) set_days_aside(kept, out);
@@ -95,13 +95,13 @@ void Rentals::set_days_aside(const Rental& rental, Effects& out) {
                                  .agreement = award.agreement,
                                  .day_month = month_in_rental(rental, day)},
                                 out);
-      // A restored site may not know yet what is left of the cap.
+      // After a restore, the voucher's remaining cap may be unknown, so days of a former store get no promise here.
       if (award.run.job.store == site_.store) reservations_.promise_voucher(award.run, out);
     }
   }
 }
 
-// After a restore, charges return before their contract.
+// After a restore, charges return before their contract. The month is then derived from the charge itself.
 Month Rentals::month_of_day(const Charge& line) const {
   const auto& day = line.run.job;
   for (const auto& [id, rental] : all_) {
@@ -220,7 +220,7 @@ void Rentals::merge(Now now, const SiteName& from, const std::string& bytes, Eff
   if (has_news && is_authentic(merged.contract, site_.crypto)) save(now, std::move(merged), out);
 }
 
-// Only a host that still waits for its peers is sure to get the renter's charges before it charges a day again.
+// A returned contract is used only during recovery. Later, a day could be charged again before its charge returns.
 void Rentals::take_back(Now now, const ConfirmedContract& copy, Effects& out) {
   const auto contract = from_bytes<RentalContract>(copy.bytes);
   if (contract && !recovery_.is_complete()) merge(now, contract->offer.value.renter, copy.bytes, out);

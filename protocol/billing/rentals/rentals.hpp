@@ -1,7 +1,7 @@
 // Rentals: the contracts that this site has as a host or as a renter.
 //
-// They travel with the heads of the lists of charges (ListSync), so they are repeated until both sites have the same,
-// and a restored site waits for them. The host's holders keep a third copy of those that it has confirmed.
+// Contracts travel with the list heads (ListSync), so they are repeated until both sites have the same, and a restored
+// site waits for them. The host's holders keep a third copy of those that it has confirmed.
 // Invariant: at the renter, exactly the days that may still be charged have money set aside.
 #pragma once
 
@@ -18,15 +18,15 @@ namespace hansa::billing {
 
 class Rentals {
  public:
-  // Of one host for one renter. Further offers are refused, or ignored.
+  // The most offers of one host to one renter. Further offers are refused, or ignored.
   static constexpr std::size_t offers_max = 1'024;
 
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Rentals(const Context& site, ChargeLists& lists, Reservations& reservations, Booking& booking,
           const Recovery& recovery);
   void restore(const Documents& documents);
 
-  // --- Both sign, store, and have the other site told.
+  // --- Both sign the offer or act, store it, and have it sent to the other site.
   const Rental& offer(Now now, const RentalOffer& text, bool is_draft, Effects& out);
   void add(Now now, const Rental& rental, RentalAct act, Effects& out);
   void drop_draft(ContentHash id, Effects& out);
@@ -35,7 +35,7 @@ class Rentals {
   // --- For ListSync.
   void greeted(const SiteName& peer) { theirs_.erase(peer); }
   Shared<RentalNews> news_for(const SiteName& peer) const;
-  // A contract is taken only when the peer's charges are all here: they show which days are paid.
+  // Contracts are taken only if `has_charges`: all the peer's charges must be here, since they show the paid days.
   void hear(Now now, const SiteName& from, const RentalNews& news, bool has_charges, Effects& out);
   bool is_settled(const SiteName& peer) const;
   std::set<SiteName> take_peers_to_tell() { return std::exchange(to_tell_, {}); }
@@ -44,7 +44,7 @@ class Rentals {
   const std::map<ContentHash, Rental>& all() const { return all_; }
   // Counts the changes of contracts.
   std::uint64_t changes() const { return changes_; }
-  // A restored host may use a name again: one that binds counts first, then the newest.
+  // A restored host may reuse a name. A binding contract is then preferred, and after that the newest.
   const Rental* named(const std::string& name) const;
   bool is_host(const Rental& rental) const { return rental.offer().host_key == site_.crypto.identity(); }
   // Whether the other site is still a peer of this one.
@@ -74,7 +74,7 @@ class Rentals {
   const Recovery& recovery_;
   std::map<ContentHash, Rental> all_;
   std::map<std::string, RentalTally> tallies_;
-  std::map<SiteName, std::vector<ContentHash>> theirs_;  // as each peer last listed them
+  std::map<SiteName, std::vector<ContentHash>> theirs_;  // the contract versions that each peer last listed
   std::set<SiteName> to_tell_;
   std::uint64_t changes_ = 0;
 };

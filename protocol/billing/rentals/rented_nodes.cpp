@@ -80,7 +80,7 @@ NodeNumbers RentedNodes::reserved_for(Now now, const RentalOffer& offer) const {
   return numbers_in(found->use.allocation);
 }
 
-// A batch system may replace a node by another.
+// The nodes that an offer has now. They may differ from offer.nodes, since a batch system may replace a node.
 NodeNumbers RentedNodes::claimed_by(const RentalOffer& offer) const {
   if (needs_reservation()) return numbers_in(reservation_of(offer).value_or(LoadReported::Reserved{}).use.allocation);
   const auto* pool = pool_named(offer.day.pool);
@@ -109,7 +109,7 @@ NodeNumbers RentedNodes::free_for(WallTime now, const RentalOffer& offer, const 
   return nodes;
 }
 
-// A restored host may hear of a new rental before it hears that an older one on the same nodes was ended.
+// A newer rental wins a shared node: a restored host may hear of it before it hears that the older rental was ended.
 NodeNumbers RentedNodes::of(WallTime now, const Rental& rental) const {
   auto nodes = claimed_by(rental.offer());
   for (const auto& [id, other] : rentals_.all()) {
@@ -143,7 +143,7 @@ std::uint32_t RentedNodes::missing_of(WallTime now, const Rental& rental) const 
   for (std::size_t i = 0; load && i < load->uses.size(); ++i) {
     const auto& use = load->uses[i];
     if (!use.is_down || use.allocation.pool != pool) continue;
-    // Kubernetes keeps the pods of a dead node.
+    // Kubernetes still lists the pods of a dead node, so there it counts as missing even if it looks busy.
     rents_whole_pools() ? take_nodes_out(nodes, numbers_in(use.allocation))
                         : take_out_if_idle(numbers_in(use.allocation));
   }

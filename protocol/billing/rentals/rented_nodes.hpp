@@ -1,4 +1,4 @@
-// RentedNodes: which of a host's nodes each rental has, and which are free for a new one. It only answers.
+// RentedNodes: which of a host's nodes each rental has, and which are free for a new one. It changes nothing.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@ using NodeNumbers = std::vector<std::uint32_t>;
 struct RunOnNodes {
   const RunRecord* record;
   const Allocation* allocation;
-  WallTime end;  // by its time limit
+  WallTime end;  // when it reaches its time limit
 
   bool is_firm() const { return !record->agreement->terms.loan.exists(); }
   const std::string& rental() const { return record->agreement->terms.rental; }
@@ -24,32 +24,32 @@ struct RunOnNodes {
 
 class RentedNodes {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   RentedNodes(const Host& host, const Rentals& rentals) : host_(host), rentals_(rentals) {}
 
   // --- What the site's controller sets.
   std::function<const Pool*(const std::string&)> pool_named = [](const std::string&) { return nullptr; };
   bool has_batch_system = false;
-  std::string reserves_for;                  // as in BackendAbilities
-  std::shared_ptr<const LoadReported> load;  // the last one without a problem
-  bool is_closed = false;                    // to all guests
+  std::string reserves_for;                  // see BackendAbilities::reserves_for
+  std::shared_ptr<const LoadReported> load;  // the batch system's last successful report
+  bool is_closed = false;                    // the site is closed to all guests
 
   bool needs_reservation() const { return !reserves_for.empty(); }
-  // Kubernetes chooses among all nodes of a pool.
+  // Kubernetes chooses among all nodes of a pool, so only whole pools can be rented there.
   bool rents_whole_pools() const { return has_batch_system && !needs_reservation(); }
-  // Slurm keeps them itself, and its report tells the planner.
+  // Whether the planner must close rented nodes to other jobs. Under Slurm, a reservation does that instead.
   bool are_kept_by_planner() const;
   bool is_known() const { return !has_batch_system || load != nullptr; }
 
   std::vector<RunOnNodes> runs_in(WallTime now, const std::string& pool) const;
-  // No other rental has them in the offer's time, and no firm run reaches into it. Idle ones come first.
+  // The nodes that no other rental and no firm run uses during the offer's days. Idle nodes come first.
   NodeNumbers free_for(WallTime now, const RentalOffer& offer, const ContentHash& own_id = {}) const;
   // The whole nodes of Slurm's reservation, if it spans the offer's time.
   NodeNumbers reserved_for(Now now, const RentalOffer& offer) const;
   NodeNumbers of(WallTime now, const Rental& rental) const;
-  // Gone, with another's run, or without a run of the renter while none could start there.
+  // How many rented nodes are gone, run another's job, or are idle because no job could start on them.
   std::uint32_t missing_of(WallTime now, const Rental& rental) const;
-  // After a restart: for each node that had a run of the renter, until when. Nothing while the runs are looked for.
+  // After a restart: until when each node had a run of the renter. Nothing while the backend still looks for runs.
   std::optional<std::vector<WallTime>> ends_of_work(WallTime now, const Rental& rental) const;
 
  private:

@@ -7,7 +7,7 @@
 namespace hansa::billing {
 namespace {
 
-// "nvidia-a100" goes before "a100". A pool's name does not count: a host chooses that freely.
+// The longest matching name wins: "nvidia-a100" before "a100". A pool's name never matches: a host chooses that freely.
 std::optional<Amount> list_price_of(const SellingPrices& prices, const std::string& model) {
   Pool pool;
   pool.model = model;
@@ -76,7 +76,7 @@ Resale sum_of_lines(const std::vector<ChargeRow>& lines) {
   return sum;
 }
 
-// Another site's reason for a correction may name its prices.
+// Another site's reason for a correction is removed too, because it may name that site's prices.
 ChargeRow as_sold(ChargeRow row) {
   if (!row.sold_on->exists()) return row;
   auto& charge = row.charge.value;

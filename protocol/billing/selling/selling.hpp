@@ -20,9 +20,9 @@ class Selling {
   // --- All are idempotent, and the later version wins.
   void put(const SellingPrices& prices, Effects& out);
   void put(const StorageAccount& account, Effects& out);
-  // One that has returned after a restore, or that of a rental.
+  // Stores a sale that has returned after a restore, or the sale of a rental.
   void put(const Sale& sale, Effects& out);
-  // The run has its charge. A rental's sale stays.
+  // Forgets a run's sale once the run has its charge. A rental's sale stays.
   void drop(const RunKey& run, Effects& out);
 
   const SellingPrices& prices() const { return prices_; }
@@ -31,13 +31,13 @@ class Selling {
   bool take_changed() { return std::exchange(changed_, false); }
   bool has_prices_for(const std::string& user) const;
 
-  // None where the host's terms hold.
+  // The terms at the organisation's prices; unset if the host's terms apply.
   Shared<Terms> terms_for(const std::string& organisation, const Terms& offered) const;
   std::optional<Reason> why_not_sold(const std::string& organisation, const Terms& offered) const;
-  // The first start with which a run reaches an hour above its listed price. Nothing where a loss is allowed.
+  // The earliest start at which a run reaches an hour that costs more than its list price. Nothing if `allows_loss`.
   std::optional<Instant> loss_from(Now now, const Terms& offered, const Terms& sold) const;
   const Sale* find(const RunKey& run) const;
-  // Of an earlier award. Today's prices stand in for a sale that reached no holder.
+  // The selling terms of an earlier award. If its sale was lost before it reached a holder, today's prices apply.
   Shared<Terms> recall(const RunKey& run, const Agreement& agreement) const;
 
   StorageAccount account_of(const std::string& organisation) const;

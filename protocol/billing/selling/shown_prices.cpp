@@ -8,7 +8,7 @@
 namespace hansa::billing {
 namespace {
 
-// The page sets this limit to the selling price of the run.
+// The web page sets run_cost_max to the run's selling price, so that limit must be hidden too.
 void hide_money(Shared<JobRequest>& request) {
   if (request->home->limits_each_run() && is_platform_user(request->user))
     request.edit().home.edit().run_cost_max = amount_max;
@@ -44,7 +44,7 @@ void hide_money_in_answer(ApiAnswer& answer) {
   if (auto* submitted = std::get_if<Submitted>(&answer)) hide_money(submitted->request);
   if (auto* why = std::get_if<Why>(&answer)) {
     hide_money(why->job);
-    why->note = "null";  // an empty one is filled in from the journal
+    why->note = "null";  // not empty, because an empty note is filled in from the journal
   }
   if (auto* list = std::get_if<JobList>(&answer)) {
     for (auto& job : list->jobs) hide_money(job);
@@ -62,7 +62,7 @@ void hide_money_in_message(Message& message) {
 
 }  // namespace
 
-// The front page asks without a user.
+// A caller without a user name is the public front page.
 void ShownPrices::note(Ticket ticket, const Caller& caller) {
   if (selling_.was_ever_set() && !caller.is_operator && (caller.user.empty() || is_platform_user(caller.user)))
     viewers_[ticket] = {organisation_id_of(caller.user), caller.family_only};

@@ -1,7 +1,7 @@
 // ShownPrices: an organisation sees no price of a host, and a host no selling price.
 //
-// A job's socket serves both: its code is the organisation's, and its host's operator can use it too. So it gets
-// neither.
+// Both can use a job's socket: the organisation through the job's code, and the host as its operator. So calls through
+// that socket get no prices at all.
 #pragma once
 
 #include <map>
@@ -14,12 +14,12 @@ namespace hansa::billing {
 
 class ShownPrices {
  public:
-  // Both outlive it.
+  // The arguments that are passed by reference must outlive this object.
   ShownPrices(const Context& site, const Selling& selling) : site_(site), selling_(selling) {}
 
-  // Each call is answered once, possibly in a later step.
+  // Remembers the caller until apply() sees the answer. Each call is answered once, possibly in a later step.
   void note(Ticket ticket, const Caller& caller);
-  // Last in each step: rewrites answers and messages.
+  // Call it last in each step. It rewrites the prices in answers and messages.
   void apply(Effects& out);
 
  private:
