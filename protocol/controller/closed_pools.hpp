@@ -1,4 +1,4 @@
-// ClosedPools: which jobs the batch system keeps out of which pools until somebody changes that, and its words for it.
+// ClosedPools: which jobs the batch system keeps out of which pools until an administrator acts, and its reasons.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ class ClosedPools {
   ClosedPools() = default;
   explicit ClosedPools(const LoadReported& load);
 
-  // That of the first pool that fits, if all that fit are closed to the job. An empty `kept_to` allows any pool.
+  // The first fitting pool's obstacle, if all pools that fit are closed to the job. An empty `kept_to` allows any pool.
   std::optional<Obstacle> obstacle_to(const ResourceRequest& request, const std::vector<Pool>& pools,
                                       const std::vector<std::string>& kept_to = {}) const;
 
@@ -29,7 +29,7 @@ class ClosedPools {
  private:
   const PoolCeiling* passed_by(const Shape& shape, const std::string& pool) const;
 
-  std::map<std::string, std::vector<PoolCeiling>> ceilings_;  // one that allows nothing closes its pool to all
+  std::map<std::string, std::vector<PoolCeiling>> ceilings_;  // by pool; a ceiling of zero closes it to all jobs
 };
 
 }  // namespace hansa

@@ -36,8 +36,8 @@ void Controller::on(Now now, const SiteName& from, const Charges& m, Effects& ou
   if (!m.bills.empty()) placement_.market.picture_improved(now.instant);  // a payment frees credit
   billing_->sync.step(now, from, m, out);
 }
-// A restored site waits until its new store is believed, and its Hello may not have been heard. A late question of an
-// earlier life differs from the site's newest record, and changes nothing.
+// AskCharges can announce a restored site's new store too, since its Hello may have been missed. A late message from an
+// earlier store differs from the site's newest record, and changes nothing.
 void Controller::on(Now now, const SiteName& from, const AskCharges& m, Effects& out) {
   const auto* member = membership_.find(from);
   const bool names_new_store = member && member->record->value.store == m.restored && stores_.of(from) != m.restored;

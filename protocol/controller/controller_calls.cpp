@@ -1,4 +1,4 @@
-// Controller: whom each call of a user concerns.
+// Controller: passes each API call to the state machine that handles it.
 #include "hansa/types/job_rights.hpp"
 #include "messages/access.hpp"
 #include "messages/health.hpp"
@@ -17,7 +17,7 @@
 namespace hansa {
 namespace {
 
-// Only the operator knows whether there was a link after the backup, by which a job may have gone there.
+// Warns of awaited sites without a link. A job may have gone there after the backup, which only the operator can know.
 void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, const Membership& membership,
                                std::vector<SiteProblem>& problems) {
   for (const auto& site : awaited) {
@@ -40,7 +40,7 @@ void add_never_heard(Now now, const PeerDirectory& peers, const Membership& memb
   }
 }
 
-// Of a site that is not connected. A site that has banned this one does not say so: it only stays out of reach.
+// Why a site is not connected. A site that has banned this one does not say so: it only stays out of reach.
 billing::Separation separation_of(Now now, const SiteName& site, const Trust& trust, const Membership& membership) {
   using billing::Separation;
   if (trust.admissions && trust.admissions->bans().contains(site)) return Separation::banned_here;
@@ -57,7 +57,7 @@ billing::Separation separation_of(Now now, const SiteName& site, const Trust& tr
 void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {
   billing_->shown.note(ticket, caller);
   if (is_read_only()) return call_read_only(now, ticket, caller, call, out);
-  // A journal from the past would give a job's number out again, or cancel a job that has completed.
+  // Postpone these calls: an outdated journal would reuse a job's number, or cancel a job that has completed.
   if (marks_.is_in_doubt() && (std::holds_alternative<SubmitJobs>(call) || std::holds_alternative<ActOnJob>(call))) {
     postponed_.emplace_back([this, ticket, caller, call](Now then, Effects& later) {
       std::visit([&](const auto& content) { ask(then, ticket, caller, content, later); }, call);
@@ -100,7 +100,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJo
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {
   auto list = site_queries_.list(now);
-  if (!membership_.own_record()) list.sites.front().record.value = own_record();  // signed only after the first commit
+  if (!membership_.own_record()) list.sites.front().record.value = own_record();  // no signed record yet
   reply(out, ticket, ApiAnswer{std::move(list)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
@@ -143,9 +143,9 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJo
     return reply(out, ticket, paid.error());
   if (auto fits = billing::check_named_rental(now, *billing_, *request); !fits) return reply(out, ticket, fits.error());
   request = sent_to_rental(request, placement_.placer.rentals().choose(now, {}, request).rental);
-  if (caller.family_only) request.edit().home.edit().budget.clear();  // another site is not told what is left
+  if (caller.family_only) request.edit().home.edit().budget.clear();  // hide the balance from a host
   if (caller.family_only && billing_->budgets.selling().has_prices_for(request->user))
-    request.edit().home.edit().cost_caps.clear();  // nor which cap covers the selling price
+    request.edit().home.edit().cost_caps.clear();  // a cap would reveal the selling price
   placement_.quotes.ask(now, ticket, request, out);
 }
 

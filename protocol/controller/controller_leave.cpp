@@ -79,9 +79,9 @@ bool Controller::has_reported_guests(Duration waited) const {
 void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
   billing::CallHandler handler{now, *billing_, leaving.caller, out};
   for (const auto& [id, rental] : billing_->rentals.all()) {
-    (void)handler(EndRental{rental.name()});  // a restored site may refuse that
+    (void)handler(EndRental{rental.name()});  // a restored site may refuse this call
     if (!billing_->rentals.is_host(rental)) continue;
-    // The renter frees the money of the later days, if it hears of that while there is a link.
+    // Close the rental today. The renter frees the money of the later days if it hears of that before the link ends.
     const auto days = billing::days_begun(rental.offer(), now.wall);
     if (billing::is_binding(rental.contract) && rental.holds_nodes(now.wall))
       billing_->rentals.add(now, rental, {.kind = RentalActKind::close, .why = Withdrawal::by_host, .days = days}, out);
@@ -96,7 +96,7 @@ void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
   leaving.until = now.instant + last_bills_within;
 }
 
-// What a silent peer lacks afterwards can follow as a file.
+// Leaves once all peers are settled, or after a timeout. A silent peer can import its bills from files later.
 void Controller::leave_once_settled(Now now, Effects& out) {
   if (!leaving_) return;
   auto& leaving = *leaving_;

@@ -1,9 +1,9 @@
-// Controller: what waits while the journal may be from the past (JournalMarks).
+// Controller: postpones work while the journal may be an outdated copy (JournalMarks).
 #include "protocol/controller/controller.hpp"
 
 namespace hansa {
 
-// A peer sends again what is dropped here.
+// Returns true if the message must wait. Beyond the limit it is dropped, which is safe because peers repeat it.
 bool Controller::postpone(const SiteName& from, const Message& message) {
   constexpr std::size_t postponed_messages_max = 10'000;
   const auto tag = std::visit([](const auto& content) { return content.tag; }, message);

@@ -25,7 +25,7 @@ void Controller::start_read_only(Now now, StoredState stored, std::string proble
   Effects not_carried_out;
   condition_.read_only = std::move(problem);
   restore(now, std::move(stored), not_carried_out);
-  queue_.follow(now, host_.take_changed());  // what runs and waits here, for the views
+  queue_.follow(now, host_.take_changed());  // so that views show what runs and waits here
 }
 
 void Controller::call_read_only(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {

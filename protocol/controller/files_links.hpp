@@ -1,8 +1,8 @@
-// FilesLinks: which connected sites this site can exchange no files with.
+// FilesLinks: finds the connected sites with which this site cannot exchange files.
 //
-// Problem: files have a port of their own. When it is closed or announced wrongly, messages go on, every site looks
-// well, and jobs wait for their files without end. Idea: the transport tells of both connections. A site that is
-// connected for messages and has had no connection for files for as long as dialling may take is one without files.
+// Problem: files have their own port. If it is closed or announced wrongly, messages still pass and every site looks
+// well, but jobs wait for their files for ever. Idea: the transport reports both connections. A site is reported once
+// it has been connected for messages, but not for files, for longer than dialling may take.
 #pragma once
 
 #include <chrono>
@@ -17,18 +17,17 @@ namespace hansa {
 
 class FilesLinks {
  public:
-  // Both sides dial, at most three seconds apart.
+  // How long the connection for files may be missing. Both sides dial, at most three seconds apart.
   static constexpr Duration patience = std::chrono::seconds(5);
 
   struct Change {
     SiteName site;
     bool missing = false;
-    bool restored = false;  // else it is no longer connected at all
+    bool restored = false;  // files travel again; if both flags are false, the site has disconnected
   };
 
   void set_messages(Instant now, const SiteName& site, bool up);
   void set_files(Instant now, const SiteName& site, bool up);
-  // What has changed since the last call.
   std::vector<Change> take_changes(Instant now);
   std::optional<Instant> deadline() const { return next_; }
 
@@ -36,8 +35,8 @@ class FilesLinks {
   struct Peer {
     bool messages = false;
     bool files = false;
-    bool told = false;  // that it is one without files
-    Instant since{};    // it lacks them
+    bool told = false;  // take_changes() has reported the missing connection
+    Instant since{};    // since when the connection for files is missing
 
     bool lacks_files() const { return messages && !files; }
   };

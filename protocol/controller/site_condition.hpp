@@ -16,28 +16,28 @@
 namespace hansa {
 
 struct SiteCondition {
-  bool ready = false;     // no run of an older store is left: it may speak to peers
-  bool draining = false;  // as of the last look at `maintenance`
+  bool ready = false;     // no run of an older store is left, so the site may talk to peers
+  bool draining = false;  // as of the last check of `maintenance`
   MaintenancePlan maintenance;
   bool leaving = false;  // it settles with its peers before it leaves the federation
   bool disk_full = false;
   std::uint64_t disk_free_bytes = 0;
   std::string degraded;         // what the daemon found wrong with itself
   std::string read_only;        // why nothing may change; empty: the site works
-  std::string backend_problem;  // its batch system does not answer
+  std::string backend_problem;  // why its batch system does not answer; empty: it answers
   Reason trial;                 // the verdict of JobTried
   Reason original;              // why a restored copy takes no jobs: peers report its original
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
   std::vector<Reason> backend_warnings;
-  std::vector<std::string> unpriced_pools;  // beside pools that have a price
-  bool organisations_meet = false;          // under one account outside the sandbox
+  std::vector<std::string> unpriced_pools;  // pools without a price, at a site where others have one
+  bool organisations_meet = false;          // several organisations could run under one account outside the sandbox
   Instant started_at{};
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }
-  // Whether the site is well depends on its first trial job. It takes jobs meanwhile.
+  // Whether the site's health is unknown until its first trial job ends. It takes jobs meanwhile.
   bool awaits_trial() const { return trial.code == ReasonCode::trial_running && problem().empty(); }
-  // Why nothing new is taken in now, if so.
+  // Why the site takes no new guests now; nothing if it takes them.
   std::optional<DeclineReason> closed_to_guests() const {
     if (disk_full) return DeclineReason::disk_full;
     if (draining || leaving) return DeclineReason::draining;
@@ -45,14 +45,14 @@ struct SiteCondition {
     if (has_failed_trial() || !original.empty()) return DeclineReason::draining;
     return std::nullopt;
   }
-  // The same for a request: one that nobody knows when to start is as good as refused by a drained site.
+  // Like closed_to_guests(), for one job. A job that would have to wait for a maintenance without an end is declined.
   std::optional<DeclineReason> closed_to(WallTime now, Duration time_limit) const {
     if (const auto closed = closed_to_guests()) return closed;
     const auto windows = windows_in_the_way(maintenance, now, time_limit);
     if (!windows.empty() && !windows.back().until.known()) return DeclineReason::draining;
     return std::nullopt;
   }
-  // For people; empty when all is well.
+  // The site's worst problem, as text for people; empty when all is well.
   std::string problem() const {
     if (!read_only.empty()) return read_only;
     if (disk_full) return "the disk is full: no new jobs or bids";

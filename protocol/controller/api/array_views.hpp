@@ -1,8 +1,8 @@
-// ArrayViews: an array as one job: what its tasks have come to, together.
+// ArrayViews: shows an array as one job, with the combined state of its tasks.
 //
-// Tasks are jobs of their own from when they are split off, and the array's own record ends with the last of them.
-// Who asks for the array wants to hear of its tasks: it runs while one of them runs, and has ended when all have, as
-// COMPLETED only if each did.
+// A task becomes a job of its own when it is split off, and the array's record ends with the last split. But a user who
+// asks for the array means its tasks. So it runs while one task runs, and has ended when all have: as COMPLETED only if
+// each task completed.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -13,14 +13,14 @@ namespace hansa {
 
 class ArrayViews {
  public:
-  // Both outlive it.
+  // The arguments that are passed by reference must outlive this object.
   ArrayViews(const Origin& origin, const JobViews& views) : origin_(origin), views_(views) {}
 
-  // Of a job that is no array it is the job's own view.
+  // For a job that is no array, this is the job's ordinary view.
   JobView view(Now now, const Origin::Job& job) const;
-  // Nothing more will come of it, its outputs included; of an array: of none of its tasks.
+  // Whether the job has ended and its outputs are home. For an array, that must hold for all its tasks.
   bool is_over(const Origin::Job& job) const;
-  // All its tasks are jobs of their own by now, and it is none any more.
+  // Whether all tasks of the array are split off, so that the array's own record no longer counts as a job.
   bool is_spent(const Origin::Job& job) const;
 
  private:
@@ -28,9 +28,8 @@ class ArrayViews {
   const JobViews& views_;
 };
 
-// Whether `id` is a task that was split off this array.
 bool is_task_of(const JobId& id, const JobId& array);
-// Ended, with its outputs home and no task left in it.
+// Whether the job has ended, its outputs are home, and no task waits in it.
 bool is_settled(const JobRecord& record);
 
 }  // namespace hansa

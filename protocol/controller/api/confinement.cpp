@@ -30,7 +30,7 @@ Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, c
                   {{"job", format_job(site, id)}, {"account", home.account}, {"act", to_word(act)}}});
 }
 
-// A child of a job at another site is bound like its parent. Else it could read at home for its parent's host.
+// A child of a job at another site inherits its limits. Else the parent's host could read files at home through it.
 static void pass_on_bounds(const Caller& caller, JobHome& home) {
   home.family_only = home.family_only || caller.family_only;
   if (caller.family_only || (caller.confined_to && home.runs_as_account)) home.runs_as_account = home.in_place = false;
@@ -49,7 +49,7 @@ void mark_new_job(const Caller& caller, Shared<JobRequest>& request) {
   pass_on_bounds(caller, home);
 }
 
-// The streams of a confined job stay in its folder. An update moves them only if it could choose their names (%x).
+// A confined job's stdout and stderr must stay in its folder. An update can move them only by renaming the job (%x).
 void confine_after(const Caller& caller, const ActOnJob& call, JobHome& home) {
   const bool renames = call.change->name && (caller.family_only || home.runs_as_account);
   home.confined = home.confined || (call.act == JobAct::update ? renames : home.runs_as_account);

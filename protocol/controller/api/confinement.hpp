@@ -8,16 +8,15 @@
 
 namespace hansa {
 
-// All but cancel and hold.
 bool leads_to_a_run(JobAct act);
 
 // Whether the caller may have this job use its account or folder.
 Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home);
 
-// Records who made a new job, by submit or rerun.
+// Records who made a new job, by submit or rerun, and passes that caller's limits on to the job.
 void mark_new_job(const Caller& caller, Shared<JobRequest>& request);
 
-// For a job that exists, after a confined run has acted on it.
+// Passes a confined run's limits on to an existing job that the run has acted on.
 void confine_after(const Caller& caller, const ActOnJob& call, JobHome& home);
 
 }  // namespace hansa

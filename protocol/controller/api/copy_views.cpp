@@ -6,7 +6,7 @@
 namespace hansa {
 namespace {
 
-// A record's state in the words that its own site would use, as far as the record alone tells.
+// The state that the job's origin would show, as far as the record alone tells.
 std::string_view state_of(const JobRecord& record) {
   if (const auto* ended = std::get_if<Ended>(&record.state)) return to_word(ended->outcome->state);
   if (record.cancel_wished) return "COMPLETING";
@@ -57,7 +57,7 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
     view.outcome = *ended->outcome;
     return view;
   }
-  // Its run is here: of that this site knows more than its origin told.
+  // If the run is at this site, its live state is newer than the origin's copy.
   if (!is_here) return view;
   view.state = views_.state_of(*run);
   view.age = Duration{0};
@@ -65,7 +65,7 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
   return view;
 }
 
-// What its custodian can do, and whose word it still needs for that.
+// Says what the custodian can do with the job, and which sites' operators must still agree.
 Reason CopyViews::outlook_of_adopted(const JobCopy& copy) const {
   const auto& origin = copy.origin.value;
   std::string sites;

@@ -1,6 +1,6 @@
 // CopyViews: jobs of other origins, as far as this site was told of them.
 //
-// Their own site decides and knows best. While it is absent, a site that keeps a copy of the record answers instead,
+// The origin alone decides about its jobs. While it is absent, a site that keeps a copy of the record answers instead,
 // and says that it is a copy, whose, and how old.
 #pragma once
 
@@ -16,7 +16,7 @@ namespace hansa {
 
 class CopyViews {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   CopyViews(SiteName self, const Host& host, const Membership& membership, const Custodian& custodian,
             const JobViews& views)
       : self_(std::move(self)), host_(host), membership_(membership), custodian_(custodian), views_(views) {}

@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// The named job, or those tasks of the named array, that have not begun. Only their dependencies still matter.
+// The named job, or the tasks of the named array, if they have not begun. Only their dependencies still matter.
 std::vector<const JobRecord*> unstarted_records(const Origin& origin, const JobId& named) {
   if (waits_in_array(origin, named)) return {&origin.find({.store = named.store, .number = named.number})->record};
   std::vector<const JobRecord*> records;

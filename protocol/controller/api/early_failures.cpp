@@ -5,14 +5,14 @@
 namespace hansa {
 namespace {
 
-// One user's broken array and two mistakes of others are not yet a streak.
+// With these figures, one user's broken array and two mistakes of other users are not yet a streak.
 constexpr std::size_t streak_failures_min = 6;
 constexpr std::size_t streak_counted_per_user = 3;
 // These bound the memory. Beyond them, a user's oldest failures, further users and further nodes are left out.
 constexpr std::size_t streak_kept_per_user = 20;
 constexpr std::size_t streak_users_max = 50;
 constexpr std::size_t streak_places_max = 20'000;
-// The failure of a wider job says little about any one of its nodes.
+// The failure of a job on more nodes than this says little about any one of them.
 constexpr std::size_t streak_blamed_nodes_max = 16;
 
 }  // namespace

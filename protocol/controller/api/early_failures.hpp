@@ -5,7 +5,7 @@
 // Idea: each node, each pool and the site count their failures since a run last worked there. Only a few failures of
 // each user count. Runs are ordered by their start, so an old job that ends well does not vouch for its node.
 //
-// Runs may be told in any order, and more than once, as they are after a restart.
+// Runs may be reported in any order, and more than once, as they are after a restart.
 #pragma once
 
 #include <map>
@@ -30,15 +30,15 @@ class EarlyFailures {
   using Nodes = std::vector<std::string>;  // empty: not known
 
   void failed(const std::string& pool, const Nodes& nodes, const std::string& user, const Failure& failure);
-  // A run has completed, or has lasted longer than `soon`.
+  // Records that a run has completed, or has lasted longer than `soon`.
   void worked(const std::string& pool, const Nodes& nodes, WallTime started);
-  // The narrowest places only: a pool is left out if one of its nodes is named.
+  // Returns only the narrowest places: a pool is left out if one of its nodes has a streak.
   std::vector<FailureStreak> streaks(WallTime now);
 
  private:
   struct History {
     WallTime worked;
-    std::map<std::string, std::vector<Failure>> by_user;  // later than `worked`, the oldest first
+    std::map<std::string, std::vector<Failure>> by_user;  // failures after `worked`, the oldest first
 
     void add(const std::string& user, const Failure& failure);
     void forget_until(WallTime time);

@@ -10,11 +10,11 @@
 
 namespace hansa {
 
-// It ended here, rather than left before its start.
+// Whether the run ended at this site, rather than left it before its start.
 bool has_ended_here(const RunRecord& run);
 // Whether this run stands for its job: it is the job's latest here, and did not leave before its start.
 bool is_shown(const Host& host, const RunRecord& run);
-// Those of a job or a task; of an array, those of all its tasks.
+// The runs that is_shown() accepts for a job or a task. For an array, those of all its tasks.
 std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& name);
 
 Reason cancelled_by_operator(const SiteName& self, const ActOnJob& call);

@@ -1,7 +1,7 @@
 // JobActions: what users do to their jobs: cancel, hold, release, change, and run again.
 //
-// What has ended stays so: to run it again is a new job, of the same user and with the same wishes. A job that this
-// site adopted of a lost one is run again by AdoptedReruns.
+// An ended job stays ended: a rerun makes a new job, of the same user and with the same options. AdoptedReruns reruns
+// the jobs that this site has adopted from a lost site.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -15,7 +15,7 @@ namespace hansa {
 
 class JobActions {
  public:
-  // All that is referred to outlives them.
+  // The arguments that are passed by reference must outlive this object.
   JobActions(SiteName self, const JobLookup& jobs, const JobViews& views, JobSubmission& submission, Origin& origin)
       : self_(std::move(self)), jobs_(jobs), views_(views), submission_(submission), origin_(origin) {}
 

@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// "1-20"; of an array with many gaps only how many there are and where they lie.
+// Formats task numbers as "1-20". For an array with many gaps it gives only their count and range: "40 of 1-200".
 std::string in_short(const ArraySpec& array) {
   constexpr std::size_t legible = 80;
   const auto& tasks = array.tasks;
@@ -41,7 +41,7 @@ Result<JobId> JobLookup::find(const Caller& caller, const JobName& name) const {
   return not_found(with_family_hint(caller, {ReasonCode::job_not_found, {{"job", what}}}));
 }
 
-// Of a job that is known here, and a task of it that is no job: it was not split off yet, or there never was one.
+// The error for a task of a known array that has no record: it is not split off yet, or it never existed.
 Error JobLookup::why_no_task(const JobId& array, std::int32_t task) const {
   const auto whole = format_job(self_, array);
   const auto what = whole + "_" + std::to_string(task);
@@ -66,7 +66,7 @@ Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
       quoting({ReasonCode::job_elsewhere, {{"job", text_of(name)}, {"site", name.site.value}}}, "next", next));
 }
 
-// Its site may be away: then others can tell of it. This one could be among them, and has just found nothing.
+// The origin may be down, so its holders are named too. This site is left out, since it has just found no copy.
 Error JobLookup::ask_elsewhere(const JobName& name) const {
   auto members = membership_.reachable_members();
   members.push_back(self_);

@@ -1,4 +1,4 @@
-// JobLookup: which job of this site a name means; and when it means none, where to ask instead.
+// JobLookup: finds the job of this site that a name means. If there is none, the error says where to ask instead.
 #pragma once
 
 #include <string>
@@ -12,14 +12,14 @@ namespace hansa {
 
 class JobLookup {
  public:
-  // `holders`: how many sites keep copies of an origin's records. All that is referred to outlives it.
+  // `holders`: how many sites keep copies of an origin's records. The references must outlive this object.
   JobLookup(SiteName self, std::size_t holders, const Origin& origin, const Membership& membership,
             const PeerDirectory& peers)
       : self_(std::move(self)), holders_(holders), origin_(origin), membership_(membership), peers_(peers) {}
 
-  // Among the jobs that the caller sees.
+  // Searches only the jobs that the caller sees.
   Result<JobId> find(const Caller& caller, const JobName& name) const;
-  // Of a job of another site that is not known here: who may know it.
+  // The error for another site's job that is unknown here. It names the sites that may know the job.
   Error ask_elsewhere(const JobName& name) const;
   Error act_elsewhere(const ActOnJob& call) const;
 
@@ -34,7 +34,7 @@ class JobLookup {
   const PeerDirectory& peers_;
 };
 
-// As Origin::resolve, among the jobs that the caller sees.
+// Like Origin::resolve(), but only among the jobs that the caller sees.
 std::optional<JobId> resolve_for(const Caller& caller, const Origin& origin, std::uint64_t number, std::int32_t task);
 
 // "wujiang-1042_7"

@@ -25,7 +25,7 @@ Reason planned(const Maintenance& maintenance) {
   return reason;
 }
 
-// The first and the last of them say why the job can't start now, and when it can.
+// Names only the first window and the last: they say why the job can't start now, and when it can.
 Reason planned(const std::vector<Maintenance>& windows) {
   auto reason = windows.empty() ? Reason() : planned(windows.front());
   if (windows.size() > 1) reason.add(planned(windows.back()));
@@ -63,7 +63,7 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
   }
 }
 
-// It has a place in the own queue, and is passed over there.
+// Explains a job in this site's queue that cannot start because it would run into a maintenance window.
 void JobOutlook::explain_maintenance(Now now, const Origin::Job& job, JobView& view) const {
   if (view.reason.code != ReasonCode::resources) return;
   const auto windows = windows_in_the_way(condition_.maintenance, now.wall, job.record.request->resources.time_limit);
@@ -73,7 +73,7 @@ void JobOutlook::explain_maintenance(Now now, const Origin::Job& job, JobView& v
   if (!windows.back().until.known()) view.expected_start = {};
 }
 
-// The note of the last call for bids may be older than the drain, so this reads the newest digests.
+// Names drained sites that could run the job. It reads the newest digests, since the last call for bids may be older.
 void JobOutlook::explain_drained_sites(JobView& view) const {
   constexpr std::size_t named_max = 3;
   const auto code = view.reason.code;
@@ -233,7 +233,7 @@ Reason JobOutlook::of_silence(Now now, const Origin::Job& job, const SiteName& h
           {{"site", host.value}, {"job", format_job(self_, job.record.id)}}};
 }
 
-// The last word of that site itself, or the start of this daemon, which heard none.
+// When the host itself was last heard, or when this daemon started if it has not heard the host since.
 Instant JobOutlook::silent_since(const Origin::Job& job, const SiteName& host) const {
   const auto* member = membership_.find(host);
   const auto heard = member ? std::max(member->heard_at, job.dealings->heard) : job.dealings->heard;

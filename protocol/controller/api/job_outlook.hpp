@@ -1,7 +1,7 @@
-// JobOutlook: since when a job has been as it is, and what will happen next without its user.
+// JobOutlook: since when a job has been in its state, and what will happen next if its user does nothing.
 //
-// A state and a reason say what is. A user whose host is silent also wants to know what becomes of the job, and what a
-// human can do about it. For people; nothing decides by it.
+// A state and a reason describe the present. A user whose host is silent also wants to know what becomes of the job,
+// and what a person can do about it. The result is only displayed; no decision depends on it.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -14,7 +14,7 @@ namespace hansa {
 
 class JobOutlook {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   JobOutlook(SiteName self, const SiteCondition& condition, const Origin& origin, const Membership& membership,
              const PromiseTracker& promises)
       : self_(std::move(self)), condition_(condition), origin_(origin), membership_(membership), promises_(promises) {}
@@ -23,9 +23,9 @@ class JobOutlook {
   void fill(Now now, const Origin::Job& job, JobView& view) const;
   // Names the port that does not answer when the job waits for files from or to this other site.
   void explain_files(const SiteName& other, JobView& view) const;
-  // Says so when the job waits in its host's batch system, or because this site's takes no jobs in these pools.
+  // Explains a job that waits in its host's batch system, or because this site's batch system takes no jobs in `pools`.
   void explain_batch_system(const std::vector<Pool>& pools, JobView& view) const;
-  // Says so when the job fits only sites that this one has no link to.
+  // Explains a job that fits only sites to which this site has no link.
   void explain_missing_link(Now now, JobView& view) const;
   // All that keeps a job from being placed, as sentences that name the job. For an array, each kind of obstacle is
   // named once, with the first task that has it. A lack of free machines is no obstacle.
@@ -33,7 +33,7 @@ class JobOutlook {
 
  private:
   Reason still_waits(const Origin::Job& job, ReasonId reason) const;
-  // What ends this reason of Origin::waiting_reason(); empty for none.
+  // What has to happen to end this reason of Origin::waiting_reason(); empty if there is nothing to say.
   Reason after_obstacle(const Origin::Job& job, ReasonId reason) const;
   void explain_drained_sites(JobView& view) const;
   bool waits_for_this_site(const JobView& view) const;

@@ -40,7 +40,7 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
     const auto& record = run.record;
     const bool ended = has_ended_here(record);
     if (record.origin == self_ || !is_listed(ended) || !is_shown(host_, record)) continue;
-    if (ended && !call.only_guests && !call.live_and_ended) continue;  // sites' histories add up to each job once
+    if (ended && !call.only_guests && !call.live_and_ended) continue;  // so each job is in one site's history
     const bool copy_is_listed = !call.only_guests && custodian_.has_adopted(record.origin) && shelf_.find(key.job);
     if (copy_is_listed || !sees_guest(caller, record.origin, *record.request)) continue;
     selection.offer(record, ended ? to_word(record.outcome->state) : views_.state_of(run),
@@ -58,14 +58,14 @@ void JobQueries::get(Now now, Ticket ticket, const Caller& caller, const GetJob&
   waits_.add(now, ticket, *id, call.wait);
 }
 
-// The origin had not heard of this run, or of its end, when it sent the copy.
+// Whether the run is newer than the copy: the origin had not heard of the run, or of its end, when it sent the copy.
 static bool is_ahead_of(const RunRecord& run, const JobRecord& copy) {
   if (run.key.job != copy.id) return false;
   if (run.key.epoch != copy.epoch) return run.key.epoch > copy.epoch;
   return has_ended_here(run) && host_of(copy.state) != nullptr;
 }
 
-// A copy shows how it stands; its end comes to its own site, and only there it can be waited for.
+// Answers for another site's job, from a copy or a run here. Waiting for its end works only at its origin.
 ApiReply JobQueries::from_elsewhere(Now now, const Caller& caller, const GetJob& call) const {
   const auto& name = call.job;
   const auto* copy = shelf_.find(name);
@@ -85,10 +85,10 @@ ApiReply JobQueries::from_elsewhere(Now now, const Caller& caller, const GetJob&
 
 ApiReply JobQueries::why(Now now, const Caller& caller, const WhyJob& call) const {
   auto id = jobs_.find(caller, call.job);
-  if (!id && reason_of(id.error()).code == ReasonCode::task_in_array)  // it waits for what its array waits for
+  if (!id && reason_of(id.error()).code == ReasonCode::task_in_array)  // a waiting task has its array's reason
     id = jobs_.find(caller, {.site = call.job.site, .number = call.job.number});
   if (!id) return id.error();
-  // The note itself is on disk; the reply is completed from there.
+  // The placement note is on disk, so it is left empty here, and added to the reply later from the journal.
   return ApiAnswer{Why{.job = arrays_.view(now, *origin_.find(*id)), .note = {}}};
 }
 

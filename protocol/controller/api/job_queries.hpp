@@ -1,4 +1,4 @@
-// JobQueries: the API's list of jobs, and what it tells of one: of this origin, of guests here, and of copies.
+// JobQueries: lists jobs and shows single ones for the API: this origin's jobs, guests here, and copies of records.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -16,7 +16,7 @@ namespace hansa {
 
 class JobQueries {
  public:
-  // All that is referred to outlives them.
+  // The arguments that are passed by reference must outlive this object.
   JobQueries(SiteName self, const SiteCondition& condition, const Membership& membership,
              const PromiseTracker& promises, const Origin& origin, const Host& host, const Shelf& shelf,
              const Custodian& custodian, const JobLookup& jobs, Planner& planner)
@@ -36,15 +36,14 @@ class JobQueries {
 
   ApiReply list(Now now, const Caller& caller, const ListJobs& call) const;
   ApiReply why(Now now, const Caller& caller, const WhyJob& call) const;
-  // Answered now, or when the job is over if the caller waits for that.
+  // Answers at once, or when the job is over if the caller asks to wait for that.
   void get(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out);
-  // By state as users see it. Looks at every job once, without making views: there may be a hundred thousand.
+  // Counts jobs by the state that users see. It makes no views, because there may be a hundred thousand jobs.
   SiteFigures::Counts count_by_state() const;
-  // Of those that wait for a site: not held, and with nothing to wait for before.
+  // The longest wait among jobs that wait only for a site. Held jobs, arrays and jobs with dependencies are left out.
   Duration longest_wait(Now now) const;
 
   const JobViews& views() const { return views_; }
-  // Those who wait for the end of a job.
   JobWaits& waits() { return waits_; }
   const JobWaits& waits() const { return waits_; }
 

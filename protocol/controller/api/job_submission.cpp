@@ -14,7 +14,7 @@
 
 namespace hansa {
 
-// With what the user left to the site. `limit` is 0 for a job that names its own.
+// Fills in what the user left to the site. `limit` is the default time limit, or 0 if the job names its own.
 static Submission completed(Submission submission, Duration limit, const Eligibility& eligibility,
                             const Origin& origin) {
   auto& request = submission.request;
@@ -43,7 +43,7 @@ ApiReply JobSubmission::submit(Now now, const Caller& caller, const SubmitJobs& 
 ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out) {
   auto again = submission;
   if (!again.request->datasets->made.empty()) again.request.edit().datasets.edit().made.clear();
-  if (refuse_deadline(now, *again.request, again.request->resources.time_limit)) {  // it was for the first job
+  if (refuse_deadline(now, *again.request, again.request->resources.time_limit)) {  // drop a deadline it can't meet
     auto& wishes = again.request.edit().wishes;
     if (wishes.is_patient()) wishes.prefer = Prefer::cheapest;
     wishes.deadline = wishes.start_by = {};
@@ -54,7 +54,7 @@ ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submis
 ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs& call, Source source, Effects& out) {
   const bool is_new = source == Source::user;
   for (const auto& submission : call.jobs) {
-    // Asked again because the answer got lost: the job is there, whatever would be said of a new one.
+    // A repeated submission whose answer got lost: the job exists, so the checks for new jobs do not apply.
     if (origin_.submitted_before(submission)) continue;
     const auto& request = *submission.request;
     const auto timed = with_usual_time_limit(submission, eligibility_);
@@ -88,7 +88,7 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     if (auto warnings = billing::choose_budget(now, billing_, caller, whole.request))
       submitted.budget_warnings = std::move(*warnings);
     auto id = origin_.submit(now, whole, out);
-    // All or none: a refusal before the first record changes nothing; the checks above leave no other.
+    // This keeps "all or none": after the checks above only the first job can fail here, before anything has changed.
     if (!id) return id.error();
     submitted.jobs.push_back(*id);
     submitted.time_limit = limit;
@@ -103,7 +103,7 @@ std::optional<Error> JobSubmission::refuse(Now now, const Caller& caller, const 
   return refuse_for_site(now, request, needs);
 }
 
-// A dependency tells that a job exists, and when and how it ends.
+// A job may depend only on jobs that the caller sees: a dependency reveals that a job exists, and when and how it ends.
 std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, const JobRequest& request) const {
   for (const auto& each : request.dependencies) {
     const auto task = waits_in_array(origin_, each.job) ? JobId::no_task : each.job.task;

@@ -18,7 +18,7 @@ struct Billing;
 
 class JobSubmission {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   JobSubmission(const ControllerOptions& options, const SiteCondition& condition, const Eligibility& eligibility,
                 UserQuotas& quotas, Origin& origin, Billing& billing)
       : options_(options),
@@ -28,11 +28,11 @@ class JobSubmission {
         origin_(origin),
         billing_(billing) {}
 
-  // All or none.
+  // Submits all jobs of the call, or none.
   ApiReply submit(Now now, const Caller& caller, const SubmitJobs& call, Effects& out);
-  // A new job made of one that there was.
+  // Submits an earlier job again, as a new job.
   ApiReply submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out);
-  // Why such a job is not taken in now; a quote and an update are refused for the same reasons.
+  // Why this job would be refused now. Quotes and updates are refused for the same reasons.
   std::optional<Error> refuse(Now now, const Caller& caller, const JobRequest& request,
                               const ScriptNeeds& needs = {}) const;
   void job_changed(const JobId& id, Effects& out) { journal_.follow(id, out); }

@@ -20,12 +20,12 @@ inline bool is_one_of(std::string_view state, const std::vector<std::string>& st
   return std::find(states.begin(), states.end(), state) != states.end();
 }
 
-// Of a job of another site: its folders and its budget are of no concern to people here.
+// Strips the folders and the budget from the request of another site's job: they do not concern users here.
 Shared<JobRequest> without_home(Shared<JobRequest> request);
 
 class JobViews {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   JobViews(SiteName self, const Origin& origin, const Host& host, const Membership& membership,
            const JobOutlook& outlook, Planner& planner)
       : self_(std::move(self)),
@@ -40,9 +40,8 @@ class JobViews {
   std::string_view state_of(const Host::Run& run) const;
 
   JobView view(Now now, const Origin::Job& job) const;
-  // A run that is here for another origin.
   JobView guest_view(Now now, const Host::Run& run) const;
-  // Fills in what only its host knows of a run that is here; returns the reason.
+  // Fills in what only the host knows of a run at this site. Returns the run's reason.
   Reason fill_from_run(Now now, const Host::Run& run, JobView& view) const;
   std::vector<Reason> still_waits(const JobId& id) const { return outlook_.still_waits(id); }
 

@@ -15,12 +15,12 @@ namespace hansa {
 
 class JobWaits {
  public:
-  // Both outlive it.
+  // The arguments that are passed by reference must outlive this object.
   JobWaits(const Origin& origin, const ArrayViews& views) : origin_(origin), views_(views) {}
 
-  // Answered when the job is over, or after `wait`; within five minutes in any case.
+  // The call is answered when the job is over or after `wait`, and within five minutes in any case.
   void add(Now now, Ticket ticket, const JobId& id, Duration wait);
-  // The job has ended, perhaps with its outputs home: then everyone who waited for that is told.
+  // Call it when a job ends, and when its outputs come home. It answers the waiting callers once the job is over.
   void job_ended(Now now, const JobId& id, Effects& out);
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const { return ends_.next(); }

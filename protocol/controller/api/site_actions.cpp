@@ -28,7 +28,7 @@ void SiteActions::set_draining(Now now, bool draining, Effects& out) {
   if (std::exchange(condition_.draining, draining) == draining) return;
   out.persist.emplace_back(PutFact{draining_fact, draining ? 1u : 0u});
   if (draining) return return_waiting_guests(now, self_, host_, out);
-  placer_.look_again_at_all();  // while the site was drained, home was no place for its jobs
+  placer_.look_again_at_all();  // this site's jobs could not be placed here while it was drained
 }
 
 Status SiteActions::plan(Now now, Maintenance when, Effects& out) {
@@ -80,7 +80,7 @@ Maintenance SiteActions::resume(Now now, Effects& out) {
   return cancelled;
 }
 
-// Wall clocks are set now and then: it is looked at once a minute at least.
+// The wall clock can be set at any time, so a plan is checked at least once a minute.
 void SiteActions::follow_plan(Now now, Effects& out) {
   constexpr Duration look_every = std::chrono::minutes(1);
   drop_what_is_over(now, out);

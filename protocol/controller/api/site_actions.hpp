@@ -1,4 +1,4 @@
-// SiteActions: what operators do to this site, and to one that they hold for dead: drain, resume, forget.
+// SiteActions: an operator's acts on sites: to drain or resume this site, and to forget another that is dead.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ namespace hansa {
 
 class SiteActions {
  public:
-  // All that is referred to outlives them.
+  // The arguments that are passed by reference must outlive this object.
   SiteActions(SiteName self, SiteCondition& condition, const Membership& membership, Placer& placer, Origin& origin,
               Host& host)
       : self_(std::move(self)),
@@ -27,13 +27,13 @@ class SiteActions {
 
   void restore(Now now, const std::map<std::string, std::uint64_t>& facts,
                const std::map<std::string, std::string>& stored_documents, Effects& out);
-  // Adds a window, in the place of one with the same beginning. If `when` names no beginning, it drains the site at
-  // once, in the place of an earlier such drain. What replaces another keeps the other's reason unless it has its own.
+  // Adds a window, or replaces the one with the same beginning. If `when` names no beginning, it drains the site at
+  // once, and replaces an earlier drain. A replacement without a reason keeps the former reason.
   Status plan(Now now, Maintenance when, Effects& out);
   // Ends the drain and the windows that have begun. If the site is not drained, it cancels the next window instead,
   // and returns that window.
   Maintenance resume(Now now, Effects& out);
-  // Carries out what was planned: after a start, and at each deadline.
+  // Begins and ends the planned drains. Call it after the daemon's start, and at each deadline().
   void follow_plan(Now now, Effects& out);
   std::optional<Instant> deadline() const { return look_again_; }
   ApiReply forget(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
@@ -42,7 +42,7 @@ class SiteActions {
   Status may_leave(const LeaveFederation& call) const;
   // Until open_again(), the site takes no guests and sends no job away. Guests that wait go home.
   void wind_down(Now now, Effects& out);
-  // The site has left, and works on alone. An operator's drain and windows stay.
+  // Call it when the site has left the federation and works on alone. An operator's drain and windows stay.
   void open_again();
 
  private:
@@ -58,8 +58,8 @@ class SiteActions {
   Placer& placer_;
   Origin& origin_;
   Host& host_;
-  std::optional<Instant> look_again_;  // while maintenance is planned
-  WallTime announced_until_;           // windows that began later are not announced yet
+  std::optional<Instant> look_again_;  // set while maintenance is planned
+  WallTime announced_until_;           // windows that begin after this time are not announced yet
 };
 
 }  // namespace hansa

@@ -12,7 +12,7 @@
 namespace hansa {
 namespace {
 
-// Half of the time in which members renew a certificate has gone by in vain.
+// Whether half of the period in which members renew a certificate has passed without a renewal.
 bool is_renewal_late(WallTime now, WallTime expires, const AdmissionOptions& options) {
   const auto time_to_renew = seconds(options.lifetime) * (1 - options.renew_after);
   return expires.known() && static_cast<double>(expires.unix_ms - now.unix_ms) / 1000 < time_to_renew / 2;

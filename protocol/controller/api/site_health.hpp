@@ -1,7 +1,7 @@
 // SiteHealth: what is wrong with this site, since when, and what its operator can do: `hansa status`.
 //
-// Each part knows its own trouble, and few know since when. So all are asked now and then, and what was first seen is
-// kept while it lasts. Nothing decides by it.
+// Each part of the site knows its own problems, but few know when they began. So this class polls them, and remembers
+// when it first saw each problem. The result is only displayed; no decision depends on it.
 #pragma once
 
 #include <map>
@@ -20,14 +20,14 @@ namespace hansa {
 
 class SiteHealth {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   SiteHealth(const ControllerOptions& options, const SiteCondition& condition, const Membership& membership,
              const TrustService& trust)
       : options_(options), condition_(condition), membership_(membership), trust_(trust) {}
 
-  // The end of a run can show what the machine lacks.
+  // Notes runs that ended because the machine lacked memory.
   void hear(const BackendEvent& event);
-  // The worst first.
+  // The current problems, with errors before warnings.
   std::vector<SiteProblem> look(Now now, const std::vector<FailureStreak>& failures = {});
 
  private:

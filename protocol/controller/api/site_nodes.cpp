@@ -18,7 +18,7 @@ bool may_be_fault_of_node(const Outcome& outcome) {
          code != ReasonCode::machine_restarted && code != ReasonCode::result_lost;
 }
 
-// "node[3-4]" of "a100[node[3-4]]". Under Slurm a job can write this text itself, so its size is limited.
+// Expands the hosts in a text such as "a100[node[3-4]]". Under Slurm a job can forge the text, so the count is limited.
 EarlyFailures::Nodes hosts_in_where(std::string_view where) {
   constexpr std::size_t named_hosts_max = 1'024;
   const auto bracket = where.find('[');
@@ -74,7 +74,7 @@ void SiteNodes::follow(WallTime now, const RunKey& key) {
   const auto& run = found->record;
   const auto& outcome = *run.outcome;
   const bool failed_to_start = run.state == RunState::returned && run.return_reason == ReturnReason::start_failed;
-  const auto started = std::min(now, failed_to_start ? outcome.ended : outcome.started);  // a node's clock may be ahead
+  const auto started = std::min(now, failed_to_start ? outcome.ended : outcome.started);  // clocks may differ
   if (!started.known()) return;
   if (run.state == RunState::started && found->looked && !found->collecting) young_[key] = started;
   if (run.state != RunState::finished && !failed_to_start) return;

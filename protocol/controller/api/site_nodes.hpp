@@ -1,6 +1,6 @@
 // SiteNodes: which runs are on which nodes of this site, and how they fare there: `hansa nodes`.
 //
-// A batch system chooses nodes itself, so its report counts there, and not the planner's allocation.
+// A batch system chooses nodes itself, so with one, its report counts instead of the planner's allocation.
 #pragma once
 
 #include <map>
@@ -15,13 +15,13 @@ namespace hansa {
 
 class SiteNodes {
  public:
-  // The host and the planner outlive it.
+  // The host and the planner must outlive this object.
   SiteNodes(const Host& host, const RentalPlanner& planner, bool has_batch_system)
       : host_(host), planner_(planner), has_batch_system_(has_batch_system) {}
 
-  // For each run that has changed. After a restart, these are all runs of the journal.
+  // Call it for each run that has changed, and after a restart for all runs of the journal.
   void follow(WallTime now, const RunKey& key);
-  // Without the nodes that are down: draining a node is the remedy.
+  // The failure streaks, except on nodes that are down: draining a node is the remedy, so those need no warning.
   std::vector<FailureStreak> open_failures(WallTime now);
   NodeList list(WallTime now);
 

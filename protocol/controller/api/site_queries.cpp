@@ -36,7 +36,7 @@ SiteList SiteQueries::list(Now now) const {
       view.draining = member.digest->value.draining;
       view.pools = member.digest->value.pools;
       view.waiting = member.digest->value.waiting;
-      view.age = now.instant - std::max(member.digest_at, member.heard_at);  // a site at rest repeats nothing
+      view.age = now.instant - std::max(member.digest_at, member.heard_at);  // an idle site sends no new digest
     }
     list.sites.push_back(std::move(view));
   }
@@ -79,7 +79,7 @@ SiteStatus SiteQueries::status(Now now) const {
   return status;
 }
 
-// An end that was not acknowledged is told again until it is.
+// Counts runs by state, and undelivered results: the host repeats a run's end until the origin acknowledges it.
 void SiteQueries::count_runs(Now now, SiteFigures& figures) const {
   for (const auto& [key, run] : of_.host.runs()) {
     ++figures.runs[Host::waits(run) ? "waiting" : Host::occupies(run) ? "active" : "over"];

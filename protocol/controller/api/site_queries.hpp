@@ -19,7 +19,7 @@ namespace hansa {
 
 class SiteQueries {
  public:
-  // What is asked. All outlive the queries.
+  // The parts of the site that the queries read. All must outlive this object.
   struct Sources {
     const SiteCondition& condition;
     const std::set<SiteName>& links;  // who is connected now
@@ -38,7 +38,7 @@ class SiteQueries {
               const Sources& sources)
       : options_(options), store_(store), abilities_(abilities), of_(sources) {}
 
-  // As this site tells them to the others.
+  // The digests of this site's pools, as it announces them to other sites.
   std::vector<PoolDigest> own_pools(Now now) const;
   SiteList list(Now now) const;
   SiteStatus status(Now now) const;

@@ -58,7 +58,7 @@ ApiReply AdoptedReruns::submit(Now now, const JobCopy& copy, const Request& requ
   if (told.payload->empty()) {
     return refusal({ReasonCode::script_gone, {{"job", format_job(copy.origin, copy.record.id)}}});
   }
-  // Else its host could fetch any chunk of this site whose hash it knows.
+  // Refuse a payload that names inputs. Else its host could fetch any chunk of this site whose hash it knows.
   if (const auto payload = decode<JobPayload>(*told.payload); payload && !payload->all_inputs().empty()) {
     return refusal(
         {ReasonCode::inputs_lost, {{"job", format_job(copy.origin, copy.record.id)}, {"site", copy.origin.value}}});

@@ -1,6 +1,6 @@
 // AdoptedReruns: runs an adopted job again, as a new job of this site.
 //
-// What the job consists of is at its last host, which is asked for it, and whose operator must have agreed.
+// The job's payload is fetched from its last host, whose operator must have agreed to the adoption.
 #pragma once
 
 #include <map>
@@ -20,7 +20,7 @@ namespace hansa {
 
 class AdoptedReruns {
  public:
-  // All that is referred to outlives them.
+  // The arguments that are passed by reference must outlive this object.
   AdoptedReruns(SiteName self, const Membership& membership, const Shelf& shelf, const JobLookup& jobs,
                 JobSubmission& submission)
       : self_(std::move(self)), membership_(membership), shelf_(shelf), jobs_(jobs), submission_(submission) {}
@@ -45,7 +45,7 @@ class AdoptedReruns {
   const Shelf& shelf_;
   const JobLookup& jobs_;
   JobSubmission& submission_;
-  std::map<RunKey, std::vector<Request>> requests_;  // until their payload is here
+  std::map<RunKey, std::vector<Request>> requests_;  // reruns that wait for their payload
   Timers<RunKey> waits_;
 };
 

@@ -1,7 +1,7 @@
-// CustodyService: lost origins. What this site hands over to their custodians, and what it gathers as one.
+// CustodyService: the jobs of lost origins. It hands them over to a custodian, and gathers them if this site is one.
 //
-// A custodian never places what it adopted: it shows it, brings results here, and submits a new job of its own when an
-// operator wants one run again. Whether anything is handed over is the word of the operator who has it.
+// A custodian never places an adopted job. It shows the job, fetches its results, and submits a new job of its own if
+// an operator asks for a rerun. Each site's operator decides whether that site hands anything over.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ namespace hansa {
 
 class CustodyService {
  public:
-  // `store`: this site's own. All that is referred to outlives the service.
+  // `store` is this site's own. The other references must outlive this object.
   CustodyService(SiteName self, const StoreId& store, const Membership& membership, const Host& host, Shelf& shelf,
                  Custodian& custodian)
       : self_(std::move(self)),
@@ -29,15 +29,15 @@ class CustodyService {
         shelf_(shelf),
         custodian_(custodian) {}
 
-  // --- Operators' words.
+  // --- Operators' commands.
   ApiReply adopt(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
   ApiReply entrust(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
 
-  // --- What is handed over.
+  // --- Handing over to a custodian.
   void step(Now now, const SiteName& from, const AskCustody& m, Effects& out);
   void step(Now now, const SiteName& from, const AskPayload& m, Effects& out);
 
-  // --- What is gathered.
+  // --- Gathering as a custodian.
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void result_home(Now now, const OutputsHome& event, Effects& out);
   void tick(Now now, Effects& out);
@@ -56,8 +56,8 @@ class CustodyService {
   const Host& host_;
   Shelf& shelf_;
   Custodian& custodian_;
-  std::set<RunKey> results_under_way_;             // of adopted jobs, on their way here
-  std::set<std::pair<SiteName, SiteName>> asked_;  // who asked for whose, and was told no
+  std::set<RunKey> results_under_way_;             // results of adopted jobs that are being fetched
+  std::set<std::pair<SiteName, SiteName>> asked_;  // the refused requests: which site asked for which origin's jobs
 };
 
 }  // namespace hansa

@@ -45,7 +45,7 @@ bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello
     return false;
   }
   site.said_goodbye = false;
-  if (is_in(site.former, hello.daemon)) {  // it was followed by another, and is there still
+  if (is_in(site.former, hello.daemon)) {  // a daemon that had been replaced is still running
     remember(site.copies, site.daemon);
     note_second(now, from, site, out);
   } else if (waited && waited->daemon != hello.daemon) {
@@ -56,7 +56,7 @@ bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello
   return true;
 }
 
-// Of a site that was not heard in this daemon's life, nobody knows when the original spoke last.
+// If this daemon has never heard the site, the original's last message is unknown, so the silence counts from now.
 bool DaemonWatch::is_second(Now now, const SiteName& from, Site& site, const Hello& hello) const {
   const bool is_restored = !hello.copied_from.is_zero() && !stores_.knows(from, hello.record.value.store);
   if (!is_restored && !is_in(site.copies, hello.daemon)) return false;

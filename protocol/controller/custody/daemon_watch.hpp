@@ -3,7 +3,7 @@
 // Problem: somebody restores a site elsewhere, or copies its machine, while the original runs. Both have the site's
 // keys. If the copy were believed, the original's runs would be taken for lost and placed again. Idea: a daemon has an
 // id of its own. A restored site says so in its Hello; it counts only once the original has been silent for `silence`.
-// Of two that speak in turns, the one that was there first counts. The other is heard again when the first is silent.
+// If two speak in turns, the one that was there first counts. The other is heard again when the first is silent.
 //
 // Invariant: of the daemons of one site no more than one counts at a time. Contract:
 // docs/contributors/protocol/04-handoff.md, "Two daemons of one site".
@@ -20,17 +20,17 @@ namespace hansa {
 
 class DaemonWatch {
  public:
-  // Longer than a restart, and than a connection takes to come back when two daemons dispute it. A site that is
-  // restored waits so long before its peers listen to it.
+  // How long the original must be silent before peers listen to a restored site. It is longer than a restart, and
+  // longer than a connection takes to come back when two daemons compete for it.
   static constexpr Duration silence = std::chrono::seconds(30);
 
   explicit DaemonWatch(const StoreBook& stores) : stores_(stores) {}
 
-  // Takes note of a message of that site. False when it comes from a daemon that does not count.
+  // Call it for each message of a site. Returns false if the message comes from a daemon that does not count.
   bool hears(Now now, const SiteName& from, const Message& message, Effects& out);
-  // The greeting of such a daemon, once the original has been silent long enough: it counts from here on.
+  // Returns a waiting daemon's Hello once the original has been silent long enough. That daemon counts from then on.
   std::optional<Hello> take_greeting(Now now, const SiteName& from);
-  // A greeting holds for its connection: the next one may be of another daemon, with another store.
+  // Voids a waiting Hello, because the next connection may be of another daemon, with another store.
   void link_down(const SiteName& site);
   // Whether another daemon of that site spoke within the last minutes.
   bool has_another(Now now, const SiteName& site) const;
@@ -39,15 +39,15 @@ class DaemonWatch {
 
  private:
   struct Site {
-    DaemonId daemon;  // the one that counts
+    DaemonId daemon;  // the daemon that counts
     Instant heard{};
     Instant greeted{};
-    std::vector<DaemonId> former;  // those before it, the latest last
-    std::vector<DaemonId> copies;  // those that were found to be second
-    std::optional<Hello> waiting;  // of a daemon that does not count
-    bool has_hung_up = false;      // since that greeting
-    bool said_goodbye = false;     // the one that counts
-    bool has_warned = false;       // of the second one
+    std::vector<DaemonId> former;  // the daemons that counted before it, the latest last
+    std::vector<DaemonId> copies;  // daemons that turned out to run beside the original
+    std::optional<Hello> waiting;  // the Hello of a daemon that does not count
+    bool has_hung_up = false;      // the connection has ended since that Hello
+    bool said_goodbye = false;     // the daemon that counts has announced its stop
+    bool has_warned = false;       // the event about a second daemon was logged
     std::optional<Instant> second_heard;
     std::map<DaemonId, Instant> waiting_since;  // the first greeting of each daemon that had to wait
   };

@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// Runs, and copies, in one answer.
+// The most runs, and the most copies, in one answer.
 constexpr std::size_t told_at_once_max = 32;
 
 constexpr auto task_max = std::numeric_limits<std::int32_t>::max();
@@ -22,8 +22,8 @@ bool has_ended(const RunRecord& record) {
   return record.state == RunState::revoked || record.state == RunState::returned || record.state == RunState::finished;
 }
 
-// A job that was not in the backup is never placed (H61), and a member that ran it tells of that run itself. But a run
-// that it followed at home leaves no other trace.
+// Whether a copy shows that its store did work (H51). A job that was not in the backup is never placed (H61), and a
+// member that ran it reports that run itself. So such a job counts only if it ran at home, which leaves no other trace.
 bool shows_work(const JobRecord& copy, const SiteName& origin) {
   const auto* ended = std::get_if<Ended>(&copy.state);
   const auto* host = ended ? &ended->host : host_of(copy.state);
@@ -38,7 +38,7 @@ bool JournalGuard::is_same_job(const RunRecord& record, const AwardTask& task) c
   return !payload || *payload == task.payload;
 }
 
-// An origin that asks for its own jobs wants to know one thing only. Releases before this answer that they do not
+// An origin that sends AskCustody for itself asks only for its newest job. Older releases answer that they do not
 // agree.
 void JournalGuard::ask(const SiteName& peer, Effects& out) const {
   const auto last = last_of(store_, origin_.last_number());
@@ -68,7 +68,7 @@ void JournalGuard::name_newest(const SiteName& from, const StoreId& store, Custo
   if (after != copies.begin() && std::prev(after)->second.origin == from) report.last_copy = std::prev(after)->first;
 }
 
-// All that is known here of the asker's own jobs, a page at a time.
+// Reports one page of all that this site knows of the asking origin's own jobs.
 void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyReport& report) const {
   const auto& store = m.after_run.job.store;
   report.kept_for = host_.retention();
@@ -83,7 +83,7 @@ void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyR
     }
     report.last_run = run->first;
     const auto& record = run->second.record;
-    if (record.state == RunState::accepted) {  // its origin may have confirmed it
+    if (record.state == RunState::accepted) {  // report it too: its origin may have confirmed it
       report.runs.push_back({.run = record.key, .request = record.request, .accepted = record.accepted_at});
     } else if (auto told = custody_run(run->second)) {
       report.runs.push_back(std::move(*told));
@@ -129,7 +129,7 @@ void JournalGuard::refuse(const SiteName& from, const AskCustody& m, bool origin
 
 void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out) {
   constexpr Duration told_every = std::chrono::minutes(10);
-  // A peer also refuses at first when the original died just before the restore.
+  // Don't warn yet: a peer also refuses a copy at first if the original died just before the restore.
   if (!counts && now.instant - refused_since_.try_emplace(from, now.instant).first->second < DaemonWatch::silence)
     return;
   const auto [told, is_new] = told_.try_emplace(from, now.instant);
@@ -143,7 +143,7 @@ void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool count
   out.events.push_back({.kind = "site_runs_twice", .at = now.wall, .site = from, .text = text});
 }
 
-// A daemon that does not count goes away for a while: its connection keeps the original's from coming back.
+// A daemon that does not count disconnects for a while, because its connection keeps the original from reconnecting.
 void JournalGuard::step(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
   if (m.other_daemon) report_other_daemon(now, from, m.agreed, out);
   if (m.other_daemon && !m.agreed) out.cut_off.push_back(from);
@@ -151,10 +151,10 @@ void JournalGuard::step(Now now, const SiteName& from, const CustodyReport& m, E
   origin_.run_seen(now, from, {.job = m.last_copy}, out);
 }
 
-// A new award of an origin that does not know the run names a live bid. If the run is alive and of the same request and
-// payload, it is taken for the same job, and the award is answered for it. An award with a dead bid is a repeated one:
-// of that job, or of one that was refused here and whose refusal got lost. The latter is ignored until its origin gives
-// it up.
+// A new award from an origin that has forgotten the run names a live bid. If the run is alive and has the same request
+// and payload, it is taken for the same job, and the award is answered for it. An award with a dead bid is a
+// repetition: of that job's award, or of one whose refusal got lost. The latter is ignored until its origin gives it
+// up.
 bool JournalGuard::refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out) {
   const auto* run = host_.find(task.run);
   if (!run || run->record.origin != from) return false;

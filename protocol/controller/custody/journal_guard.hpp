@@ -2,10 +2,10 @@
 //
 // Problem: somebody puts back an older copy of a site's state. The site then gives out job numbers and epochs again
 // that it has used since, and a host that has such a run on record would answer for the old one. Idea: no message names
-// a job or an epoch that was not on its origin's disk (H1), so what a host has on record and the origin does not know
-// proves that the origin's journal is an older copy. The origin asks each peer, when they meet, for the newest job of
-// its store that is known there, and numbers new jobs from behind it. A host refuses an epoch that it has on record for
-// a run that is over, or for other content. Contract: docs/contributors/protocol/04-handoff.md, "An older journal".
+// a job or an epoch that was not on its origin's disk (H1), so a run that a host knows and its origin does not proves
+// that the origin's journal is an older copy. The origin asks each peer, when they meet, for the newest job of its
+// store that is known there, and numbers new jobs from behind it. A host refuses an epoch that it has on record for a
+// run that is over, or for other content. Contract: docs/contributors/protocol/04-handoff.md, "An older journal".
 #pragma once
 
 #include <functional>
@@ -23,10 +23,10 @@ namespace hansa {
 
 class JournalGuard {
  public:
-  // What a guest's run consists of, from the journal.
+  // Reads the payload of a guest's run from the journal.
   using PayloadOfRun = std::function<std::optional<EncodedPayload>(const RunKey& run)>;
 
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   JournalGuard(SiteName self, const StoreId& store, const StoreBook& stores, const Shelf& shelf,
                const JournalMarks& marks, Origin& origin, Host& host, PayloadOfRun payload_of_run)
       : self_(std::move(self)),
@@ -42,11 +42,11 @@ class JournalGuard {
   void ask(const SiteName& peer, Effects& out) const;
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
 
-  // --- As a host. `other_daemon`: another one speaks for the asker as well.
+  // --- As a host. `other_daemon` says that a second daemon speaks for the asking site.
   void step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const;
-  // The asker is a daemon that does not count while another speaks for its site.
+  // Answers a daemon that does not count, because another daemon speaks for its site.
   void refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const;
-  // Whether the epoch was used before for another run: then the award is refused, or ignored if it was refused before.
+  // Returns true if another run had this epoch. The award is then refused, or ignored if it was refused before.
   bool refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out);
 
  private:

@@ -1,4 +1,4 @@
-// JournalMarks: notices a journal from the past that nothing on its machine gives away.
+// JournalMarks: notices an outdated journal when nothing on its own machine shows that it is outdated.
 //
 // Problem: after a snapshot is rolled back, or on a cloned machine, a start looks like any restart. Idea: a working
 // site counts up in its journal and leaves each count, signed, with the holders of its copies. A daemon that starts
@@ -21,13 +21,13 @@ namespace hansa {
 
 class JournalMarks {
  public:
-  // How long a start waits for silent peers, and the age from which a copy is noticed.
+  // How long a starting daemon waits for silent peers. A copy of the journal that is at least this old is noticed.
   static constexpr Duration period = std::chrono::seconds(5);
 
   JournalMarks(const StoredState& stored, const DaemonId& daemon, const Signatures& signatures);
 
-  // --- Of this site.
-  // While it is, no job is taken or changed, and no run moves.
+  // --- This site's own marks.
+  // While the journal is in doubt, no job is taken or changed, and no run moves.
   bool is_in_doubt() const { return is_waiting_ || is_outdated_; }
   bool is_outdated() const { return is_outdated_; }
   void await(Now now, const std::vector<SiteName>& peers);
@@ -37,15 +37,15 @@ class JournalMarks {
   std::vector<SiteName> take_unanswered(Now now, const std::set<SiteName>& links);
   void hear(Now now, const SiteName& from, const std::string& mark, Effects& out);
   bool is_behind(const std::string& mark) const { return count_of(mark) > count_; }
-  // A peer that asks or answers (H44) listens now. It may have missed marks, or lost them.
+  // Sends marks again to a peer that has just asked or answered (H44). It may have missed marks, or lost them.
   void renew(Now now, const SiteName& peer, Effects& out);
   void journal_changed(Now now);
-  // At the deadline. A journal that `has_work` is marked even while nothing changes.
+  // Sends the next mark; call it at deadline(). A journal that `has_work` is marked even while nothing changes.
   void mark(Now now, const std::vector<SiteName>& holders, bool has_work, Effects& out);
   std::optional<Instant> deadline() const;
 
-  // --- Of others.
-  // Nothing for what is no mark.
+  // --- The marks of other sites.
+  // The store that a mark names; nothing if the text is no mark.
   static std::optional<StoreId> store_of(const std::string& mark);
   void keep(const StoreId& store, const std::string& mark, Effects& out);
   std::string highest_of(const StoreId& store) const;
@@ -59,11 +59,11 @@ class JournalMarks {
   const Signatures& signatures_;
   std::uint64_t opened_at_ = 0, count_ = 0;
   bool is_waiting_ = false, is_outdated_ = false;
-  std::vector<std::string> of_former_stores_;  // a restored site outdates the journals that it replaces
+  std::vector<std::string> of_former_stores_;  // marks by which a restored site outdates the journals that it replaces
   std::set<SiteName> answered_;
   std::optional<Instant> waits_until_, asks_again_, first_answer_, next_;
-  int repeats_ = 0;                          // a mark is not confirmed, and may get lost
-  std::map<std::string, std::string> kept_;  // by the name of the document
+  int repeats_ = 0;  // how often to repeat the mark: marks are not acknowledged, and may get lost
+  std::map<std::string, std::string> kept_;  // other sites' marks, by document name
 };
 
 }  // namespace hansa

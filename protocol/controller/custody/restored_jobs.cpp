@@ -11,10 +11,10 @@
 namespace hansa {
 namespace {
 
-// Members that are silent are asked again so often, and the host of a run that is still alive.
+// How often silent members are asked again, and the hosts of runs that are still alive.
 constexpr Duration ask_every = std::chrono::seconds(30);
 constexpr Duration look_every = std::chrono::seconds(1);
-// After the first answer, runs are followed at the latest after this time.
+// How long the other members are awaited after the first answer, before jobs follow their runs.
 constexpr Duration others_awaited = std::chrono::seconds(15);
 
 }  // namespace
@@ -139,7 +139,7 @@ void RestoredJobs::look_for_strays(Effects& out) {
   }
 }
 
-// A run that was alive when the daemon began has been stopped as a stray: its job has lost its node.
+// A run that was alive when the daemon started has been stopped as a stray, so it counts as a node failure.
 void RestoredJobs::step(const RunFound& event) {
   if (looked_for_.erase(event.run) == 0) return;
   if (event.state != FoundState::running && event.state != FoundState::ended) return;
@@ -150,7 +150,7 @@ void RestoredJobs::step(const RunFound& event) {
         {.epoch = event.run.epoch, .source = Trace::Source::over, .host = self_, .outcome = std::move(outcome)});
 }
 
-// The job itself; or the array, for a task that is still in it.
+// The undecided entry of the job, or that of its array if the task is not split off yet.
 const RestoredJob* RestoredJobs::entry_of(const JobId& job) const {
   if (const auto open = open_.find(job); open != open_.end()) return &open->second;
   if (job.task == JobId::no_task || origin_.find(job)) return nullptr;
@@ -178,10 +178,10 @@ void RestoredJobs::learn(const SiteName& from, const CustodyRun& told) {
   learn(told.run.job, {.epoch = told.run.epoch, .source = source, .host = from, .outcome = told.outcome});
 }
 
-// Of a run that had started, its host or this site's backend knows more. If neither does, the run is lost.
+// Learns from a copy of a job's record. A started run counts as lost, unless its host or the backend knows more.
 void RestoredJobs::learn(const JobRecord& copy) {
   if (const auto* ended = std::get_if<Ended>(&copy.state)) {
-    // An array also ends when its last task has become a job of its own: those have copies themselves.
+    // An array's record also ends when its last task is split off. Ignore that end: the tasks have copies of their own.
     const auto* own = origin_.find({.store = store_, .number = copy.id.number, .task = copy.id.task});
     const bool is_array = own && !own->record.array->empty();
     if (is_array && ended->outcome->state != FinalState::cancelled) return;
@@ -215,8 +215,8 @@ void RestoredJobs::tick(Now now, Effects& out) {
   decide(now, out);
 }
 
-// The site worked under a store that this journal does not know, after the copy was made: the same backup may have been
-// restored before, and its jobs run under other names.
+// Whether the site has worked, since the copy was made, under a store that this journal does not know. The same backup
+// may then have been restored before, and its jobs have run under other names.
 bool RestoredJobs::was_replaced_since(Now now, const std::vector<StoreUse>& uses) const {
   return std::any_of(uses.begin(), uses.end(), [&](const StoreUse& use) {
     const auto is_it = [&](const FormerStore& former) { return former.store == use.store; };
@@ -232,10 +232,10 @@ bool RestoredJobs::is_remembered(Now now, Duration kept_for) const {
 }
 
 void RestoredJobs::decide(Now now, Effects& out) {
-  std::set<SiteName> busy;  // with a run of such a job
+  std::set<SiteName> busy;  // hosts at which an undecided job is still running
   for (const auto& [id, job] : open_) decide(now, job, busy, out);
   for (const auto& site : busy) answers_[site] = {.ask_again = now.instant + ask_every};
-  std::erase_if(traces_, [&](const auto& trace) {  // told again if it is still so
+  std::erase_if(traces_, [&](const auto& trace) {  // the host reports it again if it is still alive
     return trace.second.source == Trace::Source::alive && busy.contains(trace.second.host);
   });
   std::erase_if(runs_, [&](const auto& run) { return busy.contains(run.second.host); });
@@ -281,7 +281,7 @@ void RestoredJobs::decide(Now now, const RestoredJob& job, std::set<SiteName>& b
 bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& out) {
   const auto* known = origin_.find(job);
   if (known && std::holds_alternative<Ended>(known->record.state)) return true;
-  if (!known) known = origin_.find({.store = job.store, .number = job.number});  // a task that is still in its array
+  if (!known) known = origin_.find({.store = job.store, .number = job.number});  // a task that is not split off
   const bool is_final = trace.source == Trace::Source::final;
   if (!known || (!is_final && runs_again(*trace.outcome, *known->record.request))) return false;
   Outcome outcome = *trace.outcome;
@@ -298,7 +298,7 @@ bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& o
 }
 
 void RestoredJobs::job_changed(const JobId& id, Effects& out) {
-  // A job whose history is over must not return as a lost one, when a member answers that late.
+  // A job that has dropped out of the history must not return as a lost job when a member answers very late.
   if (last_copied_ && id.store == store_ && id.number > *last_copied_ && origin_.find(id) == nullptr) {
     last_copied_ = id.number;
     out.persist.emplace_back(PutDocument{documents::last_copied_job, std::to_string(id.number)});

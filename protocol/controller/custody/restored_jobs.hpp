@@ -12,7 +12,7 @@
 // A journal may also be an older copy without anybody having said so, as after the machine went back to a snapshot.
 // suspect() then does the same for the jobs that were pending in it.
 //
-// Invariants: (1) a job is let go only after all members have answered whole, and none has a trace of it; (2) what is
+// Invariants: (1) a job is placed only after all members have answered in full, and none has a trace of it; (2) what is
 // not decided yet is on disk. Contract: docs/contributors/protocol/04-handoff.md, "A restored site".
 #pragma once
 
@@ -31,11 +31,11 @@
 
 namespace hansa {
 
-// What else a site knows of runs. With the defaults, no run is followed.
+// What RestoredJobs asks other parts of the site about runs. With the defaults, no run is followed.
 struct KnownOfRuns {
   const Host* host = nullptr;
   std::function<std::optional<StoreId>(const SiteName&)> store_of = [](const SiteName&) { return std::nullopt; };
-  // By this site's own records or signature.
+  // Whether this site's own records or signature show that it awarded the run to that host.
   std::function<bool(const RunKey&, const SiteName&)> was_awarded = [](const RunKey&, const SiteName&) {
     return false;
   };
@@ -43,8 +43,8 @@ struct KnownOfRuns {
 
 class RestoredJobs {
  public:
-  // `remembered_here`: how long this site's backend, and the holders of its copies, keep what ended. All that is
-  // referred to outlives this.
+  // `remembered_here`: how long this site's backend, and the holders of its copies, keep what has ended. The references
+  // must outlive this object.
   RestoredJobs(SiteName self, const StoreId& store, const PeerDirectory& peers, Origin& origin,
                Duration remembered_here, KnownOfRuns known = {})
       : self_(std::move(self)),
@@ -54,28 +54,28 @@ class RestoredJobs {
         remembered_here_(remembered_here),
         known_(std::move(known)) {}
 
-  // After the origin has its jobs.
+  // Call it after Origin is restored.
   void restore(const std::map<std::string, std::string>& documents);
-  // Peers show that this journal is an older copy of itself.
+  // Starts the check when peers show that this journal is outdated, although nobody has restored it.
   void suspect(Effects& out);
 
   bool is_checking() const { return !former_.empty(); }
   // The store that the journal had when it was copied; zero when this is no copy, or all is decided.
   StoreId copied_from() const;
 
-  // A job may yet follow this run, so its host must not be told that nobody wants it.
+  // Whether a job may yet follow this run. Until that is decided, its host must not be told that nobody wants it.
   bool is_undecided(const RunKey& run) const;
-  // Before a submission: no new job gets the number of one that members have still to name.
+  // Call it before a submission. It skips job numbers, so that no new job gets one that members may still report.
   void leave_numbers();
 
   // --- Who must answer.
   void greeted(const SiteName& site);
-  // An operator declared it dead: its answer is not waited for.
+  // Stops waiting for a site that an operator has declared dead.
   void excuse(const SiteName& site, Effects& out);
 
   // --- What is answered.
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
-  // All runs that the backend has and the journal does not.
+  // `runs` are all runs that the backend has and the journal does not.
   void strays_stopped(const std::vector<RunKey>& runs, Effects& out);
   void step(const RunFound& event);
 
@@ -86,9 +86,9 @@ class RestoredJobs {
  private:
   // What a member has answered in this daemon's life.
   struct Answer {
-    std::size_t stores = 0;  // of the former ones: so many were answered whole
+    std::size_t stores = 0;  // for how many of the former stores it has answered in full
     bool whole = false;
-    bool remembers = false;  // a run since the copy would still be on record there
+    bool remembers = false;  // the member would still have a record of any run since the copy
     Instant ask_again{};
   };
   // The last thing that is known of a job.
@@ -130,10 +130,10 @@ class RestoredJobs {
   bool was_replaced_since(Now now, const std::vector<StoreUse>& uses) const;
   bool is_remembered(Now now, Duration kept_for) const;
   void decide(Now now, Effects& out);
-  // `busy` gets the hosts whose run of it is still alive: they are asked again until it is over.
+  // Adds to `busy` the hosts at which a run of the job is still alive. They are asked again until the run is over.
   void decide(Now now, const RestoredJob& job, std::set<SiteName>& busy, Effects& out);
   bool do_all_remember(Now now) const;
-  // False when the job is to run again, as its user said.
+  // Ends the job as its trace says. Returns false if the job is to run again instead, as its user asked.
   bool end(Now now, const JobId& job, const Trace& trace, Effects& out);
   void forget_former_stores(Effects& out);
 
@@ -147,17 +147,17 @@ class RestoredJobs {
   std::vector<FormerStore> former_;
   std::map<JobId, RestoredJob> open_;
   std::map<JobId, Trace> traces_;
-  std::map<JobId, ToldRun> runs_;                    // the last one that a host has
-  std::set<std::pair<RunKey, SiteName>> witnessed_;  // a member other than the host says that it went there
-  std::map<JobId, JobRecord> lost_;                  // not entered yet
-  std::optional<std::uint64_t> last_copied_;         // nothing: all lost jobs are entered
-  std::optional<Instant> follows_at_;                // even if some members are silent
+  std::map<JobId, ToldRun> runs_;                    // for each job, the last run that a host reports
+  std::set<std::pair<RunKey, SiteName>> witnessed_;  // runs whose host another member confirms
+  std::map<JobId, JobRecord> lost_;                  // jobs newer than the copy, not entered yet
+  std::optional<std::uint64_t> last_copied_;         // the copy's last job number; absent: all lost jobs are entered
+  std::optional<Instant> follows_at_;                // when runs are followed, even if some members are silent
   bool has_decided_ = false;
   std::map<SiteName, Answer> answers_;
   std::vector<RunKey> strays_;
   std::set<RunKey> looked_for_;
   bool backend_answered_ = false;
-  std::uint64_t newest_ = 0;  // the highest number that a member knows
+  std::uint64_t newest_ = 0;  // the highest job number that a member knows
   Instant next_{};
 };
 

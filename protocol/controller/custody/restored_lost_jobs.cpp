@@ -1,7 +1,7 @@
 // RestoredJobs: jobs that were submitted after the copy was made.
 //
-// Hosts and holders know their requests, but a script is nowhere to be had. So such a job can follow its run, and is
-// never placed. A member could also make a job up: what only members tell has no folder, account, mail or data set.
+// Hosts and holders know their requests, but not their scripts. So such a job can follow its run, but is never placed.
+// A member could also invent a job, so one that only members report gets no folder, account, mail or data set.
 #include <algorithm>
 
 #include "protocol/controller/custody/restored_jobs.hpp"
@@ -64,7 +64,7 @@ void RestoredJobs::note_job(const SiteName& from, const JobRecord& told) {
     job.array = told.array;
 }
 
-// An array comes before its tasks.
+// The map's order puts an array before its tasks, so the array is entered first.
 void RestoredJobs::enter_lost_jobs(Now now, Effects& out) {
   for (auto& [id, job] : std::exchange(lost_, {})) {
     const JobId array_id{.store = store_, .number = id.number};

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// Results that were written into a user's folder have outlived this site's disk, and must not be merged again.
+// Whether the results were kept on this site's disk. Those in a user's folder survived, and must not be merged again.
 static bool results_lay_here(const JobRequest& request) {
   return !request.home->merges_results() || request.home->is_remote;
 }
@@ -48,7 +48,7 @@ void RestoredJobs::note_own_runs(Effects& out) {
   }
 }
 
-// A host reads the job's inputs and writes its results, so its own word does not make it one.
+// A host can read the job's inputs and write its results, so its own claim to be the host needs other evidence.
 bool RestoredJobs::is_credible(const ToldRun& told, const JobRecord& job) const {
   if (told.host == self_ || job.former->is_hearsay) return true;
   if (witnessed_.contains({told.run, told.host}) || known_.was_awarded(told.run, told.host)) return true;
@@ -85,8 +85,8 @@ void RestoredJobs::follow_runs(Now now, Effects& out) {
   }
 }
 
-// The former daemon may have acknowledged the run's end. A host answers this with how the run stands, but would give
-// back one that waits in its queue.
+// Asks the host for the run's state, since the former daemon may have acknowledged its end. The question is a Revoke
+// `if_not_started`, which would return a queued run. So a run that may still be queued is not asked about.
 void RestoredJobs::ask_for_state(const JobRecord& job, Effects& out) const {
   const auto* followed = std::get_if<Delegated>(&job.state);
   if (followed == nullptr) return;
@@ -101,7 +101,7 @@ void RestoredJobs::ask_for_state(const JobRecord& job, Effects& out) const {
                                                      .wants_outputs = results_lay_here(*job.request)}});
 }
 
-// The run that the job followed is over, and the job is to run again. Only later runs say anything now.
+// Call it when the followed run is over and the job is to run again. Only traces of later runs count from then on.
 void RestoredJobs::leave_run(const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   auto& open = open_.at(id);

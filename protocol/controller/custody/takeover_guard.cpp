@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// A backup also has the listeners of the store that it was copied from.
+// Only entries for this store count: a backup also has the listeners of the store that it was copied from.
 void TakeoverGuard::restore(const std::map<std::string, std::string>& documents) {
   for (const auto& [name, store] : documents) {
     if (name.starts_with(documents::listeners) && store == to_hex(store_))
@@ -53,7 +53,7 @@ Reason TakeoverGuard::objection() const {
   return {ReasonCode::original_may_run, {{"peer", refusers_.begin()->value}}};
 }
 
-// There is no wait here, because the fence passes to the copy in the moment in which the original stops.
+// The copy stops without a wait, because it would take over the fence as soon as the original stopped.
 void TakeoverGuard::fenced_out(Now now, Effects& out) {
   if (listeners_.empty()) hold(now, "the original of this site is still in charge of its runs", out);
 }

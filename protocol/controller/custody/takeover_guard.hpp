@@ -38,7 +38,7 @@ class TakeoverGuard {
 
   StoreId store_;
   std::set<SiteName> listeners_;  // the peers that have listened to this store, also before a restart
-  std::set<SiteName> refusers_;   // the other peers that have answered, also before a restart
+  std::set<SiteName> refusers_;   // the peers that have refused it instead, also before a restart
   std::set<SiteName> witnesses_;  // the refusers that still heard the original after the wait
   std::optional<Instant> first_refusal_;
   bool is_held_ = false;

@@ -16,7 +16,7 @@
 namespace hansa {
 namespace {
 
-// A bid has one size and one speed. Their quotient becomes the time of the fetch and of each node's copy.
+// A bid has only one size and one speed. They are set so that size ÷ speed is the time to fetch and copy to each node.
 VolumeEstimate with_copies(VolumeEstimate fetch, const std::vector<Volume>& volumes, std::uint32_t nodes,
                            std::uint64_t copy_speed) {
   std::uint64_t copied = 0;
@@ -94,7 +94,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   }
 }
 
-// Or withdraws the bid, and says why.
+// Fills in the rest of the bid. If its volumes or the origin's credit forbid it, withdraws it and returns the reason.
 std::optional<StatedReason> BidResponder::complete(const SiteName& from, const CallForBids& m, Bid& bid) {
   const auto& pool = *billing::pool_named(planner_.pools(), bid.pool);
   const auto variant = as_run_in(as_guest_of(m.request, options_.labels), pool);
@@ -147,7 +147,7 @@ std::optional<Reason> BidResponder::keep_within_credit(const SiteName& from, Bid
   return billing_.credit.refuse(from, bid.terms->most());
 }
 
-// Compute as such, and a job that is spread, may come to any number of nodes.
+// Leases work only up to lease_nodes_max nodes. A request in PFLOPS, or one that is spread, may take any number.
 bool BidResponder::can_hold_lease(const JobRequest& request) const {
   if (!abilities_.holds_leases || abilities_.lease_nodes_max == ~0u) return abilities_.holds_leases;
   const auto& pools = planner_.pools();
@@ -157,7 +157,7 @@ bool BidResponder::can_hold_lease(const JobRequest& request) const {
          });
 }
 
-// With terms the run gets a charge that both sites keep, which also carries its energy.
+// Terms are also sent to report energy: with terms the run gets a charge that both sites keep, which has its energy.
 static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector<BidId> ids) {
   const bool has_terms = offer.terms.involves_money() || offer.terms.loan.exists() || offer.energy_per_hour.kwh > 0 ||
                          request.wishes.tells_pools_apart() || !offer.terms.rental.empty();
@@ -171,7 +171,7 @@ static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector
           .energy_per_hour = offer.energy_per_hour};
 }
 
-// Up to three: for the tasks that start now, for those that would wait in the queue, and for a better hour.
+// Adds up to three bids: for the tasks that start now, for those that would wait in the queue, and for a better hour.
 void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, const PoolNames& only,
                             std::vector<Bid>& bids) {
   std::vector<BidId> held;
@@ -193,14 +193,14 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   }
 }
 
-// Under a policy each bid counts against the shares of guests.
+// Whether the policy allows another bid in this pool. Each bid counts against the shares of guests.
 bool BidResponder::takes_more(const PoolOffers& offers, const std::string& pool) const {
   if (!policy_.in_force()) return true;
   const auto left = policy_.terms_for(offers.now, offers.origin, offers.request).pools;
   return std::ranges::find(left, pool) != left.end();
 }
 
-// As many tasks as can start now in one pool, each held under a bid of its own.
+// Reserves units for as many tasks as can start now in one pool, each under a bid id of its own.
 std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallForBids& m, const PoolNames& only,
                                            std::vector<BidId>& ids) {
   const auto count = std::clamp(m.count, 1u, limits::bids_per_call_max);
@@ -222,7 +222,7 @@ std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallF
   return first;
 }
 
-// Nothing is held for these.
+// Makes bid ids for tasks that would wait in the queue. No units are reserved for them.
 std::vector<BidId> BidResponder::queue(const PoolOffers& offers, const CallForBids& m, const Estimate& estimate,
                                        std::size_t count) {
   std::vector<BidId> ids;

@@ -1,7 +1,7 @@
 // BidResponder: what this site offers when another calls for bids.
 //
-// Units that can start now are held for the caller, hard and briefly; when all are held or taken, the later start is
-// bid instead of declining: the caller decides. A caller may ask for a bid of each pool, and for its best later hour.
+// Free units are briefly reserved for the caller. If none are left, the site bids a later start instead of declining,
+// and the caller decides. A caller may ask for a bid of each pool, and for its best later hour.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@ struct Billing;
 
 class BidResponder {
  public:
-  // All that is referred to outlives it. `store` is this site's own.
+  // `store` is this site's own. The other references must outlive this object.
   BidResponder(const ControllerOptions& options, const BackendAbilities& abilities, const StoreId& store,
                Planner& planner, Bidder& bidder, SitePolicy& policy, IdSource& ids, Billing& billing)
       : options_(options),

@@ -1,4 +1,4 @@
-// When this host gives waiting jobs of other sites back. What runs runs on.
+// When this host gives waiting jobs of other sites back. Jobs that have started keep running.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace hansa {
 
-// The site is drained or ends: all guests go home that have not started.
+// Returns all guests that have not started to their origins, because the site is drained or shuts down.
 void return_waiting_guests(Now now, const SiteName& self, Host& host, Effects& out);
 
-// `problem`: why none can start; empty: those go home that no node here could run.
+// Returns all waiting guests if `problem` says why none can start. Else it returns those that no node here could run.
 void return_stuck_guests(Now now, const SiteName& self, const std::string& problem, Host& host, Planner& planner,
                          Effects& out);
 

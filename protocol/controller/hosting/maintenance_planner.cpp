@@ -78,13 +78,13 @@ std::vector<StartDecision> MaintenancePlanner::starts(Instant now) {
     if (forbidden == found.end()) break;
     std::for_each(forbidden, found.end(), [&](const StartDecision& decision) { postponed_.erase(decision.run); });
     postpone(now);
-    found = planner_->starts(now);  // the units that these would have had are free for others
+    found = planner_->starts(now);  // ask again: the postponed runs have freed their units
   }
   for (const auto& decision : allowed) waiting_.erase(decision.run);
   return allowed;
 }
 
-// All that would run into a window from now on, not just those whose turn it was: each is looked at once.
+// Postpones every run that would reach into a window, not just those whose turn it was, so each is handled only once.
 void MaintenancePlanner::postpone(Instant now) {
   for (const auto& [run, entry] : waiting_) {
     if (!collides(now, limit_of(*entry.request)) || !postponed_.insert(run).second) continue;
@@ -95,7 +95,7 @@ void MaintenancePlanner::postpone(Instant now) {
 
 // --- Looking ahead --------------------------------------------------------------------------------------------------
 
-// What is held may start at any time until then.
+// A held job may start at any time up to `until`, so both the earliest and the latest start must avoid the windows.
 std::optional<Estimate> MaintenancePlanner::hold(const BidId& bid, const Shared<JobRequest>& request, Instant now,
                                                  Instant until, const PoolNames& only) {
   const auto limit = limit_of(*request);

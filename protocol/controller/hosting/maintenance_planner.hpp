@@ -1,7 +1,7 @@
 // MaintenancePlanner: a planner that starts nothing that would run into the site's planned maintenance.
 //
-// Problem: a planner fills free units at once, and knows of no time from which nothing may run. Idea: this one stands
-// around any other and checks by time limits what that would start, hold or promise. A run that would reach into a
+// Problem: a planner fills free units at once, and knows of no time from which nothing may run. Idea: this one wraps
+// any other planner, and checks by time limits what that would start, hold or promise. A run that would reach into a
 // window waits as one that is not ready: it keeps its place and takes no units, so that shorter ones fill the time that
 // is left. A request that would reach into one is promised the first gap between windows that is long enough.
 //
@@ -33,7 +33,7 @@ class MaintenancePlanner final : public Planner {
   MaintenancePlanner(const MaintenancePlanner& other);
   MaintenancePlanner& operator=(const MaintenancePlanner&) = delete;
 
-  // Sorted by their beginnings. Call it also when a window has ended, and then put every run that waits again.
+  // `windows` must be sorted by beginning. Call it also when a window has ended, then put() all waiting runs again.
   void set_windows(std::vector<MaintenanceWindow> windows);
   Planner& inner() { return *planner_; }
 
@@ -73,8 +73,8 @@ class MaintenancePlanner final : public Planner {
 
   std::unique_ptr<Planner> planner_;
   std::vector<MaintenanceWindow> windows_;
-  std::map<RunKey, QueueEntry> waiting_;  // while there is a window
-  std::set<RunKey> postponed_;            // of them, those that would run into one
+  std::map<RunKey, QueueEntry> waiting_;  // the queue's entries; kept only while there is a window
+  std::set<RunKey> postponed_;            // the waiting runs that would run into a window
 };
 
 }  // namespace hansa

@@ -1,4 +1,4 @@
-// Whether this site could show what a guest brings at the paths that it needs.
+// Why this site could not mount a guest's files at the paths that the guest needs; nothing if it could.
 #pragma once
 
 #include <algorithm>

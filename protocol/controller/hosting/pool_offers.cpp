@@ -12,7 +12,7 @@
 namespace hansa {
 namespace {
 
-// A peer names both times, and each hour that is tried costs a pass over the rules.
+// These limit the search for a better hour: a peer chooses its range, and each hour tried costs a pass over the rules.
 constexpr Duration deferral_max = std::chrono::days(14);
 constexpr std::size_t hours_tried_max = 512;
 // Prices are listed beyond the latest expected end, for a run that starts later still.
@@ -56,7 +56,7 @@ double PoolOffers::mean_price(const Pool& pool, Duration starts_in, Duration len
                         : policy.guest_price(now, origin, request, pool, starts_in, length);
 }
 
-// Where the list ends, the price of the offer holds. It ends at a change, so that equal jobs have equal terms.
+// After the last step, the offer's own price holds. That step is at a price change, so equal jobs have equal terms.
 PoolOffer PoolOffers::with_hours(PoolOffer offer, Duration first, Duration last) const {
   if (!by_hour) return offer;
   const auto limit = std::clamp(request.resources.time_limit, Duration{0}, listed_max);
@@ -76,7 +76,7 @@ PoolOffer PoolOffers::with_hours(PoolOffer offer, Duration first, Duration last)
   return offer;
 }
 
-// The jobs ahead may end at once, or shorter ones may pass: deadlines allow the same quarter.
+// The prices cover any start from now to 1.25 × the wait: jobs ahead may end at once, or shorter jobs may overtake.
 PoolOffer PoolOffers::at(const Estimate& estimate) const {
   const auto wait = std::clamp(estimate.start - now.instant, Duration{0}, listed_max);
   return with_hours(at_one_price(estimate), {}, wait + wait / 4);
@@ -121,7 +121,7 @@ std::optional<PoolOffer> PoolOffers::at_best_hour(const Estimate& estimate, Dura
   std::optional<PoolOffer> best;
   const auto queued = at_one_price(estimate);
   auto lowest = figures_by_wish(queued, request);
-  // A place in the queue is as cheap only if the jobs ahead use all their time.
+  // Staying in the queue is cheap only if the jobs ahead use all their time. If a start now costs more, defer instead.
   if (by_hour && amount_of(mean_price(*queued.pool, {}, limit)) > lowest.second) best = queued;
   auto later = estimate;
   std::size_t tried = 0;

@@ -13,13 +13,13 @@ namespace hansa {
 struct PoolOffer {
   const Pool* pool = nullptr;
   Duration starts_in{0};
-  double tflops = 0;  // this and the next two: of the whole shape
+  double tflops = 0;  // this and the next two are for the whole shape
   double price_per_hour = 0;
   Energy energy_per_hour;
   Terms terms;
 };
 
-// For one job in one step: all that is referred to outlives it.
+// Makes the offers for one job within one step. All that it refers to must outlive it.
 struct PoolOffers {
   const BillingOptions& site;
   const SitePolicy& policy;
@@ -27,11 +27,11 @@ struct PoolOffers {
   Now now;
   const SiteName& origin;  // empty: this site
   const JobRequest& request;
-  bool by_hour = true;  // else the terms have one price, for an older origin
+  bool by_hour = true;  // false: the terms have a single price, for an origin of an older release
 
-  // The names of those among `only` that could hold the job.
+  // The names of the pools among `only` that could hold the job.
   PoolNames fitting(const PoolNames& only) const;
-  // `waiting`, or a sooner start in one of these pools by taking lent units back.
+  // Returns `waiting`, or a sooner start in one of these pools if lent runs can be preempted for it.
   std::optional<Estimate> or_by_reclaiming(std::optional<Estimate> waiting, Planner& planner,
                                            const PoolNames& only) const;
   PoolOffer at(const Estimate& estimate) const;
@@ -41,7 +41,7 @@ struct PoolOffers {
  private:
   double mean_price(const Pool& pool, Duration starts_in, Duration length) const;
   PoolOffer at_one_price(const Estimate& estimate) const;
-  // For a run that starts from `first` to `last`.
+  // Adds hourly prices to the offer, for a run that starts between `first` and `last` from now.
   PoolOffer with_hours(PoolOffer offer, Duration first, Duration last) const;
 };
 

@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// With a pool's name: until when it lends nothing.
+// The prefix of a fact. It is followed by a pool's name, and holds the time until which that pool lends nothing.
 constexpr std::string_view reclaim_fact = "reclaimed/";
 
 WallTime wall_time_at(Now now, Instant at) {
@@ -19,7 +19,7 @@ bool holds_loan(const Host::Run& run) {
   return run.record.agreement->terms.loan.exists() && run.record.state <= RunState::started && !run.collecting;
 }
 
-// None on rented nodes, which their owner can't take back.
+// The pool in which a run is lent. Empty on rented nodes, which their owner can't take back.
 std::string lending_pool(const Host::Run& run) {
   const auto& terms = run.record.agreement->terms;
   return terms.rental.empty() ? terms.pool : "";
@@ -124,7 +124,7 @@ void Reclaimer::learn(Now now, const LoadReported& load, Effects& out) {
   if (std::exchange(wanted_, wanted) != wanted || has_new_orders) update_pauses(now, out);
 }
 
-// A pool that is split off during a pause takes the pause along.
+// A pool that is split off from a paused pool inherits the pause.
 bool Reclaimer::extend_orders_to_new_pools() {
   const auto seen = std::exchange(seen_, {});
   const auto before = ordered_.size();

@@ -17,21 +17,21 @@ namespace hansa {
 
 class Reclaimer {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Reclaimer(Planner& planner, Host& host, SitePolicy& policy) : planner_(planner), host_(host), policy_(policy) {}
-  // After the host has its runs again.
+  // Call it after Host is restored.
   void restore(Now now, const std::map<std::string, std::uint64_t>& facts);
 
   void follow(Now now, const std::vector<Host::Change>& changes, Effects& out);
   void follow_all(Now now, Effects& out);
   void checkpoint_made(Now now, const RunKey& key, Effects& out);
   void learn(Now now, const LoadReported& load, Effects& out);
-  // After the planner has said what starts.
+  // Sends the notices that are due. Call it after Planner::starts().
   void give_notices(Now now, Effects& out);
 
-  // A lent run gets its notice in time to be gone by then, but not within its least run. This is not stored.
+  // Schedules a lent run's notice so that it is gone by `gone_by`, but never within its least run. This is not stored.
   void vacate(const RunKey& key, Instant gone_by, const Reason& why);
-  // hansa reclaim: all lent runs leave, and nothing is lent for `pause` more. Without a pause, lending goes on.
+  // `hansa reclaim`: all lent runs leave, and nothing is lent for `pause` after that. A `pause` of 0 resumes lending.
   ApiReply order(Now now, const std::string& pool_name, Duration pause, Effects& out);
 
   // Whether a pause has ended since the last call.
@@ -57,9 +57,9 @@ class Reclaimer {
   SitePolicy& policy_;
   std::map<RunKey, Tenant> tenants_;  // runs with a loan, until they are over
   Timers<RunKey> notices_;
-  std::map<std::string, Instant> ordered_;  // pools, until when
+  std::map<std::string, Instant> ordered_;  // pools that an operator has reclaimed, and until when
   std::set<std::string> wanted_;            // pools for which the batch system's own users wait
-  std::set<std::string> seen_;              // all pools at the last report
+  std::set<std::string> seen_;              // the pools that existed at the batch system's last report
   bool has_resumed_ = false;
 };
 

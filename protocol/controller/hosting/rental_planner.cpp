@@ -7,7 +7,7 @@
 namespace hansa {
 namespace {
 
-// Within a reservation of Slurm, only nodes that are down stand in the way.
+// The load as a rental's planner sees it. Within a reservation of Slurm, only nodes that are down are unavailable.
 LoadReported load_within(const std::string& rental, LoadReported load) {
   const auto is_its = [&](const LoadReported::Use& use) { return use.reservation == rental; };
   if (std::ranges::any_of(load.uses, is_its) ||
@@ -148,7 +148,7 @@ std::vector<StartDecision> RentalPlanner::starts(Instant now) {
   return out;
 }
 
-// False when a run came too late, and its units are free for others. RentalService gives such a run back.
+// Returns false if a run's turn came too late for the rental, which frees its units. RentalService returns that run.
 bool RentalPlanner::add_starts(Queue& queue, Instant now, std::vector<StartDecision>& out) {
   bool are_in_time = true;
   for (auto& decision : queue.planner->starts(now)) {
@@ -176,7 +176,7 @@ std::optional<Estimate> RentalPlanner::hold(const BidId& bid, const Shared<JobRe
   return queue->planner->hold(bid, request, now, until, {queue->rented.pool});
 }
 
-// Time limits are over-stated, so a run may queue even if its turn is expected after the rental's end.
+// Users overstate time limits, so a run may queue even if its turn is expected after the rental's end.
 std::optional<Estimate> RentalPlanner::estimate(const JobRequest& request, Instant now, const PoolNames& only,
                                                 std::uint32_t load_percent, ShareId owner) {
   if (request.wishes.rental.empty()) return site_->estimate(request, now, only, load_percent, owner);

@@ -16,14 +16,14 @@ namespace hansa {
 
 class RentalPlanner final : public Planner {
  public:
-  // `planner` is still empty.
+  // `planner` must still be empty, because it is cloned for each rental.
   explicit RentalPlanner(std::unique_ptr<Planner> planner) : blank_(planner->clone()), site_(std::move(planner)) {}
   RentalPlanner(const RentalPlanner& other);
   RentalPlanner& operator=(const RentalPlanner&) = delete;
 
-  // By name. True if one is new: then all waiting runs must be put again, and all others shown.
+  // Sets the rentals, by name. Returns true if one is new: then put() all waiting runs again, and show() all others.
   bool set_rentals(const std::map<std::string, ClosedNodes>& rented, Instant now);
-  // To the rentals' planners: the run occupies these units.
+  // Tells the rentals' planners, except `but`, that the run occupies these units.
   void show(const RunKey& run, const Shared<JobRequest>& request, const Allocation& allocation, Instant since,
             const Planner* but = nullptr);
   const std::shared_ptr<const LoadReported>& load() const { return load_; }
@@ -59,7 +59,7 @@ class RentalPlanner final : public Planner {
     std::unique_ptr<Planner> planner;
   };
 
-  // Null for a rental that has no queue.
+  // The queue of the request's rental; null if that rental has none.
   Queue* queue_of(const JobRequest& request);
   Planner& planner_of(const RunKey& run) const;
   std::vector<ClosedNodes> closed_to(const ClosedNodes& rented) const;
@@ -68,7 +68,7 @@ class RentalPlanner final : public Planner {
   std::unique_ptr<Planner> blank_;
   std::unique_ptr<Planner> site_;
   std::map<std::string, Queue> queues_;
-  std::map<RunKey, Shared<JobRequest>> requests_;  // of runs that have waited, while there are rentals
+  std::map<RunKey, Shared<JobRequest>> requests_;  // of runs that were queued while there are rentals
   std::shared_ptr<const LoadReported> load_;
 };
 

@@ -36,7 +36,7 @@ bool RentalService::has_news(Now now) {
   nodes.load = planner_.load();
   const bool contracts_changed = changes_ != billing_.rentals.changes();
   const bool clock_was_set = std::chrono::abs(instant_at(now.wall) - now.instant) > std::chrono::seconds(1);
-  // A clock may also go back into a rental that was over.
+  // Also look if the clock was set, because it may have gone back into a rental that was over.
   if (!look_at_ && !contracts_changed && !(clock_was_set && changes_ > 0)) return false;
   if (clock_was_set) clocks_ = now;
   std::size_t ready = billing_.recovery.is_complete() ? 1 : 0;
@@ -73,7 +73,7 @@ void RentalService::plan(Now now) {
   }
   if (billing_.rented_nodes.are_kept_by_planner()) planner_.close_nodes(closed);
   const bool is_new = planner_.set_rentals(rented, now.instant);
-  // Nodes are offered by the runs that have started, so a run that is about to start may be in the way.
+  // An offer's nodes were chosen by the started runs alone, so a run that is about to start may be in the way.
   if (std::exchange(closed_, closed) != closed || is_new) queue_.undo_pending_starts();
   if (is_new) queue_.put_waiting(now);
   for (auto run = host_.runs().begin(); is_new && run != host_.runs().end(); ++run) {

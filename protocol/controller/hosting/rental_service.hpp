@@ -15,11 +15,11 @@ struct Billing;
 
 class RentalService {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   RentalService(const BackendAbilities& abilities, const SiteCondition& condition, RentalPlanner& planner,
                 RunQueue& queue, Reclaimer& reclaimer, Host& host, Billing& billing);
 
-  // Before anything starts.
+  // Call it before the planner starts any run.
   void follow(Now now, Effects& out);
   void runs_changed(Now now, const std::vector<Host::Change>& changes);
   std::optional<Instant> deadline() const { return look_at_; }
@@ -38,7 +38,7 @@ class RentalService {
   Reclaimer& reclaimer_;
   Host& host_;
   Billing& billing_;
-  Now clocks_{};  // both at one moment, so that a rental keeps its instants
+  Now clocks_{};  // both clocks, read at one moment, so that a wall time always maps to the same instant
   std::uint64_t changes_ = 0;
   std::size_t peers_ready_ = 0;
   std::optional<Instant> look_at_;  // nothing: no rental is open

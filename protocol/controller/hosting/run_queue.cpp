@@ -8,7 +8,7 @@ void RunQueue::follow(Now now, const std::vector<Host::Change>& changes) {
   for (const auto& change : changes) {
     if (follow(now, change)) kept.insert(*change.bid);
   }
-  // The units of a bid that became a run are the run's now.
+  // Release the units of dead bids, except those that have just passed to a run.
   for (const auto& bid : host_.bidder().take_dead()) {
     if (kept.contains(bid)) continue;
     planner_.release(bid);
@@ -31,7 +31,7 @@ QueueEntry RunQueue::entry_for(Now now, const Host::Run& run) {
   return entry;
 }
 
-// True when the bid's units went to the run.
+// Returns true if the run has taken over the units of its bid.
 bool RunQueue::follow(Now now, const Host::Change& change) {
   const auto* run = host_.find(change.run);
   policy_.shares().follow(now.instant, change.run, run);
@@ -48,7 +48,7 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
     planner_.put(entry);
   } else if (run && Host::occupies(*run)) {
     policy_.count(*run);
-    // Found at a restart: it may have run for long, and the planner took it for just started.
+    // A run that is found at a restart may have run for long. Correct the planner, which took it for just started.
     constexpr Duration just_started = std::chrono::seconds(10);
     const bool runs = run->record.state == RunState::started && !run->record.stopping;
     const auto since = runs ? run->since : now.instant;
@@ -92,7 +92,7 @@ void RunQueue::start(Now now, const StartDecision& decision, Effects& out) {
   if (run && Host::occupies(*run)) {
     occupying_.insert(decision.run);
   } else {
-    planner_.remove(decision.run);  // it may not start after all: its units are free, and it queues anew
+    planner_.remove(decision.run);  // the start was refused: free its units; it queues again
   }
 }
 
@@ -110,9 +110,9 @@ void RunQueue::put(Now now, const Host::Run& run) {
   if (!getting_folders_.contains(run.record.key)) planner_.put(entry_for(now, run));
 }
 
-// A crash or a cancellation says nothing of how long the work takes.
+// Only completed and timed-out runs count: a crash or a cancellation says nothing of how long the work takes.
 void RunQueue::learn_from(const RunRecord& run) {
-  if (run.request->reclaimable.wished) return;  // it may have done only the rest
+  if (run.request->reclaimable.wished) return;  // it may have resumed from a checkpoint
   const auto& outcome = *run.outcome;
   const bool counts = outcome.state == FinalState::completed || outcome.state == FinalState::timeout;
   if (counts && outcome.usage.elapsed > Duration{0}) planner_.learn_run_time(*run.request, outcome.usage.elapsed);
@@ -124,7 +124,7 @@ void RunQueue::recall_run_times() {
 
 static constexpr Duration estimate_looked_at_every = std::chrono::minutes(1);
 
-// A start that is far off is looked at less often. Looks fall on whole minutes, so that one tick serves many.
+// When to check an estimate next: less often for a distant start, and on whole minutes, so that one tick serves many.
 static Instant next_look(Instant now, Instant start) {
   const auto pause = std::clamp<Duration>((start - now) / 16, estimate_looked_at_every, std::chrono::hours(1));
   return std::chrono::floor<std::chrono::minutes>(now + pause);

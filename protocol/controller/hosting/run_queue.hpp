@@ -1,7 +1,7 @@
-// RunQueue: keeps the planner's queue as the host's records are, and starts what the planner says.
+// RunQueue: keeps the planner's queue in step with the host's records, and starts the runs that the planner chooses.
 //
-// A run that waits is in the planner's queue, one that was started holds its units there, and one that is over is gone
-// from it. The units of a bid go to the run that the bid became, or become free with it.
+// A waiting run is in the planner's queue, a started one holds its units there, and one that is over is removed. The
+// units held for a bid go to the run that is awarded on it, or are freed when the bid ends.
 #pragma once
 
 #include <set>
@@ -17,7 +17,7 @@ namespace hansa {
 
 class RunQueue {
  public:
-  // `bid_hold`: how long units stay held for a run that took a bid up. All that is referred to outlives the queue.
+  // `bid_hold`: how long a bid's units stay held for the awarded run. The references must outlive this object.
   RunQueue(SiteName self, const StoreId& store, Duration bid_hold, Planner& planner, Host& host, Origin& origin,
            SitePolicy& policy)
       : self_(std::move(self)),
@@ -30,18 +30,17 @@ class RunQueue {
 
   void follow(Now now, const std::vector<Host::Change>& changes);
   void start_runs(Now now, Effects& out);
-  // A run that has not ended needs its units no more.
+  // Frees the units of a run that has not ended yet, but no longer needs them.
   void free_units(const RunKey& run);
-  // Policy is another one: what guests have is counted anew.
+  // Counts the guests' use again, after the policy has changed.
   void count_guests(Now now);
-  // The planner asks for every run that waits.
   void put_waiting(Now now);
-  // Runs that still get their folder give their units back, and queue again once they have it.
+  // Runs that still wait for their folder give their units back, and queue again once they have the folder.
   void undo_pending_starts();
-  // At the start: the planner learns from the runs that are on record.
+  // At the daemon's start, teaches the planner the run times of the runs in the journal.
   void recall_run_times();
 
-  // Completes what a host says of a guest that waits. Its origin is told again when that is no longer about right.
+  // Adds the expected start to a waiting guest's Progress. The origin gets a new one when the estimate drifts.
   void add_estimate(Now now, Progress& progress);
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const { return looks_.next(); }

@@ -24,7 +24,7 @@ void Deadlines::follow(Now now, const JobId& id, const Origin::Job* job, Effects
   remove(now, *job, out);
 }
 
-// Its host may have started it just now, so it is taken back first, and removed when it is pending again.
+// The job's host may have just started it. So the job is first taken back, and cancelled only when it is pending again.
 void Deadlines::remove(Now now, const Origin::Job& job, Effects& out) {
   const auto id = job.record.id;
   if (std::holds_alternative<Delegated>(job.record.state)) return origin_.move(now, id, out);
@@ -39,7 +39,7 @@ void Deadlines::defer_until(const JobId& id, Instant until) {
   timers_.set(id, until);
 }
 
-// A second after the hour, so that the new price holds by the other site's clock too.
+// The job waits until a second after the better hour begins, so that the new price holds by the host's clock too.
 void Deadlines::defer(Now now, const Verdict& verdict, const Money& cost) {
   using std::chrono::hours, std::chrono::minutes;
   const auto wait = std::max(Duration{0}, verdict.promise.start - now.instant) + std::chrono::seconds(1);
@@ -50,7 +50,7 @@ void Deadlines::defer(Now now, const Verdict& verdict, const Money& cost) {
                                     {"cost", format_money(cost)}}});
 }
 
-// A daemon that has just started knows no other site's prices yet.
+// After a restart, a job with time to spare is deferred briefly, because the daemon knows no other site's prices yet.
 bool Deadlines::is_deferred(Now now, const Origin::Job& job) {
   const auto& id = job.record.id;
   const auto knows_peers_at = condition_.started_at + options_.know_peers_within;

@@ -1,8 +1,8 @@
-// Deadlines: when jobs that have one are looked at again.
+// Deadlines: decides when jobs with a deadline are placed again.
 //
-// A patient job that waits for a better hour asks again on the way there, so that it sees queues grow. One that waits
-// in a queue is looked at when its time to spare is over. A job under Slurm's meaning is removed when it can't start in
-// time. Nothing of this is stored: after a restart each job asks anew.
+// A job that waits for a cheaper or greener hour asks for bids again meanwhile, so that it sees queues grow. A queued
+// job is checked when its spare time is over. A job with a latest start (`start_by`, as in Slurm) is removed when that
+// has passed. Nothing of this is stored: after a restart each job asks anew.
 #pragma once
 
 #include <map>
@@ -18,15 +18,15 @@ namespace hansa {
 
 class Deadlines {
  public:
-  // All outlive it.
+  // The arguments that are passed by reference must outlive this object.
   Deadlines(const ControllerOptions& options, const SiteCondition& condition, Origin& origin)
       : options_(options), condition_(condition), origin_(origin) {}
 
-  // The job changed; null when it is gone.
+  // Call it when a job has changed. `job` is null when it is gone.
   void follow(Now now, const JobId& id, const Origin::Job* job, Effects& out);
   void defer(Now now, const Verdict& verdict, const Money& cost);
   bool is_deferred(Now now, const Origin::Job& job);
-  // Prices may have changed.
+  // Ends all waits for a better hour, because prices may have changed.
   void end_deferrals() { deferred_.clear(); }
 
   std::vector<JobId> take_due(Instant now) { return timers_.take_due(now); }

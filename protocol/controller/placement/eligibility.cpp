@@ -21,7 +21,7 @@ std::optional<Reason> Eligibility::why_not_here(const JobRequest& request) const
                            .datasets = options_.datasets});
 }
 
-// False when no site would be left.
+// Adds a required label to the request. Returns false, and adds nothing, if no site would be left.
 bool Eligibility::add_label(JobRequest& request, const std::string& label) const {
   request.resources.labels.push_back(label);
   if (fits_somewhere(request)) return true;
@@ -29,7 +29,7 @@ bool Eligibility::add_label(JobRequest& request, const std::string& label) const
   return false;
 }
 
-// One that this site has, else the first that any has.
+// Requires one of the labels: one that this site has, or else the first that any site has.
 void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::string>& labels) const {
   for (const auto& label : labels) {
     request.resources.labels.push_back(label);
@@ -41,7 +41,7 @@ void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::s
   }
 }
 
-// It is no longer than the pool allows, since the user has not asked for it.
+// The default is cut to the pool's maximum, since the user has not asked for it.
 Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   const auto& resources = request.resources;
   const auto limit_in = [&](const Pool& pool) {
@@ -60,7 +60,7 @@ Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   return resources.time_limit;
 }
 
-// Only a job that could run here overflows, and organisations have no home.
+// Only a job that could run here gets a home node. Organisations' jobs are guests everywhere, so they never do.
 void Eligibility::settle_memory(Shared<JobRequest>& request) const {
   if (request->resources.per_node.memory_mib > 0) return;
   const bool is_of_organisation = is_platform_user(request->user);
@@ -85,7 +85,7 @@ std::uint64_t Eligibility::usual_memory_in(const SiteName& site, const std::stri
   return shape_in(*found, there->resources).value_or(Shape{}).per_node.memory_mib;
 }
 
-// Nothing when the job may go there and could run.
+// Why the job may not go to that site, or could not run there; nothing if it could.
 std::optional<Reason> Eligibility::why_not_there(const JobRequest& request, const SiteName& site,
                                                  const SiteRecord& record) const {
   if (auto kept = facts_.why_not_sent(request, site)) return kept;
@@ -107,7 +107,6 @@ bool Eligibility::fits_elsewhere(const JobRequest& request) const {
                      [&](const auto& other) { return !why_not_there(request, other.first, other.second.record); });
 }
 
-// What is wrong with a site that the job names.
 Reason Eligibility::reason_against(const JobRequest& request, const SiteName& site) const {
   if (site == options_.site) return {ReasonCode::against_here, {{"why", why_not_here(request).value_or(Reason())}}};
   if (auto kept = facts_.why_not_sent(request, site)) return *kept;
@@ -118,8 +117,8 @@ Reason Eligibility::reason_against(const JobRequest& request, const SiteName& si
   return {peers_.knows(site) ? ReasonCode::pools_unknown : ReasonCode::site_unknown, {{"site", site.value}}};
 }
 
-// Of the sites that the job names; of this one, for all, when it names none, and of one that lacks only an ability, a
-// driver, larger accelerators or a longer time limit.
+// The reasons against the sites that the job names. If it names none: against this site, against the others as a whole,
+// and against one that lacks only an ability, a driver, larger accelerators or a longer time limit.
 std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) const {
   const auto& named = request.wishes.sites;
   if (named.empty()) {

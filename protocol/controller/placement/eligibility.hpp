@@ -17,31 +17,31 @@ namespace hansa {
 
 class Eligibility {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Eligibility(const ControllerOptions& options, const Planner& planner, const CapacityView& capacity,
               const MarketView& facts, const PeerDirectory& peers)
       : options_(options), planner_(planner), capacity_(capacity), facts_(facts), peers_(peers) {}
 
   std::optional<Reason> why_not_here(const JobRequest& request) const;
   bool fits_somewhere(const JobRequest& request) const;
-  // The request, kept to the sites that have what its script needs. A need that no fitting site meets is passed over,
-  // but a module only if the user sends the job away.
+  // Restricts the request to the sites that have what its script needs. A need that no fitting site meets is ignored; a
+  // missing module is ignored only if the user sends the job away.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
-  // For a new job that hands its files on. Returns a warning that names the older sites at which it may run. If there
-  // is none, the job also avoids those that join later.
+  // For a new job that passes its files on to its next run. Returns a warning that names the older sites, without that
+  // ability, at which it may run. If there are none, the job is also kept from older sites that join later.
   Reason settle_handing_on(Shared<JobRequest>& request) const;
-  // For a new job that names no memory: notes what it would have here.
+  // For a new job without --mem: records in the request how much memory it would get at this site.
   void settle_memory(Shared<JobRequest>& request) const;
-  // What such a job gets on each node of a pool, in MiB; 0: it has no limit there, or names its own.
+  // The memory that a job without --mem gets on each node of a pool, in MiB. 0: no limit there, or it names its own.
   std::uint64_t usual_memory_in(const SiteName& site, const std::string& pool, const Shared<JobRequest>& request) const;
-  // Of a job that names none: that of the first of its pools that this site has, else of the first pool that it fits,
-  // else the request's own.
+  // The time limit for a job that names none. It is the default of the first of its pools that this site has, else of
+  // the first pool that it fits, else the request's own value.
   Duration usual_time_limit(const JobRequest& request) const;
-  // A request that no site could ever meet is refused, once this site can know.
+  // Refuses a request that no site could ever meet, once this site has heard its peers or waited long enough.
   std::optional<Error> refuse(Now now, const JobRequest& request) const;
-  // The same for what the job needs: the architecture of its programs, and its home where the submitter is strict.
+  // Like refuse(), and also checks the script's needs: its architecture, and its home if the submitter is strict.
   std::optional<Error> refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const;
-  // The request of a run in this pool of the own site.
+  // The request as it applies to a run in this pool of this site: one variant, and only the volumes that it needs.
   Shared<JobRequest> as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const;
 
  private:

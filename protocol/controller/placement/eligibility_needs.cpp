@@ -58,7 +58,7 @@ void Eligibility::keep_to_architectures(JobRequest& request, const ScriptNeeds& 
   auto& allowed = kept.resources.architectures;
   if (allowed.empty()) allowed = needs.architectures;
   std::erase_if(allowed, [&](const auto& name) { return std::ranges::count(needs.architectures, name) == 0; });
-  if (allowed.empty()) return;  // its image or its user decides
+  if (allowed.empty()) return;  // a conflict: the choice of the image or the user wins
   if (!fits_somewhere(kept) && !why_not_here(request) && !request.resources.pools.empty()) {
     request.wishes.sites = {options_.site};
   } else {
@@ -71,7 +71,7 @@ void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& ne
   auto shared = needs;
   for (const auto& volume : request.volumes) {
     if (volume.kind != VolumeKind::environment) continue;
-    if (path_is_within(volume.mount, request.home->folder)) return;  // the folder's copy would cover it
+    if (path_is_within(volume.mount, request.home->folder)) return;  // the job's folder would hide it
     shared.paths.push_back(volume.mount);
   }
   if (shared.paths.size() == needs.paths.size()) return;
@@ -82,11 +82,11 @@ void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& ne
   needs = std::move(shared);
 }
 
-// False when the job has to do without these labels, and without its environment.
+// Requires the host labels that the job needs. Returns false if it has to do without them, and without its environment.
 bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const {
   if (needs.host_labels.empty()) return true;
   auto kept = request;
-  // The first missing label is a host's reason, and that of a later one advises naming the host all the same.
+  // Put these first: a host is explained by its first missing label, and the text for a later one would mislead.
   kept.wishes.host_labels.insert(kept.wishes.host_labels.begin(), needs.host_labels.begin(), needs.host_labels.end());
   auto lighter = without_environment(request);
   const bool can_stay = needs.travel != TravelWish::always && !why_not_here(kept);
@@ -95,7 +95,7 @@ bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& nee
   return is_kept;
 }
 
-// The own site may have modules that it does not announce. False when the job may start without one.
+// Keeps the job to sites with its modules; this site may have unannounced ones. False if it may start without one.
 bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const {
   if (needs.modules.empty()) return true;
   auto kept = request;
@@ -118,7 +118,7 @@ bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& need
     if (std::ranges::none_of(labels_for_module(name), add)) missing.push_back(module_label(name));
   }
   if (is_overruled) {
-    for (const auto& label : missing) add(label.substr(0, label.find('=')));  // any version
+    for (const auto& label : missing) add(label.substr(0, label.find('=')));  // accept any version
   } else if (!missing.empty() && !why_not_here(request)) {
     request.wishes.sites = {options_.site};
     return true;
@@ -129,7 +129,7 @@ bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& need
   return missing.empty() || !is_overruled;
 }
 
-// False when no site that fits the job has all that it needs.
+// Keeps the job to sites that have its files. Returns false if no site that fits the job has all that it needs.
 bool Eligibility::keep_near_files(JobRequest& request, ScriptNeeds needs) const {
   prefer_shared_environment(request, needs);
   const bool has_able_hosts = keep_to_able_hosts(request, needs);
@@ -185,7 +185,7 @@ std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& reques
                    {"why", why_not_here(narrower).value_or(Reason())}}});
 }
 
-// A run that sees its user's files uses the environment where it is.
+// A run that works directly on its user's files needs no volumes for its mounts or its environment.
 Shared<JobRequest> Eligibility::as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const {
   const auto& pools = planner_.pools();
   auto pool = std::ranges::find(pools, pool_name, &Pool::name);

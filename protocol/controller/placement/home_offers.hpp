@@ -1,7 +1,7 @@
 // HomeOffers: what this site's own queue offers the jobs of its users.
 //
-// A job that the own site gave back is offered nothing for a while, as any other site would be passed over: else a job
-// whose start fails at home would be started there again at once, for ever.
+// A job that this site gave back gets no offer here for a while, as at any other host. Else a job whose start fails at
+// home would be started there again at once, for ever.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ namespace hansa {
 
 class HomeOffers {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   HomeOffers(const ControllerOptions& options, const SiteCondition& condition, const Eligibility& eligibility,
              const SitePolicy& policy, const OwnLoad& load, const Market& market, Planner& planner)
       : options_(options),
@@ -33,10 +33,10 @@ class HomeOffers {
         market_(market),
         planner_(planner) {}
 
-  // The one that the job would take among those that start as soon as they can.
+  // The offer that the job would take, among those that are not deferred to a better hour.
   std::optional<HomeOffer> offer(Now now, const JobRequest& request);
-  // That one first; then the other pools, and better hours. A job that may use any pool gets the others only with
-  // `all`.
+  // Returns offer() first, then the offers of other pools and better hours. A job that may use any pool gets those
+  // others only with `all`.
   std::vector<HomeOffer> offers(Now now, const JobRequest& request, bool all = false);
   // What a run that waits here has agreed to, and when it is expected to start.
   std::optional<HomeOffer> offer_of(Now now, const RunRecord& run);
@@ -45,7 +45,7 @@ class HomeOffers {
   void pass_over(Now now, const JobId& job);
   bool is_passed_over(Now now, const JobId& job) const;
   void forget(const JobId& job);
-  // Jobs that the own queue may have again.
+  // The jobs whose pause is over, so that this site's queue may take them again.
   std::vector<JobId> take_due(Instant now) { return again_.take_due(now); }
   std::optional<Instant> deadline() const { return again_.next(); }
 
@@ -69,7 +69,7 @@ class HomeOffers {
   Timers<JobId> again_;
 };
 
-// Takes the first that starts as soon as it can out of `offers`.
+// Removes from `offers`, and returns, the first offer that is not deferred to a better hour.
 std::optional<HomeOffer> take_first(std::vector<HomeOffer>& offers);
 
 }  // namespace hansa

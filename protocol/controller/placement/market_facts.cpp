@@ -62,7 +62,7 @@ double MarketFacts::tasks_behind(const JobId& job) const {
 std::optional<Instant> MarketFacts::home_start(const JobId& id, Instant now) {
   const auto* job = origin_.find(id);
   if (!job) return std::nullopt;
-  // Lent runs are leaving for it, so it stays.
+  // Lent runs are being preempted for the job at its host, so it must not move.
   if (const auto& told = job->dealings->progress; told && (*told)->queue.reclaims && !promises_.overdue(now, id))
     return std::nullopt;
   if (const auto away = promises_.waiting(now, id)) return away->start;

@@ -1,4 +1,4 @@
-// MarketFacts: what the market asks of this site: its links, its own queue, its policy, and what it holds of its peers.
+// MarketFacts: answers the market's questions about this site's links, queue and policy, and its peers' reputation.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ struct Billing;
 
 class MarketFacts final : public MarketView {
  public:
-  // `links`: who is connected now. All outlive the facts.
+  // `links`: the sites that are connected now. All arguments must outlive this object.
   MarketFacts(const SiteName& self, const ModelSpeeds& models, const Membership& membership,
               const std::set<SiteName>& links, const TransferSpeeds& speeds, const OwnLoad& load,
               const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,

@@ -16,7 +16,7 @@ constexpr double runs_remembered = 32;
 constexpr double speed_that_shows = 1.1;
 constexpr double standard_errors = 3;
 
-// A job that goes on from a checkpoint does only a part of its work.
+// Whether a job's run time shows its model's speed. A job that resumes from a checkpoint does only a part of its work.
 bool can_show_speed(const JobRequest& request) {
   return request.resources.per_node.accelerators > 0 && request.resources.pflops == 0 && request.checkpoint.empty() &&
          !request.reclaimable.wished;

@@ -16,11 +16,11 @@ namespace hansa {
 
 class ModelSpeeds {
  public:
-  // Empty for a pool that is unknown now, or has no accelerators.
+  // Looks up a pool's model. Empty for a pool that is unknown now, or has no accelerators.
   using ModelOf = std::function<std::string(const SiteName& site, const std::string& pool)>;
 
   void learn(const JobRequest& request, const SiteName& host, const Outcome& outcome);
-  // Only models that have shown to be faster.
+  // The speeds for this kind of job. Only models that have proved faster are listed.
   std::vector<ModelSpeed> of(const JobRequest& request, const ModelOf& model_of) const;
 
  private:

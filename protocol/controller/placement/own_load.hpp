@@ -1,7 +1,7 @@
 // OwnLoad: how much this site's jobs ask of the federation, against what the site brings to it.
 //
 // A job counts while it waits in a queue or runs, at any site. Accelerators and cores are counted apart. Hosts order
-// their lines by this figure, so that a site is not the worse for lending its machines (docs/contributors/quality.md).
+// their queues by this figure, so that a site loses nothing by sharing its machines (docs/contributors/quality.md).
 #pragma once
 
 #include <absl/container/btree_map.h>
@@ -17,10 +17,10 @@ namespace hansa {
 
 class OwnLoad {
  public:
-  // Both outlive it.
+  // The arguments that are passed by reference must outlive this object.
   OwnLoad(const Planner& planner, const Origin& origin) : planner_(planner), origin_(origin) {}
 
-  // The job changed, or is gone. Returns the load that there was with it when it went to its present queue.
+  // Call it when a job has changed or is gone. Returns the load, with the job, when it entered its present queue.
   std::uint32_t follow(const JobId& id);
   // The load with one more job, in percent. 0 when no pool of this site could hold the job.
   std::uint32_t percent_with(const JobRequest& request) const;
@@ -35,7 +35,7 @@ class OwnLoad {
 
   const Planner& planner_;
   const Origin& origin_;
-  absl::btree_map<std::pair<std::uint64_t, std::int32_t>, Part> parts_;  // by number and task: all have one store
+  absl::btree_map<std::pair<std::uint64_t, std::int32_t>, Part> parts_;  // by number and task; all share one store
   std::uint64_t accelerators_ = 0;
   std::uint64_t cores_ = 0;
 };

@@ -1,4 +1,4 @@
-// Placement: the machines that find a place for each job of this site, and what each of them asks of the others.
+// Placement: owns and wires the state machines that find a place for each job of this site.
 #pragma once
 
 #include <set>
@@ -17,7 +17,7 @@
 namespace hansa {
 
 struct Placement {
-  // `links`: who is connected now. All that is referred to outlives the machines.
+  // `links`: the sites that are connected now. All references must outlive this object.
   Placement(const ControllerOptions& options, const SiteCondition& condition, const std::set<SiteName>& links,
             const Membership& membership, const PeerDirectory& peers, const SitePolicy& policy, const Score& score,
             Rng rng, Planner& planner, CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host,

@@ -6,7 +6,7 @@
 namespace hansa {
 namespace {
 
-// The first of those that declined by their rules, when nothing but rules stands in the way.
+// The first site's policy reason, if every site that declined did so by a policy rule; else empty.
 Reason policy_against(const Explanation& explanation) {
   Reason first;
   for (const auto& site : explanation.sites) {
@@ -18,7 +18,7 @@ Reason policy_against(const Explanation& explanation) {
   return first;
 }
 
-// Its last host could not start it: that tells its user more than that no other site has room.
+// Whether the last host could not start the job. That reason tells the user more than "no site has room", so it stays.
 bool failed_at_last_host(const JobRecord& record) {
   const auto& last = *record.reason.coded;
   const auto code = last.code == ReasonCode::returned ? last.within("why").code : ReasonCode::none;
@@ -44,7 +44,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
              delegated && !origin_.is_withheld(id)) {
     delegated_changed(now, *job, *delegated, out);
   } else {
-    drop_move(id, out);  // taken back, and then held
+    drop_move(id, out);  // the job is held or withheld, perhaps after it was taken back
     market_.remove(id);
   }
 }
@@ -78,7 +78,7 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
     const auto& request = job.record.request;
     if (!eligibility_.why_not_here(*request)) could_come_home_.insert(id);
     if (request->wishes.is_patient() && market_.is_filed(id) && take_back(now, job, *away, out)) return;
-    // It went to its rental without a look at home.
+    // The job went to its rental without a comparison with this site, so compare now.
     if (rentals_.is_in_rental(job.record) && take_back(now, job, *away, out)) return;
     const bool is_overdue = promises_.overdue(now.instant, id).has_value();
     if (market_.is_filed(id) && !is_overdue) return;
@@ -100,7 +100,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   if (deadlines_.is_deferred(now, *origin_.find(id)) || !billing_.funding.may_ask(now, id)) return market_.remove(id);
   if (place_in_rental(now, origin_.find(id)->record)) return;
   auto request = origin_.find(id)->record.request;
-  if (origin_.awaits_folder_retry(id)) request.edit().wishes.sites = {options_.site};  // for this choice only
+  if (origin_.awaits_folder_retry(id)) request.edit().wishes.sites = {options_.site};  // only in this copy
   auto offers = home_.is_passed_over(now, id) ? std::vector<HomeOffer>() : home_.offers(now, *request);
   if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
   std::erase_if(offers, [&](const HomeOffer& offer) { return !billing_.funding.covers(now, id, offer); });
@@ -110,7 +110,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   market_.place(now, {.job = id, .request = request, .home = home, .others = std::move(offers)});
 }
 
-// Another offer that the job could not pay for has left it among those that wait for money.
+// covers() is called for its side effect: it ends the wait for money that another, unaffordable offer has begun.
 void Placer::defer(Now now, const Verdict& verdict) {
   if (!origin_.is_placeable(verdict.job)) return;
   const auto& request = *origin_.find(verdict.job)->record.request;
@@ -119,9 +119,9 @@ void Placer::defer(Now now, const Verdict& verdict) {
   deadlines_.defer(now, verdict, {figures_of(option, request).cost, options_.billing.currency});
 }
 
-// Into the own queue: Delegated(self) and its run's record in one commit.
+// Puts the job into this site's queue. One commit stores Delegated(self) and the run's record.
 void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
-  // Something of an earlier run may still be alive here: it is stopped first, and then this is looked at again.
+  // An earlier run of the job may still be alive here. It is stopped first, and the job is then considered again.
   if (host_.has_business_with(id) || home_.is_passed_over(now, id)) return;
   const auto* job = origin_.find(id);
   if (!job) return;
@@ -186,12 +186,12 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
   }
 }
 
-// True while the job's award waits for its folder, and when it has just been made.
+// Returns true while the job's award waits for its folder to be read, and when this call has just made that award.
 bool Placer::follow_folder(Now now, const JobId& id, Effects& out) {
   if (!postponed_.contains(id)) return false;
   if (origin_.awaits_folder(id)) return true;
   const auto [verdict, until] = std::move(postponed_.extract(id).mapped());
-  // The bid was made before the volumes of the mounts were known.
+  // A job with mounts needs a new bid, because this one was made before their volumes were known.
   const auto* job = origin_.find(id);
   const bool is_outdated = job != nullptr && std::ranges::any_of(job->record.request->volumes, is_mount_volume);
   if (now.instant >= until || origin_.folder_is_unread(id) || is_outdated) {
@@ -214,7 +214,7 @@ void Placer::not_kept(Now now, const SiteName& from, const RunKey& run) {
   }
 }
 
-// The policy or the budget has changed since the call left: its bid is given back, and the job is looked at anew.
+// Returns true if policy or budget no longer allow the award. The bid is then released, and the job considered again.
 bool Placer::may_not_leave(Now now, const Verdict& verdict, Effects& out) {
   const auto* job = origin_.find(verdict.job);
   if (!job) return false;
@@ -225,10 +225,10 @@ bool Placer::may_not_leave(Now now, const Verdict& verdict, Effects& out) {
   return true;
 }
 
-// A better place for a job that waits here: it is taken back first, if it has not started meanwhile.
+// Starts to move a waiting job to a better place. The job is taken back first, unless it has started meanwhile.
 void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out) {
   drop_move(id, out);
-  // The units of its bid are held for no longer, and what it promised was for about now.
+  // The bid expires after bid_hold: the host holds its units no longer, and its promise was for about now.
   moves_.emplace(id, Move{.target = target, .promise = promise, .until = now.instant + options_.bid_hold});
   const auto* job = origin_.find(id);
   if (job) promises_.moved(id, job->since);
@@ -238,7 +238,7 @@ void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, con
   billing_.funding.move(now, id, promise, out);
 }
 
-// One at a time: nothing is held for it meanwhile.
+// Only one job is taken back at a time, because no units are held for it meanwhile.
 void Placer::call_home(Now now, Effects& out) {
   constexpr std::size_t looks_max = 64;
   if (now.instant < called_home_until_ && promises_.moves_of(called_home_) > 0) return;
@@ -253,7 +253,7 @@ void Placer::call_home(Now now, Effects& out) {
   }
 }
 
-// Out of the queue in which it waits, if this site would start it now and that is better.
+// Takes the job out of the queue in which it waits, if this site would start it now and that is better.
 bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, Effects& out) {
   const auto id = job.record.id;
   const auto& request = *job.record.request;
@@ -272,7 +272,7 @@ bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, 
   if (!is_better || market_.is_too_dear(now.instant, request, *home, queue, aims)) return false;
   if (!billing_.funding.covers(now, id, *home)) return false;
   billing_.funding.move(now, id, *home, out);
-  // It asks everybody again, and that site may promise once more what it has not kept.
+  // The job asks all sites again, so pass over an unreliable host: it might repeat the promise that it broke.
   if (!queue.site.empty() && total(queue).drawback >= Drawback::unreliable) market_.failed(now.instant, id, queue.site);
   called_home_ = id;
   called_home_until_ = now.instant + options_.bid_hold;
@@ -301,7 +301,7 @@ void Placer::note(const Verdict& verdict, Effects& out) {
 }
 
 void Placer::load_changed(Now now) {
-  const JobRequest* hopeless = nullptr;  // equal jobs stand in a row
+  const JobRequest* hopeless = nullptr;  // the last request without an offer; equal jobs are adjacent, and skipped
   for (const auto& id : without_home_offer_) {
     const auto* job = origin_.find(id);
     if (!job || &*job->record.request == hopeless) continue;

@@ -1,7 +1,7 @@
-// Placer: where jobs go. Home when home starts it now and nothing speaks against it; else the market decides.
+// Placer: decides where jobs go. A job stays at home if it can start there now; else the market decides.
 //
-// A job that waits in a queue stays on the market. For a better place it is taken back first, if it has not started
-// meanwhile; its new bid is held for so long.
+// A job that waits in a queue stays on the market. To move it to a better place, it is first taken back, unless it has
+// started meanwhile. Its new bid is kept during that time.
 #pragma once
 
 #include <map>
@@ -27,7 +27,7 @@ struct Billing;
 
 class Placer {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   Placer(const ControllerOptions& options, const Membership& membership, const Eligibility& eligibility,
          const SitePolicy& policy, HomeOffers& home, Deadlines& deadlines, OwnLoad& load, PromiseTracker& promises,
          Market& market, Origin& origin, Host& host, Billing& billing)
@@ -44,29 +44,29 @@ class Placer {
         host_(host),
         billing_(billing) {}
 
-  // The job is another than it was, or is to be looked at again; null when it is gone.
+  // Call it when a job has changed, or should be considered again. `job` is null when it is gone.
   void job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out);
   // Carries out what the market decided.
   void hear_market(Now now, Effects& out);
-  // Units may have become free here: a job that waits elsewhere is taken back for them.
+  // Call it when units may have become free here. It takes back a job that waits elsewhere and could start here.
   void call_home(Now now, Effects& out);
-  // More may be possible now: a site opened, or a policy changed.
+  // Considers all pending jobs again, as after a site has opened or a policy has changed.
   void look_again_at_all();
   // While this holds, no job is awarded to another site. Call look_again_at_all() afterwards.
   void keep_jobs_here(bool keeps) { keeps_jobs_here_ = keeps; }
-  // Nodes that were down, or taken without a time limit, may be free again.
+  // Call it after a report of the batch system: nodes that were down, or taken without a time limit, may be free again.
   void load_changed(Now now);
-  // A host refused the run or gave it back: it is asked for this job again only after a while.
+  // Notes that a host has refused or returned the run. That host is not asked for this job again for a while.
   void not_kept(Now now, const SiteName& host, const RunKey& run);
 
   RentalChoice& rentals() { return rentals_; }
   const RentalChoice& rentals() const { return rentals_; }
 
-  // Bids of others that are held while a waiting job is taken back.
+  // How many bids of other sites are kept for jobs that are being taken back.
   std::size_t moves_held() const { return moves_.size(); }
 
  private:
-  // A bid that is held while a job is taken back from a queue, and until when that makes sense.
+  // A bid that is kept while its job is taken back from a queue, and when that bid expires.
   struct Move {
     AwardTarget target;
     HomeOffer promise;
@@ -101,14 +101,14 @@ class Placer {
   Host& host_;
   Billing& billing_;
   RentalChoice rentals_{membership_, eligibility_, billing_};
-  std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, and until when they hold
-  std::set<JobId> without_home_offer_;                      // though they fit here
-  std::set<JobId> could_come_home_;                         // they wait elsewhere
+  std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, with their expiry
+  std::set<JobId> without_home_offer_;                      // jobs that fit here, but got no offer from this site
+  std::set<JobId> could_come_home_;                         // jobs that wait elsewhere, and could run here
   bool keeps_jobs_here_ = false;
   JobId called_home_;
   Instant called_home_until_ = Instant::min();
   std::map<JobId, Move> moves_;
-  SharedExplanation noted_;  // the last one written, and its text: jobs placed together
+  SharedExplanation noted_;  // the last explanation written; jobs that are placed together reuse its text
   std::string noted_text_;
 };
 

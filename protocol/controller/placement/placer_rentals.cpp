@@ -4,7 +4,7 @@
 
 namespace hansa {
 
-// False when the job is to be placed like any other.
+// Returns false if the job is to be placed like any other.
 bool Placer::place_in_rental(Now now, const JobRecord& job) {
   if (origin_.awaits_folder_retry(job.id)) {  // rented nodes need a copy of the folder
     market_.remove(job.id);
@@ -21,7 +21,7 @@ bool Placer::place_in_rental(Now now, const JobRecord& job) {
   return !obstacle.empty() || !rental.empty();
 }
 
-// True when a job that waits in a queue is off the market: it names its rental, or is taken back for one.
+// Returns true if a queued job is off the market: it waits in the rental that it names, or is taken back for a rental.
 bool Placer::waits_for_rental(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out) {
   const auto id = job.record.id;
   if (delegated.started || delegated.wish != Wish::none) return false;

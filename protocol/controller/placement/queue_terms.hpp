@@ -1,4 +1,4 @@
-// What a job without a wish pays in the queue of another site, against which it weighs other offers.
+// What a job without a placement preference pays in another site's queue. Other offers are compared with that.
 #pragma once
 
 #include "protocol/billing/billing.hpp"
@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// A restart forgets the bid, but not the agreement. A rental keeps only the jobs whose turn comes before its end.
+// Adds the agreed price, since a restart forgets the bid. A rental counts only if the job's turn comes before its end.
 inline std::optional<HomeOffer> with_agreed_terms(Now now, const Billing& billing, const JobRecord& job,
                                                   std::optional<HomeOffer> queue) {
   const auto& request = *job.request;

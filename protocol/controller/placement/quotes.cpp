@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// The chosen one first, then by their scores.
+// Ranks the offers of a quote: the chosen one first, then the others by their scores.
 void number_offers(const Explanation& explanation, Quote& quote) {
   std::vector<std::size_t> order;
   for (std::size_t i = 0; i < quote.lines.size(); ++i) {

@@ -15,12 +15,12 @@ struct Billing;
 
 class Quotes {
  public:
-  // All outlive the quotes.
+  // The arguments that are passed by reference must outlive this object.
   Quotes(Market& market, HomeOffers& home, Billing& billing, const Eligibility& eligibility)
       : market_(market), home_(home), billing_(billing), eligibility_(eligibility) {}
 
   void ask(Now now, Ticket ticket, const Shared<JobRequest>& request, Effects& out);
-  // Answers those that the market has finished.
+  // Answers the quotes that the market has finished.
   void hear_market(Now now, Effects& out);
 
  private:

@@ -11,7 +11,7 @@ constexpr Duration rental_passed_over_for = std::chrono::minutes(1);
 
 }  // namespace
 
-// Of its units, those that the runs there have or wait for.
+// The units that the rental's runs use or wait for, divided by the rental's size.
 double RentalChoice::load_of(const std::string& rental) const {
   return billing_.reservations.units_in(rental) /
          static_cast<double>(billing_.rentals.named(rental)->offer().day.units);
@@ -33,7 +33,7 @@ RentalChoice::Choice RentalChoice::choose(Now now, const JobId& id, const Shared
   for (const auto& [hash, rental] : billing_.rentals.all()) {
     if (billing_.rentals.is_host(rental) || rental.acceptance.budget != request->home->budget) continue;
     if (now.wall < rental.offer().from || against(rental) || !billing_.rentals.has_peer(rental)) continue;
-    const bool is_known = membership_.find(rental.offer().host) != nullptr;  // not just after a restart
+    const bool is_known = membership_.find(rental.offer().host) != nullptr;  // false just after a restart
     if (is_known && !eligibility_.fits_somewhere(*sent_to_rental(request, rental.name()))) continue;
     if (best.rental.empty() || load_of(rental.name()) < load_of(best.rental)) best.rental = rental.name();
   }

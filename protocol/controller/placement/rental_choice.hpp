@@ -1,6 +1,6 @@
 // RentalChoice: which rental of this site a job goes to, before any other place is considered.
 //
-// A rental serves its budget's jobs as a home does: they queue there, and stay on the market while they wait. A job
+// A rental is like a home site for its budget's jobs: they queue there, and stay on the market while they wait. A job
 // that names a rental goes nowhere else while that could run it.
 #pragma once
 
@@ -21,21 +21,21 @@ class RentalChoice {
  public:
   struct Choice {
     std::string rental{};  // empty: the job is placed like any other
-    Reason obstacle{};     // or it waits for this reason
+    Reason obstacle{};     // if set, the job waits for this reason
   };
 
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   RentalChoice(const Membership& membership, const Eligibility& eligibility, const Billing& billing)
       : membership_(membership), eligibility_(eligibility), billing_(billing) {}
 
   Choice choose(Now now, const JobId& id, const Shared<JobRequest>& request) const;
   bool is_in_rental(const JobRecord& job) const;
 
-  // The job is on the market for a rental. If no award follows, it looks elsewhere for a while.
+  // Notes that the job is asking a rental for a bid. If no award follows, it looks elsewhere for a while.
   void asked(Now now, const JobRecord& job);
-  // Null when it is gone.
+  // Call it when a job has changed. `job` is null when it is gone.
   void follow(const JobId& id, const JobRecord* job);
-  // Jobs whose choice may be another now.
+  // The jobs for which choose() may now give a different answer.
   std::vector<JobId> take_due(Now now);
   std::optional<Instant> deadline() const;
 
@@ -51,7 +51,7 @@ class RentalChoice {
   std::map<JobId, Stage> stages_;
   Timers<JobId> timers_;
   std::vector<std::pair<ContentHash, bool>>
-      in_force_;  // versions of contracts, and whether jobs go there by themselves
+      in_force_;  // the versions of the binding contracts, and whether each has begun
   std::optional<Instant> next_change_;
 };
 

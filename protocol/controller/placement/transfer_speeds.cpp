@@ -36,7 +36,7 @@ void TransferSpeeds::hear(Now now, const StagingEvent& event) {
 }
 
 void TransferSpeeds::measured(const SiteName& peer, std::uint64_t bytes, Duration elapsed) {
-  constexpr std::uint64_t enough_bytes = 1u << 20;  // smaller ones measure the round trip
+  constexpr std::uint64_t enough_bytes = 1u << 20;  // a smaller transfer would measure only the round trip
   if (bytes < enough_bytes || elapsed <= Duration{0}) return;
   const auto speed = static_cast<double>(bytes) / seconds(elapsed);
   auto& known = speeds_[peer];

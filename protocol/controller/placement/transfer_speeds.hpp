@@ -1,4 +1,4 @@
-// TransferSpeeds: how fast files come from each peer, from those that came: what a transfer there is reckoned with.
+// TransferSpeeds: measures how fast files arrive from each peer. Placement estimates transfer times from that.
 #pragma once
 
 #include <map>
@@ -12,16 +12,16 @@ namespace hansa {
 
 class TransferSpeeds {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   TransferSpeeds(SiteName self, const Host& host, const Origin& origin)
       : self_(std::move(self)), host_(host), origin_(origin) {}
 
-  // Files are asked for, or given up.
+  // Starts or cancels a measurement for each command that fetches or drops files.
   void follow(Now now, const std::vector<StagingCommand>& commands);
-  // Before the host and the origin hear it.
+  // Pass each event here before Host and Origin handle it.
   void hear(Now now, const StagingEvent& event);
 
-  // 0: not known yet.
+  // Returns 0 until a transfer from this peer has been measured.
   double bytes_per_second(const SiteName& peer) const;
 
  private:
@@ -31,7 +31,7 @@ class TransferSpeeds {
   const Host& host_;
   const Origin& origin_;
   std::map<SiteName, double> speeds_;
-  std::map<RunKey, Instant> fetching_;  // since when files travel for it
+  std::map<RunKey, Instant> fetching_;  // when each run's transfer began
 };
 
 }  // namespace hansa

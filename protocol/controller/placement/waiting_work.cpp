@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// A planner wants to hear of an "h200" that nobody has. Other text that a user typed stays out of gossip.
+// Capacity planning needs to hear of an "h200" that no site has. Any other text that a user typed stays out of gossip.
 std::string unknown_model(const std::string& word) {
   const auto model = in_lower_case(word);
   const bool looks_like_model = model.size() <= 24 && model.find_first_of("0123456789") != std::string::npos &&
@@ -110,7 +110,7 @@ std::vector<const Pool*> WaitingWork::known_pools() const {
 std::vector<WaitingUnits> WaitingWork::count(const billing::Funding& funding) const {
   const auto pools = known_pools();
   std::map<std::string, std::uint64_t> by_model;
-  const ResourceRequest* last = nullptr;  // jobs in a row mostly ask for the same
+  const ResourceRequest* last = nullptr;  // consecutive jobs mostly have the same request
   WaitingUnits asked;
   for (const auto& id : unstarted_) {
     const auto* job = origin_.find(id);

@@ -21,20 +21,20 @@ namespace billing {
 class Funding;
 }
 
-// What one job asks for, under the name that `pools` have for its first model.
+// The units that one job asks for. They are counted under the name that `pools` have for the job's first model.
 WaitingUnits units_asked(const ResourceRequest& request, const std::vector<const Pool*>& pools);
 
 class WaitingWork {
  public:
   static constexpr Duration pause = std::chrono::seconds(5);
 
-  // All outlive it.
+  // The arguments that are passed by reference must outlive this object.
   WaitingWork(const Origin& origin, const Planner& planner, const Membership& membership)
       : origin_(origin), planner_(planner), membership_(membership) {}
 
-  // The job changed, or is gone.
+  // Call it when a job has changed, or is gone.
   void follow(Instant now, const JobId& id);
-  // Also needed when a site's pools become known, because they give the models their names.
+  // Schedules a count. Call it also when a site's pools become known, because they give the models their names.
   void count_soon(Instant now);
   // Returns whether units() has changed.
   bool tick(Instant now, const billing::Funding& funding);

@@ -1,4 +1,4 @@
-// Of the pools that policy leaves to a job, those that the batch system opens to its account.
+// SitePolicy: narrows the pools that the policy allows a job to those that the batch system opens to its account.
 #include <algorithm>
 
 #include "hansa/types/dataset_link.hpp"
@@ -17,7 +17,7 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
   if (policy_ && (origin != self_ || is_platform_user(request.user)))
     account = policy_->account_of(origin, request.user);
   if (abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
-    account = abilities_.organisation_accounts.front();  // all are meant to have the same rights
+    account = abilities_.organisation_accounts.front();  // any will do: all should have the same rights
   if (origin == self_ && request.home->runs_as_account) account = request.home->account;
   auto found = all.find({origin.value, account});
   if (found == all.end() && origin != self_) found = all.find({PoolAccess::any_guest, account});
@@ -55,7 +55,7 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
     return ReasonCode::organisation_accounts_taken;
   const auto* closed = closed_to(origin, request);
   const bool lacks_cluster = denies_cluster(origin, request);
-  // The ruling of a policy has seen to the prices for other sites.
+  // For other sites' jobs, a policy has already checked that the pool has a price.
   const bool needs_price = requires_prices_ && (origin == self_ ? is_platform_user(request.user) : !policy_);
   if (closed == nullptr && !lacks_cluster && !needs_price) return std::nullopt;
   PoolNames open;
@@ -79,7 +79,7 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
   return std::nullopt;
 }
 
-// Without the helper for `outbound`, the network `internet` has a loopback only.
+// Whether the job needs an object store that it could not reach. Without `outbound`, `internet` has only a loopback.
 bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest& request) const {
   if (std::ranges::count(request.wishes.host_labels, object_stores_label) == 0) return false;
   const auto network = rules().network_of(origin, request.user).value_or(abilities_.usual_network);

@@ -11,14 +11,14 @@ std::optional<LendTerms> SitePolicy::lending_for(const JobRequest& request, cons
   return rules().lending_in({.name = pool}, request.reclaimable);  // a run may outlast its pool
 }
 
-// Tenure splits equal requests in a line, so a site that never lends gives all the same.
+// Tenure splits equal requests into separate groups in the queue, so a site that never lends gives all jobs the same.
 Tenure SitePolicy::tenure_of(const SiteName& origin, const JobRequest& request, bool is_lent) const {
   if (is_lent) return Tenure::lent;
   const bool is_own = (origin.empty() || origin == self_) && !is_platform_user(request.user);
   return lending_.has_begun && is_own && !request.home->family_only ? Tenure::owner : Tenure::guest;
 }
 
-// A firm bid instead would bring the same job back for good.
+// A paused pool makes no firm bid either: that would bring the reclaimed job back, and it could not be reclaimed again.
 std::optional<Reason> SitePolicy::without_paused(PoolNames& names, const JobRequest& request) const {
   if (lending_.paused.empty() || !request.reclaimable.holds()) return std::nullopt;
   PoolNames open;

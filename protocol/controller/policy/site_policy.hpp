@@ -1,8 +1,8 @@
-// SitePolicy: what the operator's policy says, asked where it matters, and how much of each pool guests have by it.
+// SitePolicy: applies the operator's policy, and counts how much of each pool guests have under it.
 //
-// Policy is asked before a bid, before a call leaves, and by `hansa policy test`. What it leaves to guests depends on
-// what they have already, so that is counted here from the bid on. What is told of a decline is the rule and its
-// sentence, so that the other side's users can read them (hansa why). A site without a policy pays nothing for it.
+// The policy is asked before a bid, before a call for bids leaves, and by `hansa policy test`. What it allows guests
+// depends on what they have already, so their use is counted from the bid on. A decline names the rule and its
+// sentence, so that the other site's users can read them (`hansa why`). Without a policy, none of this costs any time.
 #pragma once
 
 #include <memory>
@@ -28,14 +28,14 @@ namespace hansa {
 
 class SitePolicy {
  public:
-  // `policy` is null where there is none. All that is referred to outlives it.
+  // `policy` is null where there is none. The references must outlive this object.
   SitePolicy(SiteName self, std::string region, const Planner& planner, const Membership& membership,
              const BackendAbilities& abilities, std::shared_ptr<const Policy> policy);
 
   bool in_force() const { return policy_ != nullptr; }
-  // Another policy, or none. What guests have is to be counted anew.
+  // Replaces the policy; null removes it. The caller must then count the guests' use again.
   void exchange(std::shared_ptr<const Policy> policy);
-  // Of a unit's hour: the list price, and what this site's own users pay for a run.
+  // Prices of a unit-hour: the pool's list price, and what this site's own users pay for a run.
   double price_of(const Pool& pool) const;
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const {
     return policy_ ? policy_->price_changes(from, until) : std::vector<WallTime>();
@@ -47,7 +47,7 @@ class SitePolicy {
   void require_prices(bool are_required) { requires_prices_ = are_required; }
   PoolNames unpriced_pools() const;
 
-  // Bytes a second that the caps leave to this peer at most; 0: there is none.
+  // The policy's bandwidth limit towards this peer, in bytes a second; 0: no limit.
   std::uint64_t bandwidth_to(const SiteName& peer, WallTime at) const {
     return policy_ ? lower_cap(policy_->bandwidth_max({}, at), policy_->bandwidth_max(peer, at)) : 0;
   }
@@ -56,12 +56,12 @@ class SitePolicy {
   GuestTerms terms_for(Now now, const SiteName& origin, const JobRequest& request) const;
   double guest_price(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                      Duration starts_in = {}, std::optional<Duration> length = {}) const;
-  // Whether a run in one of these pools may take the nodes that it wants. A guest's may where policy has no limit or
-  // share that more nodes could pass, and no other price for them.
+  // Whether a run in one of these pools may grow to the most nodes that it asks for. A guest may, unless more nodes
+  // could exceed a limit or share of the policy, or would have another price.
   bool lets_grow(Now now, const SiteName& origin, const JobRequest& request, const PoolNames& pools) const;
-  // Starts say whether the run may grow, and those of guests name the account and network that policy gives them.
+  // Completes the start commands in `out`: whether each run may grow, and a guest's account and network.
   void complete_starts(Now now, Effects& out) const;
-  // For the operator's audit log.
+  // These two write the policy's decisions to the audit log.
   void note_terms(const SiteName& origin, const JobRequest& request, const GuestTerms& terms, Effects& out) const;
   void note_award(const SiteName& from, const AwardTask& task, bool taken_in, Effects& out) const;
 
@@ -71,35 +71,35 @@ class SitePolicy {
   void taken_up(const BidId& bid, const RunKey& run) { guests_.taken_up(bid, run); }
   void count(const Host::Run& run);
   void gone(const RunKey& run) { guests_.erase(run); }
-  // The pool that a guest's run was promised; after a restart, or under another policy, those that it may have now.
+  // The pool that a guest's run was promised. After a restart or a change of policy, the pools that it may use now.
   PoolNames pools_of(Now now, const Host::Run& run);
 
-  // Why a job of this site's own user may not leave for there; nothing when it may.
+  // Why a job of this site's own user may not be sent to `site`; nothing if it may.
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const;
 
   std::optional<Reason> against_own_job(const JobRequest& request) const;
 
-  // --- Pools that the batch system closes to a job's account. True if that is news.
+  // --- Pools that the batch system closes to a job's account. learn() returns true if they have changed.
   bool learn(const PoolAccess& access) { return std::exchange(access_, access) != access; }
   // Whether a job of one organisation could read the files of another, because it may leave the sandbox.
   bool lets_organisations_meet() const;
-  // Those that a job of this site may use here; empty: any.
+  // The pools that a job of this site may use here; empty: any.
   PoolNames pools_at_home(const JobRequest& request) const;
 
   // --- Lending. An empty origin is this site.
   struct Lending {
-    bool has_begun = false;        // a rule lends or did, so runs may have loans
-    std::set<std::string> paused;  // pools
+    bool has_begun = false;        // a rule lends, or did so earlier, so runs may have loans
+    std::set<std::string> paused;  // the pools in which lending is paused
   };
   Lending& lending() { return lending_; }
   const Lending& lending() const { return lending_; }
-  // Nothing: the job is firm there.
+  // The terms on which the pool is lent to this job; nothing if the job would be firm there.
   std::optional<LendTerms> lending_for(const JobRequest& request, const std::string& pool) const;
   Tenure tenure_of(const SiteName& origin, const JobRequest& request, bool is_lent) const;
   // Takes the pools out of `names` whose lending is paused. If none would be left, it changes nothing and says why.
   std::optional<Reason> without_paused(PoolNames& names, const JobRequest& request) const;
 
-  // With the weights of this policy. Asking for a new owner opens an account, so they are never const.
+  // Fair shares, with this policy's weights. They are mutable, because looking up a new owner opens an account.
   FairShares& shares() const { return shares_; }
 
   PolicyAnswer test(Now now, const TestPolicy& call, const CapacityView& capacity) const;
@@ -112,7 +112,7 @@ class SitePolicy {
   bool lacks_price(const Policy& policy, const Pool& pool) const;
   bool is_closed_for_lack_of_price(const Policy& policy, const Pool& pool, const JobRequest& request) const;
   bool is_free_by_accident(const Policy& policy, const GuestAsk& ask) const;
-  const Policy& rules() const;  // the defaults, for a site without rules
+  const Policy& rules() const;  // the policy, or the defaults if the site has none
   GuestRights rights_of(const SiteName& origin, const std::string& user) const;
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
@@ -131,12 +131,12 @@ class SitePolicy {
   const Membership& membership_;
   const BackendAbilities& abilities_;
   std::shared_ptr<const Policy> whole_policy_;
-  std::shared_ptr<const Policy> policy_;  // the same, or null if it has only [reach]
+  std::shared_ptr<const Policy> policy_;  // whole_policy_, or null if that has only [reach]
   mutable FairShares shares_{self_, policy_};
   bool requires_prices_ = false;
   PoolAccess access_;
   Lending lending_{.has_begun = rules().lends(), .paused = {}};
-  GuestUse guests_;  // kept while there is a policy
+  GuestUse guests_;  // counted only while there is a policy
 };
 
 }  // namespace hansa

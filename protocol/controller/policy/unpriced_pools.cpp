@@ -18,12 +18,12 @@ PoolNames SitePolicy::unpriced_pools() const {
   return names;
 }
 
-// A renter pays by its contract.
+// A job on rented nodes needs no price, because the renter pays by its contract.
 bool SitePolicy::is_closed_for_lack_of_price(const Policy& policy, const Pool& pool, const JobRequest& request) const {
   return requires_prices_ && request.wishes.rental.empty() && lacks_price(policy, pool);
 }
 
-// Rules may set this guest's price for its whole run. A list price would then make no difference.
+// Whether the missing list price matters. It does not if rules set this guest's price for its whole run.
 bool SitePolicy::is_free_by_accident(const Policy& policy, const GuestAsk& ask) const {
   if (!is_closed_for_lack_of_price(policy, ask.pool, ask.request)) return false;
   auto priced = ask.pool;

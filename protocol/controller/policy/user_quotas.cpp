@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// Unless the policy names a limit. Jobs that wait for money cost nothing, and could fill the site's queue.
+// The default limit for an organisation. Its jobs cost nothing while they wait for money, and could fill the queue.
 constexpr std::uint64_t organisation_jobs_max = 10'000;
 
 std::uint64_t jobs_in(const ArraySpec& array) {

@@ -16,22 +16,22 @@ class UserQuotas {
   UserQuotas(const Origin& origin, std::shared_ptr<const Policy> policy)
       : origin_(origin), policy_(std::move(policy)) {}
 
-  // Another policy, or none. What users have is to be counted anew.
+  // Replaces the policy; null removes it. The caller must then count() all jobs again.
   void exchange(std::shared_ptr<const Policy> policy) {
     policy_ = std::move(policy);
     use_.clear();
   }
-  // The job is as it is now; null when it is gone.
+  // Updates the count for a job that has changed. `job` is null when it is gone.
   void count(const JobId& id, const Origin::Job* job);
-  // Why the caller may not submit these now; when there is no reason, they count as submitted.
+  // Why the caller may not submit these jobs now. If there is no reason, they are counted as submitted.
   std::optional<Error> refuse(Now now, const Caller& caller, const SubmitJobs& call);
-  // A range of nodes counts at its fewest, so it stays there where more would pass the caller's limit unseen.
+  // Whether a job with a range of nodes must not grow. It is counted at its fewest, so more could exceed the quota.
   bool keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const;
 
  private:
   const Origin& origin_;
   std::shared_ptr<const Policy> policy_;
-  UserUse use_;  // of users who have a limit
+  UserUse use_;  // counted only for users who have a limit
 };
 
 }  // namespace hansa

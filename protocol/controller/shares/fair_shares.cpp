@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// Both come from peers.
+// Names and figures come from peers, so both are limited.
 constexpr std::size_t share_name_bytes_max = 256;
 
 ShareFigures within_limits(const ShareFigures& told) {
@@ -20,7 +20,7 @@ ShareFigures within_limits(const ShareFigures& told) {
   return {within(told.weight, weight_min, weight_max), within(told.usage, 0, 1e18), within(told.spread, 0, 1)};
 }
 
-// An organisation makes budgets at will, so all of them count as its main one.
+// An organisation can create budgets at will, so all of them count as its main budget: more budgets gain it nothing.
 ShareName name_of(const SiteName& origin, const std::string& budget, const std::string& user) {
   if (const auto organisation = organisation_id_of(user); !organisation.empty())
     return {origin, billing::budget_of(organisation, billing::main_budget), user};
@@ -47,7 +47,7 @@ ShareId FairShares::open(const ShareName& name) {
   return ids_[name] = static_cast<ShareId>(accounts_.size());
 }
 
-// Another origin's budgets and users have the weights that it tells.
+// Sets the weight from the policy. Another origin's budgets and users keep the weights that their origin reports.
 void FairShares::weigh(Account& account) const {
   const auto weight = [&](ShareKind kind, std::string_view name) {
     return policy_ ? policy_->weight_of(kind, name) : 1;
@@ -102,7 +102,7 @@ void FairShares::count(Instant now, const Running& run, bool is_here, bool start
   has_news_ = has_news_ || !starts;
 }
 
-// A run that waits in the batch system's line uses nothing.
+// Usage counts from a run's real start: a run that waits in the batch system's queue uses nothing.
 void FairShares::follow(Instant now, const RunKey& key, const Host::Run* run) {
   const bool runs = run != nullptr && run->record.state == RunState::started && Host::occupies(*run);
   if (runs == runs_here_.contains(key)) return;
@@ -113,7 +113,7 @@ void FairShares::follow(Instant now, const RunKey& key, const Host::Run* run) {
   count(now, runs_here_[key] = running, true, true);
 }
 
-// Of a run elsewhere the origin knows what it asked for.
+// A run at another site is counted by its request, because the origin does not know its allocation.
 void FairShares::follow(Instant now, const JobId& id, const Origin::Job* job) {
   const auto* delegated = job != nullptr ? std::get_if<Delegated>(&job->record.state) : nullptr;
   const bool runs = delegated != nullptr && delegated->started && delegated->host != self_;
@@ -126,7 +126,7 @@ void FairShares::follow(Instant now, const JobId& id, const Origin::Job* job) {
 
 // --- Order ----------------------------------------------------------------------------------------------------------
 
-// They are compared where their ways from the top part.
+// Two owners are compared at the level where their paths from the top of the account tree diverge.
 bool FairShares::goes_before(ShareId first, ShareId second, Instant now) const {
   if (!enabled_ || first == second || first == 0 || second == 0) return false;
   const auto below = [](const Account* from, const Account* top) {

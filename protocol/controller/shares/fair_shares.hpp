@@ -1,8 +1,8 @@
 // FairShares: who has used how much, and whose runs therefore go first.
 //
 // Accounts form a tree. At its top a host compares its own budgets and users and each other origin, by what it measured
-// itself. Two accounts of one origin are compared by their usage at all sites. For guests that is their origin's word,
-// plus what they have used here since; so an origin can reorder only its own runs.
+// itself. Two accounts of one origin are compared by their usage at all sites. For guests that is what their origin
+// reports, plus what they have used here since; so an origin can reorder only its own runs.
 //
 // Contract: docs/operators/shares.md.
 #pragma once
@@ -24,7 +24,7 @@ namespace hansa {
 
 class FairShares final : public ShareOrder {
  public:
-  // Further budgets and users of an origin count as one.
+  // Beyond this limit, further budgets and users of an origin share one account.
   static constexpr std::size_t accounts_per_origin_max = 16'384;
 
   // `policy` is null where there is none.
@@ -32,18 +32,18 @@ class FairShares final : public ShareOrder {
       : self_(std::move(self)), policy_(std::move(policy)) {}
 
   void set_policy(std::shared_ptr<const Policy> policy);
-  // Without shares usage is still counted, but this site ranks none of its jobs for hosts.
+  // When shares are disabled, usage is still counted, but this site sends hosts no ranking of its jobs.
   void set_enabled(bool enabled) { enabled_ = enabled; }
 
   // --- Owners. An account is opened for each new one.
   ShareId owner_of(const SiteName& origin, const JobRequest& request);
   ShareId own(const JobRequest& request) { return owner_of(self_, request); }
-  // Takes in what an origin says with a call or an award.
+  // Takes in the usage figures that an origin sends with a call or an award. Returns the job's owner.
   ShareId hear(Instant now, const SiteName& origin, const JobRequest& request, const ShareClaim& claim);
-  // What this site says of its own job.
+  // The usage figures that this site sends with a call or an award for its own job.
   Shared<ShareClaim> claim_for(Instant now, const JobRequest& request);
 
-  // --- Usage. Both are null when they are gone.
+  // --- Usage. Call these when a run or a job has changed, with a null pointer when it is gone.
   void follow(Instant now, const RunKey& key, const Host::Run* run);
   void follow(Instant now, const JobId& id, const Origin::Job* job);
 
@@ -51,7 +51,7 @@ class FairShares final : public ShareOrder {
 
   // --- The journal and the API (share_records.cpp).
   void restore(Now now, const std::map<std::string, std::string>& stored);
-  // Joins a commit that is made anyway, now and then.
+  // Saves the accounts now and then, but only with a commit that is made anyway.
   void keep_if_due(Now now, Effects& out);
   void keep(Now now, Effects& out);
   ShareList list(Instant now, const Caller& caller) const;
@@ -85,7 +85,7 @@ class FairShares final : public ShareOrder {
   std::map<JobId, Running> jobs_away_;
   bool enabled_ = true;
   Instant kept_at_{};
-  bool has_news_ = false;  // a run ended since then
+  bool has_news_ = false;  // a run has ended since kept_at_
 };
 
 }  // namespace hansa

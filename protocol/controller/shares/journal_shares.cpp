@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// So much is never too much, however full the disk is.
+// An organisation may always use this much, however full the disk is.
 constexpr std::uint64_t journal_share_min = 1u << 20;
 
 // Each task gets a record with the whole request.
@@ -19,7 +19,7 @@ std::uint64_t bytes_of_records(const Shared<JobRequest>& request, const ArraySpe
 
 }  // namespace
 
-// Without bound until the disk has been measured.
+// The free bytes that organisations may share. Unlimited until the disk has been measured.
 std::uint64_t JournalShares::room() const {
   if (condition_.disk_free_bytes == 0) return UINT64_MAX;
   const auto free = std::max(condition_.disk_free_bytes, options_.disk_free_min) - options_.disk_free_min;
@@ -62,8 +62,8 @@ void JournalShares::forget(const JobId& id) {
   }
 }
 
-// An array has one payload for all its tasks. The inputs of a job with results don't count: its user may still merge
-// the results by their list.
+// Notes a payload that may be dropped; an array has one for all its tasks. The inputs of a job with results don't
+// count, because its user may still need their list to merge the results.
 void JournalShares::note_if_ended(const JobId& whole, Party& party) const {
   const auto* job = origin_.find(whole);
   if (job == nullptr || job->record.request->home->payload_bytes == 0 || origin_.active_tasks(whole) > 0) return;

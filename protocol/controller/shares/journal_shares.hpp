@@ -1,7 +1,7 @@
 // JournalShares: how much of the disk each organisation takes with its jobs' records and scripts.
 //
 // A job that waits for money costs nothing, so an organisation may fill only a quarter of the room that everything else
-// leaves. Its ended jobs keep their payloads within a much smaller part: so cancelling frees room.
+// leaves. The payloads of its ended jobs are dropped beyond a much smaller limit, so cancelling jobs frees room.
 #pragma once
 
 #include <map>
@@ -18,19 +18,19 @@ namespace hansa {
 
 class JournalShares {
  public:
-  // All that is referred to outlives it.
+  // The arguments that are passed by reference must outlive this object.
   JournalShares(const ControllerOptions& options, const SiteCondition& condition, Origin& origin)
       : options_(options), condition_(condition), origin_(origin) {}
 
   std::optional<Error> refuse(const Caller& caller, const SubmitJobs& call) const;
-  // The job has changed, or is gone.
+  // Call it when a job has changed, or is gone.
   void follow(const JobId& id, Effects& out);
 
  private:
   struct Party {
     std::uint64_t bytes = 0;
     std::uint64_t ended_bytes = 0;
-    // What dropping each payload frees, by whether its job has results: those without go first, then the oldest.
+    // The bytes that dropping each payload frees. The key orders them: jobs without results first, then the oldest.
     std::map<std::pair<bool, JobId>, std::uint64_t> ended;
   };
   struct Counted {

@@ -33,7 +33,7 @@ void FairShares::keep_if_due(Now now, Effects& out) {
   if (!out.persist.empty() && now.instant >= kept_at_ + pause) keep(now, out);
 }
 
-// Accounts whose usage has faded are left out, and so end with this daemon.
+// Accounts whose usage has decayed to nearly zero are not saved, so they disappear at the next restart.
 void FairShares::keep(Now now, Effects& out) {
   if (!has_news_ && runs_here_.empty() && jobs_away_.empty()) return;
   KeptShares kept{.shares = {}, .as_of = now.wall};
@@ -55,10 +55,10 @@ ShareView FairShares::view_of(Instant now, const Account& account) const {
           .usage_here = here};
 }
 
-// Who may not see the jobs of others sees their own accounts and budgets. Parts at the top are of the usage here.
+// Callers who may not see others' jobs see only their own accounts and budgets. Top-level parts use this site's usage.
 ShareList FairShares::list(Instant now, const Caller& caller) const {
   const auto usage_of = [&](const Account& each) { return (each.parent ? each.everywhere : each.here).at(now).usage; };
-  std::map<const Account*, std::pair<double, double>> sums;  // of weights and of usage, by parent; looked up only
+  std::map<const Account*, std::pair<double, double>> sums;  // (weight, usage) by parent; never iterated
   std::set<const Account*> own;
   std::set<const Account*> hidden;
   for (const auto& each : accounts_) {

@@ -1,4 +1,4 @@
-// UsageMeter: what an account has used, with older use fading, and how much of that is chance.
+// UsageMeter: an account's usage, which decays over time, and the statistical uncertainty of that usage.
 //
 // A run counts while it runs, so nothing is charged ahead and nothing has to be corrected.
 #pragma once
@@ -15,14 +15,14 @@ class UsageMeter {
 
   void start(Instant now, double cores);
   void stop(Instant now, double cores, Duration elapsed);
-  // Another site has counted more.
+  // Raises the usage to what another site reports, if that is higher.
   void raise(Instant now, const ShareFigures& told);
 
   const UsageSums& at(Instant now) const;
   ShareFigures figures(Instant now, double weight) const;
 
  private:
-  // Reading brings both up to date, so that many comparisons at one instant cost one exponential.
+  // Mutable: a read brings these two up to date, so that many comparisons at one instant cost only one exponential.
   mutable UsageSums sums_;
   mutable Instant as_of_{};
   double cores_ = 0;
@@ -33,7 +33,7 @@ class UsageMeter {
 // What a run counts for each second: its cores, and at least eight for each accelerator.
 double cores_counted(std::size_t nodes, const NodeResources& per_node);
 
-// For their weights, and by more than twice what chance explains.
+// Whether `first` has used less than `second`, relative to their weights, by more than two standard errors.
 bool has_clearly_used_less(const ShareFigures& first, const ShareFigures& second);
 
 }  // namespace hansa

@@ -9,14 +9,14 @@
 namespace hansa {
 namespace {
 
-// False for a key that the site has retired. An older record, which may come first after a restart, retires none.
+// Takes the record's transport key; false if it is retired. An older record, as may come after a restart, retires none.
 bool take_key(const SiteRecord& record, KeptAddress& kept) {
   constexpr std::size_t retired_max = 256;
   const bool is_same = record.transport == kept.key;
   if (is_same && (kept.key_version != 0 || kept.key == kept.instead_of)) return true;
   if (record.transport == kept.instead_of || std::ranges::count(kept.retired, record.transport) > 0) return false;
   if (std::tie(record.incarnation, record.version) > std::tie(kept.key_incarnation, kept.key_version)) {
-    if (kept.key_version != 0) kept.retired.push_back(kept.key);  // else no record gave it, so it may be the newer one
+    if (kept.key_version != 0) kept.retired.push_back(kept.key);  // a key without a record may be the newer one
     if (kept.retired.size() > retired_max) kept.retired.erase(kept.retired.begin());
     kept.key_incarnation = record.incarnation;
     kept.key_version = record.version;
@@ -47,7 +47,7 @@ void PeerDirectory::set_configured(Now now, std::vector<KnownSite> peers, Effect
   refresh(now, out);
 }
 
-// What is believed of a site beyond its base key: only what it signed under the identity that is known for it.
+// Overrides `base` with the key and endpoints that the site has signed, but only under the identity known for it.
 PeerAddress PeerDirectory::address_of(const SiteName& site, const IdentityKey& identity,
                                       const PeerAddress& base) const {
   const auto kept = addresses_.find(site);
@@ -74,7 +74,6 @@ bool PeerDirectory::knows(const SiteName& site) const {
          (admissions_ && (admissions_->find(site) || admissions_->bans().contains(site)));
 }
 
-// Why it may no longer connect.
 std::string PeerDirectory::why_removed(const KnownSite& site) const {
   if (admissions_ && admissions_->is_banned(site.site, site.identity)) return "banned here";
   const auto* member = admissions_ ? admissions_->find(site.site) : nullptr;
@@ -89,7 +88,7 @@ bool PeerDirectory::announces(const SiteName& site, const char* label) const {
 
 std::vector<PeerAddress> PeerDirectory::make_roster(const std::vector<KnownSite>& known, std::set<SiteName> names) {
   std::vector<PeerAddress> roster;
-  // Nobody takes another's key by claiming it: the first to have it keeps it.
+  // The first site that has a transport key keeps it, so that no site can take another's key by claiming it.
   std::set<TransportKey> keys{own_key_};
   const auto add = [&](PeerAddress address, const IdentityKey& identity) {
     address.identity = identity;
@@ -141,7 +140,7 @@ void PeerDirectory::follow_admissions(Now now, Effects& out) {
   if (admissions_->take_changed()) refresh(now, out);
 }
 
-// Where the site is now, and under which key.
+// Stores the endpoints and the transport key from the site's newest record.
 void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) {
   const auto* member = membership_.find(site);
   const auto* known = find(site);
@@ -152,7 +151,7 @@ void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) 
       std::find_if(configured_.begin(), configured_.end(), [&](const auto& one) { return one.site == site; });
   if (configured != configured_.end()) {
     base = configured->address.key;
-    if (record.transport == base && !addresses_.contains(site)) return;  // nothing that its table doesn't say
+    if (record.transport == base && !addresses_.contains(site)) return;  // same key as configured
   } else if (const auto* member_of = admissions_->find(site)) {
     base = member_of->second.certificate.transport;
   }

@@ -1,8 +1,8 @@
 // PeerDirectory: who may connect with this site, under which identity and key, and where each is reached.
 //
 // These are the configured sites and those whom the federation admitted; never who is banned. A configured peer
-// outweighs a member of its name. A site's own signed record says where it is reached and which transport key it has
-// now; that is kept, so that it is found again after a restart.
+// overrides a member of the same name. A site's own signed record says where it is reached and which transport key it
+// has now; that is kept, so that it is found again after a restart.
 //
 // Invariants: (1) no two peers have one transport key, nor any this site's own; (2) of a site nothing is believed
 // beyond what it signed under the identity that is known for it.
@@ -22,39 +22,37 @@ namespace hansa {
 
 class PeerDirectory {
  public:
-  // `admissions` is null where there are configured peers only. All that is referred to outlives the directory.
+  // `admissions` is null where there are only configured peers. It and `membership` must outlive this object.
   PeerDirectory(SiteName self, const TransportKey& own_key, Admissions* admissions, Membership& membership)
       : self_(std::move(self)), own_key_(own_key), admissions_(admissions), membership_(membership) {}
 
-  // From the documents of the journal.
   void restore(const std::map<std::string, std::string>& documents);
 
-  // --- What changes it. Membership hears of each change, and the roster of the same effects names who may connect.
+  // --- Changes. Each is passed on to Membership, and puts the roster of who may connect into the same effects.
   void set_configured(Now now, std::vector<KnownSite> peers, Effects& out);
   void set_own_key(const TransportKey& key) { own_key_ = key; }
-  // What the federation decided since the last call; peers that sent false signatures are cut off.
+  // Applies what the federation has decided since the last call, and cuts off peers that sent false signatures.
   void follow_admissions(Now now, Effects& out);
-  // A newer record of this site was verified.
+  // Call it when a newer record of `site` has been verified.
   void record_learned(Now now, const SiteName& site, Effects& out);
   void put_address(const SiteName& site, const KeptAddress& kept, Effects& out);
   void forget_addresses(Effects& out);
 
   // --- Views.
   const KnownSite* find(const SiteName& site) const;
-  // Under which it is configured or admitted; null when it is neither.
+  // The identity key under which the site is configured or admitted; null if it is neither.
   const IdentityKey* identity_of(const SiteName& site) const;
-  // By its name, whether it may speak to this site or not.
+  // Whether the name is known at all, even if that site may not connect.
   bool knows(const SiteName& site) const;
-  // It may connect, but only to show statements (Admissions::doubted).
+  // Whether the site may connect only to show trust statements (Admissions::doubted).
   bool is_doubted(const SiteName& site) const { return doubted_.contains(site); }
-  // Whether its record is known, and has this label.
   bool announces(const SiteName& site, const char* label) const;
-  // Until it is, the views may lack peers.
+  // Until set_configured() has been called, the views may lack peers.
   bool is_configured() const { return is_configured_; }
   const std::vector<KnownSite>& configured() const { return configured_; }
   const std::vector<KnownSite>& known() const { return known_; }
   std::size_t size() const { return known_.size(); }
-  // When one was last added: it has had no time to be heard.
+  // When a peer was last added. Shortly after that, a peer's silence is no sign of a failure.
   Instant last_added() const { return last_added_; }
 
  private:

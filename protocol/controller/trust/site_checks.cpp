@@ -25,7 +25,7 @@ std::string in_seconds(Duration duration) {
 
 }  // namespace
 
-// Nothing when the site may be asked itself.
+// The checks that need no answer from the other site. Returns the first failure; nothing if all pass.
 std::optional<SiteCheck> SiteChecks::check_here(const SiteName& site) const {
   const auto& name = site.value;
   if (site == self_) return broken(site, "name", {ReasonCode::check_of_itself, {{"site", name}}});

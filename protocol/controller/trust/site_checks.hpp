@@ -1,7 +1,7 @@
-// SiteChecks: `hansa site check`, as far as the brain sees: name, connection, certificate, protocol version, clock.
+// SiteChecks: the controller's part of `hansa site check`: name, connection, certificate, protocol version, clock.
 //
-// What is asked of the other site is one question with a short time to answer; the client goes on from there with a
-// bid and a canary job.
+// The other site gets one Inquiry, with a short timeout. The client then continues the check with a bid and a canary
+// job.
 #pragma once
 
 #include <map>
@@ -16,15 +16,15 @@ namespace hansa {
 
 class SiteChecks {
  public:
-  // `links`: who is connected now. `admissions` may be null; then nothing may be begun. All outlive the checks.
+  // `links`: the connected sites. If `admissions` is null, begin() must not be called. References must outlive this.
   SiteChecks(SiteName self, const Admissions* admissions, const PeerDirectory& peers, const std::set<SiteName>& links)
       : self_(std::move(self)), admissions_(admissions), peers_(peers), links_(links) {}
 
-  // Sites that no files travel to and from; without it that is not checked. It outlives the checks.
+  // Adds a check of the port for files, which is skipped otherwise. `ports` must outlive this object.
   void set_closed_ports(const ClosedPorts& ports) { closed_ports_ = &ports; }
 
   void begin(Now now, Ticket ticket, const CheckSite& call, Effects& out);
-  // Another site checks its way to this one.
+  // Answers another site that is checking its connection to this one.
   void step(Now now, const SiteName& from, const Inquiry& m, Effects& out) const;
   void step(Now now, const SiteName& from, const InquiryAnswer& m, Effects& out);
   void tick(Now now, Effects& out);
@@ -38,7 +38,7 @@ class SiteChecks {
   };
 
   std::optional<SiteCheck> check_here(const SiteName& site) const;
-  // `told`: null when nothing came in time.
+  // `told` is null if the other site did not answer in time.
   void answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out);
   SiteCheck without_files(const SiteName& site) const;
   SiteCheck compare(Now now, const Pending& check, const InquiryAnswer& answer) const;

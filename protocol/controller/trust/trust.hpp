@@ -1,4 +1,4 @@
-// Trust: the machines that decide who may connect with this site, and what each of them asks of the others.
+// Trust: owns and wires the state machines that decide who may connect with this site.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@
 namespace hansa {
 
 struct Trust {
-  // Without `admits_sites` there are configured peers only. All that is referred to outlives the machines.
+  // Without `admits_sites` there are only configured peers. The references must outlive this object.
   Trust(const ControllerOptions& options, const Signatures& signatures, bool admits_sites, Rng rng,
         const std::set<SiteName>& links, const Reputation& reputation, IdSource& ids, Membership& membership,
         TrustService::Site site)
@@ -27,7 +27,7 @@ struct Trust {
   Trust(const Trust&) = delete;
   Trust& operator=(const Trust&) = delete;
 
-  std::unique_ptr<Admissions> admissions;  // null unless it admits sites
+  std::unique_ptr<Admissions> admissions;  // null unless `admits_sites`
   PeerDirectory peers;
   TrustService service;
   SiteChecks checks;

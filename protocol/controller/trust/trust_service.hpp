@@ -1,7 +1,7 @@
 // TrustService: what an operator decides about the federation and its members, and what is shown of it.
 //
-// The rules are those of Admissions; here a call becomes one of its deeds, and its state a view for people. What needs
-// the network or the key files is carried out around the brain, and told to it when it is done.
+// Admissions has the rules. This class turns API calls into its operations, and its state into views. Steps that need
+// the network or the key files are done outside the controller, and reported to it afterwards.
 #pragma once
 
 #include <functional>
@@ -16,15 +16,15 @@ namespace hansa {
 
 class TrustService {
  public:
-  // What the rest of the site does for a decision about trust.
+  // The callbacks by which this service reaches the rest of the site.
   struct Site {
-    // Its record names this key from now on.
+    // Makes the site's record announce this transport key from now on.
     std::function<void(const TransportKey& key)> announce_key;
     // The newest protocol version in the record of a site, or of this one; 1 while none is known.
     std::function<ProtocolVersion(const SiteName& site)> version_of;
   };
 
-  // `admissions` is null when the site was built without trust. All that is referred to outlives the service.
+  // `admissions` is null when federation is not available on this site. The references must outlive this object.
   TrustService(SiteName self, const IdentityKey& identity, Admissions* admissions, PeerDirectory& peers, IdSource& ids,
                const Reputation& reputation, Site site)
       : self_(std::move(self)),
@@ -35,15 +35,15 @@ class TrustService {
         reputation_(reputation),
         site_(std::move(site)) {}
 
-  // Why this caller may not have this done here; nothing when it may.
+  // Why this caller may not make this call here; nothing if it may.
   std::optional<Error> refuse(const Caller& caller, const TrustCall& call) const;
   ApiReply call(Now now, const TrustCall& call, Effects& out);
 
-  // Why the federation lets this site in no more, if so, and what to do.
+  // Why this site is no longer a member, and what to do about it; empty if it has not lost its membership.
   std::string lost_standing() const;
-  // When this site's certificate ends; unknown in no federation.
+  // When this site's certificate expires; unknown if the site is in no federation.
   WallTime membership_expires() const;
-  // Too few sponsors, or no other member.
+  // A problem if the federation has too few sponsors, or all other members look expired.
   std::optional<SiteProblem> problem_of_members() const;
 
  private:
