@@ -1,4 +1,5 @@
-// Coming back: a site that was away missed the renewals, and would let nobody in who could tell it of them (A30).
+// Admissions after an absence (A30). A site that was away has missed renewals, so its peers look expired. It must still
+// let them connect, or nobody could show it those renewals.
 #include <algorithm>
 
 #include "protocol/admission/admissions.hpp"
@@ -13,7 +14,8 @@ PutDocument expiry_document(const Standing& standing) {
 
 }  // namespace
 
-// A site in touch with most members would have heard of a renewal. One that notices late has slept, or set its clock.
+// Records an expiry as certain only if this site is linked to most members, and so would have heard of a renewal. An
+// expiry that is noticed late does not count: the machine has slept, or its clock was set.
 void Admissions::witness_expiry(const Now& now, const Standing& expired, const Standings& before, Effects& out) {
   if (now.wall > later(expired.expires, options_.skew + std::chrono::minutes(1))) return;
   std::size_t members = doubted_.size(), in_touch = 0;
@@ -38,7 +40,7 @@ void Admissions::find_doubted(const Now& now) {
     return now.wall < later(standing.expires, options_.lifetime) &&
            (seen == witnessed_.end() || seen->second != document.bytes);
   };
-  // A site from an old backup lacks its own renewal too.
+  // A site that was restored from an old backup may lack its own renewal too, and so look expired to itself.
   if (self == nullptr || (!is_member() && !may_be_renewed(*self))) return;
   for (const auto& [key, standing] : standings_) {
     const auto& certificate = standing.certificate;

@@ -23,7 +23,7 @@ std::string_view read_number(std::string_view text, Number& number) {
   return {read.ptr, static_cast<std::size_t>(end - read.ptr)};
 }
 
-// The documents whose names begin so, without that beginning.
+// Calls `take` for each document whose name has this prefix. It passes the name without the prefix, and the bytes.
 template <class Take>
 void for_each_document(const std::map<std::string, std::string>& documents, std::string_view prefix, Take take) {
   for (auto at = documents.lower_bound(std::string(prefix)); at != documents.end(); ++at) {
@@ -60,7 +60,7 @@ void rename_store(JobRecord& record, const StoreId& fresh) {
   }
 }
 
-// The job's host knows it by the former store. Results that wait there still come home, and others can be fetched.
+// Records the former store, by which the host knows the job, so that results at the host can still be fetched.
 void settle_results(JobRecord& record, Ended& ended, const StoreId& former, JobFiles files) {
   if (!ended.host.empty() && record.former->epoch != record.epoch) {
     record.former.edit().store = former;
@@ -111,7 +111,7 @@ void miss_all_results(Outcome& outcome, const Reason& why) {
 
 StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files) {
   const FormerStore former{.store = copy.store, .copied = time_of_copy(copy)};
-  std::map<JobId, RestoredJob> unchecked;  // the copy is of a restored journal that was still asking about these
+  std::map<JobId, RestoredJob> unchecked;  // undecided jobs, if the copy is itself of a restored journal
   for (const auto& job : restored_jobs_in(copy.documents, fresh)) unchecked[job.id] = job;
   std::erase_if(copy.documents, [](const auto& document) {
     return document.first.starts_with(documents::restored_jobs) || document.first == documents::copied_at ||

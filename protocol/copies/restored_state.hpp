@@ -17,7 +17,7 @@
 
 namespace hansa {
 
-// Whether input files and results of the jobs are there as well.
+// Whether the backup also has the jobs' input files and results.
 enum class JobFiles : std::uint8_t { kept, lost, inputs_only };
 
 StoredState as_restored(StoredState copy, const StoreId& fresh, JobFiles files);
@@ -31,24 +31,23 @@ struct RestoredJob {
   bool operator==(const RestoredJob&) const = default;
 };
 PutDocument document_of(const RestoredJob& job);
-PutDocument no_document_of(const JobId& job);  // removes it
+PutDocument no_document_of(const JobId& job);  // the effect that removes the job's document
 std::vector<RestoredJob> restored_jobs_in(const std::map<std::string, std::string>& documents, const StoreId& store);
-// Nothing once the later jobs are known.
+// The highest job number in the copy; nothing once the jobs that came after the copy are known.
 std::optional<std::uint64_t> last_copied_job_in(const std::map<std::string, std::string>& documents);
 
 // A store that the journal had before.
 struct FormerStore {
   StoreId store;
-  WallTime copied;  // no later than this
+  WallTime copied;  // the copy was made at this time or later
 
   bool operator==(const FormerStore&) const = default;
 };
 PutDocument document_of(const FormerStore& former);
 std::vector<FormerStore> former_stores_in(const std::map<std::string, std::string>& documents);
 
-// Names all results of this outcome as missing.
 void miss_all_results(Outcome& outcome, const Reason& why);
-// The latest time that is on record in these jobs: what has them was copied no earlier.
+// The latest time in this record. A copy that contains the record was made no earlier.
 WallTime last_time_in(const JobRecord& record);
 
 }  // namespace hansa

@@ -6,14 +6,14 @@
 namespace hansa {
 namespace {
 
-// A job's time limit must do for its slowest model.
+// Speeds are relative to the job's slowest model, because its time limit must suffice for that model.
 double slowest_factor(const std::vector<ModelSpeed>& speeds) {
   double slowest = 1;
   for (const auto& speed : speeds) slowest = std::min(slowest, std::max(speed.factor, 1 / speed_factor_max));
   return slowest;
 }
 
-// A job that asks for compute as such gets whole units, and so more than it asked for.
+// A job that asks for PFLOPS gets whole units, so it may get more than it asked for, and run faster in proportion.
 double speed_of_compute(double tflops, double pflops) {
   constexpr double believed_max = 16;
   const auto ratio = tflops / (1000 * pflops);

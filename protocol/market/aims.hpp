@@ -1,4 +1,4 @@
-// Aims: what a job's wishes come to at the moment of a call. They turn what a site offers into an option for this job.
+// Aims: a job's deadline, speeds and cost basis at the time of a call. They turn an offer into an option for the job.
 #pragma once
 
 #include <optional>
@@ -12,19 +12,19 @@ namespace hansa {
 struct Aims {
   Instant ends_by = end_of_time;
   std::vector<ModelSpeed> speeds;  // as the job states them, or as runs of its kind have shown them
-  CostBasis basis{};               // once the offers are known
+  CostBasis basis{};               // set once the offers are known
 
-  // With the job's speed in that pool, and the time until its deadline.
+  // Returns the option with the job's speed in that pool, and the time until its deadline.
   Option applied(Option option, Instant now, const JobRequest& request, const std::string& pool,
                  const std::string& model) const;
 };
 
-// The cost of the offer that gives most for its money, among those that gain enough over every free one. No more than
-// that of `home`, where each job has a start of its own.
+// The cost that offers are measured against: that of the best value for money among the offers that end `gain_min`
+// sooner than every free one. It is at most the cost of `home`, where each job has a start of its own.
 CostBasis cost_basis_of(const Score& score, const JobRequest& request, std::vector<Option> offers,
                         const std::optional<Option>& home, Duration gain_min);
 
-// `time` is by this site's own clock.
+// Converts a wall time, read by this site's own clock, into an instant.
 Instant instant_of(Now now, WallTime time);
 
 // How long the job may wait for a better hour. A quarter of its time limit and half a minute are kept in reserve.

@@ -38,7 +38,7 @@ std::vector<Market::Taken> Market::choose_by_figure(Instant now, const Call& cal
   std::vector<Taken> all;
   for (const auto& job : call.jobs) {
     const auto* entry = book_.find(job);
-    if (entry == nullptr || entry->group != call.group) continue;  // it wants no place any more, or another one
+    if (entry == nullptr || entry->group != call.group) continue;  // the job has left this call's group
     const auto taken = take_best(now, call, job, offers);
     if (!taken) continue;
     if (taken->of->option.deferred) plan(*taken, *call.request);
@@ -59,7 +59,7 @@ std::optional<Market::Taken> Market::take_best(Instant now, const Call& call, co
       offer.passed_over = true;
       continue;
     }
-    // A peer that bids a start at once holds units for each id. Elsewhere each job delays the next.
+    // A peer that bids an immediate start holds units for each bid id. In any other offer, each job delays the next.
     const auto before = static_cast<double>(offer.used) * offer.share();
     const bool at_once = offer.option.start == Duration{0};
     const auto turns = offer.option.deferred || (at_once && has_ids) ? 0 : at_once ? std::floor(before + 1e-9) : before;
@@ -75,7 +75,8 @@ std::optional<Market::Taken> Market::take_best(Instant now, const Call& call, co
   return taken;
 }
 
-// Nothing for a later hour that leaves too little time for this job, its array, and what waits for that pool already.
+// The offer's rank with a start delayed by `behind`. Nothing for a later hour that leaves too little time for this job,
+// its array, and the work that is already planned for that pool.
 std::optional<OfferRank> Market::rank_after(Duration behind, const Call& call, const JobId& job,
                                             const Standing& offer) const {
   if (behind == Duration{0} && !offer.option.deferred) return offer.total;

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Those without a score made no usable offer, and come last.
+// Sites without a score made no usable offer, and come last.
 static void sort_by_rank(std::vector<ExplainedSite>& lines) {
   std::ranges::stable_sort(
       lines, {}, [](const ExplainedSite& line) { return std::pair(line.card.terms.empty(), line.card.rank()); });
@@ -23,7 +23,6 @@ Reason Market::how_by_figure(const Call& call, const Standing& best) {
   return {ReasonCode::greenest_offer, {site, {"co2_g", figures.energy.co2_kg * 1000}, {"pool", best.pool()}}};
 }
 
-// What was decided.
 Reason Market::how_of(Instant now, const Call& call, const std::vector<Standing>& bids) const {
   if (bids.empty()) return ReasonCode::no_usable_bid;
   if (call.request->wishes.ranks_by_figure()) {

@@ -1,4 +1,4 @@
-// The memory of a guest that names none, as its host decides it.
+// How a host decides the memory of a guest that does not ask for an amount.
 #pragma once
 
 #include <algorithm>

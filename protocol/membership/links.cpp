@@ -19,7 +19,7 @@ bool Membership::anybody_listens() const {
   return std::any_of(members().begin(), members().end(), [](const auto& each) { return !each.second.only_dials(); });
 }
 
-// Where no record names an endpoint, sites find each other by their configuration, and records tell nothing.
+// Whether both sites only dial out. If no record at all names an endpoint, configuration links them, so it is false.
 bool Membership::neither_listens(const Member& member) const {
   return member.only_dials() && own_record() != nullptr && own_record()->value.endpoints.empty() && anybody_listens();
 }
@@ -40,7 +40,7 @@ std::optional<Reason> Membership::missing_link(Instant now, const Member& member
   return Reason(both_only_dial ? ReasonCode::both_only_dial : ReasonCode::only_others_reach, {site});
 }
 
-// A helper needs a link to both. A target that only dials out has links to those that listen.
+// A helper needs a link to this site and to the target. A target that only dials out has links to sites that listen.
 std::vector<SiteName> Membership::pick_helpers(const SiteName& target) {
   const auto can_be_asked = [&](const Member& member) {
     return member.state == MemberState::alive && member.site() != target && !missing_link(probe_->sent_at, member);

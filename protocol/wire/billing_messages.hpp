@@ -14,8 +14,8 @@ namespace hansa {
 struct ListHead {
   ListId list;
   std::uint64_t count = 0;
-  ContentHash last;   // of its last charge
-  ContentHash bills;  // of all its bills
+  ContentHash last;   // the hash of its last charge
+  ContentHash bills;  // a hash over all its bills
   bool forked = false;
 
   HANSA_FIELDS(list, count, last, bills, forked)
@@ -35,8 +35,8 @@ struct OpenRun {
 // The rentals between two sites (docs/contributors/protocol/10-rentals.md).
 struct RentalNews {
   bool listed = false;
-  std::vector<ContentHash> held{};               // of each contract with its acts, ascending
-  std::vector<Shared<std::string>> contracts{};  // some that the receiver lacks
+  std::vector<ContentHash> held{};               // the hash of each contract with its acts, ascending
+  std::vector<Shared<std::string>> contracts{};  // some encoded contracts that the receiver lacks
 
   HANSA_FIELDS(listed, held, contracts)
   bool operator==(const RentalNews&) const = default;
@@ -53,11 +53,11 @@ struct Charges {
   bool operator==(const Charges&) const = default;
 };
 
-// Please send what these lists lack, and say what you have.
+// Asks the receiver to send the charges that the sender lacks by `heads`, and to answer with its own heads.
 struct AskCharges {
   static constexpr std::uint8_t tag = 65;
   std::vector<ListHead> heads;
-  std::vector<RunKey> runs;  // the sender still has money set aside for these
+  std::vector<RunKey> runs;  // given-up runs for which the sender still has money set aside
   StoreId restored;          // the sender's new store: it asks for the open runs of its former ones
   Shared<RentalNews> rentals{};
   bool leaves = false;  // the sender asks for its last bills
@@ -69,12 +69,12 @@ struct AskCharges {
 struct ChargesAck {
   static constexpr std::uint8_t tag = 66;
   std::vector<ListHead> heads;
-  std::vector<RunKey> over;  // of the runs that were asked about: no charge beyond `heads` will name these
-  StoreId restored;          // as asked, if `open` is complete
+  std::vector<RunKey> over;  // those of AskCharges::runs that will get no charge beyond `heads`
+  StoreId restored;          // repeats AskCharges::restored, if `open` is complete
   std::vector<OpenRun> open;
-  std::string legal_name;  // of the sender's owner
+  std::string legal_name;  // the name of the sender's owner
   Shared<RentalNews> rentals{};
-  bool billed = false;  // answers `leaves`
+  bool billed = false;  // the last bills are closed, as AskCharges::leaves asked
   std::string tax_number{};
 
   HANSA_FIELDS(heads, over, restored, open, legal_name, appended_group, rentals, billed, appended_group, tax_number)

@@ -6,7 +6,7 @@
 namespace hansa::wire {
 namespace {
 
-// The sentence of an end names the missing results after its own reason.
+// An outcome's sentence ends with the missing results. They are cut off before the code is looked up.
 void add_code_of_end(StatedReason& reason, const MissingResults& missing) {
   if (reason.has_code()) return;
   const auto named = to_text(missing);

@@ -1,8 +1,8 @@
-// EasyPlanner takes lent units back.
+// EasyPlanner: preempts lent runs, the victims, for runs that wait.
 //
-// Problem: victims end at different times, and others would take the room that each one leaves. Idea: a waiting run
+// Problem: victims end at different times, and other runs would take the room that each one leaves. Idea: a waiting run
 // claims its nodes at once, with a commitment on top of the victims'. Whatever they free is then taken already, and a
-// second claim sees what the first one needs. The run stands aside in the line until it fits.
+// second claim sees what the first one needs. The run is skipped in the queue until it fits.
 //
 // Notices go out when all victims have had their least run. The claim is worked out again at that moment, so no run
 // leaves for a job that has gone or no longer needs it.
@@ -15,10 +15,11 @@
 namespace hansa {
 namespace {
 
-// After its start was due: runs take a moment to die, and a batch system may have given the nodes away.
+// A claim is redone this long after its due start: runs take a moment to stop, and a batch system may reassign nodes.
 constexpr Duration claim_checked_every = std::chrono::seconds(10);
 
-// A victim loses its notice, two transfers and its place, and a gang is hard to start again.
+// How much sooner a guest must start to justify preempting. A victim loses its notice, two transfers and its place, and
+// a run on many nodes is hard to start again.
 Duration least_gain_of_guest(const Vacancy& vacancy) {
   const auto ratio = std::clamp<std::size_t>(vacancy.victim_nodes / vacancy.allocation.nodes.size(), 1, 1'000);
   return std::max<Duration>(std::chrono::minutes(1), 5 * vacancy.notice * static_cast<std::int64_t>(ratio));
@@ -29,7 +30,7 @@ bool is_worth_it(const Vacancy& vacancy, Tenure tenure, Instant otherwise) {
   return vacancy.start + (needs_gain ? least_gain_of_guest(vacancy) : Duration{0}) < otherwise;
 }
 
-// If every run takes its whole time limit.
+// When the shape fits even if every run takes its whole time limit.
 Instant surely_fits_at(PoolLedger ledger, const Shape& shape) {
   ledger.extend_overdue(end_of_time);
   return when_fits(ledger, shape);
@@ -64,7 +65,7 @@ std::vector<Borrower> EasyPlanner::borrowers_for(std::size_t pool, Tenure tenure
       found.push_back({run, &ledgers_[pool].commitment(under->second.id).allocation, loan});
   }
   if (found.empty() || tenure != Tenure::owner || !claim_rule(ClaimRule::holds_give_way)) return found;
-  // A borrower that has not started loses no work, and needs no notice.
+  // Units held for a lent run that has not started count too: it loses no work, and needs no notice.
   for (const auto& [bid, held] : holds_) {
     if (held.is_lent && held.under.pool == pool)
       found.push_back(
@@ -84,8 +85,8 @@ std::vector<bool> EasyPlanner::nodes_open_to(const GroupKey& key, const Choice& 
   return open;
 }
 
-// A run that is free to start is kept waiting by a reservation, and passes only that of a lent run. The nodes that a
-// firm head waits for stay closed to a claim that would delay it, unless an owner reclaims them from under a guest.
+// A run that fits now waits only for a reservation, and may pass only that of a lent run. The nodes reserved for a firm
+// head of the queue stay closed to a claim that would delay it, unless an owner claims them and the head is a guest.
 std::optional<Vacancy> EasyPlanner::vacancy_in(const GroupKey& key, const Choice& choice, Instant now) {
   const auto borrowers = borrowers_for(choice.pool, key.tenure, key.limit);
   if (borrowers.empty()) return std::nullopt;
@@ -140,7 +141,7 @@ LentUnits EasyPlanner::lent_units(std::size_t pool, Instant now) const {
 
 // --- Making claims --------------------------------------------------------------------------------------------------
 
-// True when there are new ones.
+// Returns true if it has made new claims.
 bool EasyPlanner::make_claims(Instant now) {
   if (lending_.loans.empty()) return false;
   const auto before = claims_.size();
@@ -150,7 +151,7 @@ bool EasyPlanner::make_claims(Instant now) {
   return claims_.size() > before;
 }
 
-// Also one that fits already: the next one must not count on the same units.
+// Claims nodes for a job of the batch system's own users, even if it fits already, so the next can't count on them.
 void EasyPlanner::claim_for_outside(const LoadReported::OwnerWaits& waits, Instant now) {
   const auto pool = pool_index(waits.pool);
   if (pool >= ledgers_.size() || waits.shape.nodes == 0 || claims_.contains(waits.key)) return;
@@ -159,7 +160,7 @@ void EasyPlanner::claim_for_outside(const LoadReported::OwnerWaits& waits, Insta
   const std::set named(waits.nodes.begin(), waits.nodes.end());
   for (std::uint32_t node = 0; !named.empty() && node < open.size(); ++node)
     open[node] = open[node] && named.contains(node);
-  auto unlimited = ledgers_[pool];  // the quota is Hansa's
+  auto unlimited = ledgers_[pool];  // the quota limits only Hansa's jobs
   unlimited.set_quota({});
   const auto found = find_vacancy(unlimited, waits.shape, open, borrowers_for(pool, Tenure::owner, {}), now);
   if (found) enter_claim(waits.key, *found, key.limit, true, now);
@@ -176,7 +177,7 @@ void EasyPlanner::claim_along_line(std::size_t pool, Tenure tenure, Instant now)
   }
 }
 
-// An owner's job relies on no estimate, not even on the learned run times that its reservation counts on.
+// An owner's job reclaims unless it would start as soon by time limits alone: learned run times may be wrong.
 bool EasyPlanner::claim_for(const WaitingRun& waiting, Instant now) {
   const auto& key = *waiting.second.group->key;
   const auto found = vacancy_for(key, now);
@@ -250,7 +251,7 @@ void EasyPlanner::claims_changed(std::size_t pool) {
 
 // --- Serving claims -------------------------------------------------------------------------------------------------
 
-// Each claim is measured against the earlier ones alone: a later one on its node may wait for another victim.
+// Each claim is checked against the earlier claims only, because a later one on its node may wait for another victim.
 void EasyPlanner::serve_claims(Instant now, std::vector<StartDecision>& out) {
   std::vector<std::pair<RunKey, Commitment>> all;
   for (const auto& [run, claim] : claims_) {
@@ -271,7 +272,7 @@ void EasyPlanner::serve_claims(Instant now, std::vector<StartDecision>& out) {
     if (!taken.foreign) claim_for(*line_.entry_of(run), now);
   }
   if (lending_.loans.empty()) return;
-  // Keys with one job are a line of the batch system, where nobody passes one that does not fit.
+  // Keys with the same job id are one queue of the batch system, in which nothing passes a job that does not fit.
   std::optional<JobId> blocked;
   for (const auto& waits : lending_.outside) {
     if (waits.key.job == blocked) continue;

@@ -36,7 +36,7 @@ bool EasyPlanner::has_closed_nodes(const std::string& pool) const {
   return std::ranges::count(closed_, pool, &ClosedNodes::pool) > 0;
 }
 
-// By node: when it opens again for a run that lasts until `end`.
+// The nodes that are closed at any time up to `end`, each with the time at which it opens again.
 std::map<std::uint32_t, Instant> EasyPlanner::closed_before(std::size_t pool, Instant end) const {
   std::map<std::uint32_t, Instant> opens;
   for (const auto& each : closed_) {
@@ -64,7 +64,7 @@ std::optional<Allocation> EasyPlanner::place_on_open(std::size_t pool, const Sha
   return ledger.place(shape, &open, expected_end);
 }
 
-// Each closed node is taken whole, in the place of what runs there.
+// The ledger as a run that lasts until `end` sees it: each closed node is taken whole, instead of by what runs there.
 PoolLedger EasyPlanner::ledger_until(std::size_t pool, Instant end) const {
   auto ledger = ledgers_[pool];
   auto closed = closed_before(pool, end);
@@ -89,7 +89,7 @@ std::vector<PoolLedger> EasyPlanner::ledgers_until(Instant end) const {
   return all;
 }
 
-// A later start may reach into further closings.
+// A later start may reach into further closings, so repeat until the set of closed nodes no longer changes.
 Reservation EasyPlanner::reserve_on_open(const Choice& choice, Duration limit, Instant not_before) const {
   for (auto start = std::max(not_before, ledgers_[choice.pool].quota_allows_from(choice.shape));;) {
     const auto end = end_after(start, limit);
@@ -99,13 +99,13 @@ Reservation EasyPlanner::reserve_on_open(const Choice& choice, Duration limit, I
   }
 }
 
-// The timetable knows only of the nodes that are closed now.
+// Corrects an estimate for nodes that close later: the timetable knows only the nodes that are closed now.
 Instant EasyPlanner::start_on_open(const Choice& choice, Duration limit, Instant estimated) const {
   if (closed_before(choice.pool, end_after(estimated, limit)) == closed_before(choice.pool, now_)) return estimated;
   return reserve_on_open(choice, limit, estimated).start;
 }
 
-// As the head of the line, it would leave all others without a reservation for weeks.
+// Whether a run needs closed nodes. It must not head the queue, or all others would lack a reservation for weeks.
 bool EasyPlanner::waits_for_closed(const Choice& choice, Duration limit) const {
   if (closed_.empty()) return false;
   const auto closed = closed_before(choice.pool, end_after(now_, limit)).size();

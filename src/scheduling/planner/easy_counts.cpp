@@ -3,7 +3,7 @@
 
 namespace hansa {
 
-// The ledger also holds the units of bids and claims, on which nothing runs yet.
+// The ledger also counts the units of bids and claims. Nothing runs on those yet, so they are subtracted.
 PoolUse EasyPlanner::use_of_runs(std::size_t pool) const {
   const auto& ledger = ledgers_[pool];
   auto use = ledger.quota_use();

@@ -1,12 +1,12 @@
 // EasyPlanner: what must hold before a start is persisted or a bid leaves. The numbers are those of easy_planner.hpp.
 //
-// Each check takes one step a pool, however many runs wait.
+// Each check takes constant time for each pool, however many runs wait.
 #include "hansa/invariant.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 
 namespace hansa {
 
-// At the end of a pass. `after_starts`: it has started what may start.
+// Call it at the end of a pass. `after_starts` says that the pass has started all runs that may start.
 void EasyPlanner::check_heads(bool after_starts) {
   for (std::size_t pool = 0; pool < states_.size(); ++pool) {
     auto& state = states_[pool];

@@ -1,17 +1,17 @@
-// The order of EasyPlanner's line.
+// The order of EasyPlanner's queue (its "line").
 //
-// With short_first a run stands as if it had come later, the more so the longer it is expected to run. That alone lets
-// a burst of short runs delay it without bound. So each run has a latest start, and goes to the front as soon as the
-// timetable would miss that: before those that would delay it have started.
+// With short_first, a run is ordered as if it had arrived later by its expected run time. That alone lets a burst of
+// short runs delay it without bound. So each run has a latest start, its bound. It goes to the front as soon as the
+// timetable would miss that, before the runs that would delay it have started.
 //
-// The timetable knows nothing of runs that will come and pass. Once a site has had a late start or a varied line, its
-// promises leave room for them, and are kept in the same way.
+// The timetable knows nothing of future runs that will overtake. Once a site has had a late start or a varied queue,
+// its promised starts leave room for such runs, and are protected like a bound.
 //
 // In a long burst every run is at the front for its promise, and a run of a minute would wait for hours. So brief runs
 // go before promises, though not before the bound, for a small share of the pool's time.
 //
-// Such a burst also fills the sites of others, whose own jobs would not have waited alone. So a small run of an origin
-// that asks for little goes before the promises to the burst, if its wait would be noticed. rank.hpp has all ranks.
+// Such a burst also fills other sites, whose own jobs would otherwise not wait. So a small run of an origin with a low
+// load goes before the promises to the burst, if its wait would be noticed. rank.hpp has all ranks.
 #include <algorithm>
 #include <utility>
 
@@ -23,11 +23,11 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr std::size_t varied_line = 8;  // different requests
-// What a run waited elsewhere is another site's word.
+constexpr std::size_t varied_line = 8;  // a queue with this many different requests counts as varied
+// The most credit that a run gets for waiting elsewhere. It is limited because another site reports that time.
 constexpr Duration waited_max = hours(12);
 
-// Within 1.5 times the wait at the end of the line plus an hour, with room for estimates that are wrong.
+// A run's bound: 1.5 times its wait at the end of the queue plus an hour, less five minutes for wrong estimates.
 Instant latest_start(Instant now, Instant at_end_of_line) {
   const auto wait = std::clamp(at_end_of_line - now, Duration{0}, rank_step / 2);
   return now + wait + wait / 2 + minutes(55);
@@ -39,7 +39,7 @@ bool is_large(const Choice& choice, const std::vector<Pool>& pools) {
 
 }  // namespace
 
-// All who wait grow older at the same rate, so aging is a fixed place in line: a gang's credit just moves it forward.
+// All waiting runs age at the same rate, so age is a fixed place in the queue. A wide run's credit moves it forward.
 Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) const {
   const auto since = entry.queued_at - std::clamp(entry.waited, Duration{0}, waited_max);
   if (options_.gang_credit <= Duration{0} || key.choices.empty()) return since;
@@ -49,8 +49,8 @@ Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) co
   return since - std::chrono::duration_cast<Duration>(options_.gang_credit * std::min(1.0, share));
 }
 
-// At up to twice its size, its origin alone would start it now or after the next runs that end. Large and long runs
-// would take the nodes that gangs wait for.
+// Whether the run's origin has a load of at most 200 %, so that alone it would start the run now or soon. Large and
+// long runs never count, because they would take the nodes that multi-node runs wait for.
 bool EasyPlanner::is_within_share(const GroupKey& key, Duration expected_run, std::uint32_t load_percent) const {
   return load_percent > 0 && load_percent <= 200 && expected_run <= hours(1) && !is_large(key.choices[0], pool_facts_);
 }
@@ -70,7 +70,7 @@ Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::
   return passes ? in_rank(Rank::within_share, order) : order;
 }
 
-// A twentieth of the time, and a minute's worth at once.
+// Whether another run may jump the queue. Such runs get a twentieth of the pool's time, in bursts of up to a minute.
 bool EasyPlanner::may_pass_for_its_time(Instant now) const {
   return brief_runs_paid_at_ <= now + minutes(20);
 }
@@ -106,7 +106,7 @@ void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
   line_.put(entry.run, key, order, entry.ready, terms);
 }
 
-// Equal jobs of a user keep their order, whatever was learned between their submissions.
+// Equal jobs of a user keep their order, even if their expected run time has changed between their submissions.
 Instant EasyPlanner::behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order) {
   if (line_.size() == 0 || last_of_kind_.size() >= RunTimes::kinds_max) last_of_kind_.clear();
   const auto* last = line_.find(std::exchange(last_of_kind_[RunTimes::kind_of(*entry.request)], entry.run));
@@ -120,14 +120,14 @@ void EasyPlanner::order_line(Instant now) {
     if (holder_of_turn(pool) == nullptr) states_[pool].turn.reset();
     has_new_turn = give_turn(pool, now) || has_new_turn;
   }
-  // Mostly newcomers and turns make others late, and the timetable of a long line is dear.
+  // The timetable of a long queue is costly. Runs become late mostly by arrivals and turns, so skip it without those.
   if (has_new_turn) watched_.first = 0;
   if (line_.size() > 16 && watched_.first == line_.arrivals() && now < watched_.second + minutes(5)) return;
   protect_late_runs(now);
   for (std::size_t pool = 0; pool < states_.size(); ++pool) review_turn(pool, now);
 }
 
-// Who goes to the front may make others late in turn.
+// Moves the runs that would be late to the front. That may make others late, so it takes up to four rounds.
 void EasyPlanner::protect_late_runs(Instant now) {
   for (int round = 0; round < 4 && line_.size() > 1 && !line_.by_latest().empty(); ++round) {
     const auto& table = timetable(now);
@@ -169,7 +169,7 @@ void EasyPlanner::reserve_behind_head(const Group& group) {
   }
 }
 
-// The slack settles where 1 start in 20 is late.
+// Each start adjusts slack_, the margin in promises, so that it settles where 1 start in 20 is late.
 void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now) {
   const auto terms = line_.find(run)->terms;
   line_.erase(run);

@@ -6,8 +6,7 @@
 // turn is given again. So owners who have used about the same keep the order by length.
 //
 // The bound on waits comes first: a turn passes runs at their bound only while the timetable shows that all bounds
-// hold. Once a bound is over because estimates were wrong, turns pass for the same small part of the time as brief
-// runs.
+// hold. Once wrong estimates have broken a bound, turns share the small part of the time in which brief runs may pass.
 #include <algorithm>
 
 #include "src/scheduling/planner/easy_planner.hpp"
@@ -15,7 +14,7 @@
 namespace hansa {
 namespace {
 
-// Usage shows a burst of long runs only hours after they have started. Until then its owner would get every turn.
+// Usage shows a burst of long runs only hours after their start. Without this check, its owner would get every turn.
 bool is_longer_burst(const Group::Line& rival, Duration first_run, std::size_t first_count) {
   const auto run = rival.begin()->run->second.terms.expected_run;
   return rival.size() > 1 && run > first_run + std::chrono::hours(1) &&
@@ -49,7 +48,7 @@ bool EasyPlanner::would_get_turn(const GroupKey& key, ShareId owner, Instant now
   return first != nullptr && shares_->goes_before(owner, first->second.terms.owner, now);
 }
 
-// True when another run has the turn than before.
+// Returns true if the turn has passed to another run.
 bool EasyPlanner::give_turn(std::size_t pool, Instant now) {
   const auto* holder = holder_of_turn(pool);
   const auto* first = holder != nullptr ? holder : first_ready(pool);

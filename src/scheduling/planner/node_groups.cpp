@@ -14,7 +14,7 @@ void take_between(FreeSteps& steps, const NodeResources& share, Instant from, In
   const auto first = cut(from);
   const auto last = cut(until);
   for (auto i = first; i < last; ++i) steps[i].free -= share;
-  // Only what changed can have become equal to its neighbour.
+  // Merge equal neighbours. Only the steps that changed can have become equal.
   const auto changed = steps.begin() + std::max<std::ptrdiff_t>(first - 1, 0), rest = steps.begin() + last + 1;
   steps.erase(std::unique(changed, rest, [](const FreeStep& a, const FreeStep& b) { return a.free == b.free; }), rest);
 }
@@ -25,7 +25,7 @@ NodeGroups::NodeGroups(const Pool& pool) : per_node_(pool.per_node), nodes_(pool
   by_steps_[idle.steps] = 0;
 }
 
-// An id alone proves nothing, because a copy of the ledger gives out the same ids as its original.
+// Commitments are compared by content too, because a copy of the ledger gives out the same ids as its original.
 void NodeGroups::update(const PoolLedger& ledger, Instant now) {
   auto before = std::exchange(known_, {});
   known_.reserve(ledger.commitments().size());

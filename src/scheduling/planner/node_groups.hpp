@@ -19,7 +19,7 @@ struct FreeStep {
 
   auto operator<=>(const FreeStep&) const = default;
 };
-// Ascending. Each step holds until the next, and the last for ever.
+// Ascending by time. Each step holds until the next, and the last for ever.
 using FreeSteps = std::vector<FreeStep>;
 
 void take_between(FreeSteps& steps, const NodeResources& share, Instant from, Instant until);
@@ -37,7 +37,7 @@ class NodeGroups {
   };
 
   explicit NodeGroups(const Pool& pool);
-  // With any ledger of that pool.
+  // `ledger` may be any ledger of this pool, also a copy.
   void update(const PoolLedger& ledger, Instant now);
 
   const std::vector<Group>& all() const { return groups_; }
@@ -67,11 +67,11 @@ class NodeGroups {
 
   NodeResources per_node_;
   std::vector<Node> nodes_;
-  std::vector<Known> known_;  // by id
+  std::vector<Known> known_;  // the ledger's commitments at the last update, sorted by id
   std::vector<Group> groups_;
   std::map<FreeSteps, std::size_t> by_steps_;
   std::vector<std::size_t> unused_groups_;
-  std::set<std::uint32_t> changed_;  // during an update
+  std::set<std::uint32_t> changed_;  // the nodes to regroup; used only during an update
 };
 
 }  // namespace hansa

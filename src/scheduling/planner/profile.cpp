@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// Any later time, when there is none by `latest`.
+// The first gap from `from` on with room for `share` during `length`. If none begins by `latest`, some later time.
 FreeStep first_gap(const FreeSteps& steps, const NodeResources& share, Duration length, Instant from, Instant latest) {
   FreeStep gap{from, {}};
   for (auto step = steps.begin(); step != steps.end() && gap.at <= latest; ++step) {
@@ -83,12 +83,12 @@ std::vector<std::uint32_t> Profile::nodes_up_to(const FreeStep& last, const std:
   return taken;
 }
 
-// Waits for the last of the nodes that are free first, until these are all free at once.
+// Advances to the time at which the last of the soonest nodes is free, and repeats until all are free at the same time.
 Booking Profile::earliest_on_nodes(const Booked& booked, const Shape& shape, Duration length, Instant from) const {
   if (shape.nodes == 0 || shape.nodes > groups_.node_count()) return {};
   auto gaps = unsearched_gaps(booked);
   FreeStep last{std::max(from, now_), {}};
-  auto latest = end_of_time;  // by which one group alone has enough nodes
+  auto latest = end_of_time;  // the earliest time at which one group alone has enough nodes
   do {
     for (auto& gap : gaps) {
       if (gap.start.at < last.at) gap.start = first_gap(*gap.steps, shape.per_node, length, last.at, latest);

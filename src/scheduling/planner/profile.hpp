@@ -1,6 +1,6 @@
 // Profile: what each node of a pool has free over the time to come.
 //
-// Eight free accelerators on eight nodes are no free node, so a sum would promise gangs too early.
+// It counts node by node: eight free accelerators on eight nodes are no free node, so a sum would promise too early.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 namespace hansa {
 
 struct Booking {
-  Instant start = end_of_time;  // of what never fits
+  Instant start = end_of_time;  // end_of_time: it never fits
   Duration length{0};
   NodeResources per_node;
   std::vector<std::uint32_t> nodes;
@@ -21,16 +21,16 @@ struct Booking {
 
 class Profile {
  public:
-  // Of what is under way.
+  // Starts from the ledger's commitments, without bookings.
   Profile(const PoolLedger& ledger, Instant now);
-  // The same for a later state of that pool. All bookings go.
+  // Starts again from a later state of the same pool. All bookings are dropped.
   void update(const PoolLedger& ledger, Instant now);
 
-  // The earliest time, from `from` on, at which enough nodes have their share free for so long, within the quota.
+  // The earliest time, from `from` on, at which enough nodes have room for the shape for `length`, within the quota.
   Booking earliest(const Shape& shape, Duration length, Instant from) const {
     return earliest(booked_, shape, length, from);
   }
-  // The same, as if only these bookings had been made.
+  // Like earliest(), as if only these bookings had been made.
   Booking earliest_beside(const std::vector<const Booking*>& bookings, const Shape& shape, Duration length,
                           Instant from) const;
   void reserve(const Booking& booking) { reserve(booked_, booking); }
@@ -40,7 +40,7 @@ class Profile {
   struct Booked {
     QuotaProfile quota;
     std::map<std::uint32_t, FreeSteps> nodes{};
-    std::vector<std::uint32_t> of_group{};  // how many of each group's nodes those are
+    std::vector<std::uint32_t> of_group{};  // for each group, how many of its nodes are in `nodes`
   };
   // Nodes that have room at the same time: those of a group, or one booked node.
   struct Gap {

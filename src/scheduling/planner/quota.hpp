@@ -11,10 +11,10 @@ namespace hansa {
 struct Quota {
   std::vector<PoolLimit> limits;
 
-  // From when on: Instant::min() if it does now, end_of_time if it never will.
+  // From when the quota allows `use`: Instant::min() if it does now, end_of_time if it never will.
   Instant allows_from(const PoolUse& use) const;
   bool allows(const PoolUse& use) const { return allows_from(use) == Instant::min(); }
-  // What one more part may take beside `use`, up to `wanted`.
+  // What a run may take on one more node, on top of `use`, up to `wanted`.
   NodeResources room_beside(const PoolUse& use, NodeResources wanted) const;
 };
 
@@ -23,14 +23,14 @@ class QuotaProfile {
   explicit QuotaProfile(Quota quota) : quota_(std::move(quota)) {}
 
   void take(const PoolUse& use, Instant from, Instant until);
-  // The earliest time, from `from` on, at which the quota has room for `use` for so long.
+  // The earliest time, from `from` on, at which the quota has room for `use` during `length`.
   Instant earliest(const PoolUse& use, Duration length, Instant from) const;
 
  private:
   std::map<Instant, PoolUse>::iterator step_at(Instant at);
 
   Quota quota_;
-  std::map<Instant, PoolUse> steps_;  // each holds until the next; the last is empty
+  std::map<Instant, PoolUse> steps_;  // the use over time; each step holds until the next, and the last is empty
 };
 
 }  // namespace hansa

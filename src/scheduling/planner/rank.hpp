@@ -1,4 +1,4 @@
-// The ranks of a line. A place is a time, and each rank lies ten years before the next.
+// The ranks in a queue. A run's place is a time, and each higher rank moves that time ten years earlier.
 #pragma once
 
 #include <chrono>
@@ -8,16 +8,16 @@
 
 namespace hansa {
 
-// From the back of the line to its front; easy_order.cpp has the reasons.
+// From the back of the queue to its front; easy_order.cpp has the reasons.
 enum class Rank : std::uint8_t {
   ordinary,
   promised,        // it would start later than it was promised
-  within_share,    // it is small, and its origin asks for little for its size
-  promised_first,  // as promised, for a run that is large or within its share
+  within_share,    // it is small, and its origin asks for little relative to its size
+  promised_first,  // like `promised`, for a run that is large or within its origin's share
   brief,
-  turn,  // by fair shares (easy_turns.cpp)
+  turn,  // fair shares have given it the turn (easy_turns.cpp)
   at_bound,
-  turn_first,  // those at their bound have time to spare for it
+  turn_first,  // it has the turn, and the runs at their bound have time to spare for it
 };
 
 inline constexpr Duration rank_step = std::chrono::hours(24 * 3'650);
@@ -26,7 +26,7 @@ inline Instant in_rank(Rank rank, Instant order) {
   return order - static_cast<int>(rank) * rank_step;
 }
 
-// Of the place of a run that has waited since then.
+// The rank of the place `order`, for a run that has waited from `since`.
 inline Rank rank_of(Instant order, Instant since) {
   return static_cast<Rank>((since - order + rank_step * 9 / 10) / rank_step);
 }

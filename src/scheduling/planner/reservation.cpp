@@ -21,7 +21,7 @@ class Emptying {
     return run_from(Instant::min(), ledger_.quota_allows_from(shape_), none);
   }
 
-  // The same from a later moment, and for no earlier start than `not_before`. `planned` runs end too.
+  // Like run_until_it_fits(), but from `at`, and not before `not_before`. The `planned` runs free their nodes too.
   Instant run_from(Instant at, Instant not_before, std::multimap<Instant, Allocation>& planned) {
     const auto& ends = ledger_.by_end();
     auto end = ends.upper_bound({at, std::numeric_limits<CommitmentId>::max()});

@@ -10,9 +10,9 @@ namespace {
 
 constexpr int runs_believed = 3;
 constexpr double fading = 0.9;
-// An estimate that is a little long does less harm than one that is a little short.
+// Estimates are raised by this factor: one that is a little long does less harm than one that is a little short.
 constexpr double caution = 1.05;
-// Else many tiny runs would buy a long one the front of the line.
+// The least part of its limit that a run is expected to use. Else many tiny runs would put a long one at the front.
 constexpr double part_min = 0.05;
 
 }  // namespace

@@ -1,6 +1,7 @@
 // RunTimes: which part of their time limits people use, by user and kind of job.
 //
-// A kind is a job's name without its digits. A new kind counts as its user's other jobs do, a new user by the limit.
+// A kind is a job's name without its digits. A new kind is estimated like its user's other jobs. A new user has no
+// history, so the time limit is used.
 #pragma once
 
 #include <map>
@@ -16,7 +17,7 @@ class RunTimes {
   static std::string kind_of(const JobRequest& request);
 
   void learn(const JobRequest& request, Duration elapsed);
-  // Above 0, and never above a limit that is.
+  // The expected run time. It is always positive, and never above a positive time limit.
   Duration expected(const JobRequest& request) const;
   bool has_learned() const { return has_learned_; }
 

@@ -61,7 +61,7 @@ Instant gone_at(const Borrower& borrower, Instant now) {
   return std::max(now + Duration{1}, std::min(loan.ends_at, by_notice));
 }
 
-// In unit-seconds, if it saves nothing at its notice.
+// The unit-seconds of work that the run loses if it saves no checkpoint at its notice.
 double work_at_risk(const Borrower& borrower, Instant now) {
   const auto all = PoolUse::of(*borrower.allocation).resources;
   return seconds(gone_at(borrower, now) - borrower.loan.saved_at) *
@@ -82,7 +82,7 @@ std::optional<Instant> soonest_fit(Clearing pool, Borrowers all, Instant now) {
 struct NodePrice {
   double runs = 0;  // a run on several of the nodes that are needed counts in part
   double work = 0;
-  Borrowers victims;  // runs of one vector, so their order is defined
+  Borrowers victims;  // pointers into one vector, so comparing them is defined
 
   bool operator<(const NodePrice& other) const {
     return std::tie(runs, work, victims) < std::tie(other.runs, other.work, other.victims);
@@ -106,7 +106,7 @@ std::optional<NodePrice> price_of_node(NodeResources lack, Borrowers here, const
   return price;
 }
 
-// Node by node, the cheapest first; then all others, since a quota may need more than the nodes do.
+// Orders victims node by node, the cheapest node first. All others follow, since a quota may need more to leave.
 Borrowers in_order_of_choice(const Clearing& pool, const Shape& shape, const std::vector<bool>& open,
                              Borrowers candidates, Instant now) {
   std::map<std::uint32_t, Borrowers> by_node;
@@ -130,7 +130,7 @@ Borrowers in_order_of_choice(const Clearing& pool, const Shape& shape, const std
   return ordered;
 }
 
-// Puts back all that the shape does not need, the last first. Returns the others.
+// Puts back the borrowers whose room the shape does not need, the last first. Returns those that must leave.
 Borrowers spare_the_needless(Clearing& pool, const Borrowers& taken_out) {
   Borrowers needed;
   for (auto each = taken_out.rbegin(); each != taken_out.rend(); ++each) {

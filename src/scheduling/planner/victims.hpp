@@ -1,6 +1,6 @@
 // Which lent runs must leave a pool so that a shape fits.
 //
-// The soonest start comes first. Runs that leave anyway cost nothing. Of the others the fewest go, and among as many
+// The soonest start comes first. Runs that leave anyway cost nothing. Of the others as few as possible go, preferring
 // those with the least work since their last checkpoint. The search is greedy, but no run of its answer can be spared.
 #pragma once
 
@@ -20,14 +20,14 @@ struct Borrower {
 
 struct Vacancy {
   Allocation allocation;        // names no accelerators: which ones become free is not known yet
-  std::vector<RunKey> victims;  // that need a notice
+  std::vector<RunKey> victims;  // the runs that need a notice
   std::size_t victim_nodes = 0;
-  Duration notice{0};  // the longest of theirs
-  Instant notice_at;   // when all of them have had their least run
-  Instant start;       // now: it fits as the pool is
+  Duration notice{0};  // the longest notice among the victims
+  Instant notice_at;   // when all victims have had their least run
+  Instant start;       // equals `now` if the shape fits without preempting
 };
 
-// `open`: for each node, whether the shape may go there. Nothing if it does not fit even without all borrowers.
+// `open` says for each node whether the shape may use it. Nothing if the shape does not fit even without all borrowers.
 std::optional<Vacancy> find_vacancy(const PoolLedger& ledger, const Shape& shape, const std::vector<bool>& open,
                                     const std::vector<Borrower>& borrowers, Instant now);
 

@@ -8,12 +8,12 @@
 namespace hansa {
 namespace {
 
-// By whole parts: "hub.example/team" does not cover "hub.example/team2".
+// Compares whole path components: "hub.example/team" does not cover "hub.example/team2".
 bool covers(const std::string& prefix, const std::string& repository) {
   return (repository + "/").starts_with(prefix + "/");
 }
 
-// Without tag and digest.
+// The image's name without its tag and digest.
 std::string repository_in(const std::string& name) {
   return name.substr(0, name.find_first_of(":@", name.find('/')));
 }
@@ -53,7 +53,7 @@ std::optional<std::string> repository_to_fetch(const ImageRules& rules, const st
   const auto has_it = [&](const std::string& prefix) { return covers(prefix, repository); };
   if (std::none_of(rules.registries.begin(), rules.registries.end(), has_it)) return std::nullopt;
   auto source = repository;
-  for (const auto& [registry, mirror] : rules.mirrors) {  // the longest comes last
+  for (const auto& [registry, mirror] : rules.mirrors) {  // sorted, so the longest matching prefix wins
     if (has_it(registry)) source = mirror + repository.substr(registry.size());
   }
   return source;

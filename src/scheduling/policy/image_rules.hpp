@@ -13,7 +13,7 @@ namespace hansa {
 std::optional<Reason> against_images(const ImageRules& rules, const std::vector<Volume>& volumes,
                                      const SiteName* origin);
 
-// Where the daemon fetches "docker.io/library/python": there, or at a mirror. Nothing unless the operator lists it.
+// Where the daemon fetches a repository: its registry, or a mirror. Nothing unless the operator lists the registry.
 std::optional<std::string> repository_to_fetch(const ImageRules& rules, const std::string& repository);
 
 }  // namespace hansa

@@ -14,7 +14,7 @@
 
 namespace hansa {
 
-// It refers to the names that it is given.
+// A Lineage does not copy the names that it is given, so they must outlive it.
 class Lineage {
  public:
   Lineage(std::string_view name, std::span<const std::string> derived_from) : name_(name), earlier_(derived_from) {}
@@ -24,9 +24,9 @@ class Lineage {
   std::size_t size() const { return 1 + earlier_.size(); }
   std::string_view operator[](std::size_t i) const { return i == 0 ? name_ : std::string_view(earlier_[i - 1]); }
 
-  // An empty list means every pool.
+  // Whether a pattern matches one of the names. An empty list matches every pool.
   bool is_meant_by(const std::vector<std::string>& patterns) const;
-  // For each rule that holds, before the first one is chosen: drops the names beyond the one that it singles out.
+  // Drops the inherited names if `patterns` single out a derived pool. Call it for all active rules before choosing.
   void yield_to(const std::vector<std::string>& patterns);
 
  private:

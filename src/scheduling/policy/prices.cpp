@@ -69,14 +69,14 @@ std::int64_t next_change(const PriceRules& rules, std::int64_t local_ms) {
   return next;
 }
 
-// The same in UTC, where a price may also change because the clocks do.
+// Like next_change(), in UTC. A price may also change when the UTC offset does, as for summer time.
 std::int64_t next_change_in_utc(const PolicyRules& rules, const PriceRules& about, std::int64_t at_ms) {
   const auto offset_ms = offset_at(rules, {at_ms}) * minute_ms;
   const auto next = next_change(about, at_ms + offset_ms) - offset_ms;
   return std::min(next, next_offset_change(rules, {at_ms}).value_or(WallTime{next}).unix_ms);
 }
 
-// Local time is never before 1970.
+// Clamps `at` so that its local time is not before 1970.
 std::int64_t from_local_1970(const PolicyRules& rules, WallTime at) {
   return std::max(at.unix_ms, -offset_at(rules, {}) * minute_ms);
 }
@@ -100,7 +100,7 @@ std::optional<double> price_in(const std::map<std::string, double>& prices, cons
 double average_price(const PolicyRules& rules, const PricedRun& run) {
   const auto about = rules_about(rules, run);
   if (about.empty()) return run.list_price;
-  const auto length_ms = std::clamp<std::int64_t>(run.length.count() / 1000, 1, 366 * day_ms);  // a peer names it
+  const auto length_ms = std::clamp<std::int64_t>(run.length.count() / 1000, 1, 366 * day_ms);  // a peer's value
   const auto start = from_local_1970(rules, run.start);
   double sum = 0;
   for (auto at = start; at < start + length_ms;) {

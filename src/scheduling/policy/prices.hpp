@@ -20,16 +20,16 @@ struct PricedRun {
   Duration length{0};
 };
 
-// By the pool's name, else by the longest pattern that means it.
+// The price under the pool's name, or else under the longest pattern that matches it.
 std::optional<double> price_in(const std::map<std::string, double>& prices, const std::string& pool);
-// Likewise, and else that of the pool from which it was derived. A pattern such as "*", which takes in that pool too
-// without spelling out its name, is not meant for the derived pool itself: it may raise that price, but not lower it.
+// Like the above, but falls back to the pool from which this one was derived. A pattern such as "*", which matches that
+// pool too without spelling out its name, may raise the inherited price but not lower it.
 std::optional<double> price_in(const std::map<std::string, double>& prices, const Pool& pool);
 
 // The price of a unit and hour, averaged over the run. At each moment the first rule that holds sets it.
 double average_price(const PolicyRules& rules, const PricedRun& run);
 
-// The moments between these two at which a rule may begin or end to hold, ascending.
+// The moments between `from` and `until` at which a price rule may begin or cease to hold, ascending.
 std::vector<WallTime> edges_of_prices(const PolicyRules& rules, WallTime from, WallTime until);
 
 }  // namespace hansa
