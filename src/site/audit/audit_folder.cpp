@@ -25,7 +25,7 @@ auto open_to_read(const std::string& path) {
   return std::unique_ptr<gzFile_s, int (*)(gzFile)>(gzopen(path.c_str(), "rbe"), gzclose);
 }
 
-// A file that can't be opened is not empty: its reader shall report it.
+// A file that can't be opened counts as not empty, so that reading it later reports the error.
 bool is_empty_file(const std::string& path) {
   const auto file = open_to_read(path);
   char byte = 0;
@@ -44,7 +44,7 @@ std::optional<LogFile> as_log_file(const std::filesystem::path& path) {
   return LogFile{.first_line = first, .path = path.string(), .is_rotated = is_rotated};
 }
 
-// While logrotate compresses a file, the plain one is whole and the newer one is not.
+// Ranks copies of one file. A plain copy beats a .gz, which logrotate may still be writing.
 auto rank_of(const LogFile& file) {
   std::error_code ignored;
   return std::tuple(!file.is_rotated, !file.path.ends_with(".gz"),
@@ -58,7 +58,7 @@ std::uint64_t number_of_line(std::string_view line) {
   return number;
 }
 
-// False once `take` has enough. Each block ends where the lines of the one behind it begin.
+// Reads the file backwards in blocks, and passes its lines to `take`. Returns false once `take` does.
 bool take_from_end(std::istream& file, std::uint64_t before, const TakeLine& take) {
   constexpr std::int64_t block_bytes = 16 * line_bytes_max;
   for (std::int64_t end = file.seekg(0, std::ios::end).tellg(); end > 0;) {
@@ -78,7 +78,7 @@ bool take_from_end(std::istream& file, std::uint64_t before, const TakeLine& tak
   return true;
 }
 
-// A compressed file is unpacked into memory.
+// A compressed file is unpacked into memory, because it is read backwards.
 Result<std::unique_ptr<std::istream>> open_to_seek(const std::string& path) {
   std::unique_ptr<std::istream> file = std::make_unique<std::ifstream>(path);
   if (*file && !path.ends_with(".gz")) return file;
@@ -119,7 +119,7 @@ Status read_lines(const std::string& path, const std::function<Status(std::strin
   if (!file) return internal_error({ReasonCode::audit_file_forbidden, {{"path", path}}});
   std::string line;
   for (int byte = gzgetc(file.get()); byte >= 0; byte = gzgetc(file.get())) {
-    if (line.size() <= line_bytes_max || byte == '\n') line += static_cast<char>(byte);  // a longer one is invalid
+    if (line.size() <= line_bytes_max || byte == '\n') line += static_cast<char>(byte);  // a longer line is invalid
     if (byte != '\n') continue;
     if (auto taken = take(line); !taken) return taken;
     line.clear();

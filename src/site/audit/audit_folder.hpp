@@ -21,13 +21,13 @@ struct LogFile {
 
 std::string file_name(std::uint64_t first_line);
 
-// The files that are not empty, in order. Of several with the same first line, only the latest.
+// The log files that are not empty, in order. Of several files with the same first line, only the best copy is listed.
 std::vector<LogFile> files_in(const std::string& folder);
 
 // Calls `take` with each line and its line feed, which the last one may lack. Stops at the first error of `take`.
 Status read_lines(const std::string& path, const std::function<Status(std::string_view)>& take);
 
-// The last whole line that can be read of the last file, or nothing.
+// The last complete line that can be read from the newest file; empty if there is none.
 std::string last_line(const std::string& folder);
 
 // Calls `take` with the whole lines whose numbers are below `before`, the newest first, until it returns false.

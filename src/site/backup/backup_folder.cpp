@@ -36,7 +36,7 @@ Result<BackedUp> add_backup(const std::string& config_path, std::string folder, 
   if (!config) return config.error();
   if (folder.empty()) folder = config->backup.folder;
   if (folder.empty()) return usage_error(ReasonCode::backup_folder_unset);
-  // Checked before anything is written: without its disk, the folder is a place on the site's own.
+  // Check before writing: if the backup disk is not mounted, the backup would land on the site's own disk.
   const Inventory inventory(*config);
   const auto files = shared_files_in(folder, config->site.value);
   const std::vector<InventoryItem> backups{{"backups " + files, files}};

@@ -1,4 +1,4 @@
-// The folder of automatic backups: one more is added, and old ones are thinned out.
+// Adds a backup to the folder of automatic backups, and deletes the old ones that are no longer kept.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace hansa {
 // An empty `folder` means backup.folder. A backup has its name only once it is whole and on disk.
 Result<BackedUp> add_backup(const std::string& config_path, std::string folder, WallTime now);
 
-// A file as it is, or the newest backup in a folder. An empty `path` means backup.folder.
+// Returns `path` if it is a file, or the newest backup in it if it is a folder. An empty `path` means backup.folder.
 Result<std::string> find_backup(const std::string& path, const std::string& config_path);
 
 }  // namespace hansa

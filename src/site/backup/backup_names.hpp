@@ -20,10 +20,10 @@ struct DatedBackup {
 
 std::string backup_name(const std::string& site, WallTime made);
 std::string shared_files_in(const std::string& folder, const std::string& site);
-// The oldest first. An empty `site` means all.
+// Sorted oldest first. An empty `site` means the backups of all sites.
 std::vector<DatedBackup> backups_in(const std::string& folder, const std::string& site);
-// All but the newest six, the first of each hour of the last day, and the first of each of the last `keep_days`.
-// Those from the future stay, and don't count: a clock was wrong.
+// The backups to delete. These stay: the newest six, the first of each hour of the last day, the first of each of the
+// last `keep_days` days, and any that is dated in the future, because then a clock was wrong.
 std::vector<DatedBackup> surplus_backups(std::vector<DatedBackup> oldest_first, WallTime now, std::uint32_t keep_days);
 
 }  // namespace hansa

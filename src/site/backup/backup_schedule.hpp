@@ -1,6 +1,6 @@
-// BackupSchedule: starts a backup when the newest one is older than the interval, and knows how that went. Any thread.
+// BackupSchedule: starts a backup when the newest is older than the interval, and reports failures. Any thread.
 //
-// hansa-init makes it. In this process, closing the journal's file would drop SQLite's locks.
+// A hansa-init child makes the backup, because closing the journal's file in this process would drop SQLite's locks.
 #pragma once
 
 #include <mutex>
@@ -18,7 +18,7 @@ class BackupSchedule {
   BackupSchedule(SiteName site, std::string config_path, std::string state_folder, const Clock& clock,
                  AdapterHost& host);
 
-  // At the start, and at each reload.
+  // Applies the [backup] settings. Call it at the start and at each reload.
   void follow(const BackupConfig& config);
   void report(DaemonHealth& health) const;
   std::string metrics() const;
@@ -27,7 +27,7 @@ class BackupSchedule {
   struct Timer;
   struct Known {
     BackupConfig config;
-    WallTime since;  // with this folder
+    WallTime since;  // when this folder was configured
     WallTime newest;
     Instant retry_at{};
     SiteProblem failure;

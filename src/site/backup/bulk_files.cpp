@@ -45,7 +45,7 @@ std::vector<std::string> names_below(const std::string& path) {
   return folder ? staging::names_in(folder->get()) : std::vector<std::string>();
 }
 
-// Its bytes; none when the running site has just removed it.
+// Adds the file to `entries` and returns its bytes, which are empty if the running site has just removed the file.
 Result<std::string> save_small_file(const std::string& state, const std::string& path, BulkFiles::Entries& entries) {
   auto bytes = staging::read_file(state + "/" + path, 1u << 30);
   if (bytes) entries.push_back({std::string(state_entry) + path, *bytes});
@@ -53,7 +53,7 @@ Result<std::string> save_small_file(const std::string& state, const std::string&
   return bytes;
 }
 
-// Of a data set's file (dataset_catalogue.cpp).
+// Adds the volume hashes of all versions that a .dataset file lists. dataset_catalogue.cpp writes that file.
 void add_versions(const std::string& text, std::set<std::string>& volumes) {
   std::istringstream words(text);
   for (std::string word; words >> word;) {
@@ -82,7 +82,7 @@ Result<BulkFiles> BulkFiles::open(const std::string& folder, const SiteName& sit
   files.folder_ = shared_files_in(folder, site.value);
   if (const auto made = staging::make_folder(files.folder_); !made) return made.error();
   files.lock_ = Fd(::open((files.folder_ + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  ::flock(files.lock_.get(), LOCK_EX);  // a read-only folder needs none
+  ::flock(files.lock_.get(), LOCK_EX);  // may fail: a read-only folder needs no lock
   auto chunks = open_unlimited(files.folder_);
   if (!chunks) return chunks.error();
   files.chunks_ = std::move(*chunks);
@@ -162,7 +162,7 @@ Status BulkFiles::save_volumes(const SiteConfig& config, const StoredState& jour
   return success();
 }
 
-// The site removes `about` first. So it is read last, and shows that no chunk was gone.
+// A site that deletes a volume removes `about` first. So read `about` last: if it exists, no chunk was gone.
 Status BulkFiles::save_volume(const std::string& state, const std::string& volume, Entries& entries) {
   const auto folder = fs::path(state) / volume;
   BackupEntry list{std::string(list_entry) + volume, ""};
@@ -258,7 +258,7 @@ Status BulkFiles::restore_inputs(const std::string& state, const std::vector<Con
   return success();
 }
 
-// As UserVolumes lays it out. Without `about`, the next upload brings what is missing.
+// Restores the layout of UserVolumes. An incomplete volume loses its `about`, so that the next upload completes it.
 Status BulkFiles::restore_volume(const std::string& folder, const std::vector<ContentHash>& hashes) {
   for (const auto& hash : hashes) {
     if (!has(hash)) {

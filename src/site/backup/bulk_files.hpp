@@ -19,24 +19,23 @@
 
 namespace hansa {
 
-// Each once.
 std::vector<ContentHash> chunks_named_by(const std::vector<BackupEntry>& entries);
 
 class BulkFiles {
  public:
   using Entries = std::vector<BackupEntry>;
 
-  // `folder` holds the backups. Waits while another process uses those of this site.
+  // `folder` holds the backups. Waits while another process has locked this site's chunks there.
   static Result<BulkFiles> open(const std::string& folder, const SiteName& site);
 
-  // Copies the new chunks of what [backup] includes, and syncs them. One that is damaged at the site stays missing.
+  // Copies and syncs the new chunks of what [backup] includes. A chunk that is damaged at the site is left out.
   Result<Entries> save(const SiteConfig& config, const StoredState& journal);
-  // Leaves out what needs a missing chunk, and files of templates that exist.
+  // Skips whatever needs a missing chunk, and never overwrites a template's file.
   Status restore(const Entries& entries, const SiteConfig& config);
   // Removes the damaged chunks, so that the next backup copies them again. Unreadable ones count as missing.
   void read_all(const Entries& entries);
   Status check_complete(const std::string& backup, const Entries& entries);
-  // Removes the chunks that none of these backups names; none if one of them can't be read.
+  // Removes the chunks that none of these backups names. Removes nothing if one of the backups can't be read.
   void keep_only(const std::vector<std::string>& backups);
 
  private:

@@ -12,7 +12,6 @@
 namespace hansa {
 namespace {
 
-// Empty when the file can't be read.
 std::string checksum_line(int file, std::uint64_t size) {
   constexpr std::uint64_t piece_bytes = 1u << 20;
   std::string hashes;

@@ -1,5 +1,5 @@
-// A backup's last line is a hash of all bytes before it. SQLite ignores that line, and can't see a changed byte in a
-// value.
+// A backup ends with a line that hashes all bytes before it, because SQLite itself can't detect a changed byte in a
+// value. SQLite ignores that line.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace hansa {
 
 Status append_checksum(const std::string& path);
-// A file without the line passes: older releases wrote none.
+// A file without a checksum line passes, because older releases wrote none.
 Status check_checksum(const std::string& path);
 
 }  // namespace hansa

@@ -10,10 +10,10 @@ namespace hansa {
 
 // Refuses a journal of another identity key. No peer would believe that it is this site's, or answer its awards.
 Status check_journal_maker(const SiteConfig& config, const IdentityKey& identity, const StoreId& id);
-// A journal that was copied becomes that of a restored site, with the store id `fresh`, and `stored` is loaded again.
+// If the journal is a copy, treats the site as restored: gives it the store id `fresh`, and loads `stored` again.
 Status check_journal_place(const std::string& config_path, const SiteConfig& config, const StoreId& fresh,
                            SqliteStore& store, StoredState& stored);
-// This file exists from a restore until the workspaces are marked, so a start that fails in between loses nothing.
+// A marker file that exists from a restore until the workspaces are marked as restored, even across a failed start.
 std::string restore_note_in(const std::string& state_folder);
 
 }  // namespace hansa

@@ -33,7 +33,6 @@ namespace fs = std::filesystem;
 
 constexpr const char* config_name = "hansad.toml";
 
-// A file of a site by its name in a backup, and where this configuration has it.
 struct SiteFile {
   const char* name;
   std::string path;
@@ -65,7 +64,7 @@ Result<std::string> read_whole(const std::string& path) {
   return internal_error({ReasonCode::site_file_forbidden, {{"path", path}, {"error", std::strerror(errno)}}});
 }
 
-// A damaged history must not cost the site its backup, so it is copied as it is.
+// A damaged history file is copied byte for byte, so that it does not make the whole backup fail.
 Result<std::string> read_history(const std::string& path) {
   auto store = history::HistoryStore::open(path, 0);
   auto bytes = store ? store->snapshot() : store.error();
@@ -93,7 +92,7 @@ bool is_taken(const std::string& path) {
   return fs::is_directory(path, ignored) ? !fs::is_empty(path, ignored) : fs::exists(path, ignored);
 }
 
-// Everything that a restore writes; what it wrote is removed unless keep() was called.
+// Tracks the files that a restore writes, and removes them at destruction unless keep() was called.
 class Restore {
  public:
   ~Restore() {
@@ -112,7 +111,7 @@ class Restore {
     written_.push_back(file.path);
     return file.is_secret ? write_secret_file(file.path, bytes) : write_plain(file.path, bytes);
   }
-  // Others may pass through to a job's own folder below it, and see nothing on the way.
+  // Mode 0711: other accounts can reach a job's folder below the state folder, but can't list anything on the way.
   Status make_state_folder(const std::string& path) {
     if (fs::is_directory(path)) return success();
     std::error_code failed;
@@ -132,7 +131,7 @@ class Restore {
 Status write_site(const std::string& backup, const std::vector<BackupEntry>& entries, const SiteConfig& config,
                   Restore& restore) {
   if (auto refused = restore.refuse_existing(config); !refused) return refused;
-  if (auto made = restore.make_state_folder(config.state); !made) return made;  // it may hold the tokens
+  if (auto made = restore.make_state_folder(config.state); !made) return made;  // first: the tokens may lie in it
   for (const auto& file : files_of(config)) {
     const auto entry =
         std::find_if(entries.begin(), entries.end(), [&](const BackupEntry& each) { return each.name == file.name; });
@@ -147,10 +146,10 @@ struct OpenedBackup {
   std::vector<BackupEntry> entries;
   SiteConfig config;
   std::optional<BulkFiles> bulk;
-  Status has_files = success();  // not if it was copied without them
+  Status has_files = success();  // an error if the backup was copied without its chunks
 };
 
-// As seen from the site's `folder`.
+// Relative paths in the backup's configuration are resolved against `folder`.
 Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   auto entries = read_backup(file);
   if (!entries) return entries.error();
@@ -174,7 +173,7 @@ Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   return opened;
 }
 
-// Only an automatic backup has any. One that found nothing to copy is known by its name.
+// Only automatic backups have optional parts. One that holds no chunks is recognised by its file name.
 BackupParts parts_of(const OpenedBackup& backup, const std::string& file) {
   const auto path = fs::absolute(file);
   const auto automatic = backups_in(path.parent_path(), backup.config.site.value);
@@ -198,7 +197,7 @@ Result<BackedUp> back_up_site(const std::string& config_path, const std::string&
                               const EntriesFor& more) {
   const auto config = load_config(config_path);
   if (!config) return config.error();
-  // A backup without these would replace the good ones in time, and restore a site that is more open.
+  // Refuse if the site has lost files. Such a backup would displace the good ones, and lack bans and revocations.
   if (auto whole = Inventory(*config).check(own_files_of(*config)); !whole) return whole.error();
   auto sources = *config;
   if (!fs::exists(sources.policy)) sources.policy = last_policy_path(sources);
@@ -228,7 +227,7 @@ Result<VerifiedBackup> verify_backup(const std::string& file) {
   auto backup = open_for(file, folder);
   if (!backup) return backup.error();
   if (auto sound = check_backup(file); !sound) return sound.error();
-  auto trial = default_config(folder);  // the backup's own may name absolute paths
+  auto trial = default_config(folder);  // the backup's configuration may name absolute paths
   trial.platform.oidc.client_secret_file = folder + "/oidc.secret";
   trial.platform.oidc.device_client_secret_file = folder + "/oidc-device.secret";
   if (auto written = write_site(file, backup->entries, trial, restore); !written) return written.error();

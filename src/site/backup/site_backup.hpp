@@ -32,8 +32,7 @@ struct VerifiedBackup {
 };
 Result<VerifiedBackup> verify_backup(const std::string& file);
 
-// Writes each file where the configuration of the backup has it, as seen from `folder`. Refused when one of them
-// exists.
+// Writes each file to the path that the backup's configuration names, relative to `folder`. Fails if one exists.
 struct Restored {
   std::string site;
   std::string folder;
@@ -42,9 +41,9 @@ struct Restored {
 };
 Result<Restored> restore_site(const std::string& file, const std::string& folder);
 
-// The site's state folder was moved to where it is now, and no other copy of it is in use. The site must be down.
+// Records that the state folder was moved here, not copied, so that it keeps its store id. The site must be down.
 Status accept_moved_site(const std::string& folder);
-// A restored site that stopped beside its living original may start again. The site must be down.
+// Lets a restored site start again after it stopped because its original was still running. The site must be down.
 Status release_held_site(const std::string& folder);
 
 }  // namespace hansa

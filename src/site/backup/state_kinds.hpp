@@ -1,5 +1,5 @@
-// What a restore does to each kind of state. The build makes the table of "x-states" in docs/api/openapi.json, where
-// each route that changes something names its kind.
+// What a restore does to each kind of state. The build generates the table from "x-states" in docs/api/openapi.json,
+// where each route that changes something names its kind.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ enum class Restores : std::uint8_t {
   nothing,
 };
 
-// The parts that only an automatic backup can have, as its [backup] says.
+// The parts that only an automatic backup can have. The [backup] settings select them.
 struct BackupParts {
   bool datasets = false;
   bool inputs = false;
@@ -32,7 +32,7 @@ struct StateKind {
 
 std::span<const StateKind> state_kinds();
 
-// One line for each kind that a backup with these parts restores in that way.
+// Lists, one per line, the kinds of state that a backup with these `parts` restores in the way `restores`.
 inline std::string list_states(Restores restores, const BackupParts& parts, Language language) {
   std::string lines;
   for (const auto& kind : state_kinds()) {

@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// A catalogue that is being edited must not hold up the backup of the journal.
+// A catalogue that does not parse counts as empty: a half-finished edit must not make the backup fail.
 toml::table catalogue_or_empty(const std::string& path) {
   const auto bytes = staging::read_file(path, 1u << 20);
   auto root = bytes ? parse_toml(*bytes, path) : bytes.error();

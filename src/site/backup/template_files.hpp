@@ -1,4 +1,4 @@
-// The files without which a catalogue of templates does not load.
+// The files that a backup needs so that the catalogue of templates loads after a restore.
 #pragma once
 
 #include <set>

@@ -1,4 +1,4 @@
-// The sites to which a data set may go, as a sealed change.
+// Converts a data set's list of allowed sites to and from a Change, which peers keep for a restore.
 #pragma once
 
 #include "src/site/backup/peer_copies/records/changes.hpp"
@@ -8,7 +8,6 @@ namespace hansa::sealed {
 
 Change change_by(const DatasetRestriction& restriction);
 
-// Nothing for a change of another kind.
 std::optional<DatasetRestriction> restriction_in(const Change& change);
 
 }  // namespace hansa::sealed

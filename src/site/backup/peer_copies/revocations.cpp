@@ -1,4 +1,4 @@
-// The file has two lines, each a batch: the latest changes of what can be undone, and the changes that are not sent.
+// The file has two lines, each a batch: the latest change of each ban and data set, then the unsent changes.
 #include "src/site/backup/peer_copies/revocations.hpp"
 
 #include <algorithm>
@@ -19,8 +19,8 @@ static bool is_ban(const Change& change) {
   return std::holds_alternative<Ban>(change.record);
 }
 
-// A ban that only the journal has gets the lowest version that fits. The journal may be a backup's, and then every
-// change that returns must outrank it.
+// A ban that only the journal has gets the lowest possible version. The journal may come from a backup, and then every
+// change that peers return must outrank that ban.
 Result<std::unique_ptr<Revocations>> Revocations::open(Parts parts, const std::set<std::string>& banned) {
   std::unique_ptr<Revocations> opened(new Revocations(std::move(parts)));
   if (auto loaded = opened->load(); !loaded) return loaded.error();
@@ -73,7 +73,7 @@ void Revocations::add(Change change, std::int64_t version_min) {
 Status Revocations::note(Change change) {
   const auto now = parts_.clock();
   const std::lock_guard lock(mutex_);
-  // A site without peers sends nothing, and must not collect sessions for ever.
+  // Drop expired sign-outs: a site without peers never sends them, and would collect them for ever.
   std::erase_if(unsent_, [&](const Change& each) {
     const auto* sign_out = std::get_if<SignOut>(&each.record);
     return sign_out != nullptr && sign_out->until_ms < now.unix_ms;
@@ -82,7 +82,7 @@ Status Revocations::note(Change change) {
   return save();
 }
 
-// Any user can end sessions, so those go last. A token goes alone, in the form that release 0.4.0 reads.
+// Sign-outs go last, because any user can make many. A token is sent alone, in the form that release 0.4.0 reads.
 Result<Batch> Revocations::next_batch() const {
   constexpr std::size_t changes_max = 50;
   const std::lock_guard lock(mutex_);
@@ -102,7 +102,7 @@ Status Revocations::mark_sent(const Batch& batch) {
   return save();
 }
 
-// The lock is released while the change is enforced, because that may note it again.
+// The lock is released while the change is enforced, because enforcing may call note().
 Status Revocations::apply_one(const Change& change) {
   const auto is_outdated = [&] {
     return can_be_undone(change) && latest_.contains(change.id) && latest_.at(change.id).version >= change.version;

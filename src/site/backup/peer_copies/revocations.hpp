@@ -2,8 +2,7 @@
 // withdrawn invitations, bans, and the sites to which a data set may go. Any thread.
 //
 // A file keeps the changes that no peer has yet, so that a restart loses none. It also keeps the latest change of each
-// ban and data set, because those can be undone: its version tells whether a change that returns is newer than the
-// backup.
+// ban and data set, which can be undone: the version tells whether a change from a peer is newer than the backup.
 #pragma once
 
 #include <functional>
@@ -26,12 +25,12 @@ class Revocations final : public ChangeSource {
     // Puts a change into effect. It may wait. An error of kind not_found means that there is nothing to take away.
     std::function<Status(const Change&)> enforce;
   };
-  // `banned` has the sites that the journal bans. Those that the file lacks are added to it.
+  // `banned` has the sites that the journal bans. Bans that the file lacks are added as new changes.
   static Result<std::unique_ptr<Revocations>> open(Parts parts, const std::set<std::string>& banned);
 
-  // For a change that has just taken effect here. It gets its version, and is on disk when this returns.
+  // Records a change that has just taken effect at this site, and gives it a version. It is on disk on return.
   Status note(Change change);
-  // Tries again the bans that are not in force. The controller can't ban a site that it does not know yet.
+  // Retries the bans that are not in force yet. The controller can't ban a site until it knows that site.
   void enforce_bans();
 
   Result<Batch> next_batch() const override;
@@ -49,7 +48,7 @@ class Revocations final : public ChangeSource {
   mutable std::mutex mutex_;
   Batch unsent_;
   std::map<std::string, Change> latest_;  // by id
-  std::set<std::string> not_in_force_;    // the bans among those
+  std::set<std::string> not_in_force_;    // the ids of bans in `latest_` that are not enforced yet
 };
 
 }  // namespace hansa::sealed

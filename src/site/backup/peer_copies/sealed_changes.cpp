@@ -7,7 +7,7 @@
 
 namespace hansa::sealed {
 
-// One call at a time. Sealed lines are kept for good, so after a burst of 600, one batch leaves every half minute.
+// Makes one controller call at a time. Sent batches are stored for good, so the rate is limited: 600, then one in 30 s.
 class SealedChanges::Exchange final : public AdapterState {
  public:
   static constexpr Duration tick_every = std::chrono::seconds(2);
@@ -43,7 +43,6 @@ class SealedChanges::Exchange final : public AdapterState {
  private:
   static constexpr int batch_ticks = 15, credit_max = 600 * batch_ticks;
 
-  // Null for a platform's changes at a site that is no platform.
   ChangeSource* source_of(const Batch& batch) const {
     return is_of_platform(batch.front().kind) ? parts_.platform : &parts_.revocations;
   }
@@ -67,7 +66,7 @@ class SealedChanges::Exchange final : public AdapterState {
     return source_of(batch)->mark_sent(batch).ok();
   }
 
-  // What this site can't apply stays in the journal: until it is a platform again, or runs a later release.
+  // A batch that this site can't apply stays in the journal, until the site is a platform again or is upgraded.
   bool take(const ExchangedChanges& answer) {
     for (const auto& bytes : answer.returned) {
       const auto batch = read_batch(bytes).value_or(Batch());
@@ -85,7 +84,7 @@ class SealedChanges::Exchange final : public AdapterState {
   std::vector<std::string> applied_;
   bool fetches_ = false;
   bool is_asking_ = false;
-  bool pauses_ = false;  // until the next tick
+  bool pauses_ = false;  // after a failure, until the next tick
   int credit_ = credit_max;
 };
 

@@ -16,7 +16,7 @@ namespace hansa::sealed {
 
 class SealedChanges {
  public:
-  // All that is referred to outlives the adapters.
+  // Everything that these members refer to must outlive the adapters.
   struct Parts {
     AskController controller;
     Revocations& revocations;
@@ -26,18 +26,18 @@ class SealedChanges {
   };
   SealedChanges(Parts parts, AdapterHost& adapters);
 
-  // A source may have something to send.
+  // Call this when a ChangeSource may have new changes.
   void send() const;
-  // Once the controller runs, and whenever it says that records have returned.
+  // Asks for the changes that peers have returned. Call it once the controller runs, and whenever more have returned.
   void fetch() const;
-  // A site has become known, which a ban that returned earlier may name.
+  // Call this when a new site becomes known: a returned ban may be waiting for that site.
   void enforce_bans() const;
 
-  // Before the first fetch of a restored site. The doubt ends when all that was revoked has returned.
+  // After a restore, marks credentials from before `time` as possibly revoked, until all revocations have returned.
   void doubt_before(WallTime time) const;
-  // Not known without a doubt.
+  // The time given to doubt_before(), or an unknown time once all revocations have returned.
   WallTime in_doubt_before() const;
-  // A site without peers needs only a moment, in which it should refuse nobody.
+  // Waits up to 500 ms for the doubt to end. That suffices at a site without peers, which then refuses nobody.
   void wait_briefly() const;
 
  private:

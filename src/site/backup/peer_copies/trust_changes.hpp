@@ -1,4 +1,4 @@
-// Bans and invitations of sites, which the controller keeps, as sealed changes.
+// Converts bans and ended invitations of sites into changes that peers keep, and applies the changes that return.
 #pragma once
 
 #include <optional>
@@ -8,10 +8,10 @@
 
 namespace hansa::sealed {
 
-// The change that this call has made. An invitation ends when it is withdrawn, and also when it is used.
+// The change that this call made, if any. An invitation ends when it is withdrawn, and also when it is used.
 std::optional<Change> change_by(const TrustCall& call, const ApiReply& reply);
 
-// For a ban or an invitation. Waits for the controller.
+// Has the controller apply a ban or withdraw an invitation, and waits up to 10 s for its answer.
 Status enforce_at(const AskController& controller, const Change& change);
 
 }  // namespace hansa::sealed

@@ -47,7 +47,7 @@ void read_field(const json& list, std::size_t at, std::int64_t& into) {
   if (at < list.size() && list[at].is_number_integer()) into = list[at];
 }
 
-// Release 0.3.0 wrote fewer fields.
+// Missing fields keep their defaults, because release 0.3.0 wrote fewer fields.
 template <class Record>
 decltype(Change::record) read_record(const json& list) {
   if (!list.is_array()) return {};
@@ -57,7 +57,6 @@ decltype(Change::record) read_record(const json& list) {
   return record;
 }
 
-// Nothing for an unknown kind.
 std::optional<decltype(Change::record)> read_record_of(Kind kind, const json& list) {
   switch (kind) {
     case Kind::organisation:

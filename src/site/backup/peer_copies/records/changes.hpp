@@ -57,20 +57,20 @@ struct Ban {
 
 struct DatasetSites {
   std::string sites;           // with spaces between them; empty for all
-  std::string oldest_version;  // its hash
+  std::string oldest_version;  // the hash of the data set's oldest version
 
   bool operator==(const DatasetSites&) const = default;
 };
 
-// Stored by number. Releases ignore the numbers that they don't know.
+// Kinds are stored by number. A release ignores the numbers that it does not know.
 enum class Kind : std::uint8_t {
   organisation = 0,    // Organisation
   person = 1,          // Member, or nothing for a person who was removed
   credential = 2,      // a person's sign-in or token has ended
-  link = 3,            // a link of invitation was used or withdrawn
+  link = 3,            // an invitation link was used or withdrawn
   former_member = 4,   // FormerMember
   password = 9,        // a password has ended; the id is the person's, followed by the end of the old hash
-  token = 10,          // an operator revoked it
+  token = 10,          // an operator revoked a token
   session = 11,        // SignOut; the id is the session's hash
   invitation = 12,     // an invitation for a site was withdrawn
   ban = 13,            // Ban, or nothing when it was lifted; the id is the site's name
@@ -91,16 +91,16 @@ struct Change {
 };
 using Batch = std::vector<Change>;
 
-// A revoked token that is alone in its batch has the form that release 0.4.0 reads.
+// A batch of just one revoked token is written as "token ID", the form that release 0.4.0 reads.
 std::string to_bytes(const Batch& batch);
-// Changes of unknown kinds are left out. Nothing for bytes that are no batch.
+// Leaves out changes of unknown kinds. Returns nullopt if the bytes are not a batch.
 std::optional<Batch> read_batch(std::string_view bytes);
 
-// Where changes come from, and where they return to. Any thread; the calls may wait for the disk.
+// Supplies the changes to send, and applies those that peers return. Any thread; the calls may wait for the disk.
 class ChangeSource {
  public:
   virtual ~ChangeSource() = default;
-  // Empty when all are sent.
+  // Returns an empty batch when all changes are sent.
   virtual Result<Batch> next_batch() const = 0;
   virtual Status mark_sent(const Batch& batch) = 0;
   virtual Status apply(const Batch& batch) = 0;
