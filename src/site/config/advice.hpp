@@ -1,4 +1,3 @@
-// What an operator should know about a valid configuration.
 #pragma once
 
 #include <string>
@@ -12,7 +11,7 @@ namespace hansa {
 // One sentence for each setting that is allowed and likely to hurt.
 std::vector<std::string> unwise_settings(const SiteConfig& config);
 
-// What on this machine would harm jobs, though the daemon starts. It may wait for the tools of accelerators' vendors.
+// Warns of what would harm jobs on this machine, though the daemon starts. May wait for accelerator vendors' tools.
 std::vector<std::string> machine_warnings(const SiteConfig& config);
 
 // Names that match nothing, and settings that were appended to [datasets] and so became data sets.
@@ -21,12 +20,12 @@ std::vector<Reason> likely_slips(const SiteConfig& config);
 // Where a setting of this name belongs, as in "below [backup]". Empty if hansad.toml has no such setting.
 Reason place_of_setting(std::string_view key);
 
-// Of a setting that is true or false, by its whole name: "backend.sandbox_guests".
+// Whether a boolean setting is true. `name` includes the table, as in "backend.sandbox_guests".
 bool is_turned_on(std::string_view name, const SiteConfig& config);
 
-// Whether something differs that a reload takes up.
+// Whether the configurations differ in something that a reload applies.
 bool awaits_reload(const SiteConfig& in_force, const SiteConfig& now);
-// The keys that differ and that a reload does not take up.
+// The changed keys that only a restart applies.
 std::vector<std::string> keys_awaiting_restart(const SiteConfig& started_with, const SiteConfig& now);
 
 }  // namespace hansa

@@ -1,4 +1,3 @@
-// What the configuration says, in the terms of a backend.
 #pragma once
 
 #include "src/backends/shared/settings.hpp"

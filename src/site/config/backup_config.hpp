@@ -1,4 +1,3 @@
-// The keys of [backup].
 #pragma once
 
 #include <cstdint>

@@ -16,7 +16,7 @@ using ChangedPrices = std::map<std::string, PoolPrice>;  // by pool
 std::string prices_path(const SiteConfig& config);
 Result<ChangedPrices> load_prices(const SiteConfig& config);
 Status save_prices(const ChangedPrices& prices, const SiteConfig& config);
-// Comments to follow the text of the policy; empty if no price is changed.
+// TOML comments that list the changed prices, to append to the policy's text; empty if no price is changed.
 std::string remark_on(const ChangedPrices& prices);
 
 PolicyRules with_prices(PolicyRules rules, const ChangedPrices& prices);

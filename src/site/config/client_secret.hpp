@@ -1,4 +1,4 @@
-// The files with the secrets of the clients at an identity provider.
+// Reads the files that hold this site's OpenID Connect client secrets.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,6 @@
 
 namespace hansa {
 
-// Empty without a path.
 inline Result<std::string> read_client_secret(const std::string& path,
                                               const std::string& key = "platform.oidc_client_secret_file") {
   if (path.empty()) return std::string();

@@ -80,7 +80,7 @@ std::vector<Reason> ConfigChanges::compare() {
   std::vector<Reason> found;
   const auto inventory = Inventory(verdict.config).path();
   for (const auto& mistake : verdict.mistakes) {
-    if (mistake.file != inventory) found.push_back(broken(mistake.file));  // SiteWatch names what is lost
+    if (mistake.file != inventory) found.push_back(broken(mistake.file));  // SiteWatch reports lost files
   }
   if (auto missing = verdict.missing_policy(); !missing.empty()) found.push_back(std::move(missing));
   if (const auto files = found.empty() ? files_awaiting_reload(verdict) : ""; !files.empty())

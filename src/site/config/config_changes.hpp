@@ -1,4 +1,4 @@
-// ConfigChanges: how the site's files differ by now from what is in force, as problems for `hansa status`. Any thread.
+// ConfigChanges: tells `hansa status` how the files on disk differ from the configuration in force. Any thread.
 //
 // Users read the status too, so a problem names a file and quotes nothing from it.
 #pragma once
@@ -22,9 +22,9 @@ class ConfigChanges {
   void note_reload(const SiteVerdict& in_force);
 
   const SiteConfig& started_with() const { return started_with_; }
-  // Judges the files again when one of them has changed, and otherwise once a minute.
+  // Caches its result: the files are checked again when one has changed, and otherwise once a minute.
   std::vector<Reason> differences(Instant now);
-  // Turns all that is wrong with the site's files into problems. One that was reported before keeps its first time.
+  // Gives each reason the time at which it was first reported. Pass all current reasons: the others are forgotten.
   std::vector<SiteProblem> as_problems(std::vector<Reason> reasons, WallTime now);
 
  private:

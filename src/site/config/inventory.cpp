@@ -18,7 +18,6 @@ namespace {
 constexpr std::string_view inventory_heading =
     "# Written by hansad: what this site had when it last ran. Delete this file to accept that some of it is gone.\n";
 
-// `path` exists.
 std::string mount_point_of(const std::string& path) {
   std::error_code unknown;
   auto folder = std::filesystem::canonical(path, unknown);
@@ -31,7 +30,7 @@ std::string mount_point_of(const std::string& path) {
   return folder;
 }
 
-// The bare mount point may hold files of the same names, which were written while the disk was away.
+// Compares mount points, since the bare mount point may hold files of the same names, written while the disk was away.
 bool is_unmounted(const std::string& path, const std::string& former_mount_point) {
   std::error_code unknown;
   const bool lies_there =
@@ -41,7 +40,7 @@ bool is_unmounted(const std::string& path, const std::string& former_mount_point
 
 enum class Presence : std::uint8_t { present, missing, hidden };
 
-// A user other than the daemon's may not be allowed to look.
+// Returns `hidden` if the caller lacks permission to look, as a user other than the daemon's may.
 Presence presence_of(const InventoryItem& item) {
   struct stat facts {};
   if (::stat(item.path.c_str(), &facts) != 0) return errno == EACCES ? Presence::hidden : Presence::missing;

@@ -19,29 +19,29 @@ struct InventoryItem {
   bool is_never_empty = false;  // an empty file then counts as missing
 };
 
-// What the daemon writes itself. It would make these anew, without the jobs, bans, prices and people that they held.
+// The files that the daemon writes. If one is lost, the daemon would recreate it without its jobs, bans or people.
 std::vector<InventoryItem> own_files_of(const SiteConfig& config);
-// What other programs provide, often on a network file system. Looking at these may block.
+// The files that other programs provide. They are often on a network file system, so checking them may block.
 std::vector<InventoryItem> provided_files_of(const SiteConfig& config);
 
 class Inventory {
  public:
   explicit Inventory(const SiteConfig& config);
 
-  // The file. It lies in the state folder if the daemon can't write beside hansad.toml.
+  // The inventory's file: beside hansad.toml, or in the state folder if the daemon can't write there.
   std::string path() const;
   // The paths of the listed items that are gone, or whose file system is no longer mounted.
   std::vector<std::string> missing_among(const std::vector<InventoryItem>& items) const;
-  // Fails with one sentence that names all of those paths.
+  // Fails with one sentence that names all paths of missing_among().
   Status check(const std::vector<InventoryItem>& items) const;
-  // Lists the items that are there now.
+  // Adds the items that exist now to the inventory.
   void note_present(const std::vector<InventoryItem>& items) const;
 
-  // For what has no path.
+  // These two handle entries without a path, such as the name of a protection that worked.
   bool lists(const std::string& name) const { return read().contains(name); }
   void note(const std::string& name) const { add({{name, ""}}); }
 
-  // For a site that is made or restored where another one was.
+  // Deletes the inventory. Used when a site is created or restored in the place of another.
   void clear() const;
 
  private:

@@ -23,7 +23,7 @@ std::set<std::string> names_of(const std::vector<Pool>& pools);
 
 // The names in `config`, and those that the daemon wrote last.
 KnownNames known_names_of(const SiteConfig& config);
-// Writes only if the names differ from those in the file. A failure costs nothing but the precision of warnings.
+// Writes only if the names differ from those in the file. Errors are ignored: warnings just become less precise.
 void save_known_names(const KnownNames& names, const std::string& state_folder);
 
 }  // namespace hansa

@@ -55,7 +55,7 @@ std::set<std::string> add_backend_labels(SiteConfig& config, BackendAbilities ab
   }
   if (!guest_programs.empty() || !config.backend.traits().runs_programs)
     abilities.labels.emplace_back(lists_programs_label);
-  // An operator can't declare these labels: only the backend's trial guest earns them.
+  // Drop these labels if an operator declared them: only the backend's test job can show that they are true.
   std::erase_if(config.labels,
                 [](const auto& label) { return label == sandbox_label || label.starts_with(denial_prefix); });
   if (abilities.bounds_guests) abilities.labels.emplace_back(memory_by_share_label);

@@ -1,4 +1,4 @@
-// What a site announces of its machines, where its operator has not said otherwise: they are taken to be as this one.
+// Fills in what a site announces about its machines. Unless configured otherwise, they are assumed to match this one.
 #pragma once
 
 #include <set>

@@ -1,4 +1,3 @@
-// The table [platform] of hansad.toml.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +12,7 @@ struct OidcConfig {
   std::string client_secret_file;
   std::string ca_file;
   std::string title;
-  std::string device_client_id;  // empty: the command uses the page's client
+  std::string device_client_id;  // empty: `hansa login` uses `client_id`
   std::string device_client_secret_file;
   std::vector<std::string> tenants;
   std::vector<std::string> audiences;
@@ -23,7 +22,7 @@ struct OidcConfig {
 
 struct PlatformConfig {
   bool enabled = false;
-  std::string url;  // empty: from `http`
+  std::string url;  // empty: derived from the setting `http`
 
   bool front_page = false;
   std::string name;

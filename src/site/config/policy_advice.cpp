@@ -22,7 +22,7 @@ class UsedNames {
   void add(const std::string& where, const std::map<std::string, double>& by_name) {
     for (const auto& entry : by_name) add(where, entry.first);
   }
-  // The site in "ana@wujiang".
+  // Adds the site of each user, such as "wujiang" for "ana@wujiang".
   void add_sites_of(const std::string& where, const std::vector<std::string>& users) {
     for (const auto& user : users) {
       if (const auto at = user.rfind('@'); at != std::string::npos) add(where, user.substr(at + 1));
@@ -123,7 +123,7 @@ std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules) {
   return found;
 }
 
-// The sample shows every setting below its table.
+// Looks the key up in the sample policy, which shows every setting below its table.
 Reason place_of_policy_key(const std::string& key) {
   static const auto tables_by_key = [] {
     std::map<std::string, std::string> tables;

@@ -1,4 +1,4 @@
-// What is probably a slip in a policy that reads well: names that match nothing, and keys under the wrong table.
+// Finds likely mistakes in a valid policy: names that match nothing, and keys under the wrong table.
 #pragma once
 
 #include <set>
@@ -16,7 +16,7 @@ std::vector<Reason> unknown_sites_in(const PolicyRules& rules, const std::set<st
 
 // Whether the keys of a table, such as "[credit]", are names that the operator chooses.
 bool has_free_keys(const std::string& table);
-// A setting that was appended to such a table reads well, and has no effect.
+// Finds settings that were appended to a table with free keys, where they parse as names and have no effect.
 std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules);
 
 // Where a setting of this name belongs, as in "below [guests], [send]". Empty if the policy has no such setting.

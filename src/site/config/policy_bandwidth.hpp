@@ -1,4 +1,3 @@
-// The table [bandwidth] of the policy file.
 #pragma once
 
 #include "messages/links.hpp"

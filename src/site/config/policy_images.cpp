@@ -6,14 +6,14 @@
 namespace hansa::policy_keys {
 namespace {
 
-// It has no tag and no scheme.
+// A pattern names repositories only, so it must have no tag and no URL scheme.
 bool is_repository_pattern(std::string_view text) {
   return !text.empty() && text.size() <= 255 && !text.ends_with('/') && text.find("//") == std::string_view::npos &&
          text.find(':', text.find('/')) == std::string_view::npos &&
          text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-/:*") == std::string_view::npos;
 }
 
-// A first part that is no address would mean Docker Hub.
+// The first part must look like a host, because any other first part would name a repository on Docker Hub.
 bool is_registry_prefix(std::string_view text) {
   const auto host = text.substr(0, text.find('/'));
   return is_repository_pattern(text) && text.find('*') == std::string_view::npos &&

@@ -1,4 +1,3 @@
-// The table [images] of the policy file.
 #pragma once
 
 #include "src/site/config/policy_keys.hpp"

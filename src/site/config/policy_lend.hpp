@@ -1,4 +1,3 @@
-// The rules [[lend]] of the policy file.
 #pragma once
 
 #include "messages/lending.hpp"

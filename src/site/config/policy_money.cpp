@@ -10,7 +10,7 @@
 namespace hansa::policy_keys {
 namespace {
 
-// With quotes or without.
+// Accepts a TOML date, or the same date as a quoted string.
 std::optional<toml::date> date_of(const toml::node& node) {
   const auto text = node.value_exact<std::string>();
   if (!text) return node.value_exact<toml::date>();
@@ -34,7 +34,7 @@ Key date_key(const char* name, std::optional<std::int64_t>& days) {
 }
 
 Status read_price_rule(const toml::table& table, const std::string& file, PriceRule& rule) {
-  std::string name;  // for the file's readers alone
+  std::string name;  // accepted as a note for people, and not used
   auto status =
       read_keys(table, file, "[[prices.rule]]",
                 {name_key(name), patterns_key("pools", rule.pools), patterns_key("sites", rule.sites),
@@ -68,7 +68,7 @@ Key pool_price_key(const std::string& pool, std::map<std::string, double>& price
   return price_key(pool.c_str(), [&](double price) { prices[pool] = price; });
 }
 
-// A pool may be called "own" or "rule": its price is a number.
+// A pool may itself be called "own" or "rule". A number as the value tells it from the tables of those names.
 Status read_price_entry(const std::string& name, const toml::node& node, const std::string& file, PolicyRules& rules) {
   if (name == "rule" && !node.is_number()) return read_price_rules(node, file, rules.price_rules);
   if (name != "own" || !node.is_table()) return take_value(pool_price_key(name, rules.prices), node, file, "[prices]");

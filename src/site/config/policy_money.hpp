@@ -1,4 +1,3 @@
-// The tables of the policy file that speak of money: [prices] and [credit].
 #pragma once
 
 #include <functional>
@@ -8,7 +7,7 @@
 
 namespace hansa::policy_keys {
 
-// Gives millionths.
+// A key for an amount of money. `take` gets the amount in millionths of the currency's unit.
 Key amount_key(const char* name, std::function<void(std::int64_t)> take);
 
 Status read_prices(const toml::table& table, const std::string& file, PolicyRules& rules);

@@ -1,4 +1,3 @@
-// The tables [network], [sandbox] and [reach] of the policy file.
 #pragma once
 
 #include "messages/allowed.hpp"
@@ -8,7 +7,7 @@
 
 namespace hansa::policy_keys {
 
-// Each is a route in every guest's network.
+// The most address ranges in network.allow. Each range becomes a route in every guest's network.
 inline constexpr std::size_t reachable_max = 256;
 
 inline bool take_reachable(const toml::array& list, std::vector<std::string>& ranges) {
@@ -39,7 +38,7 @@ inline Status read_networks(const toml::table& table, const std::string& file, P
   return success();
 }
 
-// Patterns as the keys of [network], such as "org:*". The empty list means nobody.
+// A list of guest patterns, such as "org:*", written like the keys of [network]. An empty list means nobody.
 inline Key guests_key(const char* name, std::vector<std::string>& guests) {
   auto key = texts_key(name, ReasonCode::allows_patterns, guests,
                        [](std::string_view text) { return !text.empty() && text.find_first_of(" ,") == text.npos; });

@@ -66,7 +66,7 @@ void keep_last_policy(const JudgedPolicy& policy, const SiteConfig& config) {
   Inventory(config).note(policy_in_inventory);
   const auto path = last_policy_path(config);
   if (const auto kept = read_policy_text(path); kept && *kept == policy.text) return;
-  // Older rules may let in guests whom the present ones decline. Without any copy, such a start is refused.
+  // Delete a stale copy: it may admit guests that are now declined. A start without policy and copy is refused.
   if (!replace_file(path, policy.text, {.is_synced = true})) ::unlink(path.c_str());
 }
 

@@ -1,4 +1,3 @@
-// The tables [datasets] and [environments] of the policy file.
 #pragma once
 
 #include "messages/allowed.hpp"

@@ -6,7 +6,7 @@
 
 namespace hansa::policy_keys {
 
-// `otherwise` comes last, wherever it stands.
+// The weight `otherwise` becomes the last rule, wherever it stands in the file, because it matches every name.
 static Status read_weights_of(ShareKind kind, const toml::table& table, const std::string& file,
                               const std::string& where, std::vector<WeightRule>& rules) {
   std::optional<double> otherwise;

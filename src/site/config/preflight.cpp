@@ -42,7 +42,6 @@ std::vector<std::string> obstacles_in_batch_system(const SiteConfig& config) {
   return kind->obstacles(backend_settings(config, 0, nullptr));
 }
 
-// Asks the batch system, and runs a job, only if the files have no mistake.
 void try_backend(const SiteConfig& config, std::vector<std::string>& obstacles, std::vector<std::string>& warnings) {
   obstacles = obstacles_in_batch_system(config);
   const auto trial = obstacles.empty() ? verdict_of_trial(config) : Reason();

@@ -1,4 +1,4 @@
-// hansad --check: what the batch system and a trial job say, beyond the verdict on the files.
+// Implements `hansad --check`: adds the checks of the machine, the batch system and a test job to those of the files.
 #pragma once
 
 #include <string>

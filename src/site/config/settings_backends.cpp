@@ -1,4 +1,4 @@
-// The keys that backends bring with their entries in the registry.
+// Turns the keys that each backend declares in the registry into settings of hansad.toml.
 #include <algorithm>
 
 #include "src/site/config/setting.hpp"
@@ -40,7 +40,7 @@ void change_paths(const BackendKey::Words<Value>& key, SiteConfig& config, const
   }
 }
 
-// As path_setting() treats them.
+// Makes paths in the value relative to the configuration's folder, as path_setting() does.
 template <class Value>
 Setting with_relative_paths(Setting setting, const BackendKey::Words<Value>& key) {
   if (key.with_paths == nullptr) return setting;
@@ -75,7 +75,7 @@ std::vector<Setting> settings_of_backends() {
       settings.push_back(std::visit([&](const auto& value) { return own_setting(about, value); }, key.value));
     }
   }
-  // The sample writes each table in one piece, and [backend] has begun already.
+  // Put the keys of [backend] first: they follow the common ones, and the sample file must not open a table twice.
   std::stable_partition(settings.begin(), settings.end(), [](const Setting& each) { return each.table == "backend"; });
   return settings;
 }

@@ -1,4 +1,3 @@
-// The keys of [backup].
 #include "src/site/config/setting.hpp"
 
 namespace hansa {

@@ -1,4 +1,3 @@
-// The keys of [billing].
 #include <algorithm>
 #include <cctype>
 #include <cstdio>
@@ -11,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// Sites compare currencies letter by letter, so "cny" would be another one than "CNY".
+// A three-letter code must be in capitals: sites compare currencies exactly, so "cny" would differ from "CNY".
 bool is_currency_or_empty(std::string_view text) {
   const auto code = text.substr(0, 3);
   return text.empty() ||

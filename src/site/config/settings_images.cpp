@@ -1,4 +1,4 @@
-// The keys of [images]. Which images a site takes is a matter of its policy.
+// The keys of [images] in hansad.toml. The policy file decides which images a site accepts.
 #include "src/site/config/setting.hpp"
 
 namespace hansa {

@@ -1,4 +1,3 @@
-// The keys of [platform].
 #include <algorithm>
 
 #include "messages/allowed.hpp"

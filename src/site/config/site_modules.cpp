@@ -19,13 +19,13 @@
 namespace hansa {
 namespace {
 
-// Labels are part of the site's record, which every member keeps.
+// The labels are limited because they are part of the site record, which every member keeps.
 constexpr std::size_t module_labels_max = 2'000;
 
-// What backend.environment does about the command `module`.
+// Where the shell command `module` comes from, according to the script backend.environment.
 struct ModuleCommand {
   std::string home;
-  bool is_operators = false;  // defined in a way that can't be followed
+  bool is_operators = false;  // the script defines `module` itself, in a way that we can't analyse
 
   explicit ModuleCommand(const BackendConfig& backend) : home(backend.module_home) {
     constexpr std::string_view init = "/init/bash";
@@ -49,7 +49,7 @@ class ModuleOffer {
     lack_of_command_ = lack_of_command();
   }
 
-  // What a guest lacks to load it; empty: nothing, and its folders are shown.
+  // What a guest lacks to load this module. If nothing, returns "" and adds the module's folders to `shown`.
   std::string lack_of(const std::string& name) {
     if (!lacks_.emplace(name, "").second) return lacks_[name];
     const auto found = client::find_module(backend_.module_paths, name);
@@ -60,7 +60,7 @@ class ModuleOffer {
   std::set<std::string> shown;
 
  private:
-  // Any other guest sees the machine, with whatever defines `module` there.
+  // A guest without a sandbox sees the whole machine, including whatever defines `module` there.
   bool is_sandboxed() const { return settings_.own.of<SandboxSettings>().enabled; }
 
   std::string lack_of_command() {
@@ -90,7 +90,7 @@ class ModuleOffer {
     return show(folders);
   }
 
-  // All or none. Returns the first that a guest can't have.
+  // Adds all folders to `shown` and returns "", or adds none and returns the first folder that a guest may not see.
   std::string show(const std::set<std::string>& folders) {
     for (const auto& folder : folders) {
       if (!is_readable(folder) || (!is_given(folder) && is_private(folder))) return folder;
@@ -113,7 +113,7 @@ class ModuleOffer {
            std::ranges::count(guest_.groups, facts.st_gid) > 0;
   }
 
-  // A line in a module file does not open a home, a whole file system or the site's own folders.
+  // Whatever a module file names, guests must not see a home, a top-level folder or the site's own folders.
   bool is_private(const std::string& path) const {
     const auto overlaps = [&](const std::string& own) {
       return path_is_within(own, path) || path_is_within(path, own);
@@ -132,7 +132,7 @@ class ModuleOffer {
   std::map<std::string, std::string> lacks_;
 };
 
-// The label of "python/3.11" also attracts jobs that load "python".
+// An alias for "python/3.11" also serves as one for "python", unless the site has a real module of that name.
 std::map<std::string, std::string> aliases_of(const BackendConfig& backend) {
   std::map<std::string, std::string> aliases;
   for (const auto& text : backend.module_aliases) {

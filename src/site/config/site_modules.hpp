@@ -1,4 +1,4 @@
-// Which modules a site has, and which of them its guests can really load.
+// Which environment modules a site has, and which of them its guests can really load.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@ namespace hansa {
 
 struct SiteModules {
   std::vector<std::string> labels;    // to announce: "module:gcc=12.2"
-  std::vector<std::string> own;       // the same for all that its own users have
+  std::vector<std::string> own;       // labels of all modules that the site's own users have
   std::vector<std::string> withheld;  // for the log: a module, and what a guest lacks for it
 };
 
-// Completes the settings with the folders that guests get to see. Where the labels would be too many, they have no
-// versions; an error if even those are.
+// Adds the module folders that guests may see to `settings`. If there are too many labels, it drops their versions, and
+// fails if there are still too many.
 Result<SiteModules> survey_modules(const SiteConfig& config, BackendSettings& settings);
 
 }  // namespace hansa

@@ -37,7 +37,7 @@ SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController co
   look_at_protections();
 }
 
-// Opening and closing a database's file here would drop SQLite's locks.
+// Uses stat(), because opening and closing a database's file in this process would drop SQLite's locks.
 static ino_t inode_of(const std::string& path) {
   struct stat facts {};
   return ::stat(path.c_str(), &facts) == 0 ? facts.st_ino : 0;
@@ -59,7 +59,7 @@ void SiteWatch::note_own_files() const {
   for (const auto& setting : working_protections_) inventory_.note(setting);
 }
 
-// An operator who turns a setting off has chosen the loss.
+// Reports a protection that worked before and fails now, unless the operator has turned its setting off.
 void SiteWatch::look_at_protections() {
   for (const auto& [setting, label] :
        {std::pair{"backend.sandbox_guests", sandbox_label}, std::pair{"backend.isolate_guests", isolates_label}}) {

@@ -1,4 +1,4 @@
-// SiteWatch: keeps the site's inventory and its known names up to date, and says what the site has lost. Any thread.
+// SiteWatch: keeps the site's inventory and known names up to date, and reports lost files and protections. Any thread.
 #pragma once
 
 #include <sys/types.h>
@@ -18,21 +18,20 @@ namespace hansa {
 
 class SiteWatch {
  public:
-  // `config` has the labels that the site has earned at this start. The adapters stop before `backend` is destroyed.
+  // `config` includes the labels that the backend added at this start. Stop the adapters before destroying `backend`.
   SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters);
   SiteWatch(const SiteWatch&) = delete;
   SiteWatch& operator=(const SiteWatch&) = delete;
 
-  // Whether guests had a sandbox, or were kept apart, at the last start and are not now.
+  // Whether the sandbox or the isolation of guests worked at an earlier start, and fails now.
   bool has_lost_protection() const { return !lost_protections_.empty(); }
   // Call it once the controller runs.
   void start();
-  // Also lists again what is still there after an operator has deleted the inventory. Waits for the disk of the state
-  // folder alone.
+  // Adds the daemon's own files to the inventory, also after an operator deleted it. Waits only for the state disk.
   void note_own_files() const;
-  // Waits for the controller's answer. Without one, the names stay as they were.
+  // Saves the names of the known sites and pools. Waits up to 2 s for the controller, and otherwise saves nothing.
   void note_names() const;
-  // As note_own_files(). Other file systems may hang, so of those it reports the last look, and begins the next.
+  // Checks the daemon's own files now. Other file systems may hang, so for them it reports the last background check.
   std::vector<Reason> losses();
 
  private:

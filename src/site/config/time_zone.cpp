@@ -17,7 +17,7 @@ std::string folder_of_zones() {
   return folder.empty() ? "/usr/share/zoneinfo" : folder;
 }
 
-// The library would also open a path, and a draft of a policy can come through the API.
+// Rejects paths: the time zone library would open any file, and a policy draft can come in through the API.
 bool is_name_of_zone(const std::string& name) {
   const auto is_allowed = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '/' || c == '_' || c == '-' || c == '+';

@@ -1,4 +1,4 @@
-// The options of a site's core that follow from its configuration, in a daemon as in a simulation.
+// Derives the options of the controller and the planner from the configuration, for the daemon and for simulations.
 #pragma once
 
 #include "protocol/controller/options.hpp"

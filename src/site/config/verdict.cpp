@@ -46,7 +46,7 @@ Status check_own_address(const std::string& key, const std::string& text) {
   return refusal({ReasonCode::address_not_own, {{"key", key}, {"host", host}}});
 }
 
-// The folder may be created yet.
+// The folder need not exist yet: then its nearest existing parent is checked.
 Status check_writable(const std::string& key, std::filesystem::path folder) {
   std::error_code error;
   folder = nearest_existing(folder);
@@ -63,7 +63,7 @@ void judge_rules(SiteVerdict& verdict) {
   verdict.warnings.insert(verdict.warnings.end(), verdict.policy.warnings.begin(), verdict.policy.warnings.end());
 }
 
-// These are the small files that the daemon writes itself.
+// Checks the files that the daemon writes itself: none may be lost, and the prices and revocations must parse.
 void judge_state(SiteVerdict& verdict) {
   const auto& config = verdict.config;
   const auto no_clock = [] { return WallTime{}; };

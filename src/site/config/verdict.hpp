@@ -1,4 +1,4 @@
-// The one place where a site's files are judged: for the start, a reload, `hansad --check` and `hansa status`.
+// The one place where a site's files are validated: for the start, a reload, `hansad --check` and `hansa status`.
 //
 // It changes nothing, takes no port and opens no journal, so it works beside a running daemon.
 #pragma once
@@ -23,7 +23,7 @@ struct SiteVerdict {
   std::vector<Reason> warnings;
   std::vector<std::string> files;  // all that were read
 
-  // The first mistake. A missing policy file counts too: only a start goes on without it, with the last rules.
+  // Fails with the first mistake, or if the policy file is missing. Only a start may go on with the last rules.
   Status allows_change() const;
   Reason missing_policy() const;
   // Notes that `file` was read, and its mistake if the reading failed. Returns whether it succeeded.
@@ -38,8 +38,8 @@ struct SiteVerdict {
 // Reads the files that `config` names, and waits for no other machine. The daemon adds the files of the platform and
 // the gateway (src/bin/hansad/daemon_verdict.hpp).
 SiteVerdict judge_files(SiteConfig config);
-// Adds what this machine has against `verdict.config`: its addresses, accounts, folders and modules. A start finds
-// the same by trying.
+// Adds the mistakes that depend on this machine: addresses, accounts, folders and modules. A start skips this, because
+// it meets the same errors when it uses them.
 void judge_machine(SiteVerdict& verdict);
 void log_warnings(const SiteVerdict& verdict);
 

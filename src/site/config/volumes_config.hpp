@@ -1,4 +1,3 @@
-// The table [volumes] of hansad.toml.
 #pragma once
 
 #include <cstdint>
