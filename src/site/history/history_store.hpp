@@ -1,7 +1,7 @@
-// HistoryStore: capacity.db, the figures of each series summed over steps of time. No job depends on this file.
+// HistoryStore: the file capacity.db, which holds each series' figures summed per time step. No job depends on it.
 //
-// Every sample is added to a step of each resolution, so nothing is converted as it ages. A resolution keeps its newest
-// steps by their number and not by their age: a clock that jumps ahead deletes nothing. One thread at a time.
+// Every sample is added to a step of each resolution, so nothing is converted as it ages. A resolution keeps a fixed
+// count of its newest steps, whatever their age, so a clock that jumps ahead deletes nothing. One thread at a time.
 #pragma once
 
 #include <functional>
@@ -17,21 +17,21 @@ namespace hansa::history {
 
 inline constexpr const char* file_name = "capacity.db";
 
-// Figures times seconds, by the place of their series in HistoryStore::series().
+// Figures multiplied by seconds. The key is the index of their series in HistoryStore::series().
 using Sums = std::map<std::size_t, Figures>;
 
 class HistoryStore {
  public:
-  // Creates the file if it is missing. The error for a damaged file is of the kind `corrupt`, here and below.
+  // Creates the file if it is missing. All methods report a damaged file as an error of the kind `corrupt`.
   static Result<HistoryStore> open(const std::string& path, std::int32_t utc_offset_minutes);
   static Result<HistoryStore> create_simulated(const std::string& path, std::int32_t utc_offset_minutes);
 
-  // The sample stands for `seconds`. It stays in memory until a save() succeeds.
+  // Adds a sample that covers `seconds` of time. It stays in memory until a save() succeeds.
   void add(std::int64_t at_s, std::int64_t seconds, const Sample& sample);
   Status save();
-  // The saved steps of the period, the oldest first.
+  // Calls `take` with each saved step of the period, the oldest first.
   Status read(const Period& period, const std::function<void(std::int64_t start_s, const Sums&)>& take);
-  // The whole file, also while a daemon writes to it.
+  // Returns a consistent copy of the file's bytes, even while a daemon writes to it.
   Result<std::string> snapshot();
 
   const std::vector<Series>& series() const { return series_; }

@@ -1,4 +1,4 @@
-// The history's figures of the moment, for /metrics. A figure that is unknown has no sample.
+// Formats the latest sample for /metrics. A figure that is unknown is left out.
 #pragma once
 
 #include <string>

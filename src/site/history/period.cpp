@@ -32,7 +32,7 @@ std::optional<Span> read_date(std::string text, std::int64_t utc_offset_minutes)
   return Span{midnight(date), midnight(is_month ? sys_days(date + months(1)) : sys_days(date) + days(1))};
 }
 
-// "2026-12-05T10:00:00Z"
+// Reads a time such as "2026-12-05T10:00:00Z".
 std::optional<Span> read_utc_moment(const std::string& text) {
   unsigned hour = 0, minute = 0, second = 0;
   int length = 0;
@@ -44,7 +44,7 @@ std::optional<Span> read_utc_moment(const std::string& text) {
   return Span{at_s, at_s};
 }
 
-// An age needs its unit: as a duration of Slurm, "2026" would be minutes.
+// An age must end in a unit, as "30d" does. Otherwise "2026" would be read as a Slurm duration of 2026 minutes.
 Result<Span> read_end(std::string_view name, std::string_view text, std::int64_t now_s,
                       std::int64_t utc_offset_minutes) {
   if (const auto date = read_date(std::string(text), utc_offset_minutes)) return *date;

@@ -1,4 +1,4 @@
-// The steps in which the history is kept, and the periods that people ask for.
+// The time steps in which the capacity history is kept, and the periods that a report can cover.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// What somebody asks of the federation's history, as they typed it.
+// The parameters of a request for the federation's capacity history, as the user typed them.
 #pragma once
 
 #include <string>

@@ -53,7 +53,7 @@ void Recorder::ask_for_sample() {
   });
 }
 
-// A sample stands for the time since the one before, unless the daemon stood still or the clock was set in between.
+// A sample covers the time since the previous one. After a stall or a change of the clock, it covers one interval.
 void Recorder::record(Sample sample) {
   const std::lock_guard lock(store_mutex_);
   const auto now_s = options_.clock().unix_ms / 1'000;

@@ -1,8 +1,7 @@
 // Recorder: adds what this site knows of the federation to its history every ten seconds, and answers questions about
 // that history. Any thread.
 //
-// The site works without its history. A file that can't be opened or written is tried again, and a damaged one is set
-// aside.
+// The site works without its history. A file that can't be opened or written is retried; a damaged one is set aside.
 #pragma once
 
 #include <functional>
@@ -35,12 +34,11 @@ class Recorder {
 
   // Call it once the controller runs.
   void start();
-  // Waits for the disk.
+  // Returns the report as JSON or CSV. Waits for the disk.
   Result<std::string> answer(const Question& question);
-  // Of the last sample. Returns at once.
+  // The metrics of the latest sample. Does not wait for the disk.
   std::string metrics(bool with_money) const;
-  // A warning for as long as the damaged file is there, because the backups with the old history will be deleted in
-  // time.
+  // Warns as long as the damaged file exists, because the backups that hold the old history will expire.
   std::optional<SiteProblem> damage() const;
 
  private:
@@ -53,13 +51,13 @@ class Recorder {
   void note(const Status& outcome);
 
   const RecorderOptions options_;
-  std::mutex store_mutex_;  // for the next five members
+  std::mutex store_mutex_;  // guards the next five members
   std::optional<HistoryStore> store_;
   Spending spending_;
   std::int64_t sampled_s_ = 0;
   std::uint64_t samples_ = 0;
   std::string last_failure_;
-  mutable std::mutex latest_mutex_;  // for the next two
+  mutable std::mutex latest_mutex_;  // guards the next two members
   Sample latest_;
   SpentAt spent_;
   Adapter<Ticker> adapter_;

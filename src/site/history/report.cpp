@@ -56,7 +56,7 @@ class ReportMaker {
     return spent;
   }
 
-  // A site that has since changed its region counts where it was in the period.
+  // by_region() uses a site's last series. This order makes a site that has moved count in its region of the period.
   std::vector<Series> series_with_those_of_period_last() const {
     auto all = series_;
     for (const auto& [place, sums] : whole_) all.push_back(series_[place]);
@@ -82,7 +82,7 @@ class ReportMaker {
     if (sums.list_price > 0) row.currencies.insert(series.currency);
   }
 
-  // Any site may wait for a model, also one that has none of it.
+  // Shortages come from all sites' demand, because a site's jobs may wait for a model that the site does not have.
   void add_shortages(const Point& point) {
     report_.total.knows_waiting |= point.knows_waiting;
     for (auto& [series, row] : report_.models) {

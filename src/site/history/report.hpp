@@ -1,7 +1,7 @@
 // The history of a period, summed by model, region and site.
 //
-// A site's means cover only the time in which it was seen, so a gap lowers no mean. A group's means are the sum of its
-// sites' means. Unit-hours are only those that were seen.
+// A site's means cover only the time in which the site was seen alive, so a gap lowers no mean. A group's means are the
+// sum of its sites' means. Unit-hours count only the time in which a site was seen.
 #pragma once
 
 #include <map>
@@ -16,13 +16,12 @@ namespace hansa::history {
 
 struct Row {
   Figures means;
-  Figures sums;                          // times seconds
-  std::map<std::string, double> seen_s;  // of its sites
-  std::set<std::string> currencies;      // of its prices
+  Figures sums;                          // figures multiplied by seconds
+  std::map<std::string, double> seen_s;  // by site: how long it was seen alive
+  std::set<std::string> currencies;      // those in which the row's prices are given
   bool knows_waiting = false;
 };
 
-// One step of time.
 struct Point {
   std::size_t sites = 0;
   bool knows_waiting = false;
@@ -32,17 +31,17 @@ struct Point {
 struct Report {
   Period period;
   bool is_simulated = false;
-  Row total;  // of accelerators
+  Row total;  // over all accelerators, without CPU cores
   std::map<Series, Row> models, regions, sites;
   std::map<std::int64_t, Point> points;
   SpentAt spending;  // by region, model and currency
   bool hides_spending = false;
 };
 
-// Of a simulated history, the spending is its use at list prices instead of `spent`.
+// For a simulated history, `spent` is ignored, and the spending is the recorded use at list prices.
 Result<Report> make_report(HistoryStore& store, const Period& period, const Question& question, const SpentAt& spent);
 
-// Sums the hosts of each region. A host is in the region of its last series in `known`.
+// Sums the spending by the region of each host. A host's region is that of its last series in `known`.
 SpentAt by_region(const SpentAt& spent, const std::vector<Series>& known, const Question& question = {});
 
 }  // namespace hansa::history

@@ -23,7 +23,7 @@ bool knows_use(const Figures& figures) {
   return figures.known_units > 0 || figures.units == 0;
 }
 
-// Work that waits for a model which nobody has, or for any, counts at the mean speed of all accelerators.
+// Jobs that accept any model, or want one that no site has, count at the mean speed of all accelerators.
 double waiting_tflops(const Report& report, const std::string& model, const Figures& means) {
   const auto found = report.models.find({.model = model});
   const bool is_there = found != report.models.end() && (found->second.sums.units > 0 || model == cores_model);

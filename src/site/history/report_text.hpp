@@ -1,4 +1,4 @@
-// A report as the API gives it: CapacityReport in docs/api/openapi.json.
+// Formats a report for the API: see CapacityReport in docs/api/openapi.json.
 #pragma once
 
 #include <string>

@@ -12,7 +12,7 @@ std::string bounded_name(std::string_view name) {
   return cut_to_bytes(shown_as_utf8(name), 128);
 }
 
-// A member's nonsense must not turn the sums of all into infinity.
+// An absurd figure from a peer counts as 0, so that it can't turn the federation's sums into infinity or NaN.
 double plausible(double figure) {
   return figure >= 0 && figure <= 1e9 ? figure : 0;
 }
@@ -51,7 +51,7 @@ void add_site(const SiteView& site, Sample& sample) {
     of_model(each.model).waiting += plausible(static_cast<double>(each.units));
 }
 
-// Decided for each moment, because a day's means would hide a shortage of some hours.
+// Shortage is decided for each sample, because a day's means would hide a shortage of some hours.
 void add_shortages(Sample& sample) {
   std::map<std::string, Figures> models;
   double idle_accelerators = 0;
@@ -70,7 +70,7 @@ void Figures::add(const Figures& other, double factor) {
   for (const auto figure : all_figures) this->*figure += other.*figure * factor;
 }
 
-// A site that reaches nobody accuses nobody, so the states in its list say nothing then.
+// An isolated site marks no peer as failed, so its list is stale. It then samples only itself.
 Sample sample_of(const SiteList& list) {
   const bool hears_others =
       std::ranges::any_of(list.sites, [](const auto& site) { return site.connected && !site.self; });

@@ -1,4 +1,4 @@
-// What the federation has and wants at one moment, as one member knows it from gossip.
+// The federation's capacity, use and demand at one moment, as one member knows them from gossip.
 #pragma once
 
 #include <array>
@@ -21,20 +21,20 @@ struct Figures {
   double seen = 0;           // of a site: 1 while it is alive
   double tells_waiting = 0;  // of a site: 1 while it reports its waiting units
   double units = 0;
-  double known_units = 0;  // whose use is known
+  double known_units = 0;  // the units whose use is known
   double used = 0;
   double unavailable = 0;
   double waiting = 0;
   double tflops = 0;
   double used_tflops = 0;
-  double list_price = 0;  // of all its units for an hour
+  double list_price = 0;  // the price of all these units for an hour
   double shortage = 0;    // of a model in the federation: 1 while more units are waited for than are idle
 
   double idle() const { return known_units - used - unavailable; }
   void add(const Figures& other, double factor = 1);
 };
 
-// In the order of the file's columns.
+// All figures, in the order of the columns of the table `sums` in capacity.db.
 inline constexpr std::array all_figures{&Figures::seen,        &Figures::tells_waiting, &Figures::units,
                                         &Figures::known_units, &Figures::used,          &Figures::unavailable,
                                         &Figures::waiting,     &Figures::tflops,        &Figures::used_tflops,
@@ -42,7 +42,6 @@ inline constexpr std::array all_figures{&Figures::seen,        &Figures::tells_w
 
 using Sample = std::map<Series, Figures>;
 
-// Leaves out the sites that are not seen alive.
 Sample sample_of(const SiteList& list);
 
 }  // namespace hansa::history

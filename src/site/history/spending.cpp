@@ -37,7 +37,7 @@ SpentAt Spending::in_all() {
   return spent;
 }
 
-// The last page has no cursor behind it, so it is read again each time until it is full.
+// Full pages of charges are cached in days_. The last page has no next cursor, so it is read again on each call.
 void Spending::add_days(std::int64_t from_s, std::int64_t until_s, SpentAt& spent) {
   while (!stopping_) {
     const auto page = charges_.find({.filter = {.origin = site_}, .cursor = cursor_});

@@ -1,7 +1,7 @@
 // Spending: what this site's own jobs were charged, by host and model. One thread at a time.
 //
-// A charge counts when its host wrote it, as on that host's bill. Charges never change, so each is read once into the
-// sums of its day, and a year's report need not decode them again.
+// A charge is dated by the time at which its host wrote it, as on that host's bill. Charges never change, so each is
+// read once into the sums of its day, and a year's report need not decode them again.
 #pragma once
 
 #include <atomic>
@@ -26,12 +26,12 @@ using SpentAt = std::map<Series, Spent>;
 
 class Spending {
  public:
-  // Both references outlive it. Once `stopping` is set, answers are incomplete.
+  // `charges` and `stopping` must outlive this object. Once `stopping` is set, answers are incomplete.
   Spending(const ChargeReader& charges, SiteName site, std::int32_t utc_offset_minutes,
            const std::atomic<bool>& stopping)
       : charges_(charges), site_(std::move(site)), utc_offset_minutes_(utc_offset_minutes), stopping_(stopping) {}
 
-  // The series have no region.
+  // The series in the result have an empty region: see by_region().
   SpentAt in(const Period& period);
   SpentAt in_all();
 
@@ -45,7 +45,7 @@ class Spending {
   std::int32_t utc_offset_minutes_;
   const std::atomic<bool>& stopping_;
   std::map<std::int64_t, SpentAt> days_;
-  std::uint64_t cursor_ = 0;  // the charges up to it are in days_
+  std::uint64_t cursor_ = 0;  // the charges up to this cursor are summed in days_
 };
 
 }  // namespace hansa::history

@@ -14,7 +14,7 @@
 
 namespace hansa {
 
-// Cards that others fill, or that are in MIG mode, are no fault of the site.
+// Reports a pool whose cards are all broken, or all unmeasured. Cards in others' use or in MIG mode are not broken.
 static void add_state_of(const Pool& pool, const std::vector<CardState>& cards, std::vector<Reason>& found) {
   const auto holds_for_all = [&](bool (*holds)(const CardState&)) {
     return std::ranges::all_of(cards, [&](const auto& card) { return card.pool != pool.name || holds(card); });
@@ -53,7 +53,7 @@ Status CardReport::note_check(const std::string& pool, bool has_passed) {
   return internal_error({ReasonCode::site_file_not_written, {{"path", path_}, {"error", std::strerror(errno)}}});
 }
 
-// A pool that only pretends has no cards to check.
+// A pool with simulated accelerators has no cards, so it is not reported as never checked.
 void CardReport::add_problems(WallTime now, std::vector<SiteProblem>& problems) {
   const auto cards = backend_.cards();
   const bool has_own_queue = backend_.abilities().has_own_queue;

@@ -1,4 +1,4 @@
-// CardReport: what the operator hears of the site's accelerators, in `hansa status` and in /metrics. Any thread.
+// CardReport: the state of the site's accelerators, for `hansa status` and /metrics. Any thread.
 //
 // The file state/checks has a line for each pool that `hansa check` has tried.
 #pragma once
@@ -15,7 +15,7 @@ namespace hansa {
 
 class CardReport {
  public:
-  // `declared` are the pools of a backend that names none itself.
+  // `declared` are the pools of the configuration. They are used if the backend reports no pools itself.
   CardReport(const Backend& backend, std::vector<Pool> declared, const std::string& state_folder);
 
   Status note_check(const std::string& pool, bool has_passed);
@@ -30,7 +30,7 @@ class CardReport {
   const std::string path_;
   std::mutex mutex_;
   std::map<std::string, bool> has_passed_;  // by pool
-  std::map<std::string, WallTime> since_;   // of the present problems, by their texts
+  std::map<std::string, WallTime> since_;   // when each present problem began, by its text
 };
 
 }  // namespace hansa

@@ -1,4 +1,4 @@
-// MetricText: figures that somebody else counted, in Prometheus' text format. Written by the library that writes the
+// MetricText: formats figures that were counted elsewhere in Prometheus' text format. It uses the same library as the
 // daemon's own metrics (metrics.hpp), so that both are escaped alike.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace hansa {
 
-// Families one after the other: its name, help and type, then its samples.
+// Call counter() or gauge() to begin a metric, then add its samples.
 class MetricText {
  public:
   using Counts = std::map<std::string, std::uint64_t>;
@@ -25,7 +25,7 @@ class MetricText {
   void sample(std::uint64_t value);
   void sample(const std::string& label, const std::string& word, std::uint64_t value);
   void sample(const std::map<std::string, std::string>& labels, double value);
-  // One sample a key; those of `always` even when nothing was counted, so that a rate has a zero to start from.
+  // Adds one sample per key. The keys in `always` appear even with a count of 0, so that rate() has a start.
   void samples(const std::string& label, const Counts& counts, std::initializer_list<const char*> always = {});
 
   std::string text() const;

@@ -6,7 +6,6 @@
 
 namespace hansa {
 
-// Logs the event if an operator may want to read it later.
 void log_if_notable(const FederationEvent& event);
 SiteProblem problem_of(const StalledQueue& queue, WallTime now);
 

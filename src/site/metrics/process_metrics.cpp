@@ -7,7 +7,7 @@
 namespace hansa {
 namespace {
 
-// "VmRSS:     12345 kB" in a file of /proc; 0 when it is not there.
+// Reads a line such as "VmRSS:  12345 kB" from a file in /proc, and returns bytes; 0 if the line is missing.
 double kilobytes_in(const char* file, const std::string& name) {
   std::ifstream lines(file);
   for (std::string word; lines >> word;) {
@@ -17,7 +17,7 @@ double kilobytes_in(const char* file, const std::string& name) {
   return 0;
 }
 
-// The kernel estimates it since Linux 3.14.
+// Kernels before Linux 3.14 have no MemAvailable, so add up its main parts there.
 double available_memory() {
   const auto of = [](const char* name) { return kilobytes_in("/proc/meminfo", name); };
   const auto estimate = of("MemAvailable");

@@ -1,4 +1,4 @@
-// What the machine has left for the daemon, as metrics: memory, and the disk of its state folder.
+// Metrics of the daemon's machine: its memory, and the disk of the state folder.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// `disk_free_min`: below it the site takes in no new work.
+// `disk_free_min` is the free space below which the site accepts no new work.
 void watch_machine(Metrics& metrics, const std::string& state_folder, std::uint64_t disk_free_min);
 
 }  // namespace hansa
