@@ -14,7 +14,7 @@
 namespace hansa {
 namespace {
 
-// An origin of release 0.1.0 never answers.
+// How long to wait for the origin to acknowledge a call. An origin of release 0.1.0 never does.
 constexpr auto arrival_patience = std::chrono::seconds(20);
 
 void write_response(const Fd& file, const std::string& response) {
@@ -23,7 +23,7 @@ void write_response(const Fd& file, const std::string& response) {
   if (::ftruncate(file.get(), 0) == 0) write_all(file.get(), text.text());
 }
 
-// Under a batch system every user may put anything into the folder. Invalid unless it is a plain file with one name.
+// Opens only a regular file with one link, because under a batch system any user can put anything into the folder.
 Fd open_call(const Fd& folder, const std::string& name, struct stat& facts) {
   Fd file(::openat(folder.get(), name.c_str(), O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (::fstat(file.get(), &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_nlink != 1) file.reset();
@@ -106,7 +106,7 @@ void CallRelay::drop_abandoned_calls() {
   std::erase_if(calls_, [this](const auto& each) { return !seen_.contains(each.second.file); });
 }
 
-// Another user may have made a file of that name since.
+// Checks the file's owner, because another user may have created a file of that name since the call was read.
 void CallRelay::answer(const Call& call, const std::string& response) const {
   struct stat facts {};
   const Fd file = open_call(open_folder(folders_.calls()), call.file, facts);

@@ -1,8 +1,8 @@
 // CallRelay: takes the requests of running jobs to the API of their origins.
 //
-// A run's wrapper leaves each request as a file (node/shim/run_socket.hpp), with the run's secret. The host
-// checks the secret and sends the request on. The origin checks that the run is at that host, and answers with the
-// rights of a job (src/gateway/routing/rights.hpp).
+// A run's wrapper leaves each request as a file (node/shim/run_socket.hpp), with the run's secret. The host checks the
+// secret and forwards the request. The origin checks that the run is at that host, and answers with the rights of a job
+// (src/gateway/routing/rights.hpp).
 #pragma once
 
 #include <atomic>
@@ -31,7 +31,7 @@ class CallRelay final : public staging::RunCalls {
   CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs, staging::BulkSender& sender,
             AdapterHost& adapters);
 
-  // Jobs at `trusted_hosts` speak for all jobs of their users; "*" stands for every site.
+  // A job at one of `trusted_hosts` may act on all jobs of its user. "*" stands for every site.
   void start(Serve serve, const std::vector<std::string>& trusted_hosts);
   void stop() { watcher_.stop(); }
 
@@ -39,7 +39,7 @@ class CallRelay final : public staging::RunCalls {
   void on_data(const SiteName& from, ApiData data) override;
 
  private:
-  // It keeps no descriptor, which all users share.
+  // An open request. Its file is reopened for the answer, so that one user's calls can't use up all descriptors.
   struct Call {
     std::string file;
     uid_t owner = 0;
@@ -62,7 +62,7 @@ class CallRelay final : public staging::RunCalls {
   const RunFolders folders_;
   RunIndex& runs_;
   staging::BulkSender& sender_;
-  std::set<std::string> seen_;  // the files of the last look; only the adapter touches it
+  std::set<std::string> seen_;  // the files seen at the last scan; only the adapter's thread uses this
   const Fd changes_;            // inotify
   std::atomic<bool> is_look_due_ = false;
 

@@ -1,7 +1,7 @@
 // CallShares: how many calls of running jobs may be open between this site and each other one.
 //
-// Calls that wait are counted apart from the others, since an origin does not learn that a job has abandoned one: they
-// must not stop that user's squeue either.
+// Long-polling calls (with "wait=") have their own limit. An origin does not learn that a job has abandoned one, and
+// abandoned calls must not block that user's other calls, such as squeue.
 #pragma once
 
 #include <string_view>
@@ -12,7 +12,6 @@ namespace hansa {
 
 class CallShares {
  public:
-  // Null when the holder's share is used up.
   Share take(const ShareHolder& holder, std::string_view http_request) {
     const bool waits = http_request.substr(0, http_request.find('\r')).find("wait=") != std::string_view::npos;
     return (waits ? waiting_ : others_).take(holder);

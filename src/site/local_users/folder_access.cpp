@@ -12,7 +12,7 @@
 namespace hansa {
 namespace {
 
-constexpr auto look_patience = std::chrono::seconds(5);  // a submission waits for it
+constexpr auto look_patience = std::chrono::seconds(5);  // short, because a submission waits for the answer
 
 Error helper_lost(const std::string& account) {
   return make_error(ErrorKind::internal, {ReasonCode::helper_lost, {{"user", account}}});
@@ -32,7 +32,7 @@ auto store_chunks_in(staging::ChunkSink& sink) {
   };
 }
 
-// A chunk that is lost costs its file. Trouble that may pass ends the attempt.
+// A lost chunk is reported to the helper and costs only its file. A transient error ends the whole attempt.
 Result<FieldText> serve_chunk(std::string_view name, staging::ChunkSource& source) {
   const auto hash = parse_hash(name);
   const auto bytes = hash ? source.read(*hash) : hash.error();
@@ -44,7 +44,7 @@ Result<FieldText> serve_chunk(std::string_view name, staging::ChunkSource& sourc
 
 }  // namespace
 
-// Starting one costs more than most orders. It serves for seconds only, since the account's groups may change.
+// Reuses a helper, since starting one costs more than most requests. After 10 s it expires: the groups may change.
 Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
   const auto now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
@@ -57,7 +57,7 @@ Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
                 now};
 }
 
-// Gives the order, and serves the helper until it sends its result.
+// Sends `order` to a helper, and passes the helper's messages to `serve` until its result arrives.
 template <class Serve>
 Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order, Serve serve, bool only_looks,
                                            bool is_urgent) {
@@ -145,7 +145,7 @@ Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const stag
       const auto kept = plan.keep_note(std::string(message.find("note")));
       return kept ? Result<FieldText>(message) : kept.error();
     }
-    FieldText listing;  // the user's own process would not see the writers of other users
+    FieldText listing;  // asked of a privileged helper: the user's own can't see other users' open files
     listing.add("list_open_files", "1");
     return ask_helper(home, listing, serve_nothing, /*only_looks=*/true);
   };

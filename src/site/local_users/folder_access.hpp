@@ -1,8 +1,8 @@
 // Submission folders are entered only by a process that has become their user.
 //
-// The daemon starts its own program under another name. That process takes the account, and reads or writes the folder.
-// Chunks pass through a socket, so it needs no rights to the site's state. No thread of the daemon touches a folder:
-// one whose file system hangs would keep that thread for ever.
+// The daemon starts its own program as a helper process, which switches to the user's account and reads or writes the
+// folder. Chunks pass through a socket, so the helper needs no access to the site's state. No thread of the daemon
+// touches a folder, because a hanging file system would block that thread for ever.
 #pragma once
 
 #include <atomic>
@@ -19,10 +19,9 @@ namespace hansa {
 
 inline constexpr std::string_view folder_helper_name = "hansa-folder";
 
-// The daemon's side.
 class FolderAccess final : public staging::UserFolders {
  public:
-  // Before the first write(): see WriteBack::is_strict.
+  // Turns WriteBack::is_strict off. Call it before the first write().
   void allow_start_files() { is_strict_ = false; }
 
   Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
@@ -34,9 +33,9 @@ class FolderAccess final : public staging::UserFolders {
                                  const staging::VolumeReading& reading) override;
   void stop() override { stopping_ = true; }
   bool is_gone(const JobHome& home) override;
-  // For JobHome::folder_id. An error when the folder is gone, or its file system is silent for some seconds.
+  // Returns the value for JobHome::folder_id. Fails if the folder is gone, or its file system hangs for 5 s.
   Result<std::string> identify(const JobHome& home);
-  // Whether the account `writer` may write in the folder. An error when its file system is silent for some seconds.
+  // Whether the account `writer` may write in the folder. Fails if its file system hangs for 5 s.
   Result<bool> is_writable_by(const std::string& writer, const JobHome& home);
 
  private:
@@ -44,7 +43,7 @@ class FolderAccess final : public staging::UserFolders {
     std::unique_ptr<HelperProcess> process;
     std::chrono::steady_clock::time_point started;
   };
-  // An account, and whether the helper only looks at permissions and processes. Such a one keeps the daemon's user.
+  // An account, and whether the helper only inspects permissions and processes. That kind stays the daemon's user.
   using Purpose = std::pair<std::string, bool>;
   Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>
@@ -58,7 +57,7 @@ class FolderAccess final : public staging::UserFolders {
   std::atomic<bool> stopping_{false};
 };
 
-// The other side: its exit code.
+// The main function of the helper process. Returns its exit code.
 int run_folder_helper();
 
 }  // namespace hansa

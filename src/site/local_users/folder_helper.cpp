@@ -50,7 +50,7 @@ class DaemonStore final : public staging::ChunkSink, public staging::ChunkSource
   }
 };
 
-// Its user can't trace it, and it ends with the daemon: the next daemon repeats the work.
+// Switches to the account, and forbids the user to trace us. We die with the daemon; its successor repeats the work.
 bool become(const Account& account) {
   const pid_t daemon = ::getppid();
   const bool has_account =

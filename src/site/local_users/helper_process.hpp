@@ -14,7 +14,7 @@
 
 namespace hansa {
 
-// Messages on a socket, each behind its length. A side that is silent for `patience` counts as gone.
+// Length-prefixed messages on a socket. If the other side is silent for `patience`, it counts as gone.
 struct Channel {
   int socket = -1;
   const std::atomic<bool>* stopping = nullptr;
@@ -27,17 +27,17 @@ struct Channel {
   bool wait_for(short event) const;
 };
 
-// Its standard input is a socket. It is killed when this goes.
+// A child process whose standard input is a socket. The destructor kills it.
 class HelperProcess {
  public:
-  // `share` stays taken until the process is gone, which a file system that hangs can put off without end.
+  // `share` is held until the process is reaped, which a hanging file system can delay for ever.
   HelperProcess(const std::string& program, std::vector<std::string> words, Share share = {});
   HelperProcess(const HelperProcess&) = delete;
   HelperProcess& operator=(const HelperProcess&) = delete;
   ~HelperProcess();
 
   int socket() const { return socket_.get(); }
-  // Ends its input. Whether it then exits with 0 in time.
+  // Closes the process's input. Returns whether it then exits with 0 within `patience`.
   bool finish(std::chrono::seconds patience);
 
  private:

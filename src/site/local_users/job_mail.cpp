@@ -16,7 +16,7 @@ bool asks_for(const JobHome& home, const std::string& type) {
   return ("," + home.mail_types + ",").find("," + type + ",") != std::string::npos;
 }
 
-// What the subject says of it, as in Slurm; empty when its user wants no mail.
+// The event's words in the subject, as Slurm has them. Empty if the user did not ask for mail about this event.
 std::string news_of(const JobView& job, const std::string& kind) {
   const auto& home = *job.request->home;
   const auto wants = [&](const char* type) { return asks_for(home, type) || asks_for(home, "ALL"); };
@@ -29,7 +29,7 @@ std::string news_of(const JobView& job, const std::string& kind) {
   return (failed ? "Failed, " : "Ended, ") + job.state + ", ExitCode " + std::to_string(job.outcome->exit.code);
 }
 
-// A mailer takes options, files and commands in the place of an address.
+// Accepts only plain addresses, because a mailer would also take an option, a file or a command in their place.
 bool is_address_list(const std::string& text) {
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 || std::string_view("@._+-,").find(c) != std::string_view::npos;
@@ -39,7 +39,7 @@ bool is_address_list(const std::string& text) {
          list.find(",+") == std::string::npos && list.find(",.") == std::string::npos;
 }
 
-// No line begins with a user's text: mailers have escapes.
+// Keeps the value on one line behind its label, because mailers treat some line starts, such as "~", as commands.
 std::string mail_line(const std::string& label, std::string value) {
   std::replace_if(
       value.begin(), value.end(), [](unsigned char c) { return c < ' '; }, ' ');
@@ -56,7 +56,7 @@ std::string find_mailer(const std::string& configured) {
 }
 
 void JobMail::hear(const FederationEvent& event) {
-  if (event.kind == "budget_low" && is_address_list(event.user))  // PlatformMail tells organisations
+  if (event.kind == "budget_low" && is_address_list(event.user))  // PlatformMail handles organisations
     post(holder_of_user(event.user), event.user, "Hansa: your budget runs low", mail_line("Warning", event.text), "");
   if (event.kind != "job_started" && event.kind != "job_finished" && event.kind != "job_requeued" &&
       event.kind != "job_blocked")
@@ -76,7 +76,7 @@ void JobMail::hear(const FederationEvent& event) {
   ask(*name, event.kind);
 }
 
-// An end is told when the results are home, of all tasks.
+// Fetches the job from the controller and mails. For an end, first waits until the results of all tasks are home.
 void JobMail::ask(const JobName& name, const std::string& kind) {
   const bool is_end = kind == "job_finished";
   const GetJob question{.job = name, .wait = std::chrono::minutes(is_end ? 5 : 0)};

@@ -1,5 +1,5 @@
-// Mail about a site's own jobs, as sbatch's --mail-type asks for it, and about budgets that run low. It is sent once at
-// most: a daemon that ends forgets what it has not sent.
+// Sends mail about a site's own jobs, as sbatch's --mail-type asks, and about budgets that run low. Each mail is sent
+// at most once: unsent mail is lost when the daemon ends.
 #pragma once
 
 #include <mutex>
@@ -26,7 +26,7 @@ class JobMail {
 
   // Any thread; returns at once.
   void hear(const FederationEvent& event);
-  // Likewise, any other mail. No line of the body may begin with a user's text. `job` is for the log.
+  // Queues any other mail. No line of `body` may begin with a user's text: mailers have escapes. `job` is for the log.
   void post(const ShareHolder& holder, const std::string& to, const std::string& subject, const std::string& body,
             const std::string& job) const;
 
@@ -40,7 +40,7 @@ class JobMail {
   const RunIndex& jobs_;
   const AskController controller_;
   std::mutex mutex_;
-  std::set<std::pair<std::uint64_t, std::string>> told_;  // number and event: one mail for all tasks of an array
+  std::set<std::pair<std::uint64_t, std::string>> told_;  // job number and event, so that an array gets one mail
   const Adapter<> adapter_;
 };
 

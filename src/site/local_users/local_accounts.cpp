@@ -7,14 +7,13 @@
 namespace hansa {
 namespace {
 
-// Only root names another account than its own.
+// The local account for a job of `user`, or "". Only root may submit for another account than its own.
 std::string account_for(const Caller& caller, const std::string& user) {
   if (is_platform_user(user)) return {};
   if (user == caller.user) return caller.account;
   return caller.account == "root" && caller.is_operator ? user : "";
 }
 
-// Empty when it can be used.
 std::string why_no_folder(const Caller& caller, const JobHome& home) {
   if (home.account.empty()) return to_text(ReasonCode::folder_needs_account);
   if (caller.confined_to && ((*caller.confined_to)->folder != home.folder || (*caller.confined_to)->is_remote))
@@ -53,7 +52,7 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
     const bool needs_look = runs_see_folders && !home.runs_as_account && of_jobs.switch_user;
     const auto in_place = needs_look ? folders.is_writable_by(of_jobs.name, home) : Result<bool>(runs_see_folders);
     if (!in_place) return in_place.error();
-    // Under another account, the job has its user's rights to the mounts only in a copy.
+    // A job under another account lacks its user's rights to the mounts' sources, so it must run in a copy.
     const bool has_no_sources = std::ranges::all_of(home.mounts, &std::string::empty, &Mount::source);
     home.in_place = *in_place && (home.runs_as_account || has_no_sources);
     if (request.bundle_bytes > folder_bytes_max || (home.confined && (*caller.confined_to)->folder_stays))

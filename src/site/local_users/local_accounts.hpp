@@ -1,4 +1,4 @@
-// Under which account a submission runs at home, and whether its folder can be used.
+// Decides under which account a submission runs at its own site, and whether its submission folder can be used.
 #pragma once
 
 #include <string>
@@ -13,18 +13,18 @@ namespace hansa {
 struct LocalAccounts {
   Account of_jobs;                // the site's user for jobs
   bool people_run_as_themselves;  // run_as is empty
-  bool runs_see_folders;          // false when they are on a cluster behind ssh
+  bool runs_see_folders;          // false when jobs run on a cluster that is reached by ssh
   std::uint64_t folder_bytes_max;
   bool has_mailer;
   FolderAccess& folders;
 
-  // Completes the request's JobHome from who asks. Returns what its user should know, in sentences.
+  // Fills in the request's JobHome from the caller's identity. Returns notes to show to the user.
   Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, ScriptNeeds& needs) const;
 };
 
 enum class CallFrom : std::uint8_t { home, trusted_host, other_host };
 
-// Who asks when a run of this job calls its origin.
+// The identity and rights with which a run of this job calls its origin's API.
 Caller caller_of_run(const JobId& job, const JobRequest& request, CallFrom place);
 
 }  // namespace hansa

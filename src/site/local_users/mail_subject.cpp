@@ -8,11 +8,11 @@
 namespace hansa {
 namespace {
 
-// A header's line has at most 998 characters. One with an encoded word has at most 76, with "Subject: =?UTF-8?Q??=".
+// A header line may have 998 characters, but only 76 if it has an encoded word, including "Subject: =?UTF-8?Q??=".
 constexpr std::size_t plain_subject_max = 900;
 constexpr std::size_t encoded_word_max = 55;
 
-// A mail program would decode a job's name that looks like an encoded word.
+// Text with "=?" must be encoded too, or a mail program would decode a job name that looks like an encoded word.
 bool is_plain_subject(std::string_view text) {
   return text.size() <= plain_subject_max && text.find("=?") == std::string_view::npos &&
          std::ranges::all_of(text, [](unsigned char c) { return c >= ' ' && c <= '~'; });
@@ -33,7 +33,7 @@ std::string encode_subject(std::string_view text, std::string_view separator) {
   std::string done;
   std::string word;
   for (std::size_t at = 0; at < utf8.size();) {
-    auto character = q_encoded(utf8[at++]);  // no word may end within one
+    auto character = q_encoded(utf8[at++]);  // a character must not be split between encoded words
     while (at < utf8.size() && (utf8[at] & 0xc0) == 0x80) character += q_encoded(utf8[at++]);
     if (word.size() + character.size() > encoded_word_max) {
       done += "=?UTF-8?Q?" + word + "?=" + std::string(separator);

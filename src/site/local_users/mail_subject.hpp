@@ -1,4 +1,4 @@
-// The subject of a mail as a header may hold it: in ASCII (RFC 2047).
+// Encodes a mail's subject in ASCII, as RFC 2047 requires for headers.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A write-back, and the list of open files, as messages between the daemon and the process that acts as a user.
+// Serialises a WriteBack and the list of open files, for messages between the daemon and the folder helper.
 #pragma once
 
 #include "src/files/merge/write_back.hpp"
@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Without its folder, its strictness and its functions.
+// Leaves out the folder and `is_strict`, which FolderAccess adds, and the callbacks.
 FieldText write_order(const staging::WriteBack& plan);
 Result<staging::WriteBack> read_write_order(const FieldText& order);
 

@@ -1,4 +1,3 @@
-// How the services of a site reach its controller, whose thread they do not know.
 #pragma once
 
 #include <functional>
@@ -7,8 +6,8 @@
 
 namespace hansa {
 
-// May be called from any thread. The answer comes once, from any thread: an error of its own while the controller is
-// not there.
+// Sends a call to the site's controller, from any thread. `answer` is called once, on any thread; with an error if the
+// controller is not running.
 using AskController = std::function<void(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer)>;
 
 }  // namespace hansa

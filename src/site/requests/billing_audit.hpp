@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// Without its actor. Nothing for a call that only reads.
+// The caller fills in who acted. Returns nullopt for a call that needs no audit line, such as one that only reads.
 std::optional<AuditNote> note_of_billing(const BillingCall& call);
 
 }  // namespace hansa

@@ -129,7 +129,7 @@ Status DatasetCatalogue::set_sites(const DatasetRestriction& restriction) {
   if (!own.contains(restriction.name))
     return not_found({ReasonCode::dataset_not_found, {{"dataset", restriction.name}}});
   auto dataset = own.at(restriction.name);
-  // A backup may have other files under that name, and those must gain no site.
+  // After a restore, the name may belong to an earlier data set. Its list of sites may then only shrink.
   auto sites = restriction.sites;
   if (!dataset.sites.empty() &&
       std::ranges::count(dataset.versions, restriction.oldest_version, &DatasetVersion::hash) == 0) {

@@ -16,32 +16,30 @@
 
 namespace hansa {
 
-// Where a user's data set may go. No sites means all.
+// The sites to which a user's data set may go. An empty list means all sites.
 struct DatasetRestriction {
   ContentHash user;
   std::string name;
   std::vector<SiteName> sites;
-  ContentHash oldest_version;  // tells it from an earlier data set of that name
+  ContentHash oldest_version;  // distinguishes this data set from an earlier one of the same name
 };
 
 class DatasetCatalogue {
  public:
   explicit DatasetCatalogue(std::string folder) : folder_(std::move(folder)) {}
-  // Fails for a file that can't be read: its volumes would be taken for garbage.
+  // Fails if any file is unreadable. Skipping it would let the garbage collector delete that data set's volumes.
   Status load();
 
-  // `user` is ChunkOwner::id. The last version of the answer is the chosen one.
+  // `user` is a ChunkOwner::id. The chosen version is the last one in the result's `versions`.
   std::optional<Dataset> find(const ContentHash& user, const DatasetChoice& choice) const;
   std::vector<Dataset> list(const std::optional<ContentHash>& user) const;
-  // The same files as in the newest version make no new one.
+  // Adds no version if the files equal those of the newest version.
   Result<Dataset> add(const ContentHash& user, const std::string& owner, const NewDataset& added,
                       DatasetVersion version, const std::optional<RunKey>& writer = {});
-  // `not_found` if there is no such data set.
   Status set_sites(const DatasetRestriction& restriction);
   Status set_machine(const ContentHash& user, const std::string& name, const MachineRecord& machine);
-  // Marks the newest version of these data sets as the one that a restore has left.
+  // Marks the newest version of each selected data set as restored from a backup.
   Status note_restore(const std::function<bool(const Dataset&)>& is_concerned);
-  // Returns the versions that went.
   Result<std::vector<DatasetVersion>> remove(const ContentHash& user, const DatasetChoice& choice);
 
  private:

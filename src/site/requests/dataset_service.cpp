@@ -1,4 +1,3 @@
-// VolumeService: users' data sets.
 #include <unistd.h>
 
 #include <algorithm>
@@ -27,7 +26,7 @@ Status keep_to_sites(std::vector<SiteName>& wanted, const std::vector<SiteName>&
   return refusal({ReasonCode::dataset_may_not_go, {{"dataset", name}, {"site", first.value}}});
 }
 
-// Two would have the same variable.
+// Refuses a second data set whose name maps to the same environment variable.
 Status add_once(const Volume& dataset, std::vector<Volume>& volumes) {
   for (const auto& other : volumes) {
     if (other == dataset) return success();
@@ -48,7 +47,7 @@ Status check_dataset_name(const std::string& name) {
 
 // --- In jobs --------------------------------------------------------------------------------------------------------
 
-// Empty when no operator declares the name.
+// A site whose operator declares a data set of this name; empty if there is none.
 Result<SiteName> VolumeService::site_declaring(const std::string& name) const {
   const auto reply = ask(ListSites{});
   if (!reply) return reply.error();
@@ -81,7 +80,7 @@ Result<VolumeService::Chosen> VolumeService::choose(const Caller& caller, const 
   return Chosen{std::move(*volume), std::move(sites)};
 }
 
-// A name means the same at every site that the job may go to. With a version it always means the user's own.
+// A bare name means an operator's data set if any site declares one. A name with a version is always the user's own.
 Result<std::vector<std::string>> VolumeService::settle_datasets(const Caller& caller, JobRequest& request) {
   std::vector<std::string> notes;
   for (const auto& wish : std::exchange(request.wishes.datasets, {})) {
@@ -177,7 +176,7 @@ Status VolumeService::remove_dataset(const Caller& caller, const std::string& wh
 
 // --- Copies ---------------------------------------------------------------------------------------------------------
 
-// Policy judges a copy as it would the smallest job with that data set.
+// The policy has no rules for copies, so ask it about a minimal job that uses the data set.
 Result<PolicyAnswer> VolumeService::ask_policy(const SiteName& origin, const VolumeOffer& offer) const {
   JobRequest request{.name = offer.volume.name, .user = offer.user, .volumes = {offer.volume}};
   request.resources.time_limit = std::chrono::seconds(1);

@@ -6,7 +6,7 @@
 namespace hansa {
 namespace {
 
-// Others go on writing between making room and using it.
+// Extra room to free, because other writers use up space between making room and using it.
 constexpr std::uint64_t spare_bytes = 1u << 20;
 
 bool adds_jobs(const ApiCall& call) {
@@ -19,7 +19,7 @@ bool adds_jobs(const ApiCall& call) {
 std::uint64_t writable_bytes(const std::string& folder) {
   struct statvfs space {};
   if (statvfs(folder.c_str(), &space) != 0) return ~std::uint64_t{0};
-  if (space.f_files > 0 && space.f_favail == 0) return 0;  // room for bytes alone is none: no file can be created
+  if (space.f_files > 0 && space.f_favail == 0) return 0;  // out of inodes: no file can be created
   return std::uint64_t{space.f_bavail} * space.f_frsize;
 }
 

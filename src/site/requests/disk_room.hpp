@@ -10,11 +10,11 @@
 
 namespace hansa {
 
-// Unlimited when the file system does not answer.
+// Returns the largest number if statvfs() fails.
 std::uint64_t writable_bytes(const std::string& folder);
 // Asks the backend to delete what it can spare, and waits up to ten seconds for that.
 void wait_for_room(Backend& backend, std::uint64_t bytes);
-// On a short disk, new jobs reach the controller only after the backend has made what room it can.
+// Wraps `ask`: when the disk is nearly full, the backend first frees space, and only then are new jobs passed on.
 AskController controller_with_room(AskController ask, Backend& backend, const SiteConfig& config);
 
 }  // namespace hansa

@@ -15,7 +15,6 @@ constexpr const char* no_job = "-";
 
 constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // some editors put it first
 
-// Seconds since 1970, version, job, and the rest of the line.
 struct Failure {
   std::int64_t at_s = 0;
   std::string version, job, rule;

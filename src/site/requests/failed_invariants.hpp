@@ -1,9 +1,8 @@
 // FailedInvariants: which invariants this site's daemon has failed, over its restarts.
 //
-// A restart mends what was wrong in memory alone. A daemon that fails the same invariant within a day for the same job,
-// or for the third time, would fail for ever: it starts read-only instead. The file has one line a failure, for the
-// operator to read, and to delete once the cause is gone. Lines of another version don't count: an upgrade starts as
-// usual.
+// A restart repairs state that was wrong only in memory. If the same invariant fails within a day for the same job, or
+// for the third time, restarts will not help, and the daemon starts read-only. The file has one line per failure. The
+// operator deletes it once the cause is gone. Lines of another version are ignored, so an upgrade starts as usual.
 #pragma once
 
 #include <optional>
@@ -18,7 +17,7 @@ class FailedInvariants {
  public:
   FailedInvariants(std::string path, std::string version) : path_(std::move(path)), version_(std::move(version)) {}
 
-  // `job`: its name, or empty. `rule`: the invariant's sentence.
+  // `job` is the job's name, or empty. `rule` is the invariant's text.
   Status add(WallTime at, const std::string& job, const std::string& rule) const;
   // Why the site must be read-only, and what its operator can do; nothing when it may start as usual.
   std::optional<std::string> problem() const;

@@ -6,7 +6,7 @@
 namespace hansa {
 namespace {
 
-// Empty if the volume has no such file, or one that is too large for a document.
+// Reads a JSON file of an image from its volume. Empty if the file is missing or too large.
 std::string read_document(const ContentHash& volume, const std::string& path, const staging::ReadChunk& read) {
   std::string text;
   const auto take_from = [&](const staging::VolumePart& part) -> Status {
@@ -55,7 +55,7 @@ CudaNeed ImageNeeds::need_of(const ContentHash& image, const staging::UserVolume
   return known_[image] = cuda_need_in(config->environment);
 }
 
-// A variant with an image of its own has an entry even if it needs nothing, so that it is not held to the job's image.
+// A variant's image gets an entry even if it needs nothing, so that it does not inherit the need of the job's image.
 void ImageNeeds::add_to(JobRequest& request, const staging::UserVolumes& store) {
   if (request.resources.per_node.accelerators == 0 && request.resources.pflops == 0) return;
   std::vector<CudaNeed> needs;

@@ -1,4 +1,4 @@
-// ImageNeeds: the driver that the images of jobs need, read from their volumes at the origin. Any thread.
+// ImageNeeds: finds out which CUDA version a job's images need, from their volumes at the origin. Any thread.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@ namespace hansa {
 
 class ImageNeeds {
  public:
-  // For a job that asks for accelerators. An image that can't be read needs nothing: its host checks again.
+  // Adds the needs to a request for accelerators. An unreadable image adds none, since the host checks again.
   void add_to(JobRequest& request, const staging::UserVolumes& store);
 
  private:

@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// A host may speak for its guest, so such a job passes on only its own.
+// A job with limited rights may only pass on its own output data sets, because its host can act in its name.
 Status VolumeService::settle_outputs(const Caller& caller, JobRequest& request) const {
   const auto& outputs = request.datasets->outputs;
   if (outputs.empty()) return success();
@@ -23,7 +23,7 @@ Status VolumeService::settle_outputs(const Caller& caller, JobRequest& request) 
   return success();
 }
 
-// By one of its dependencies, or one of theirs.
+// Whether a direct or indirect dependency of the request makes the data set `name`.
 bool VolumeService::is_made_before(const Caller& caller, const JobRequest& request, const std::string& name) const {
   std::set<std::uint64_t> seen;
   for (auto open = request.dependencies; !open.empty();) {

@@ -19,7 +19,6 @@ namespace {
 
 using staging::Glob;
 
-// What a job's payload says about a file of its run.
 class PayloadFiles {
  public:
   explicit PayloadFiles(const std::optional<EncodedPayload>& encoded) {
@@ -57,7 +56,7 @@ RunFilesAnswer answer_with(RunFilePage page, const PayloadFiles& known, bool res
   return answer;
 }
 
-// Operators, the administrators of an organisation and readers' tokens get the other files of a run.
+// A workspace's files are private to their user, even from operators, administrators and read-only tokens.
 bool is_others_workspace(const Caller& caller, const JobRequest& request, const std::string& path) {
   return path.find(workspace_folder) != std::string::npos &&
          (caller.family_only || caller.reads_only || !is_user_of(caller, request.user, *request.home));
@@ -84,7 +83,7 @@ void ApiService::list_run_files(const Caller& caller, const JobName& job, RunFil
   const auto known = std::make_shared<const PayloadFiles>(parts_.directory->payload_of(found->id));
   auto patterns = std::move(query.patterns);
   if (query.results && patterns.empty()) patterns = known->payload().outputs;
-  // The streams are always shown: only the caller knows under which names.
+  // Always list the folder with stdout and stderr: only the client knows whether their names match the patterns.
   if (query.results || !patterns.empty()) patterns.emplace_back(staging::reserved_folder);
   parts_.staging->run_files().list(
       {.job = found->id, .epoch = found->placed.epoch}, found->placed.files_at, patterns, query.after,
@@ -108,7 +107,7 @@ void ApiService::read_run_files(const Caller& caller, const JobName& job, std::v
                                    std::move(answer));
 }
 
-// Who sees a job sees its steps and its use.
+// Asks the host of a running job, or reads the outcome of an ended one. Anybody who may see the job may ask.
 template <class Answer>
 void ApiService::ask_host_or_outcome(const Caller& caller, const JobName& job, const AskHost<Answer>& ask_host,
                                      Answer (*of_outcome)(const Outcome&), std::function<void(Result<Answer>)> answer) {

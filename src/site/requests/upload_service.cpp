@@ -65,7 +65,7 @@ Result<UploadProgress> VolumeService::store_upload(const Caller& caller, const U
   return UploadProgress{UploadState::stored, volume->bytes};
 }
 
-// Null when the caller has too many. Answers that nobody fetched go when there are many: asking again gives the same.
+// Null if the caller has too many uploads. Unfetched answers may be dropped, since asking again gives the same one.
 std::shared_ptr<VolumeService::Storing> VolumeService::start_or_join(const Caller& caller, const UploadName& upload,
                                                                      std::uint64_t files) {
   constexpr std::size_t answers_max = 1'024;
@@ -78,7 +78,7 @@ std::shared_ptr<VolumeService::Storing> VolumeService::start_or_join(const Calle
   const auto task = [this, caller, upload, files, storing, key] {
     const auto progress = store_upload(caller, upload, files, storing->bytes);
     if (progress && progress->state == UploadState::stored)
-      forget_storing(key);  // it may be removed before the next call
+      forget_storing(key);  // don't cache success: the data set may be removed before the next call
     storing->told.set_value(progress);
   };
   if (!upload_workers_.post(holder_of(caller), task)) return nullptr;

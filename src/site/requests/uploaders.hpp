@@ -1,4 +1,4 @@
-// Whose chunks are those of a caller, and those of a job.
+// Maps callers and jobs to the owners of their chunks and volumes.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// A token without the local account of its name is another person than that account's user.
+// A token's user and a local account of the same name may be different people, so they are different owners.
 inline staging::ChunkOwner chunk_owner(const std::string& user, bool is_token) {
   auto owner = staging::ChunkOwner::user((is_token ? "token " : "local ") + user);
   if (is_platform_user(user)) owner.group = staging::chunk_hash(platform_user(organisation_id_of(user)));

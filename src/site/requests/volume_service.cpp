@@ -60,7 +60,7 @@ staging::UserVolumes& VolumeService::store_of(const Caller& caller) {
   return volumes_.store().of(volume_owner_of(caller));
 }
 
-// Of this site's own jobs: the copy of another site's job may name any hash.
+// Finds only this site's own jobs, because the request of another site's job could name any volume's hash.
 Shared<JobRequest> VolumeService::request_of(const JobId& job) const {
   const auto placed = parts_.directory.owner_of(job) ? parts_.directory.find(job) : std::nullopt;
   return placed ? placed->request : Shared<JobRequest>();
@@ -117,7 +117,7 @@ Result<Volume> VolumeService::commit(const Caller& caller, const ContentHash& ha
   return caller.family_only ? find(caller, hash) : store_of(caller).commit(hash);
 }
 
-// Not a job's data set: named by its hash, it would lose its list of sites.
+// A job's data set is not found by its hash, because using it that way would bypass its list of allowed sites.
 Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash) {
   const auto parent = request_of(caller.job);
   for (const auto& volume : parent->volumes) {
@@ -149,7 +149,7 @@ Result<Volume> VolumeService::add_folder(const Caller& caller, const staging::Vo
 Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, JobRequest& request, bool is_quote) {
   for (auto& volume : request.volumes) {
     if (is_home_volume(volume)) continue;
-    if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read when the job is about to leave
+    if (is_mount_volume(volume) && !request.home->is_remote) continue;  // read before the job leaves this site
     if (is_mount_volume(volume) && caller.confined_to) volume.hash = mounted_at(*request_of(caller.job), volume.mount);
     auto stored = find(caller, volume.hash);
     if (!stored && is_quote) continue;
@@ -173,7 +173,7 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
   const auto* home = home_volume_in(request.volumes);
   if (const auto remark = home ? workspaces_.remark_on(request, *home) : Reason(); notes && !remark.empty()) {
     notes->push_back(to_text(remark));
-    // A copy has its version now. Other jobs get theirs, with this remark, when it is their turn.
+    // A copy's version is fixed now, so store the remark now. Other jobs get it when they open the workspace.
     if (is_workspace_copy(*home)) request.home.edit().options.edit().remarks.push_back(notes->back());
   }
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);

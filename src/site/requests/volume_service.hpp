@@ -1,6 +1,6 @@
 // VolumeService: decides whose volumes and data sets a caller reaches, and ties them to this site's jobs and policy.
 //
-// A job at another site uploads nothing, and reaches only the volumes that it has itself: its host may speak for it.
+// A job at another site can't upload, and can reach only its own volumes, because its host can act in its name.
 #pragma once
 
 #include <atomic>
@@ -34,23 +34,23 @@ class VolumeService final : public VolumeHandler {
     std::function<WallTime()> clock;
     std::vector<Pool> pools;
     staging::CurrentFolder current_folder_of{};
-    // Any thread. It may wait briefly.
+    // Called from any thread. It may block briefly.
     std::function<bool(const std::string& user)> is_suspended = [](const std::string&) { return false; };
-    // A user has changed where an existing data set may go. Any thread.
+    // Called from any thread when a user has changed the sites to which a data set may go.
     std::function<void(const DatasetRestriction&)> on_restricted = [](const DatasetRestriction&) {};
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
   ~VolumeService() override { stopping_ = true; }
-  // Before anything else.
+  // Loads the catalogue and pins the volumes of stored runs. Call it before any other method.
   Status restore(const std::vector<RunRecord>& runs);
-  // Next, if the site was restored since its last start.
+  // Call it right after restore(), if the site was restored from a backup since its last start.
   Status note_restore(const std::vector<JobRecord>& jobs) { return workspaces_.note_restore(jobs); }
   staging::Volumes& volumes() { return volumes_; }
   staging::UserVolumes& store_of(const Caller& caller);
-  // Long work for a user asks this between its steps, so that a suspension stops it.
+  // Fails if the user is suspended. Long-running work calls this between its steps.
   Status may_go_on(const std::string& user) const;
 
-  // Of a folder that the daemon itself has filled. An error of `on_chunk` ends it.
+  // add_folder() makes a volume of a folder that the daemon itself has filled. An error from `on_chunk` aborts it.
   using OnChunk = std::function<Status(std::uint64_t bytes)>;
   Result<Volume> add_folder(const Caller& caller, const staging::VolumeSource& source, const OnChunk& on_chunk = {});
 
@@ -62,7 +62,6 @@ class VolumeService final : public VolumeHandler {
   Result<std::string> get_chunk(const Caller& caller, const ContentHash& volume, const ContentHash& hash) override;
   Result<std::vector<std::string>> settle(const Caller& caller, JobRequest& request, bool is_quote) override;
 
-  // In dataset_service.cpp.
   Status put_file(const Caller& caller, const std::string& name, const std::string& path, std::uint64_t offset,
                   std::string_view bytes) override;
   Result<Dataset> add_dataset(const Caller& caller, const NewDataset& added) override;
@@ -89,20 +88,18 @@ class VolumeService final : public VolumeHandler {
   std::map<std::string, std::vector<Volume>> saved_images(const Caller& caller) const;
   Status remove_image(const Caller& caller, const std::string& name, const std::vector<Volume>& except = {});
 
-  // In upload_service.cpp.
   Result<std::uint64_t> put_piece(const Caller& caller, const UploadName& upload, const FilePiece& piece) override;
   Result<UploadProgress> finish_upload(const Caller& caller, const UploadName& upload, std::uint64_t files) override;
   std::map<std::string, std::uint64_t> list_uploads(const Caller& caller) override;
   Status discard_upload(const Caller& caller, const std::string& dataset) override;
 
  private:
-  // One version of a data set, and where it may go.
   struct Chosen {
     Volume volume;
     std::vector<SiteName> sites;  // empty: all
   };
 
-  // An upload that a worker makes a version of.
+  // An upload that a worker is turning into a version of a data set.
   struct Storing {
     std::atomic<std::uint64_t> bytes = 0;
     std::promise<Result<UploadProgress>> told;
@@ -115,7 +112,7 @@ class VolumeService final : public VolumeHandler {
   Shared<JobRequest> request_of(const JobId& job) const;
   std::set<ContentHash> needed_by(const ContentHash& user) const;
   ApiReply ask(ApiCall call) const;
-  // Empty unless the job is to run in the copy of a workspace whose last save failed.
+  // Warns if the job will run in a copy of a workspace whose last save failed. Otherwise empty.
   Reason warning_of_copy(const Caller& caller, const JobRequest& request) const;
   Result<SiteName> site_declaring(const std::string& name) const;
   Result<Chosen> choose(const Caller& caller, const std::string& which);
@@ -125,7 +122,6 @@ class VolumeService final : public VolumeHandler {
   Status admits(const SiteName& from, const VolumeOffer& offer) const;
   Status check_own_name(const Caller& caller, const std::string& name) const;
   Result<Dataset> add_version(const Caller& caller, const NewDataset& added, const Volume& volume);
-  // In output_datasets.cpp.
   Status settle_outputs(const Caller& caller, JobRequest& request) const;
   bool is_made_before(const Caller& caller, const JobRequest& request, const std::string& name) const;
   Result<Chosen> choose_or_await(const Caller& caller, JobRequest& request, const std::string& which);
@@ -143,7 +139,7 @@ class VolumeService final : public VolumeHandler {
   std::atomic<bool> stopping_ = false;
   std::mutex storing_mutex_;
   std::map<std::string, std::shared_ptr<Storing>> storing_;  // by the selection's folder
-  // Last: their threads use what is above.
+  // Declared last, so that they are destroyed first: their threads use the members above.
   staging::Volumes volumes_;
   FairWorkers upload_workers_{SharedResource::stored_uploads};
 };

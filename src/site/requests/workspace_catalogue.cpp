@@ -28,7 +28,7 @@ Result<Volume> commit_empty_volume(staging::UserVolumes& store) {
   return stored ? store.commit(hash) : stored.error();
 }
 
-// Those that operators declare are no volumes, so the command in a job can't see them to pass them on.
+// Inherits the data sets that operators declare. They are not volumes, so `hansa` in a job can't pass them on itself.
 void add_declared_datasets(const std::vector<DatasetWish>& of_parent, std::vector<DatasetWish>& wishes) {
   for (const auto& wish : of_parent) {
     if (std::ranges::count(wishes, wish.name, &DatasetWish::name) == 0) wishes.push_back(wish);
@@ -127,7 +127,7 @@ Status WorkspaceCatalogue::drop(const ContentHash& party, const DatasetChoice& c
 
 // --- After a restore ------------------------------------------------------------------------------------------------
 
-// A backup may have no data sets at all. Only its jobs then show which workspaces there were.
+// If the backup had no data sets, recreates as empty the workspaces that its jobs used, so that users get a warning.
 Status WorkspaceCatalogue::note_restore(const std::vector<JobRecord>& jobs) {
   const std::lock_guard lock(mutex_);
   const bool has_datasets = !datasets_.list(std::nullopt).empty();
@@ -136,12 +136,12 @@ Status WorkspaceCatalogue::note_restore(const std::vector<JobRecord>& jobs) {
     const auto* volume = home_volume_in(request.volumes);
     if (has_datasets || volume == nullptr || volume->version == 0) continue;
     const auto entry = workspace_entry(request.user, workspace_name_of(*volume));
-    (void)add_if_missing(volume_owner_of_job(request), request.user, entry);  // no user's limit may stop the start
+    (void)add_if_missing(volume_owner_of_job(request), request.user, entry);  // a user's quota must not stop the start
   }
   return datasets_.note_restore(is_workspace_entry);
 }
 
-// A volume without a version stands for the newest one.
+// Tells the user if a restore has emptied the workspace or set it back. Version 0 means the newest version.
 Reason WorkspaceCatalogue::remark_on(const JobRequest& request, const Volume& volume) const {
   const auto name = workspace_name_of(volume);
   const auto entry =
@@ -154,7 +154,7 @@ Reason WorkspaceCatalogue::remark_on(const JobRequest& request, const Volume& vo
 
 // --- For people -----------------------------------------------------------------------------------------------------
 
-// A host may speak for its guest, so such a job passes on only its own.
+// A job with limited rights may only pass on its own workspace, because its host can act in its name.
 Status WorkspaceCatalogue::settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const {
   const auto volume = std::ranges::find_if(request.volumes, is_workspace);
   if (volume == request.volumes.end()) return success();
@@ -169,7 +169,7 @@ Status WorkspaceCatalogue::settle(const Caller& caller, const JobRequest& parent
   return success();
 }
 
-// A job in a copy passes on the version that it started from.
+// If the parent job runs in a copy of the same workspace, the new job gets the version that the parent started from.
 Status WorkspaceCatalogue::settle_copy(const Caller& caller, const JobRequest& parent, JobRequest& request,
                                        bool is_quote) const {
   const auto copy = std::ranges::find_if(request.volumes, is_workspace_copy);
@@ -254,7 +254,7 @@ std::vector<Workspace> WorkspaceCatalogue::list(const Caller& caller, bool of_or
     all.back().is_restored = entry.versions.back().number == entry.restored_version;
     all.back().machine = is_of_other ? std::nullopt : entry.machine;
     if (!is_of_other) continue;
-    all.back().problem = {};  // it may name a file
+    all.back().problem = {};  // its text may reveal a file name
     for (auto& version : all.back().versions) version.hash = {};
   }
   return all;
