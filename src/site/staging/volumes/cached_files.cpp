@@ -35,7 +35,7 @@ std::shared_ptr<const ChunkPlaces> CachedFiles::find_places(const std::string& f
   return places;
 }
 
-// Empty if it can't be read.
+// Loads a part of the file list, and replaces the one in memory. An unreadable part comes back empty.
 const CachedFiles::Part& CachedFiles::part_numbered(std::uint32_t number) {
   if (std::exchange(part_number_, number) == number) return part_;
   part_ = {};
@@ -107,7 +107,7 @@ const CachedFiles::Piece* CachedFiles::find_equal(const VolumeEntry& file, const
   return found == pieces->end() ? nullptr : &*found;
 }
 
-// A file gets its mode last, so one with the right mode was finished. The check has shown that no link is on its path.
+// A file gets its mode last, so the right mode proves it finished. open_beneath() has ruled out symlinks on its path.
 bool CachedFiles::link_equal(const VolumeEntry& file, const FileContent& content, int folder, const char* name) {
   const auto* equal = find_equal(file, content);
   struct stat facts {};

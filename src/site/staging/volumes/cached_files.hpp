@@ -1,7 +1,7 @@
-// CachedFiles: finds the chunks of a cached volume in its files, by the list that lies beside them.
+// CachedFiles: reads the chunks of a cached volume out of its unpacked files, using the file list stored beside them.
 //
-// The files may be unfinished, torn by a crash, or removed at any time. So nothing is taken from them without a check
-// of its hash. Threading: one thread.
+// The files may be unfinished, torn by a crash, or removed at any time, so every chunk is checked against its hash.
+// Threading: one thread.
 #pragma once
 
 #include <map>
@@ -20,25 +20,24 @@ struct ChunkPlaces {
   std::unordered_map<std::uint64_t, std::uint32_t> part_of;  // by sample_of(): the first part that names the chunk
 };
 
-// From the folder `chunks` of a cached volume.
+// Reads a chunk from the subfolder `chunks` of a cached volume.
 Result<std::string> read_kept_chunk(const std::string& volume_folder, const ContentHash& hash);
 
 class CachedFiles {
  public:
-  // `folder` is that of a volume in the cache.
   CachedFiles(std::string folder, std::shared_ptr<const ChunkPlaces> places);
-  // Of an unfinished volume, only the chunks that seem to be written. None if the list is not there.
+  // Indexes the volume's chunks: of an unfinished volume only those that seem written, and none if its list is missing.
   static std::shared_ptr<const ChunkPlaces> find_places(const std::string& folder, const ContentHash& volume,
                                                         bool is_whole);
 
   bool lists(const ContentHash& chunk) const { return places_->part_of.contains(sample_of(chunk)); }
   std::optional<std::string> read(const ContentHash& chunk);
-  // Whether its list has a file with the same bytes, time and mode.
+  // Whether this volume lists a file with the same bytes, time and mode.
   bool lists_equal(const VolumeEntry& file, const FileContent& content) { return find_equal(file, content) != nullptr; }
-  // Makes a hard link to that file.
+  // Creates `name` in `folder` as a hard link to such an equal file. Returns false if there is no intact one.
   bool link_equal(const VolumeEntry& file, const FileContent& content, int folder, const char* name);
 
-  // For a volume that is being replaced: these give up disk space, and change no file that has another name.
+  // These free the disk space of a volume that is being replaced. They skip files that have another hard link.
   void release(const ContentHash& chunk);
   void release_all_but(const ChunkPlaces& wanted);
 
@@ -67,9 +66,9 @@ class CachedFiles {
   std::string folder_;
   Fd files_;
   std::shared_ptr<const ChunkPlaces> places_;
-  std::optional<std::uint32_t> part_number_;  // of the one in memory, to which all pieces belong
+  std::optional<std::uint32_t> part_number_;  // the part that is loaded in part_
   Part part_;
-  const Pieces* checked_ = nullptr;  // small files share a chunk, which is checked once for all
+  const Pieces* checked_ = nullptr;  // the chunk verified last; many small files share one chunk
 };
 
 }  // namespace hansa::staging

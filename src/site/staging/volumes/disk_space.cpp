@@ -36,7 +36,7 @@ void remove_tree_at(int parent, const std::string& name) {
 
 }  // namespace
 
-// An operator may have moved the folder, and left a link.
+// The "/." follows a symlink at `folder` itself, because an operator may have moved the folder and left a link.
 void for_each_name(const std::string& folder, const std::function<void(const std::string&)>& visit) {
   list_at(AT_FDCWD, folder + "/.", [&](int, const std::string& name) { visit(name); });
 }

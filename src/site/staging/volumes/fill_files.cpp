@@ -1,5 +1,4 @@
-// Brings a data set or an environment into the cache. Each byte is written once, and only what the cache lacks is
-// fetched.
+// Brings a data set or an environment into the cache. It writes each byte once, and fetches only what the cache lacks.
 #include <unordered_set>
 
 #include "src/files/links_and_holes.hpp"
@@ -30,7 +29,7 @@ class FilesFiller : private VolumeFill {
     return for_each_part(index_, std::bind_front(&FillSource::keep, &source_), visit);
   }
 
-  // The list of millions of files needs room of its own.
+  // Fetches the file list, and reserves cache room for it in steps: a list of millions of files is large itself.
   Status fetch_list() {
     constexpr std::uint64_t step_bytes = 16u << 20;
     for (const auto& part : index_.parts) source_.want({part, chunk_bytes_max});

@@ -42,7 +42,7 @@ class ImageFiller : private VolumeFill {
     });
   }
 
-  // An image does not tell its unpacked size. If the disk runs full, it gets twice the room and another try.
+  // An image does not state its unpacked size. If the disk fills up, double the free space and try again.
   Result<std::uint64_t> unpack_with_room(const VolumeIndex& index) {
     constexpr std::uint64_t usual_growth = 3;
     cache.free_disk(usual_growth * volume.bytes);

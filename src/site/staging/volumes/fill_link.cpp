@@ -34,8 +34,8 @@ class LinkFiller : private VolumeFill {
  private:
   struct Object {
     ObjectVersion linked;
-    std::int64_t listed_s = 0;  // its time in the last listing
-    bool is_there = false;      // in that listing, or later among the files
+    std::int64_t listed_s = 0;  // its modification time in the last listing
+    bool is_there = false;      // found in that listing, or later among the copied files
   };
 
   static std::uint64_t id_of(const std::string& path) { return sample_of(chunk_hash(path)); }
@@ -61,7 +61,7 @@ class LinkFiller : private VolumeFill {
     return cache.reserve(entry_, bytes, 0, bytes - std::min(bytes, tree_bytes(folder_)));
   }
 
-  // Written outside the folder, where an earlier attempt may have left a link of that name.
+  // Writes rclone's list elsewhere and renames it, because an earlier attempt may have left a symlink of that name.
   Status write_names() {
     if (auto made = make_folder(folder_); !made) return made.error();
     const auto draft = entry_.folder + "/names";
@@ -80,7 +80,7 @@ class LinkFiller : private VolumeFill {
     return file_error(ReasonCode::path_not_written, "names", errno);
   }
 
-  // The store is the user's, and may send more than it has listed. Measuring takes a tenth of the time at most.
+  // A user's object store may send more than it listed, so watch the folder's size, in at most a tenth of the time.
   bool keeps_to_its_room() {
     constexpr std::uint64_t slack_bytes = 64u << 20;
     if (const auto began = boot_now(); began >= measure_at_) {
@@ -106,7 +106,7 @@ class LinkFiller : private VolumeFill {
     return ran || download.is_stopped() ? source_.may_go_on() : failure(ran.error().text);
   }
 
-  // Another host would get the same refusal, but may well have a better network.
+  // Bad keys and missing objects are refusals, as at any host. Other errors are internal: another host may succeed.
   Error failure(const std::string& printed) const {
     const auto place = link_.address.url();
     for (const char* code : {"InvalidAccessKeyId", "SignatureDoesNotMatch", "AccessDenied", "Forbidden"}) {
@@ -120,7 +120,7 @@ class LinkFiller : private VolumeFill {
                       {ReasonCode::objects_not_fetched, {{"place", place}, {"said", rclone_complaint(printed, key_)}}});
   }
 
-  // Names the first object that was not marked, and takes the marks back.
+  // Fails with the first object that is not marked `is_there`. If all are marked, clears the marks for the next check.
   Status expect_all() {
     if (std::ranges::all_of(objects_, [](const auto& each) { return each.second.is_there; })) {
       for (auto& each : objects_) each.second.is_there = false;
@@ -153,7 +153,7 @@ class LinkFiller : private VolumeFill {
     return run_rclone(words);
   }
 
-  // Makes the linked objects the daemon's and read-only, and removes all else. No link is followed.
+  // Gives the copied objects to the daemon's user, makes them read-only, and removes all else. Follows no symlink.
   Status take(int parent, const std::string& name, const std::string& path) {
     const auto file = open_beneath(parent, name, O_RDONLY | O_NONBLOCK);
     struct stat facts {};

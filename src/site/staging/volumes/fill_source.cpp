@@ -38,7 +38,7 @@ void FillSource::add_progress(std::uint64_t bytes) {
     fill_.on_progress(std::min(progress_.bytes_here, fill_.volume.bytes));
 }
 
-// A small transfer measures the round trip, and one that found most of its chunks here measures the disk.
+// Skips transfers that don't show the bandwidth: small ones measure latency, and mostly cached ones measure the disk.
 void FillSource::note_speed() {
   const auto bytes = fill_.download.bytes_fetched();
   const auto elapsed = boot_now() - began_;

@@ -1,4 +1,4 @@
-// FillSource: gives the filler of one volume its chunks, from the origin or at home from the store.
+// FillSource: supplies the chunks for filling one cache entry, from the job's origin or from this site's own store.
 #pragma once
 
 #include "src/site/staging/clock.hpp"
@@ -15,17 +15,17 @@ class FillSource {
 
   bool is_at_home() const { return at_home_ != nullptr; }
   Status may_go_on() const;
-  // Announces a chunk, in the order of reading.
+  // Announces that the chunk will be read, so that it can be prefetched. Call it in the order of reading.
   void want(const SizedChunk& chunk);
   Result<std::string> read(const ContentHash& hash) { return get(hash, false); }
-  // Also keeps it among the entry's chunks.
+  // Like read(), and also keeps the chunk in the cache entry.
   Result<std::string> keep(const ContentHash& hash) { return get(hash, true); }
-  // Of a linked data set.
+  // The access key of a linked data set's bucket.
   Result<std::string> key();
 
   void add_progress(std::uint64_t bytes);
   void restart_progress() { progress_ = {}; }
-  // When all chunks have come.
+  // Records the transfer rate from the origin. Call it when all chunks have arrived.
   void note_speed();
 
  private:

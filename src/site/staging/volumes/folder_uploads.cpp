@@ -27,7 +27,7 @@ std::uint64_t bytes_arrived(const std::string& file) {
   return ::stat(file.c_str(), &facts) == 0 ? static_cast<std::uint64_t>(facts.st_size) : 0;
 }
 
-// A piece may come twice, or after one that was lost.
+// The part of a piece that extends the file. It is empty for a repeated piece, and for one that would leave a gap.
 std::string_view new_bytes_of(const FilePiece& piece, std::uint64_t arrived) {
   if (piece.offset > arrived || piece.offset + piece.bytes.size() <= arrived) return {};
   return piece.bytes.substr(arrived - piece.offset);
@@ -56,7 +56,7 @@ Result<std::uint64_t> UserVolumes::write_piece(const UploadName& upload, const F
   return arrived;
 }
 
-// A file that is selected already stays untouched, because it may be read just now.
+// Links a complete file into the selection. One that is already there stays untouched: a worker may be reading it.
 Status UserVolumes::select_file(const UploadName& upload, const FilePiece& piece, const std::string& file) const {
   const auto selected = selection_folder(upload) + "/" + piece.path;
   if (std::error_code absent; std::filesystem::equivalent(file, selected, absent)) return success();

@@ -1,4 +1,4 @@
-// What an operator may set about volumes, and what they are given to work with.
+// The operator's settings for volumes, and the callbacks that the volume code needs from the daemon.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@
 
 namespace hansa::staging {
 
-// Makes the empty folder `target` hold the image whose files lie in `layout`. Returns the bytes that it takes.
+// Unpacks the image whose OCI files lie in `layout` into the empty folder `target`. Returns the bytes that it takes.
 using UnpackImage = std::function<Result<std::uint64_t>(const std::string& layout, const std::string& target,
                                                         const std::atomic<bool>& stop)>;
 
@@ -28,14 +28,14 @@ struct VolumeOptions {
   std::uint64_t cache_bytes_max = 500ull << 30;
   std::uint64_t disk_free_min = 0;
   std::vector<std::string> public_names{};          // hashes, and patterns of images' names
-  Duration retention = std::chrono::hours(24 * 7);  // of an upload that nothing needs
+  Duration retention = std::chrono::hours(24 * 7);  // how long an unneeded upload is kept
   Duration workspace_save = std::chrono::minutes(10);
   UnpackImage unpack_image{};
   // Runs rclone with these words in a guest's sandbox, with the network that the policy gives to that user.
   std::function<Status(const SiteName& origin, const std::string& user, GuestCommand command)> run_rclone{};
-  // Asked before `bytes` are refused for lack of disk space. It may wait some seconds.
+  // Called to free disk space before `bytes` are refused for lack of it. It may wait some seconds.
   std::function<void(std::uint64_t bytes)> make_room = [](std::uint64_t) {};
-  // Asked before that, for an upload. Volumes sets it.
+  // Called before make_room for an upload, to evict cached volumes. The class Volumes sets it.
   std::function<void(std::uint64_t bytes)> shrink_cache = [](std::uint64_t) {};
 };
 

@@ -1,4 +1,3 @@
-// OutputVolumes: the origin's part.
 #include <algorithm>
 
 #include "src/site/staging/volumes/output_volumes.hpp"
@@ -6,7 +5,7 @@
 namespace hansa::staging {
 namespace {
 
-// The host sends every chunk but those of the job's own volumes. Else a hash would let it name any data of that user.
+// Only chunks of the job's own volumes are skipped. Otherwise a host could claim any data of the user by its hash.
 struct OutputPull {
   VolumeDownload& download;
   UserVolumes& store;
@@ -44,7 +43,7 @@ struct OutputPull {
 
 }  // namespace
 
-// Only the names that the job asked for count.
+// Fetches only the data sets that the job's request names, whatever else the host reports.
 void OutputVolumes::bring(const PullOutputs& command, std::function<void(MadeDatasets)> done) {
   const auto request = seams_.request_of(command.run.job);
   std::map<std::uint64_t, Transfer> own;

@@ -48,7 +48,7 @@ MadeDatasets OutputVolumes::make(const CollectOutputs& command, const Pack& pack
   return made;
 }
 
-// Before the run's end is told, so that the bids for the next job find it. Without room that job fetches it.
+// Done before the run's end is reported, so that bids for the next job see it cached. A failure only costs a fetch.
 void OutputVolumes::copy_to_cache(const CollectOutputs& command, const Volume& volume,
                                   const std::atomic<bool>& cancelled) {
   VolumeDownload nothing(seams_.sender, command.origin, {});

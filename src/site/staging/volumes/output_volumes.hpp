@@ -1,4 +1,4 @@
-// OutputVolumes: the volumes that runs make of their output folders, on their way to becoming data sets.
+// OutputVolumes: the volumes that runs make of their output folders, until the origin has stored them as data sets.
 //
 // A host packs the folder into a store of its own, copies it to its cache, and keeps it until the run's files are
 // dropped. The origin fetches it into the store of the job's user. A run at home packs it there at once.
@@ -17,7 +17,7 @@
 
 namespace hansa::staging {
 
-// Set beside volume_request_bit where an origin asks.
+// Set in a request's number, together with volume_request_bit, when an origin asks a host for an output volume.
 inline constexpr std::uint64_t output_request_bit = 1ull << 61;
 
 struct MadeDatasets {
@@ -39,15 +39,14 @@ class OutputVolumes {
   void keep_instead(const RunKey& run, const ContentHash& older, const ContentHash& newer);
   UserVolumes& store_of_guest(const RunKey& run) { return guests_.of(chunk_hash(seams_.directory.user_of(run))); }
   void release(const RunKey& run);
-  // Null unless the run made that volume here, and its origin asks.
+  // The store that holds the volume. Null unless the run made it here and `from` is the run's origin.
   const UserVolumes* holder_for(const SiteName& from, const VolumeGet& get);
   std::set<ContentHash> with_kept(std::set<ContentHash> needed);
   void collect_garbage() { guests_.collect_garbage(); }
 
-  // --- As an origin (output_pull.cpp). bring() waits for a host that is away. It calls `done` once, also after
-  // give_up().
+  // --- As an origin (output_pull.cpp). bring() waits for an unreachable host. It always calls `done`, exactly once.
   void bring(const PullOutputs& command, std::function<void(MadeDatasets)> done);
-  // One volume, and blocks. `cancelled` is set before give_up().
+  // Fetches one volume, and blocks until done. To abort it, set `cancelled` and then call give_up().
   Result<Volume> fetch(const RunKey& run, const SiteName& host, const ContentHash& volume, const JobRequest& request,
                        const std::atomic<bool>& cancelled);
   void give_up(const RunKey& run);
@@ -67,7 +66,7 @@ class OutputVolumes {
   Result<Volume> pull_into_store(const Transfer& transfer, const JobRequest& request);
   Result<Volume> add_version(const Transfer& transfer, const JobRequest& request);
 
-  VolumeOptions options_;  // with the folder of guests_
+  VolumeOptions options_;  // a copy whose store_folder is that of guests_
   const VolumeSeams& seams_;
   VolumeStore& users_;
   VolumeCache& cache_;

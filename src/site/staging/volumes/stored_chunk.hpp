@@ -4,7 +4,7 @@
 
 namespace hansa::staging {
 
-// A chunk that has been checked: its frame, and what that holds.
+// A chunk whose hash has been verified, both compressed and uncompressed.
 struct StoredChunk {
   std::string zstd;
   std::string bytes;

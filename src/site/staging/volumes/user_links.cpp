@@ -6,7 +6,7 @@
 
 namespace hansa::staging {
 
-// Its bytes count against no limit here: they never come to this site's store.
+// The objects' bytes don't count against the quota, because they never enter this site's store.
 Result<Volume> UserVolumes::link(const ContentHash& list, const BucketAccess& access) {
   if (auto valid = check_bucket_access(access); !valid) return valid.error();
   if (auto found = find(list); !found) return found;

@@ -25,7 +25,7 @@ std::string about_text(const Volume& volume) {
   return text + "\n";
 }
 
-// Each sample stands for an equal share of the bytes, and is the chunk in the middle of that share.
+// Picks 32 evenly spaced chunks, from which a host estimates how much of the volume it has cached.
 void take_samples(const SizedChunk& chunk, std::uint64_t total, Volume& volume) {
   volume.bytes += chunk.bytes;
   while ((2 * volume.samples.size() + 1) * total < 2 * samples_per_volume * volume.bytes)
@@ -186,8 +186,8 @@ std::uint64_t UserVolumes::used_bytes() {
   return chunk_bytes_ + draft_bytes_;
 }
 
-// Drafts don't count against chunks, which they are about to become. A user takes at most half of the room that
-// everything else leaves on the disk. An upload that is refused leaves nothing behind.
+// Drafts are not counted when chunks are stored, since they become those chunks. A user may take at most half of the
+// disk space that everything else leaves. A refusal also deletes the chunks that belong to no volume.
 Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
   if (auto made = make_folder(chunks_folder()); !made) return made.error();
   bytes = std::max(bytes, file_overhead_bytes);

@@ -1,9 +1,9 @@
-// UserVolumes: what one user has uploaded to this site. Users share nothing, so a hash gives nothing away.
+// UserVolumes: what one user has uploaded to this site. Users share no chunks, so a hash reveals nothing about others.
 //
 //   chunks/HASH     every chunk, synced
 //   VOLUME/HASH     a hard link for each chunk of a volume: the file system counts the references
 //   VOLUME/about    written last: the volume is whole
-//   VOLUME/key      of a linked data set
+//   VOLUME/key      the bucket's access key, for a linked data set
 //   drafts/         the files of data sets that are being uploaded
 //
 // Threading: any thread; every method may wait for the disk.
@@ -29,7 +29,6 @@
 
 namespace hansa::staging {
 
-// The volumes that jobs or data sets need.
 using NeededVolumes = std::function<std::set<ContentHash>()>;
 
 class UserVolumes {
@@ -39,11 +38,10 @@ class UserVolumes {
 
   std::vector<ContentHash> missing(std::vector<ContentHash> hashes) const;
   Status put(const ContentHash& hash, std::string_view zstd);
-  // Refuses a volume that is larger than the whole quota.
   Status check_quota(std::uint64_t bytes) const { return bytes > options_.quota_bytes ? over_quota() : success(); }
   // Checks the volume's list and keeps all that it names. `not_found`: a chunk was not uploaded.
   Result<Volume> commit(const ContentHash& hash);
-  // Counts as a use.
+  // Also marks the volume as used now, which delays its expiry.
   Result<Volume> find(const ContentHash& hash);
   bool has(const ContentHash& volume) const;
   bool has_chunk(const ContentHash& volume, const ContentHash& hash) const;
@@ -51,7 +49,7 @@ class UserVolumes {
   // A damaged chunk is removed, so that the next upload brings it again.
   Result<StoredChunk> read(const ContentHash& volume, const ContentHash& hash) const;
 
-  // In user_links.cpp. `list` is a committed volume. The key replaces that of all links to the same place.
+  // Makes a linked data set from `list`, a committed volume. The new key replaces that of all links to the same place.
   Result<Volume> link(const ContentHash& list, const BucketAccess& access);
   std::optional<VolumeLink> link_of(const ContentHash& volume) const;
   Result<std::string> key_of(const ContentHash& volume) const;
@@ -61,18 +59,18 @@ class UserVolumes {
   std::string draft_folder(const std::string& name) const { return folder_ + "/drafts/" + name + ".d"; }
   void drop_draft(const std::string& name);
 
-  // In folder_uploads.cpp. The names of an upload are checked by the caller.
+  // The caller must have validated the names in `upload`.
   Result<std::uint64_t> write_piece(const UploadName& upload, const FilePiece& piece);
   std::string selection_folder(const UploadName& upload) const {
     return upload_folder(upload.dataset) + "/" + upload.selection + ".d";
   }
   std::map<std::string, std::uint64_t> unfinished_uploads() const;
   void drop_upload(const std::string& dataset);
-  // Drops its files, and remembers for a day which volume they became.
+  // Deletes the upload's files, and remembers for a day which volume they became.
   void close_upload(const UploadName& upload, const ContentHash& volume);
   Result<ContentHash> volume_of(const UploadName& upload) const;
 
-  // It goes as soon as nothing needs it.
+  // Lets the volume be deleted as soon as nothing needs it, without waiting for the retention time.
   void release(const ContentHash& volume);
   void collect_garbage();
   std::uint64_t used_bytes();
@@ -108,7 +106,7 @@ class UserVolumes {
   bool may_have_loose_chunks_ = true;
 };
 
-// An error of `on_chunk` ends the packing.
+// Stores packed chunks in a user's store. An error from `on_chunk` aborts the packing.
 class UserVolumesSink final : public ChunkSink {
  public:
   using OnChunk = std::function<Status(std::uint64_t bytes)>;

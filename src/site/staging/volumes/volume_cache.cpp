@@ -16,14 +16,14 @@
 namespace hansa::staging {
 namespace {
 
-// Idle volumes leave this much for new jobs, whose submission can't wait for the cache.
+// Idle volumes are evicted to keep this much free for the journal, because a submission can't wait for an eviction.
 constexpr std::uint64_t journal_room_bytes = 16u << 20;
 
 bool holds_volume(const VolumeCache::Entry& entry, const Volume& volume) {
   return entry.hash == volume.hash && entry.is_image == (volume.kind == VolumeKind::image);
 }
 
-// Each in full: the volume that shares it may go.
+// Counts hard-linked chunks in full, because the other volume that shares them may be evicted.
 std::uint64_t kept_chunk_bytes(const VolumeCache::Entry& entry) {
   std::uint64_t bytes = 0;
   for_each_name(entry.chunks_folder(), [&](const std::string& name) {
@@ -34,8 +34,8 @@ std::uint64_t kept_chunk_bytes(const VolumeCache::Entry& entry) {
   return bytes;
 }
 
-// Of an image for pods: release 0.3.0 did not look into it, and one that was closed to them may be opened under the
-// settings of now.
+// True for an image for Kubernetes pods that release 0.3.0 cached without inspecting it, or that was marked `closed` to
+// pods: the current settings may allow it.
 bool must_be_prepared_again(const VolumeCache::Entry& entry) {
   const auto lacks = [&](const char* name) {
     const auto path = entry.files_folder() + name;
@@ -44,14 +44,14 @@ bool must_be_prepared_again(const VolumeCache::Entry& entry) {
   return entry.is_image && lacks("/rootfs") && (lacks("/config.json") || !lacks("/closed"));
 }
 
-// What another attempt can't go on with.
+// Removes the files that a new attempt at filling the entry can't reuse.
 void remove_leftovers(const VolumeCache::Entry& entry) {
   for_each_name(entry.folder, [&](const std::string& name) {
     if (name != "about" && name != "chunks" && name != "objects") remove_volume_tree(entry.folder + "/" + name);
   });
 }
 
-// Release 0.4.0 kept all chunks beside the files.
+// Deletes all chunks but those of the file list. Release 0.4.0 kept every chunk beside the unpacked files.
 void keep_only_list(const VolumeCache::Entry& entry, const ChunkPlaces& places) {
   const std::set<ContentHash> parts(places.parts.begin(), places.parts.end());
   for_each_name(entry.chunks_folder(), [&](const std::string& name) {
@@ -90,7 +90,7 @@ VolumeCache::VolumeCache(const VolumeOptions& options, std::function<bool(const 
   });
 }
 
-// Files that were not synced before the machine stopped may be torn. Chunks are checked when they are read.
+// An entry not synced before a reboot counts as unfinished, as its files may be torn. Chunks are checked when read.
 void VolumeCache::take_up(const std::string& folder) {
   auto entry = std::make_shared<Entry>();
   std::ifstream about(folder + "/about");
@@ -116,7 +116,7 @@ void VolumeCache::take_up(const std::string& folder) {
 
 // --- What is here ---------------------------------------------------------------------------------------------------
 
-// By the name that its sender gave it: the name in a later request proves nothing.
+// A public image is matched by the name that its sender gave it, because a later request could claim any name.
 bool VolumeCache::counts_for(const Entry& entry, const std::string& origin) const {
   const auto& names = options_.public_names;
   return entry.origin == origin || std::any_of(names.begin(), names.end(), [&](const std::string& name) {
@@ -238,7 +238,7 @@ void VolumeCache::note_chunk(Entry& entry, const ContentHash& hash) {
   entry.chunks.insert(sample_of(hash));
 }
 
-// An image's layers don't count against it: they can go once it is whole.
+// An image's layers need no room here, because they can be evicted once the image is whole.
 Status VolumeCache::complete(Entry& entry, std::uint64_t file_bytes) {
   if (auto reserved = reserve(entry, file_bytes, 0, 0); !reserved) return reserved;
   if (auto written = write_about(entry, options_.boot, file_bytes); !written) return written;
@@ -273,7 +273,7 @@ void VolumeCache::measure_unfinished(Entry& entry) {
 
 void VolumeCache::abandon(Entry& entry) {
   measure_unfinished(entry);
-  free_disk(0);  // it may have failed because it filled the disk
+  free_disk(0);  // the attempt may have failed because it filled the disk
 }
 
 void VolumeCache::tidy() {

@@ -1,15 +1,15 @@
 // VolumeCache: the volumes that jobs read at this site, within a limit of bytes.
 //
-// Each lies in a folder with a random name, which only the daemon may enter (os/open_volume.hpp):
+// Each volume lies in a folder with a random name, which only the daemon may enter (os/open_volume.hpp):
 //
 //   about     which volume it is, who sent it, and whether it is whole
 //   files/    what jobs see
-//   chunks/   its list, and the layers of an image, as they came
+//   chunks/   its file list, and the layers of an image, as they arrived
 //
 // Other chunks are read from the files (cached_files.hpp). Versions share equal files by hard links.
 //
 // A volume counts as present only for the origin that sent it, unless the operator made it public. The least recently
-// used goes first, and none goes that a run needs.
+// used volume is evicted first, but never one that a run needs.
 //
 // Threading: any thread. estimate() never waits for the disk.
 #pragma once
@@ -38,9 +38,9 @@ class VolumeCache final : public VolumeEstimator {
     ContentHash hash;
     bool is_image = false;
     std::string name;
-    std::string organisation{};  // of that origin, which brought it; empty: another user did
+    std::string organisation{};  // the origin's organisation that brought it; empty for other users
 
-    // Under the cache's lock.
+    // The cache's mutex guards the members below.
     std::string whole_in = "-";  // "-": unfinished; "always": synced; else the boot in which it was written
     bool is_filling = false;
     std::uint64_t file_bytes = 0;
@@ -48,9 +48,9 @@ class VolumeCache final : public VolumeEstimator {
     std::int64_t used_ns = 0;
     std::unordered_set<std::uint64_t> chunks;  // in chunks/, by sample_of()
     std::shared_ptr<const ChunkPlaces> places = std::make_shared<ChunkPlaces>();
-    std::string base{};              // the folder of an earlier version, which counts for the files that they share
-    std::uint64_t shared_bytes = 0;  // of those files
-    std::size_t readers = 0;         // volumes that are being filled from it
+    std::string base{};              // the folder of an earlier version, which is charged for the shared files
+    std::uint64_t shared_bytes = 0;  // the size of those shared files
+    std::size_t readers = 0;         // how many volumes are being filled from this one
 
     bool is_whole() const { return whole_in != "-"; }
     std::string files_folder() const { return folder + "/files"; }
@@ -60,25 +60,24 @@ class VolumeCache final : public VolumeEstimator {
   };
   using Slot = std::shared_ptr<Entry>;
 
-  // Takes up what an earlier daemon left.
+  // Loads the entries that an earlier daemon left in the cache folder.
   VolumeCache(const VolumeOptions& options, std::function<bool(const RunKey&)> is_alive);
 
-  // They stay as long as the run is alive.
+  // Protects the volumes from eviction as long as the run is alive.
   void pin(const RunKey& run, const std::vector<Volume>& volumes);
-  // Empty when it is not here whole. Counts as a use.
+  // The folder with the volume's files, or empty if it is not cached completely. Marks the volume as used.
   std::string folder_of(const SiteName& origin, const Volume& volume);
   Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const override;
   void note_speed(const SiteName& origin, double bytes_per_second);
 
-  // --- Filling. begin() takes up an unfinished entry without files, or makes one; complete() or abandon() gives it
-  // back.
+  // --- Filling. begin() reuses an unfinished entry without files, or makes one. End with complete() or abandon().
   Result<Slot> begin(const SiteName& origin, const Volume& volume, const std::string& organisation);
-  // Makes room for the entry to take so much, of which `unwritten` is not on the disk yet.
+  // Makes room for the entry to reach these sizes. `unwritten` bytes of them are not on the disk yet.
   Status reserve(Entry& entry, std::uint64_t file_bytes, std::uint64_t chunk_bytes, std::uint64_t unwritten);
   Error no_room() const;
-  // Drops what no run needs, until the disk has so much to spare. False if nothing went.
+  // Evicts what no run needs, until the disk has `bytes` free above its reserve. False if nothing was evicted.
   bool free_disk(std::uint64_t bytes);
-  // The same for uploads, jobs and results, if they lie on the same disk.
+  // Calls free_disk() for the sake of uploads, jobs and results, if they share the cache's disk.
   void yield_disk(std::uint64_t bytes);
   std::uint64_t idle_bytes() const override;
   // True when the entry has the chunk now, from an earlier attempt or from another volume.
@@ -91,18 +90,18 @@ class VolumeCache final : public VolumeEstimator {
   struct Relative {
     Slot entry;
     CachedFiles files;
-    bool is_base = false;      // whole, and mostly a part of the new volume
-    bool is_replaced = false;  // it belongs to the new volume's filler, which may take its space
+    bool is_base = false;      // whole, and at least half of its chunks are in the new volume
+    bool is_replaced = false;  // it is being dismantled to make room for the new volume
   };
-  // Those with some of the wanted chunks, the closest first.
+  // The cached volumes that have some of the wanted chunks, the best match first. Call return_relatives() afterwards.
   std::vector<Relative> borrow_relatives(const Entry& entry, const ChunkPlaces& wanted);
-  // Makes room for the entry, of whose bytes `shared` are files of its base. Earlier attempts are replaced, and so is
-  // an idle base where both don't fit.
+  // Makes room for the entry, which shares `shared` bytes of files with its base. Earlier attempts at this volume are
+  // replaced, and so is an unused base if both versions don't fit.
   Status reserve_beside(Entry& entry, std::vector<Relative>& relatives, std::uint64_t file_bytes, std::uint64_t shared);
-  // Those that were replaced go if the new volume `is_written`.
+  // Ends the borrowing. Replaced relatives are deleted if the new volume `is_written`.
   void return_relatives(const std::vector<Relative>& relatives, bool is_written);
 
-  // Syncs what is new, and keeps to the limit.
+  // Syncs newly completed volumes, and evicts volumes until the cache is within its limit.
   void tidy();
 
  private:
@@ -130,11 +129,10 @@ class VolumeCache final : public VolumeEstimator {
   std::map<SiteName, double> speeds_;
 };
 
-// `whole_in` as in the entry.
+// Writes the entry's file `about`. For the values of `whole_in` see VolumeCache::Entry.
 Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes,
                    bool is_synced = false);
 
-// What a volume takes on a disk, roughly, once its files are written.
 std::uint64_t laid_out_bytes(const Volume& volume);
 
 }  // namespace hansa::staging

@@ -46,7 +46,7 @@ void VolumeDownload::send_requests() {
 }
 
 Status VolumeDownload::receive() {
-  // Several chunks are checked at once in little more time than one.
+  // Wait for a batch, because hashing several chunks at once takes little more time than hashing one.
   const auto is_due = [this](const auto& chunk) { return !arrived_.contains(chunk.first); };
   const auto batch = std::clamp<std::size_t>(std::ranges::count_if(ahead_, is_due), 1, hash_lanes);
   std::unique_lock lock(mutex_);
@@ -81,7 +81,7 @@ Status VolumeDownload::keep(std::span<ChunkData> chunks) {
       if (downloads_.again({origin_, hash})) continue;
       return make_error(ErrorKind::internal, ReasonCode::chunk_damaged);
     }
-    // A list that understates its chunks must not fill the memory, nor padding in a frame the disk.
+    // Reject a chunk that is larger than listed, and recompress a padded frame: they could fill the memory or the disk.
     if (ahead_.contains(hash) && opened[i]->size() > ahead_.at(hash)) return invalid_volume();
     if (frame.size() > opened[i]->size() + 1'024) frame = seal_chunk(*opened[i]);
     downloads_.arrived({origin_, hash});
@@ -91,7 +91,7 @@ Status VolumeDownload::keep(std::span<ChunkData> chunks) {
   return success();
 }
 
-// More than two windows were not asked for.
+// Drops data beyond two windows, because that much can't have been requested.
 void VolumeDownload::on_data(ChunkData data) {
   const std::lock_guard lock(mutex_);
   if (inbox_.bytes > 2 * window_bytes || inbox_.chunks.size() > 2 * window_chunks) return;

@@ -1,6 +1,6 @@
 // VolumeDownload: fetches the chunks of one volume from its origin, for a thread that waits for them.
 //
-// Windows, lost requests and back-off are those of Downloads. An origin that is away is waited for until stop().
+// Downloads handles the window, lost requests and back-off. An unreachable origin is waited for until stop().
 //
 // Threading: want(), take() and take_key() from one thread; the others from any.
 #pragma once
@@ -29,14 +29,14 @@ class VolumeDownload {
   VolumeDownload(BulkSender& sender, SiteName origin, const VolumeGet& pattern)
       : sender_(sender), origin_(std::move(origin)), pattern_(pattern) {}
 
-  // In the order in which they will be taken. Only a window of them is fetched ahead, and kept in memory.
+  // Call it in the order of the later take() calls. Only a window of chunks is fetched ahead and kept in memory.
   void want(const SizedChunk& chunk) { wanted_.push_back(chunk); }
-  // Whether it was wanted and its turn has come. It then blocks the window until it is taken.
+  // Whether the chunk is requested, or next in line. Such a chunk occupies the window until take() is called for it.
   bool awaits(const ContentHash& hash) const {
     return ahead_.contains(hash) || (!wanted_.empty() && wanted_.front().hash == hash);
   }
   Result<StoredChunk> take(const ContentHash& hash);
-  // Of a linked data set.
+  // Fetches the access key of a linked data set's bucket.
   Result<std::string> take_key();
   std::uint64_t bytes_fetched() const { return bytes_fetched_; }
   bool was_interrupted() const { return was_interrupted_; }

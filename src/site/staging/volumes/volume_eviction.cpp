@@ -1,4 +1,4 @@
-// VolumeCache: what goes when room is needed.
+// The part of VolumeCache that evicts volumes when room is needed.
 #include <unistd.h>
 
 #include <filesystem>
@@ -46,7 +46,7 @@ std::uint64_t VolumeCache::idle_bytes() const {
   const std::lock_guard lock(mutex_);
   const auto pinned = pinned_volumes();
   std::uint64_t bytes = 0;
-  std::uint64_t in_use = 0;  // files of idle volumes may be those of others too
+  std::uint64_t in_use = 0;  // files of idle volumes that volumes in use share, and keep
   for (const auto& entry : entries_) {
     if (!entry->is_filling && !pinned.contains(entry->hash)) {
       bytes += own_file_bytes(*entry);
@@ -61,12 +61,12 @@ void VolumeCache::yield_disk(std::uint64_t bytes) {
   if (is_beside_store_) free_disk(bytes);
 }
 
-// An organisation's copies count unpacked. Beyond half of the cache its own idle ones go, and not those of others. The
-// ones in use must fit into its quota, and into half of the room that everything else leaves on the disk.
+// Limits an organisation's volumes by their unpacked size. Beyond half of the cache, its own idle volumes are evicted.
+// Its volumes in use must fit its quota, and half of the disk space that everything else leaves.
 Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::uint64_t unwritten) {
   const auto free = free_disk_bytes(options_.cache_folder);
   auto room = free - std::min(free, options_.disk_free_min) + (bytes - unwritten);
-  std::multimap<std::int64_t, Slot> idle;  // its own, the oldest first
+  std::multimap<std::int64_t, Slot> idle;  // the organisation's idle volumes, the oldest first
   std::uint64_t spare = 0;
   std::unique_lock lock(mutex_);
   forget_ended_runs();
@@ -78,7 +78,7 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
     if (is_own) (is_idle ? spare : bytes) += each->file_bytes;
     if (is_own && is_idle && each->readers == 0) idle.emplace(each->used_ns, each);
   }
-  std::error_code unknown;  // files with holes count for more room than they would free
+  std::error_code unknown;  // cap `room`: sparse files count for more than they would free
   room = std::min<std::uint64_t>(room, std::filesystem::space(options_.cache_folder, unknown).capacity);
   const auto share = std::min(options_.quota_bytes, room / 2);
   if (bytes > share) return overloaded({ReasonCode::cache_share_used, {{"most_bytes", share}}});
@@ -94,8 +94,8 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
   return success();
 }
 
-// The folder to remove next; empty when all is needed. First go the volumes that no run needs, and last the
-// layers of images in use. A volume from which another is being filled goes after the other idle ones.
+// The folder to remove next; empty if everything is needed. Idle volumes go first, then idle volumes from which another
+// is being filled, and last the layers of images in use.
 std::string VolumeCache::take_victim() {
   forget_ended_runs();
   const auto pinned = pinned_volumes();

@@ -4,7 +4,7 @@
 
 namespace hansa::staging {
 
-// Limits and policy were asked about the request's figures, so the volume must have no others.
+// The volume must match the size and file count in the request, because limits and policy were checked against those.
 static Result<std::uint64_t> fill_entry(const VolumeFill& fill, VolumeCache::Entry& entry) {
   const auto& volume = fill.volume;
   const bool is_at_home = fill.is_in_store || fill.origin == fill.options.self;

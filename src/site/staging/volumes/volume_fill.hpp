@@ -18,11 +18,11 @@ struct VolumeFill {
   const Volume& volume;
   std::function<void(std::uint64_t bytes)> on_progress;
   std::string organisation{};
-  bool is_in_store = false;  // though it counts for another origin: a guest made it here
-  std::string user{};        // of the run that waits for it; empty: the origin offered it
+  bool is_in_store = false;  // read it from this site's store: a guest of that origin made it here
+  std::string user{};        // the user whose run waits for it; empty if the origin offered it
 };
 
-// Blocks. Kind `refused` or `corrupt`: the volume itself is bad.
+// Blocks until done. An error of the kind `refused` or `corrupt` means that the volume itself is bad.
 Status fill_cache(const VolumeFill& fill);
 
 }  // namespace hansa::staging

@@ -11,7 +11,7 @@ static std::size_t common_chunks(const ChunkPlaces& one, const ChunkPlaces& othe
       std::ranges::count_if(one.part_of, [&](const auto& chunk) { return other.part_of.contains(chunk.first); }));
 }
 
-// Large lists are compared outside the lock, since bids wait for it.
+// Compares the chunk lists outside the lock, because they can be large and bids wait for that lock.
 std::vector<VolumeCache::Relative> VolumeCache::borrow_relatives(const Entry& entry, const ChunkPlaces& wanted) {
   constexpr std::size_t relatives_max = 8;
   struct Candidate {
@@ -41,7 +41,7 @@ std::vector<VolumeCache::Relative> VolumeCache::borrow_relatives(const Entry& en
   return relatives;
 }
 
-// Its files are changed only after the disk says that it is not whole, and never while another filler may link them.
+// Takes a relative over to reuse its space, unless another filler or a run needs it. First marks it unfinished on disk.
 bool VolumeCache::replace(const Entry& entry, Relative& relative) {
   auto& old = *relative.entry;
   const std::lock_guard room(room_mutex_);

@@ -37,7 +37,7 @@ void VolumeStager::join_transfer(Order order) {
   queue.submit([this, number, &transfer] { carry_out(number, transfer); });
 }
 
-// Where the first run has lost its right, or all had given up before another came, the others begin again.
+// Waiting orders start over if the transfer was stopped before they joined, or if only its own run lost access.
 void VolumeStager::carry_out(std::uint64_t number, Transfer& transfer) {
   const auto filled =
       fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,

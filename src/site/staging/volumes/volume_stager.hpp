@@ -16,7 +16,7 @@
 
 namespace hansa::staging {
 
-// Set in the request numbers of VolumeGet, and in no others.
+// Set in the request numbers of VolumeGet only, to tell answers about volumes from those about bundles.
 inline constexpr std::uint64_t volume_request_bit = 1ull << 62;
 
 class VolumeStager {
@@ -25,7 +25,7 @@ class VolumeStager {
     RunKey run;  // empty: the origin offered the volume
     SiteName origin;
     ShareHolder holder;           // whose share of the workers it takes
-    std::vector<Volume> volumes;  // that are still to come
+    std::vector<Volume> volumes;  // the volumes that are not staged yet
     std::function<void(std::uint64_t bytes)> on_progress;
     std::function<void(const Status&)> on_end;
     std::string organisation{};  // whose share of the cache it takes; empty: none
@@ -37,9 +37,9 @@ class VolumeStager {
   ~VolumeStager() { stop(); }
 
   void stage(Order order);
-  // Its order ends with an error. A transfer that nobody waits for stops.
+  // Ends the run's order with an error. A transfer that no other order waits for is stopped.
   void give_up(const RunKey& run);
-  // Null when nothing was asked of that site under that number.
+  // Null if no request with that number is open at that site.
   std::shared_ptr<VolumeDownload> download_for(const SiteName& from, std::uint64_t request);
   void on_link(const SiteName& peer, bool up);
   void stop();
@@ -48,7 +48,7 @@ class VolumeStager {
   struct Transfer {
     SiteName origin;
     Volume volume;
-    RunKey run;  // whose right it uses
+    RunKey run;  // the run in whose name the chunks are requested
     std::shared_ptr<VolumeDownload> download;
     std::string organisation;
     std::string user;
@@ -67,7 +67,7 @@ class VolumeStager {
   std::uint64_t last_number_ = volume_request_bit;
   bool is_stopping_ = false;
   FairWorkers guests_{SharedResource::guest_volumes};
-  FairWorkers own_{SharedResource::own_volumes};  // apart: an origin that is away holds its threads
+  FairWorkers own_{SharedResource::own_volumes};  // separate, since an absent origin blocks threads of guests_
 };
 
 }  // namespace hansa::staging

@@ -21,14 +21,14 @@ class VolumeStore {
     });
   }
 
-  // `user` is ChunkOwner::id.
+  // `user` is a ChunkOwner::id.
   UserVolumes& of(const ContentHash& user) {
     const std::lock_guard lock(mutex_);
     const auto folder = options_.store_folder + "/" + to_hex(user);
     return users_.try_emplace(user, options_, folder, std::bind_front(needed_, user)).first->second;
   }
 
-  // For jobs on record, whose right to the volume was checked at their submission. Null: nobody has it.
+  // The store of any user who has the volume, or null. Use it only for jobs whose right was checked at submission.
   UserVolumes* holder_of(const ContentHash& volume) {
     for (auto* user : all()) {
       if (user->has(volume)) return user;

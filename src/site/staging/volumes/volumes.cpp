@@ -35,7 +35,7 @@ void Volumes::stop() {
   outputs_.stop();
 }
 
-// Not at the start: the runs on record are pinned first.
+// The first run is a minute after the start, so that the volumes of stored runs are pinned before anything is evicted.
 Instant Volumes::tidy(Instant now) {
   if (now < tidy_due_) return tidy_due_;
   store_.collect_garbage();
@@ -53,7 +53,7 @@ Instant Volumes::save_workspaces(Instant now) {
   return saves_due_ = now + options_.workspace_save;
 }
 
-// A full queue drops a request, and the peer repeats it.
+// Returns whether the message concerns volumes. A full queue drops a request, and the peer repeats it.
 bool Volumes::take(const SiteName& from, BulkMessage& message) {
   auto* data = std::get_if<ChunkData>(&message);
   const auto* missing = std::get_if<ChunkMissing>(&message);
@@ -70,7 +70,7 @@ bool Volumes::take(const SiteName& from, BulkMessage& message) {
     const VolumeOffer bounded{
         cut_to_bytes(offered->user, 256),
         {.hash = volume.hash, .name = cut_to_bytes(volume.name, 64), .bytes = volume.bytes, .files = volume.files}};
-    // The peer can make up users, so all its offers wait in one line.
+    // A peer can make up user names, so all its offers share one queue.
     (void)servers_.post({.party = "offers", .site = from.value},
                         [this, from, bounded] { seams_.sender.send(from, answer_offer(from, bounded)); });
   } else if (const auto* state = std::get_if<VolumeState>(&message)) {
@@ -129,7 +129,7 @@ VolumeState Volumes::answer_offer(const SiteName& from, const VolumeOffer& messa
   return {.volume = volume.hash, .problem = begun ? StatedReason() : StatedReason(reason_of(begun.error()))};
 }
 
-// The same party as that of the user's runs.
+// Charges an offer to the same party as the runs of its user.
 ShareHolder Volumes::holder_of_offer(const SiteName& from, const VolumeOffer& offer) const {
   if (from == options_.self) return holder_of_user(offer.user);
   return holder_of_guest(hash_of_party(offer.user), person_id_of(offer.user), from);
@@ -161,7 +161,6 @@ Status Volumes::begin_copy(const SiteName& from, const VolumeOffer& message) {
 
 // --- As an origin ---------------------------------------------------------------------------------------------------
 
-// Empty if nobody asked for a copy.
 std::string Volumes::user_who_offered(const SiteName& to, const ContentHash& volume) {
   const std::lock_guard lock(mutex_);
   const auto grant = grants_.find({to, volume});
@@ -182,7 +181,7 @@ bool Volumes::hosts_run_with_volume(const SiteName& site, const VolumeGet& get) 
 Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
   if (const auto* made_here = outputs_.holder_for(from, get)) return made_here;
   const bool is_host = hosts_run_with_volume(from, get);
-  // A suspension ends a copy. With this answer, runs that wait for the same transfer ask again in their own names.
+  // Stop a copy whose user is suspended. This error makes runs that share the transfer retry in their own names.
   if (get.run == RunKey{} && !seams_.may_go_on(user_who_offered(from, get.volume)))
     return not_found(ReasonCode::chunk_not_of_run);
   const std::lock_guard lock(mutex_);
@@ -203,7 +202,7 @@ Result<StoredChunk> Volumes::read_for(const SiteName& from, const VolumeGet& get
   return StoredChunk{std::move(*key), {}};
 }
 
-// A chunk that finds the lane full is offered again for a while: the host would ask again only much later.
+// Retries for about a second while the lane is full, because the host would repeat its request only much later.
 void Volumes::serve(const SiteName& from, const VolumeGet& get) {
   const auto holder = holder_for(from, get);
   const auto chunk = holder ? read_for(from, get, **holder) : holder.error();
@@ -244,7 +243,7 @@ void Volumes::hear(const SiteName& from, const VolumeState& state) {
   changed_.notify_all();
 }
 
-// The store may have dropped the chunks of files that were read before.
+// If the store has dropped chunks of files that were skipped as unchanged, packs again and reads every file.
 Result<Volume> Volumes::add(const ChunkOwner& user, const Pack& pack) {
   struct Sink final : ChunkSink {
     explicit Sink(UserVolumes& own) : volumes(own) {}

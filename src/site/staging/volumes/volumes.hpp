@@ -1,4 +1,4 @@
-// Volumes: what the daemon makes one of. As an origin it stores and serves volumes; as a host it stages them.
+// Volumes: the daemon's entry point for volumes. As an origin it stores and serves them; as a host it stages them.
 //
 // Threading: any thread. Contract: docs/contributors/protocol/09-volumes.md.
 #pragma once
@@ -26,11 +26,11 @@ class Volumes final : public RunVolumes {
   const VolumeOptions& options() const { return options_; }
   VolumeStore& store() { return store_; }
   VolumeCache& cache() { return cache_; }
-  // VolumeCache::yield_disk() on another thread, for a caller that those who fill the cache may be waiting for.
+  // Runs VolumeCache::yield_disk() on another thread, for callers that could deadlock with a cache filler.
   void shrink_cache_soon(std::uint64_t bytes) {
     timer_.offer([this, bytes] { cache_.yield_disk(bytes); });
   }
-  // Asks a site to fetch the volume, and waits a few seconds to hear how far it is.
+  // Asks a site to fetch the volume, and waits up to five seconds for a report of its progress.
   Result<VolumeState> offer(const SiteName& site, const VolumeOffer& message);
 
   void stage(const FetchInputs& command, Done done) override;
@@ -52,7 +52,7 @@ class Volumes final : public RunVolumes {
 
  private:
   using SiteVolume = std::pair<SiteName, ContentHash>;
-  // A site may read a volume for a while after it last did.
+  // A site's permission to read a volume. It expires `lasts` after the site's last read.
   struct Grant {
     Instant used;
     Duration lasts = std::chrono::minutes(10);
@@ -96,7 +96,7 @@ class Volumes final : public RunVolumes {
   static constexpr auto tidy_every = std::chrono::minutes(1);
   Instant tidy_due_ = boot_now() + tidy_every;
   Instant saves_due_ = boot_now() + options_.workspace_save;
-  EventLoop timer_;  // last: its thread uses what is above
+  EventLoop timer_;  // declared last, because its thread uses the members above
 };
 
 }  // namespace hansa::staging

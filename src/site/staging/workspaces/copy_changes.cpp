@@ -14,13 +14,13 @@
 namespace hansa::staging {
 namespace {
 
-// The sorted fingerprints of the copy's entries, so that a million files take 8 MB.
+// Holds the sorted 8-byte fingerprints of the copy's entries, which take only 8 MB for a million files.
 constexpr const char* fingerprints_file = ".hansa-workspace/copied";
 constexpr std::size_t fingerprints_bytes_max = 256U << 20;
 
 using Fingerprint = std::uint64_t;
 
-// With whole seconds: the way through a pod or a shared file system may drop the rest.
+// Uses whole seconds, because a copy through a pod or a shared file system may lose the fraction.
 Fingerprint fingerprint_of(const VolumeEntry& entry, const std::string& more = {}) {
   const auto facts = std::to_string(static_cast<int>(entry.kind)) + (entry.is_executable ? " x " : " - ") +
                      std::to_string(entry.bytes) + " " + std::to_string(entry.modified_ns / 1'000'000'000);
@@ -30,8 +30,8 @@ Fingerprint fingerprint_of(const VolumeEntry& entry, const std::string& more = {
   return fingerprint;
 }
 
-// A write does not change the time of a file that was written in the same second, so a recent file is told by its
-// content, as git does. It has two fingerprints: one with this word, and one with the hash of its content.
+// A second write within the same second leaves a file's time unchanged, so recent files are compared by content, as git
+// does. Each gets two fingerprints: one that includes this word, and one that includes the hash of its content.
 constexpr const char* recent = " recent";
 
 bool is_recent(const VolumeEntry& entry) {

@@ -13,11 +13,11 @@ namespace hansa::staging {
 Status note_copied_files(int work);
 
 struct CopyChanges {
-  std::set<std::string> paths;  // what is new or changed, and the folders above it; no caches
+  std::set<std::string> paths;  // new or changed paths and their parents, without caches
   Reason problem;               // why the list is incomplete
 };
 
-// Nothing if no files were noted: the run has no copy.
+// Returns nullopt if note_copied_files() was not called, which means that the run has no copy.
 std::optional<CopyChanges> changes_in_copy(int work);
 
 }  // namespace hansa::staging

@@ -14,12 +14,12 @@
 namespace hansa::staging {
 namespace {
 
-// It is made last, and names the run: the job's inputs may hold the copy of an earlier one.
+// This marker is created last. It names the run, because the job's inputs may contain an earlier run's copy.
 std::string mark_of_whole_copy(const RunKey& run) {
   return workspace_folder + ("/" + file_name(run));
 }
 
-// False with errno set.
+// On failure, returns false with errno set.
 bool copy_with_holes(int from, int to, std::uint64_t bytes) {
   for (off_t at = 0; (at = ::lseek(from, at, SEEK_DATA)) >= 0;) {
     const auto end = ::lseek(from, at, SEEK_HOLE);
@@ -31,7 +31,7 @@ bool copy_with_holes(int from, int to, std::uint64_t bytes) {
   return errno == ENXIO && ::ftruncate(to, static_cast<off_t>(bytes)) == 0;
 }
 
-// Its folder was made by an earlier call, so no link lies on its way. False with errno set.
+// An earlier call made the entry's folder, so its path has no symlink. On failure, returns false with errno set.
 bool copy_workspace_entry(const VolumeSource& source, const VolumeEntry& entry, int home) {
   const char* path = entry.path.c_str();
   if (entry.kind == EntryKind::folder) return ::mkdirat(home, path, 0700) == 0;
@@ -81,7 +81,7 @@ Result<ContentHash> WorkspacePacker::pack(const Result<std::string>& work, const
     return cancelled ? internal_error(ReasonCode::transfer_cancelled) : success();
   });
   auto hash = pack_volume({.folder = workspace_files, .root = root->get(), .is_home = true}, limits, sink, known);
-  // A work folder leaves its path before the host deletes it. Its files must not count as deleted by the job.
+  // A host renames a work folder before it deletes it. Detect that, or the files would count as deleted by the job.
   struct stat opened {
   }, named{};
   if (::fstat(root->get(), &opened) != 0 || ::stat(work->c_str(), &named) != 0 || opened.st_dev != named.st_dev ||

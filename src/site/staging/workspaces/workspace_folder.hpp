@@ -9,16 +9,15 @@
 
 namespace hansa::staging {
 
-// From the cache. A whole copy stays as it is, because its job may have started. Only its owner can read it.
+// Copies the workspace from the cache, readable only by its owner. A complete copy stays: its job may have started.
 Status lay_out_workspace(const Volume& volume, const std::string& cached, const std::string& work, const RunKey& run,
                          const std::atomic<bool>& cancelled);
 
-// Whether the run's folder holds all of its workspace.
 bool has_whole_copy(int work, const RunKey& run);
 
-// Packs one run's copy again and again, and reads only the files that have changed.
+// Packs one run's workspace for each save, and reads only the files that have changed since the last save.
 struct WorkspacePacker {
-  // Zero for a run that has no whole copy.
+  // Returns the zero hash if the run has no complete copy of its workspace.
   Result<ContentHash> pack(const Result<std::string>& work, const RunKey& run, const VolumeLimits& limits,
                            UserVolumes& store);
 

@@ -20,7 +20,7 @@ class WorkspaceHost {
  private:
   struct Packing : WorkspacePacker {
     bool is_busy = false;
-    WorkspaceData answer;  // the last
+    WorkspaceData answer;  // the last answer, resent if its request is repeated
     ContentHash kept;
   };
   void pack(const SiteName& origin, const WorkspaceGet& get, Packing& packing);

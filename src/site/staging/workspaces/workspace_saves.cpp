@@ -57,8 +57,8 @@ Status WorkspaceSaves::catch_up(const RunKey& run, const SiteName& host, Duratio
   return saving->problem.empty() ? success() : refusal(saving->problem);
 }
 
-// A save that someone waits for is tried again: a host that restarts forgets what it has packed, and the files of a run
-// that ends meanwhile move from its disk to its folder.
+// Retries a save that someone waits for. It can fail briefly: a host that restarts forgets what it has packed, and the
+// files of a run that ends meanwhile move from its private disk to its folder.
 void WorkspaceSaves::work(Saving& saving) {
   constexpr int tries_max = 3;
   std::unique_lock lock(mutex_);
@@ -99,7 +99,7 @@ Result<Volume> WorkspaceSaves::save_once(Saving& saving) {
   return volume;
 }
 
-// The number is random: after a restart, an earlier one would get an earlier answer.
+// The request number is random, because a counter would repeat after a restart and get the host's cached answer.
 Result<ContentHash> WorkspaceSaves::ask_host(Saving& saving) {
   WorkspaceGet get{.run = saving.run};
   ::arc4random_buf(&get.request, sizeof get.request);

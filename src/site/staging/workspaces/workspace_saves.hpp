@@ -1,7 +1,7 @@
 // WorkspaceSaves: at the origin, makes new versions of the workspaces that runs have, here or at any host.
 //
-// A run has one save at a time, so its last save is never overtaken. A host that is away is waited for, until a later
-// run gets the workspace.
+// A run has one save at a time, so no earlier save can finish after its last one. An unreachable host is waited for
+// until a later run gets the workspace.
 //
 // Threading: any thread. Contract: docs/contributors/protocol/09-volumes.md.
 #pragma once
@@ -23,13 +23,13 @@ class WorkspaceSaves {
 
   void open(const OpenWorkspace& command);
   void save_running();
-  // With `done`, the run has ended. It is called once, also after give_up().
+  // Pass `done` for the final save, after the run has ended. It is called once, even after give_up().
   void save(const RunKey& run, const SiteName& host, Done done = {});
   // Waits until the newest version has what the run has written so far. `host` is empty once the run has ended: then
   // it only waits for a save that is under way.
   Status catch_up(const RunKey& run, const SiteName& host, Duration patience);
   void give_up(const RunKey& run);
-  // Why its latest save failed.
+  // Why the run's latest save failed; empty if it succeeded.
   Reason problem_of(const RunKey& run);
   void on_data(const SiteName& from, const WorkspaceData& data);
   void stop();
@@ -38,12 +38,12 @@ class WorkspaceSaves {
   struct Saving : WorkspacePacker {
     RunKey run;
     SiteName host;
-    Volume saved;  // its chunks need not come again
-    // Under the mutex.
+    Volume saved;  // the last saved version, whose chunks need not be fetched again
+    // mutex_ guards the members below.
     bool is_busy = false;
     Done done;
     std::uint64_t awaited = 0;  // counts the calls of catch_up()
-    std::uint64_t served = 0;   // so many of them came before the latest save began
+    std::uint64_t served = 0;   // how many of those calls the latest finished save covers
     std::uint64_t request = 0;
     std::optional<WorkspaceData> answer;
     Reason problem;
