@@ -1,4 +1,4 @@
-// What all parts of the engine work with. Everything in it outlives them.
+// The stores and services that all parts of the staging engine share. They outlive those parts.
 #pragma once
 
 #include "src/site/staging/checkpoints/held_checkpoints.hpp"
@@ -15,8 +15,8 @@ namespace hansa::staging {
 // What the site keeps, and who may read it. Each may be used from any thread.
 struct Stores {
   ChunkStore& chunks;
-  ManifestBook& bundles;  // what is held for runs and jobs, by purpose
-  ManifestBook& outputs;  // what came home, by job
+  ManifestBook& bundles;  // manifests that keep chunks for runs and jobs (holders.hpp)
+  ManifestBook& outputs;  // manifests of the results that came home, by job
   Rights& rights;
   DiskSync& sync;
   HeldCheckpoints& checkpoints;
@@ -29,11 +29,11 @@ struct Context : Stores {
   StagingSeams seams;
   Workers& workers;
 
-  // Of chunks that `site` names, those that it has to send; sorted.
+  // Returns, sorted, those of `hashes` that `site` has to send.
   std::vector<ContentHash> missing_for(const SiteName& site, const std::vector<ContentHash>& hashes) const {
     return site == options.self ? chunks.missing(hashes) : owners.missing(ChunkOwner::site(site), hashes);
   }
-  // Those of an organisation count against its share until the holder is dropped.
+  // An organisation's results count against its share of the store until the holder is dropped.
   void count_results(const std::string& holder, const RunKey& run, const Manifest& results) const {
     if (const auto party = seams.directory.organisation_of_run(run))
       owners.held().count(holder, *party, chunks_of(results));
@@ -42,7 +42,7 @@ struct Context : Stores {
     if (const auto party = seams.directory.organisation_of_run(run))
       owners.held().count(holder, party->for_checkpoints(), chunks_of(state));
   }
-  // An organisation leaves as much free as all its checkpoints take.
+  // An organisation must leave as much disk free as all its checkpoints take, so that it can't fill the disk alone.
   Status make_room_for_checkpoint(const std::string& holder, const RunKey& run, std::uint64_t bytes,
                                   std::uint64_t missing) const {
     if (const auto party = seams.directory.organisation_of_run(run); party && missing > 0)

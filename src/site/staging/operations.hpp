@@ -1,12 +1,12 @@
 // The operations of one kind that are under way, at most one for each run.
 //
-// An operation goes through its stages by itself, on the loop and on workers in turn. The same command again changes
-// nothing while it is under way. Afterwards it starts a new operation, which finds most of the work done. Only files
-// are kept: after a restart the daemon gives its commands again.
+// An operation advances by itself, alternating between the event loop and workers. Repeating its command changes
+// nothing while it is under way. Afterwards the command starts a new operation, which finds most of the work done. Only
+// the files survive a restart: the daemon then gives its commands again.
 //
 // A dropped operation ends without an event. If a worker has it, its files are released only once that worker is done.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <atomic>
@@ -21,29 +21,28 @@
 
 namespace hansa::staging {
 
-// A disk that fails, unlike a full one, is given up after so many tries, and what it did not take is named as missing.
+// After this many disk errors an operation gives up, and reports its files as missing. A full disk does not count.
 inline constexpr int disk_failures_max = 5;
 
 struct Operation {
   RunKey run;
-  bool working = false;                // a worker has it, and the loop leaves alone what that worker touches
+  bool working = false;                // a worker has it: the loop must not touch that worker's data
   std::atomic<bool> cancelled{false};  // dropped while a worker has it
   int disk_failures = 0;
-  bool lacks_room = false;  // at its present try
+  bool lacks_room = false;  // the current attempt found too little disk space
   RoomWait room_wait;
 };
 
-// `Kind` derives from Operation.
 template <class Kind>
 class Operations {
  public:
   using Op = std::shared_ptr<Kind>;
 
-  // `release` lets go of all that is held for a run.
+  // `release` frees everything that is held for a run.
   Operations(Workers& workers, Duration retry_after, std::function<void(const RunKey&)> release)
       : workers_(workers), retry_after_(retry_after), release_(std::move(release)) {}
 
-  // Null when one is under way already: its event will answer this command too.
+  // Returns null if the run already has an operation. That operation's event answers this command too.
   Op begin(const RunKey& run) {
     const auto [place, is_new] = by_run_.try_emplace(run);
     if (!is_new) return nullptr;
@@ -66,13 +65,13 @@ class Operations {
 
   bool empty() const { return by_run_.empty(); }
 
-  // What is held for its run stays.
+  // Forgets the operation. The run's files stay held, unless the operation was dropped.
   void end(const Op& op) {
     by_run_.erase(op->run);
     if (op->cancelled) release_(op->run);
   }
 
-  // Also releases what an operation that has ended left.
+  // Cancels the run's operation, and releases the run's files even if the operation has already ended.
   void drop(const RunKey& run) {
     if (const auto op = find(run); op != nullptr && op->working) {
       op->cancelled = true;
@@ -82,13 +81,13 @@ class Operations {
     release_(run);
   }
 
-  // Tells the workers to be quick, once the loop has stopped.
+  // Tells the workers to stop early. Call it after the loop has stopped.
   void cancel_all() {
     for (auto& [run, op] : by_run_) op->cancelled = true;
   }
 
-  // Hands the operation to another thread, which calls what this returns. `then` gets that result on the loop, unless
-  // the operation was dropped meanwhile.
+  // Returns a callback for another thread to call with its result. `then` gets that result on the loop, unless the
+  // operation was dropped meanwhile.
   template <class Then>
   auto hand_over(const Op& op, Then then) {
     op->working = true;
@@ -106,7 +105,7 @@ class Operations {
     pool.submit([work = std::move(work), done = hand_over(op, std::move(then))] { done(work()); });
   }
 
-  // A while later, unless the operation is dropped meanwhile.
+  // Runs `event` after the retry delay, unless the operation is dropped meanwhile.
   void retry(const Op& op, std::function<void()> event) {
     workers_.after(retry_after_, [this, op, event = std::move(event)] {
       if (find(op->run) == op) event();

@@ -1,4 +1,4 @@
-// What a run has left may find no room because the disk is below its reserve, which often passes soon.
+// RoomWait: lets a run's results wait while the disk is below its reserve, because that often ends soon.
 #pragma once
 
 #include "src/site/staging/clock.hpp"
@@ -9,7 +9,7 @@ namespace hansa::staging {
 
 class RoomWait {
  public:
-  // Whether files that don't fit are tried again. Not for ever, since they may themselves keep the disk short.
+  // Whether to retry files that don't fit. Only for ten minutes, since these very files may be what fills the disk.
   bool goes_on(const StagingOptions& options) const {
     return boot_now() < until_ && free_disk_bytes(options.state_folder) < options.disk_free_min;
   }

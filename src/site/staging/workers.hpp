@@ -1,4 +1,4 @@
-// Where and when the work of staging is done: on its loop, now or later, or by one of its pools of threads.
+// Workers: runs staging's work, either on the staging event loop (now or after a delay) or in a pool of threads.
 //
 // Chunks and whole folders have separate pools, so that a chunk that a peer asks for never waits behind a bundle.
 //
@@ -18,29 +18,23 @@ class Workers {
  public:
   using Event = std::function<void()>;
 
-  // `post` hands an event to the loop.
   Workers(int chunk_threads, std::function<void(Event)> post);
 
   void post(Event event) const { post_(std::move(event)); }
   void after(Duration wait, Event event);
-  // Carries out what after() was given and is due.
   void run_due(Instant now);
   Instant deadline() const { return delayed_.empty() ? end_of_time : delayed_.begin()->first; }
 
-  // Checks, stores and reads single chunks.
   FairWorkers& chunks() { return chunks_; }
-  // Checks and stores the chunks that users upload.
   FairWorkers& uploads() { return uploads_; }
-  // Packs and unpacks whole folders.
   FairWorkers::Queue files_of(const ShareHolder& holder) { return files_.of(root_as_operator(holder)); }
   // Reads and writes the submission folders of this account, in order: two of its jobs may have changed the same file.
   FairWorkers::Queue folders_of(const std::string& account) {
     return folders_.of(root_as_operator({.party = account}));
   }
-  // Looks at the checkpoint folders of running jobs.
   FairWorkers::Queue checkpoints_of(const ShareHolder& holder) { return checkpoints_.of(root_as_operator(holder)); }
 
-  // Once the loop has stopped.
+  // Call it only after the event loop has stopped.
   void stop();
 
  private:

@@ -53,7 +53,7 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   auto found = find(run_folder);
   if (!found.ok()) return std::nullopt;
   const bool is_quiet = only_logs_grew(seen_, found->listing);
-  // A growing log alone is no progress. Once it rests too, it may be the job's state.
+  // A log that merely grows makes no new state. Once the log is unchanged too, pack it: it may hold the job's state.
   const bool is_new = found->listing == seen_ ? found->listing != tried_ : !only_logs_grew(tried_, found->listing);
   seen_ = found->listing;
   restless_looks_ = is_quiet ? 0 : restless_looks_ + 1;
@@ -89,7 +89,7 @@ Result<CheckpointFolder::Found> CheckpointFolder::find(const std::string& run_fo
   return found;
 }
 
-// What is refused counts as well: a state that is not whole is not tried again until it changes.
+// Lists refused files too, so that a state that is not whole is tried again only after it changes.
 CheckpointFolder::Listing CheckpointFolder::list(int folder, const WalkedTree& tree) {
   Listing listing;
   for (const auto& entry : tree.found) {
@@ -135,12 +135,12 @@ Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_fol
 }
 
 Error CheckpointFolder::why_not_whole(const Refused& first) const {
-  const bool has_too_many = first.path.empty();  // what is refused by itself has a path
+  const bool has_too_many = first.path.empty();  // only the limit on files refuses without a path
   if (!has_too_many) return refusal(first.why);
   return refusal({ReasonCode::checkpoint_too_full, {{"folder", name_}, {"most", files_max_}}});
 }
 
-// Takes files out of the tree that need not be read again.
+// Moves the files that are unchanged since the last packing out of `tree`, and returns them with their chunks.
 Manifest CheckpointFolder::take_unchanged(const Listing& listing, WalkedTree& tree) {
   std::erase_if(packed_, [&](const auto& file) { return !listing.contains(file.first); });
   Manifest unchanged;

@@ -1,11 +1,11 @@
 // The checkpoint folder of one run, packed whole or not at all.
 //
-// While the run goes on, look() is called now and then. It compares names, sizes and times with those of the last look:
-// a state is finished when nothing changed in between. Then it is packed, and of its files only those are read that
-// changed since the last packing. Whatever can't travel, or changes while it is read, makes the state no checkpoint.
+// While the run goes on, look() is called periodically. It compares names, sizes and times with those of the last call:
+// a state is finished when nothing but logs changed in between. A finished state is packed, reading only the files that
+// changed since the last packing. If a file can't be transferred, or changes while it is read, the state is rejected.
 // Only logs may grow meanwhile.
 //
-// Threading: every method may be called from any thread; packing goes on in one at a time.
+// Threading: every method may be called from any thread; only one packs at a time.
 #pragma once
 
 #include <atomic>
@@ -25,22 +25,21 @@
 namespace hansa::staging {
 
 struct WholeState {
-  Manifest files;  // with the folder itself, by their paths in the run's folder
+  Manifest files;  // includes the folder itself; paths are relative to the run's folder
   ManifestEntry list;
-  WallTime written;  // the latest time of a file
+  WallTime written;  // the newest modification time of any file
 };
 
 class CheckpointFolder {
  public:
-  // Asked before files are read: how many bytes the state has, and how many of them may be new.
+  // Called before files are read, with the state's size and the number of its bytes that may be new.
   using MakeRoom = std::function<Status(std::uint64_t bytes, std::uint64_t fresh)>;
 
   CheckpointFolder(std::string name, std::size_t files_max, ChunkStore& chunks, MakeRoom make_room);
 
-  // A new whole state, if one is finished. `run_folder`: the run's own, which `name` lies in.
+  // Returns a new whole state, if one is finished. The checkpoint folder is `name` below `run_folder`.
   std::optional<WholeState> look(const std::string& run_folder);
-  // As it is now, as nobody writes to it any more. An Error says why it is not whole. Once `cancelled` is set it ends
-  // soon, however much is left to read.
+  // Packs the folder after the run has ended, or says why it is not whole. Returns soon once `cancelled` is set.
   Result<WholeState> pack(const std::string& run_folder, const std::atomic<bool>* cancelled = nullptr);
   // Ends a look() that is under way, and all later ones.
   void stop_looking() { stopped_ = true; }
@@ -80,9 +79,9 @@ class CheckpointFolder {
   const MakeRoom make_room_;
   std::atomic<bool> stopped_{false};
   std::atomic<int> restless_looks_{0};
-  std::mutex mutex_;                          // what follows
-  Listing seen_;                              // at the last look
-  Listing tried_;                             // when it was packed last, whole or not
+  std::mutex mutex_;                          // guards the members below
+  Listing seen_;                              // the listing at the last look()
+  Listing tried_;                             // the listing at the last attempt to pack
   std::map<std::string, PackedFile> packed_;  // files that were read, by their paths in this folder
 };
 

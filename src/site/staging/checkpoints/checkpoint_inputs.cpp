@@ -10,7 +10,7 @@
 namespace hansa::staging {
 namespace {
 
-// Some 2,000 files or 30 GB. It is written to the journal with each new copy.
+// Enough for about 2,000 files or 30 GB. Kept small because the payload is journalled again with each new checkpoint.
 constexpr std::size_t list_in_payload_max = 256u << 10;
 
 void append(const std::vector<ManifestEntry>& entries, Manifest& to) {

@@ -1,8 +1,8 @@
 // A state of a job's checkpoint folder among the job's inputs.
 //
-// The list of a few thousand files stands in the payload itself, where every release finds it. That of a larger state
-// would not fit into an award: one entry, ".hansa/checkpoint", then names the chunks of its encoded manifest. A release
-// that does not know the entry refuses such inputs, since nothing may lie in .hansa, and the job goes to another host.
+// A state of up to a few thousand files is listed in the payload itself, where every release finds it. A longer list
+// would not fit into an award, so one entry, ".hansa/checkpoint", names the chunks of the encoded list. A release that
+// does not know this entry refuses the inputs, since .hansa is reserved, and the job goes to another host.
 #pragma once
 
 #include <string>
@@ -18,29 +18,28 @@ namespace hansa::staging {
 
 inline constexpr std::string_view list_entry = ".hansa/checkpoint";
 
-// Whether the path is the folder or lies in it.
 bool is_below(const std::string& folder, const std::string& path);
 
 // --- Lists that may be longer than a chunk
 Result<ManifestEntry> store_list(const Manifest& manifest, ChunkSink& sink);
 ManifestEntry list_of(const CheckpointState& state);
-// The entry that names a list; null when there is none.
+// The manifest's ".hansa/checkpoint" entry, or null.
 const ManifestEntry* list_in(const Manifest& manifest);
-// `not_found` while one of its chunks is not here. Its files share no chunks: among a job's inputs, the number of a
-// shared chunk would name another chunk than the one that was fetched.
+// Fails with `not_found` while a chunk of the list is missing. The result refers to no shared chunks, because their
+// indexes would point to other chunks once the files are merged into a job's inputs.
 Result<Manifest> read_list(const ManifestEntry& list, ChunkStore& chunks);
 
 // --- Inputs
-// With the state in the place of an older one, or of what was submitted there.
+// Returns the payload with `files` in place of an older state, or of the files that were submitted in that folder.
 JobPayload with_checkpoint(JobPayload payload, CheckpointInput state, const Manifest& files, const ManifestEntry& list,
                            const BundleLimits& limits);
-// Without any.
+// Undoes with_checkpoint(): removes the state, and puts back the submitted files that it replaced.
 JobPayload as_submitted(JobPayload payload);
-// The files of the state among the inputs. Empty without one.
+// The checkpoint's files among the payload's inputs; empty if it has no checkpoint.
 Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks);
-// For JobRequest::bundle_bytes. It counts the files of a state also if the inputs only name their list.
+// The value for JobRequest::bundle_bytes. It includes a state's files even if the inputs only name their list.
 std::uint64_t bundle_bytes_of(const JobPayload& payload);
-// Nothing if an award could not carry it.
+// Returns nullopt if the payload is too large for an award message.
 std::optional<EncodedPayload> encode_for_award(const JobPayload& payload);
 
 }  // namespace hansa::staging

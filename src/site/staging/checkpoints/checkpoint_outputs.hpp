@@ -1,4 +1,4 @@
-// A state of a job's checkpoint folder among the outputs of its run, where release 0.1.0 puts it and looks for it.
+// Compatibility with release 0.1.0, which transfers a checkpoint as part of the run's outputs.
 #pragma once
 
 #include <string>
@@ -8,11 +8,10 @@
 
 namespace hansa::staging {
 
-// At the host. Such an origin goes on from whatever lies in the folder. So the state is there as a whole, or nothing of
-// it.
+// At the host. A 0.1.0 origin resumes from whatever is in the folder, so the outputs get the whole state or none of it.
 Status add_to_outputs(const Context& context, const std::string& folder, const Manifest& state, Collected& found);
 
-// At the origin, for a host that names no state: the files in the folder. Empty when the run had written none.
+// At the origin, for a host that names no state: the outputs below `folder`. Empty if the run wrote none.
 Result<Manifest> state_in_outputs(ChunkStore& chunks, const std::string& folder, const ContentHash& outputs);
 
 }  // namespace hansa::staging

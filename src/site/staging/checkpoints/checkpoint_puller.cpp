@@ -45,10 +45,10 @@ void CheckpointPuller::drop(const DropCheckpoint& command) {
   const auto inputs = submitted_payload(context_.outputs, job, *payload).inputs;
   if (inputs == payload->inputs) return;
   if (inputs.empty()) return context_.bundles.drop(holder);
-  (void)context_.bundles.put(holder, inputs);  // on a full disk the copy stays as long as the job
+  (void)context_.bundles.put(holder, inputs);  // may fail on a full disk: the job then keeps the state
 }
 
-// A release that kept no copy has let its chunks go.
+// Holds the payload's state as the job's copy, if all its chunks are here. An older release may have freed them.
 void CheckpointPuller::keep_copy(const RunKey& run, const JobPayload& payload) const {
   const auto state = state_in(payload, context_.chunks);
   if (!state || state->empty() || !context_.chunks.missing(chunks_of(*state)).empty()) return;
@@ -82,7 +82,7 @@ Result<CheckpointPuller::Missing> CheckpointPuller::plan(CheckpointPull& pull) {
   return hold(pull);
 }
 
-// Returns the chunks of its files that are missing.
+// Makes room for the state and protects its chunks from collection. Returns the chunks that are still missing.
 Result<CheckpointPuller::Missing> CheckpointPuller::hold(CheckpointPull& pull) const {
   auto missing = context_.missing_for(pull.host, chunks_of(pull.manifest));
   pull.progress.bytes_here = bytes_without(pull.manifest, missing);
@@ -106,7 +106,7 @@ void CheckpointPuller::on_arrived(const RunKey& run, const ContentHash& hash, st
 
 // --- When all is here -----------------------------------------------------------------------------------------------
 
-// Without a manifest, a chunk of the list is among the lost.
+// A pull that has no manifest yet has lost a chunk of the list, so the first check covers that case too.
 void CheckpointPuller::bring_home(const Op& op) {
   if (!op->lost.empty()) return fail(op, op->lost.begin()->second);
   const auto keep = [this, op](const Result<NextInputs>& inputs) {
@@ -119,7 +119,6 @@ void CheckpointPuller::bring_home(const Op& op) {
       op, context_.file_workers(op->run), [this, op] { return next_inputs(*op); }, keep);
 }
 
-// What the job had for inputs, with the state in the place of an older one.
 Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const CheckpointPull& pull) const {
   const auto payload = decode<JobPayload>(*pull.command.payload);
   if (!payload.ok()) return payload.error();
@@ -129,17 +128,17 @@ Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const Checkpo
                                          .bytes = pull.manifest.size_bytes(),
                                          .written = pull.command.state.written},
                               .replaced = {}};
-  if (!pull.command.run_is_over) (void)drop_earlier_state(context_, pull.run, state.folder);  // else with the next copy
+  if (!pull.command.run_is_over) (void)drop_earlier_state(context_, pull.run, state.folder);  // or at the next copy
   auto limits = context_.options.input_limits;
   for (int attempt = 0; attempt < 2; ++attempt) {
     const auto next = with_checkpoint(*payload, state, pull.manifest, pull.list, limits);
     if (auto encoded = encode_for_award(next)) return NextInputs{std::move(*encoded), bundle_bytes_of(next)};
-    limits.entries_max = 0;  // then its list is named instead
+    limits.entries_max = 0;  // makes the second attempt name the list, not the files
   }
   return refusal(ReasonCode::checkpoint_no_room);
 }
 
-// Held as an arrival until the commit of the new inputs holds it for the job, and a newer state comes.
+// The arrival holder stays, to protect the chunks until the new inputs are committed. The next state replaces it.
 void CheckpointPuller::finish(const Op& op, const NextInputs& inputs) {
   pulls_.end(op);
   CheckpointHome home{.run = op->run,

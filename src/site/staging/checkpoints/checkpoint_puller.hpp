@@ -1,10 +1,9 @@
 // CheckpointPuller: at the origin, pulls a state of a run's checkpoint folder home. The state takes its place among the
 // job's inputs, so that the next host fetches it with them.
 //
-// A state of which a file is lost is none: a job that starts from the beginning is slow, one that goes on from half a
-// state is wrong.
+// A state with a lost file is discarded: restarting a job is only slow, but resuming from half a state is wrong.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <string>
@@ -24,12 +23,12 @@ class CheckpointPuller final : public Puller<CheckpointPull> {
  public:
   CheckpointPuller(const Context& context, Downloads& downloads) : Puller(context, downloads) {}
 
-  // Gives up the states on their way from the job's other runs, and another state of this run once that is over.
+  // Cancels pulls from the job's other runs, and, once this run is over, the pull of a different state of this run.
   void give_up_replaced_by(const BringCheckpoint& command);
   void start(const BringCheckpoint& command);
-  // Its checkpoints may go, the one at home and those on their way.
+  // Releases the job's checkpoints: the copy at this site, and those that are being pulled.
   void drop(const JobId& job);
-  // Likewise, and the job's inputs are held as they were submitted.
+  // As above, unless the command keeps the copy. The job's held inputs go back to those that were submitted.
   void drop(const DropCheckpoint& command);
 
   void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;

@@ -1,7 +1,7 @@
 // What a host knows of the checkpoints of one run: its folder, and where the next whole state may be held.
 //
-// Two states are held at most: the newest, and the one that the origin is fetching, which may take longer than the job
-// takes to write the next. Which one that is shows in its questions: it asks for a state's list first.
+// At most two states are held: the newest, and the one that the origin is fetching, which may take longer than the job
+// needs to write the next. The host can tell which one is being fetched, because the origin asks for its list first.
 #pragma once
 
 #include <array>
@@ -38,7 +38,7 @@ class StateSlots {
 
 struct CheckpointWatch {
   CheckpointFolder folder;
-  std::mutex mutex{};  // what follows, and what is held in the slots
+  std::mutex mutex{};  // guards the members below, and the states in the slots
   StateSlots slots{};
   bool run_is_over = false;
 };

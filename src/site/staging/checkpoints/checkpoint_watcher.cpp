@@ -11,7 +11,7 @@
 
 namespace hansa::staging {
 
-// The run's files are laid out: what was held to do so may go, or is held again by its first state.
+// The run's files are laid out by now, so its inputs are released. Its first state holds what it needs again.
 void CheckpointWatcher::start(const WatchCheckpoint& command) {
   context_.bundles.drop(run_inputs_holder(command.run));
   if (context_.options.checkpoint_every <= Duration{0} || watches_.contains(command.run)) return;
@@ -19,7 +19,7 @@ void CheckpointWatcher::start(const WatchCheckpoint& command) {
   look_later(command.run, context_.options.checkpoint_every);
 }
 
-// After a restart the states of before are still held: the newer one counts as the newest.
+// Finds the states that were held before a restart, and fills the slots with them in the order of their age.
 std::shared_ptr<CheckpointWatch> CheckpointWatcher::make_watch(const RunKey& run, const std::string& folder) const {
   auto& held = context_.checkpoints;
   const auto holders = checkpoint_state_holders(run);
@@ -64,13 +64,13 @@ Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, Che
   const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
   if (!whole) return not_found(ReasonCode::checkpoint_not_new);
   const std::lock_guard lock(watch.mutex);
-  // A torn file is at rest too, once its writer is dead.
+  // After a kill, a half-written file looks unchanged too, so the state can't be trusted.
   if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
     return not_found(ReasonCode::checkpoint_after_run);
   return hold_state(run, watch, *whole);
 }
 
-// With the watch's mutex.
+// The caller holds the watch's mutex.
 Result<CheckpointState> CheckpointWatcher::hold_state(const RunKey& run, CheckpointWatch& watch,
                                                       const WholeState& whole) const {
   const auto slot = watch.slots.next();
@@ -103,7 +103,7 @@ std::shared_ptr<CheckpointWatch> CheckpointWatcher::end(const RunKey& run) {
   return found.mapped();
 }
 
-// With the watch's mutex.
+// The caller holds the watch's mutex.
 Status CheckpointWatcher::check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
                                          const Manifest& inputs) const {
   constexpr Duration rest_max = std::chrono::seconds(5);

@@ -1,10 +1,10 @@
 // CheckpointWatcher: at the host, keeps whole states of a run's checkpoint folder while the run goes on, and the last
 // one when it is over.
 //
-// Looking and packing have a thread of their own, made for the first run that has a checkpoint, and take a tenth of its
-// time at most: hundreds of GB must not hold up other jobs' files.
+// Scanning and packing run on a thread of their own, and use at most a tenth of its time per run, so that hundreds of
+// GB don't delay other jobs' files. The thread starts with the first run that has a checkpoint.
 //
-// Threading: of the loop alone, except last_state().
+// Threading: only on the staging event loop, except last_state().
 #pragma once
 
 #include <atomic>
@@ -28,17 +28,17 @@ class CheckpointWatcher {
   explicit CheckpointWatcher(const Context& context) : context_(context) {}
 
   void start(const WatchCheckpoint& command);
-  // The state that the origin is fetching stays until it asks for another.
+  // Notes which state the origin is fetching. That state is kept until the origin asks for another.
   void asked_for(const ChunkGet& get);
-  // No look keeps a state any more once this has returned. Null when the run was not watched.
+  // Stops watching: no further state is kept after this returns. Null if the run was not watched.
   std::shared_ptr<CheckpointWatch> end(const RunKey& run);
   void drop_states(const RunKey& run) const;
   void cancel_all();
 
-  // One that nobody looks at yet.
+  // Creates a watch without starting its periodic scans.
   std::shared_ptr<CheckpointWatch> make_watch(const RunKey& run, const std::string& folder) const;
-  // On a worker. The folder as the run left it, or else the last whole state that was kept. `inputs` have the
-  // state that the run went on from.
+  // Runs on a worker. Returns the folder as the run left it if that is whole, or else the last state that was kept.
+  // `inputs` contain the state from which the run resumed.
   LastState last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
                        const Manifest& inputs = {}) const;
 

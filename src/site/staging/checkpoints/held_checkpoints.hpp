@@ -1,9 +1,8 @@
 // Which states of checkpoint folders this site keeps, and the room that they take.
 //
-// Problem: a checkpoint may have hundreds of GB, far more than the chunk store may grow to, and must neither be cut
-// short by that limit nor drive out what other jobs need. Idea: the store's limit is raised by the size of each state
-// that is held or coming; only the disk bounds it. A state is held like any other manifest, together with the chunks of
-// its own list.
+// A checkpoint may have hundreds of GB, far beyond the limit of the chunk store. It must neither be cut short by that
+// limit nor evict what other jobs need. So the store's limit is raised by the size of each state that is held or
+// arriving, and only the disk bounds it. A state is held like any other manifest, together with the chunks of its list.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -22,19 +21,19 @@ namespace hansa::staging {
 
 class HeldCheckpoints {
  public:
-  // `disk`: a folder on it. `free_min`: what must stay free there.
+  // `disk` is any folder on the store's disk. `free_min` bytes must stay free there.
   HeldCheckpoints(ManifestBook& book, ChunkStore& chunks, std::string disk, std::uint64_t free_min);
 
-  // Before a state of `bytes` comes, `missing` of which are not in the store yet. `refused` when the disk has no room.
+  // Call it before a state of `bytes` arrives, of which `missing` are not stored yet. Refuses if the disk lacks room.
   Status make_room(const std::string& holder, std::uint64_t bytes, std::uint64_t missing);
   // Replaces what the holder had. `list` names the chunks of the state's encoded manifest.
   Status put(const std::string& holder, Manifest files, const ManifestEntry& list);
   void drop(const std::string& holder);
   bool has(const std::string& holder) const;
 
-  // What the holder has, without the entry of its list.
+  // The files of the holder's state, without the entry that names its list.
   Result<Manifest> files_of(const std::string& holder) const;
-  // As it is told to others; written: when it was put here.
+  // The state as it is announced to other sites. Its `written` is the time at which it was stored here.
   std::optional<CheckpointState> state_of(const std::string& holder) const;
 
  private:

@@ -7,7 +7,7 @@
 
 namespace hansa::staging {
 
-// step-200/model.pt is a later version of step-100/model.pt.
+// Matches versions of a file across numbered folders, such as step-100/model.pt and step-200/model.pt.
 static std::string without_digits(std::string path) {
   std::erase_if(path, [](char c) { return c >= '0' && c <= '9'; });
   return path;
@@ -29,7 +29,7 @@ const ManifestEntry* find_torn_file(const Manifest& left, const Manifest& whole,
     const auto bytes_before = same != nullptr ? same->size_bytes : least_bytes[without_digits(entry.path)];
     const bool has_shrunk = entry.size_bytes < bytes_before - bytes_before / 10;
     const bool is_fresh = entry.modified_ns.value_or(0) / 1'000'000 > rested_ms;
-    // A save can also stall, for example while it gathers weights from other nodes.
+    // A shrunken file is suspect even if old: a save can stall, for example while it gathers weights from other nodes.
     if (killed.has_recent_copy ? is_fresh || has_shrunk : is_fresh && has_shrunk) return &entry;
   }
   return nullptr;

@@ -15,7 +15,6 @@ namespace {
 
 constexpr int rounds_max = 5;
 
-// Each once, in the order of the manifest.
 std::vector<ContentHash> missing_in_order(const Manifest& manifest, const SiteName& origin, const Context& context) {
   const auto sorted = context.missing_for(origin, chunks_of(manifest));
   std::set<ContentHash> absent(sorted.begin(), sorted.end());
@@ -63,7 +62,7 @@ void InputFetcher::ask_for_missing(const Op& op) {
       });
 }
 
-// Held before it is asked what is missing, so that nothing goes in between.
+// Holds the inputs before it checks what is missing, so that no chunk can be collected in between.
 Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   auto decoded = decode<JobPayload>(*fetch.command.payload);
   if (!decoded.ok()) return decoded.error();
@@ -71,7 +70,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   manifest = std::move(decoded->inputs);
   fetch.is_folder_copy =
       decoded->changes_only || decoded->passed_through.hands_on || std::ranges::any_of(manifest.entries, is_of_mounts);
-  if (const auto* list = list_in(manifest)) {  // of a checkpoint: it comes before what it names
+  if (const auto* list = list_in(manifest)) {  // a checkpoint's list must be fetched before its files
     if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);
     if (!files.ok()) return files.error();
@@ -81,7 +80,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   if (auto sound = admit_inputs(context_, fetch.command, manifest); !sound.ok()) return sound.error();
   fetch.has_manifest = true;
   if (chunks_of(manifest).empty()) return Missing{};
-  if (fetch.command.origin != context_.options.self) {  // else its job holds them
+  if (fetch.command.origin != context_.options.self) {  // a job of this site already holds its inputs
     if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), manifest); !held.ok()) return held.error();
   }
   auto missing = missing_in_order(manifest, fetch.command.origin, context_);
@@ -129,7 +128,7 @@ void InputFetcher::on_not_stored(const RunKey& run, const ContentHash&, const Er
 
 // --- Laying out -----------------------------------------------------------------------------------------------------
 
-// As far as the chunks reach that are here.
+// Lays out files up to the first chunk that has not arrived.
 void InputFetcher::lay_out(const Op& op) {
   op->arrivals = op->working;
   if (op->working) return;
@@ -159,8 +158,8 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
   return kept ? done : kept.error();
 }
 
-// What waits for a worker that is at it holds back what else is asked for. What waits for a chunk before it does not:
-// else that one might never be asked for.
+// Chunks that wait for a busy worker slow down further requests. Chunks that wait for an earlier, missing chunk don't,
+// because that chunk might then never be requested.
 void InputFetcher::count_backlog(const Op& op) {
   if (fetches_.find(op->run) != op) return;
   std::uint64_t bytes = 0;

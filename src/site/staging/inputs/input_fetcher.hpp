@@ -1,9 +1,9 @@
 // InputFetcher: at the host, fetches the chunks that a run's inputs lack, and lays the files out in the run's folder.
 //
-// Chunks are asked for in the order in which they are laid out, and each go of laying out ends at the first that is not
-// here. A worker is never held by a chunk that is still to come.
+// Chunks are requested in the order in which they are laid out. Each pass of laying out stops at the first chunk that
+// has not arrived, so no worker ever waits for the network.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <optional>
@@ -40,12 +40,12 @@ class InputFetcher final : public ChunkListener {
     bool has_manifest = false;
     bool is_folder_copy = false;
     TransferProgress progress;
-    Unpacking layout;               // how far it is
-    int rounds = 0;                 // how often a chunk went bad between coming and being laid out
-    bool arrivals = false;          // chunks came while a worker laid out those before
+    Unpacking layout;               // the progress of laying out
+    int rounds = 0;                 // how often laying out restarted after a damaged chunk
+    bool arrivals = false;          // more chunks arrived while a worker was laying out
     ChunkSizes unread;              // chunks that came and are not laid out yet
-    std::set<ContentHash> read;     // those that are; a worker may be faster than the news of their coming
-    std::optional<Reason> failure;  // why it fails as soon as the worker is done
+    std::set<ContentHash> read;     // chunks laid out, possibly before on_arrived() reports them
+    std::optional<Reason> failure;  // reported once the running worker is done
 
     TransferKey transfer() const { return {run, BundleSide::inputs}; }
   };

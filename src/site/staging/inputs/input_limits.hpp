@@ -1,4 +1,4 @@
-// Which inputs a host takes. A checkpoint among them has limits of its own: as many files again, and the disk.
+// Which inputs a host accepts. A checkpoint has its own limits: the same number of files again, and only the disk.
 #pragma once
 
 #include "hansa/ports/staging.hpp"
@@ -6,13 +6,13 @@
 
 namespace hansa::staging {
 
-// For all files together, from those that the site has for other inputs than a checkpoint.
+// Widens the site's input limits so that they also cover the command's checkpoint, if it has one.
 BundleLimits limits_of_inputs(BundleLimits limits, const FetchInputs& command);
 
-// Makes room for those of a guest in its party's share. `missing` are the chunks that are still to come.
+// Reserves room for a guest's inputs in its party's share of the store. `missing` are the chunks still to come.
 Status reserve_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs,
                       const std::vector<ContentHash>& missing);
-// They are all here.
+// Counts a guest's inputs against its party's share. Call it once all of them have arrived.
 void count_inputs(const Context& context, const FetchInputs& command, const Manifest& inputs);
 
 // Checks the files, and makes room for the checkpoint among them.

@@ -21,7 +21,7 @@ class SinkUntilEnd final : public ChunkSink {
   SinkUntilEnd(const Context& context, const JobId& job, ChunkSink& sink) : context_(context), job_(job), sink_(sink) {}
 
   Status put(const ContentHash& hash, std::string_view bytes) override {
-    if (const auto now = boot_now(); now >= next_look_) {  // a look at a large array takes long
+    if (const auto now = boot_now(); now >= next_look_) {  // once a second: the check is slow for a large array
       next_look_ = now + std::chrono::seconds(1);
       if (context_.seams.directory.has_ended(job_)) return internal_error(ReasonCode::transfer_cancelled);
     }
@@ -35,7 +35,7 @@ class SinkUntilEnd final : public ChunkSink {
   Instant next_look_{};
 };
 
-// Counts the bytes itself: a file may have grown since the folder was measured.
+// Enforces the size limit again while reading, because a file may have grown since the folder was measured.
 class FolderSink final : public ChunkSink {
  public:
   FolderSink(const Context& context, const Uploader& uploader) : context_(context), uploader_(uploader) {}
@@ -53,7 +53,7 @@ class FolderSink final : public ChunkSink {
   std::uint64_t bytes_ = 0;
 };
 
-// A check that had to wait is dropped: its job may have run for long by now.
+// Reports a submission folder that is gone. A check that queued for over 1 s is skipped: the job may have begun.
 void check_submission_folder(const Context& context, const ReadFolder& command) {
   context.workers.folders_of(command.home->account)
       .submit([&context, job = command.run.job, home = command.home, asked = boot_now()] {
@@ -87,7 +87,7 @@ struct StoredChunks final : ChunkSource {
   ChunkStore& store;
 };
 
-// Those of the jobs that it waited for, and of its own earlier runs.
+// Adds to `inputs` the results of the jobs that this job waited for, and of its own earlier runs.
 Status add_earlier_results(const Context& context, const ReadFolder& command, Manifest& inputs, ChunkSink& sink) {
   const auto own = context.outputs.get(all_results_holder(command.run.job));
   if (!own && command.earlier.empty()) return success();
@@ -109,7 +109,7 @@ Status add_earlier_results(const Context& context, const ReadFolder& command, Ma
   return success();
 }
 
-// A job without a folder keeps the files that its user named.
+// Reads the folder and the mounts into the inputs. If no folder travels, the files that the user named stay too.
 Status read_copies(const Context& context, const ReadFolder& command, JobPayload& payload) {
   const auto& home = *command.home;
   const auto owner = context.seams.directory.owner_of(command.run.job);

@@ -1,6 +1,6 @@
 // SubmissionReader: at the origin, makes the files of a job's submission folder its inputs.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <vector>
@@ -14,7 +14,7 @@ class SubmissionReader {
  public:
   explicit SubmissionReader(const Context& context) : context_(context) {}
 
-  // Answers once the files are on disk.
+  // Reports FolderRead once the files' chunks are durable.
   void start(const ReadFolder& command);
 
  private:

@@ -16,13 +16,13 @@ std::vector<ContentHash> Uploads::missing(const Uploader& uploader, const std::v
     owners_.grant(uploader.owner(), inputs_of(*uploader.job));
     absent = owners_.missing(uploader.owner(), absent);
   }
-  owners_.grant(uploader.user, without(hashes, absent));  // what the run keeps here stays in its user's share
+  owners_.grant(uploader.user, without(hashes, absent));  // so these chunks count against the user's share
   return absent;
 }
 
 std::vector<ContentHash> Uploads::inputs_of(const JobId& job) const {
   auto inputs = bundles_.get(job_inputs_holder(job));
-  if (!inputs) inputs = bundles_.get(job_inputs_holder({.store = job.store, .number = job.number}));  // its array's
+  if (!inputs) inputs = bundles_.get(job_inputs_holder({.store = job.store, .number = job.number}));  // or its array's
   return inputs ? chunks_of(*inputs) : std::vector<ContentHash>();
 }
 
@@ -57,7 +57,7 @@ Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::ui
   return overloaded({ReasonCode::upload_share_used, {{"bytes", own}}});
 }
 
-// A little always fits, so that a short log comes home.
+// At least 16 KiB are always granted, so that a short log comes home even when the share is full.
 std::uint64_t Uploads::reserve(const HeldShares::Wish& wish) const {
   constexpr std::uint64_t granted_min = 16u << 10;
   const auto percent = options_.upload_share_percent;

@@ -1,8 +1,7 @@
-// Uploads: stores the chunks that users bring, by the API or in submission folders, within each user's share of the
-// disk.
+// Uploads: stores the chunks that users send through the API or in submission folders, within each user's disk share.
 //
-// The room is what the store's limit and its disk allow, less a reserve for operators. A user may fill a share of what
-// everything else leaves of it. So there is room for the next user, however many have filled their shares.
+// The total room is what the store's limit and its disk allow, less a reserve for operators. A user may fill only a
+// fraction of the room that others leave free. So the next user finds room, however many have filled their shares.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -21,13 +20,13 @@ class Uploads {
   Uploads(const StagingOptions& options, ChunkStore& chunks, ChunkOwners& owners, const ManifestBook& bundles)
       : options_(options), chunks_(chunks), owners_(owners), bundles_(bundles) {}
 
-  // Those that the uploader has to send before a job may name them; sorted.
+  // Returns, sorted, the chunks that the uploader must still send before a job may name them.
   std::vector<ContentHash> missing(const Uploader& uploader, const std::vector<ContentHash>& hashes) const;
-  // As those of ChunkStore. `overloaded` beyond the share, whether or not another has stored the same.
+  // Like ChunkStore's methods, but `overloaded` beyond the share, even if another user has stored the same chunk.
   Status put_frame(const Uploader& uploader, const ContentHash& hash, std::string_view zstd) const;
   Status put_bytes(const Uploader& uploader, const ContentHash& hash, std::string_view bytes) const;
-  // Room in the same share for files that no user uploads. Returns how many of the bytes fit. They count until the
-  // holder is dropped, or counted by what it holds.
+  // Reserves room in the same share for results and guests' inputs. Returns how many of the bytes fit. The reservation
+  // lasts until the holder is dropped, or until HeldShares::count() replaces it.
   std::uint64_t reserve(const HeldShares::Wish& wish) const;
 
  private:

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view deleted_prefix = "deleted-";
 
-// Of the loop. A later run may have renewed the manifest, so its age is read again each time.
+// Runs on the event loop. A later run may have renewed the manifest, so its age is read again each time.
 void expire_deleted(const Context& context, const std::string& holder) {
   std::error_code error;
   const auto written = std::filesystem::last_write_time(context.outputs.path_of(holder), error);
@@ -49,7 +49,7 @@ Status keep_deleted(const Context& context, const JobId& job, WriteBack& plan) {
   const auto holder = deleted_holder(job);
   auto earlier = context.outputs.get(holder);
   auto files = earlier ? std::move(*earlier) : Manifest{};
-  // Of a path that two runs deleted the first version stays: that may be the user's own.
+  // If two runs deleted the same path, keep the first version, because that may be the user's original.
   append_entries(deleted, files);
   leave_out_unsound(files, {.bytes_max = UINT64_MAX, .entries_max = SIZE_MAX}, BundleUse::inputs);
   if (!context.chunks.missing(chunks_of(deleted)).empty() || !decode<Manifest>(encode(files)))

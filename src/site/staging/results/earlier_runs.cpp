@@ -11,7 +11,7 @@
 namespace hansa::staging {
 namespace {
 
-// Among the options of a payload whose inputs have the changes of a run.
+// This option marks a payload whose inputs include the changes of an earlier run.
 constexpr const char* handed_on_option = "handed-on";
 
 Result<JobPayload> stored_payload(const Context& context, const JobId& job) {
@@ -77,7 +77,7 @@ JobPayload submitted_payload(const ManifestBook& outputs, const JobId& job, JobP
   payload = as_submitted(std::move(payload));
   payload.passed_through.words.erase(handed_on_option);
   const auto first = outputs.get(first_inputs_holder(job));
-  // A job with a laptop's folder is submitted again with the folder as its runs have left it.
+  // A job that was submitted from a remote folder, such as a laptop's, keeps the folder as its runs have left it.
   const auto& options = payload.passed_through;
   if (!first || (options.has(merged_by_user_option) && !options.hands_on)) return payload;
   payload.inputs = files_where(std::move(payload.inputs), std::not_fn(is_of_work_folder));

@@ -1,4 +1,4 @@
-// At the origin: what the runs of a job that runs again have left. Its user can read it at any time (S49).
+// At the origin: keeps what the earlier runs of a restarted job have left, for its user to read at any time (S49).
 //
 // The folder state/outputs has one manifest for their files (unmerged_runs.hpp), and one for their logs.
 // Each function waits for the disk, and may be repeated.
@@ -14,23 +14,23 @@
 namespace hansa::staging {
 
 struct HandedOn {
-  std::optional<EncodedPayload> payload;  // of the next run; nothing if it keeps the inputs that it has
+  std::optional<EncodedPayload> payload;  // for the next run; nullopt if its inputs don't change
   std::uint64_t bundle_bytes = 0;
-  bool is_whole = true;        // else at most the named results go on
-  bool lacks_results = false;  // not even those fit
+  bool is_whole = true;        // false: at most the named results reach the next run
+  bool lacks_results = false;  // not even the named results fit
 };
 
 // What the runs of a job have changed so far. `not_found` before the first has come home.
 Result<Manifest> earlier_changes(const ManifestBook& outputs, const JobId& job, const Result<JobPayload>& payload);
-// Keeps the changes of a run that ended early, and makes the inputs of the next run.
+// Stores the changes of a run that ended early, and builds the next run's inputs from them.
 Result<HandedOn> hand_on(const Context& context, const PullOutputs& command, const Manifest& changes);
-// The job has ended with these results. Of the earlier runs' files, only those stay that belong to them.
+// Call it when the job has ended. Merges the last run's results with those files of earlier runs that are results too.
 Status keep_final_results(const Context& context, const PullOutputs& command, const Manifest& of_last_run);
-// The state of the checkpoint folder that came with a run's changes goes, because a later run has another.
+// Removes the checkpoint folder from the earlier runs' changes, because a later run has a newer state.
 Status drop_earlier_state(const Context& context, const RunKey& run, const std::string& checkpoint);
 Status keep_logs(const Context& context, const RunKey& run, const Manifest& results);
 
-// Without the checkpoint and the files that runs have handed on.
+// The payload as the user submitted it: without the checkpoint and the files that runs have handed on.
 JobPayload submitted_payload(const ManifestBook& outputs, const JobId& job, JobPayload payload);
 
 }  // namespace hansa::staging

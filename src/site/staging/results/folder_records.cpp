@@ -54,8 +54,8 @@ void drop_layout(const StagingOptions& options, const RunKey& run) {
   ::unlink((layouts_folder(options) + file_name(run)).c_str());
 }
 
-// Each record ends with a NUL. Behind the head, its first letter says what it is: n a note, r a part of the result, and
-// e the result's end.
+// Each record ends with a NUL. The first record names the run. In the others, the first letter gives the kind: n for a
+// note, r for a part of the result, and e for the end of the result.
 MergeJournal::MergeJournal(const StagingOptions& options, const RunKey& run)
     : path_(merges_folder(options) + file_name(run.job)), head_(file_name(run)) {
   std::ifstream file(path_);

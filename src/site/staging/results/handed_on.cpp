@@ -53,7 +53,7 @@ std::optional<JobPayload> with_changes(JobPayload payload, const Manifest& chang
   return payload;
 }
 
-// The last run has collected the results that it was handed, unless it collected only its own changes.
+// Files that were handed to the last run are in its results already, unless it collected only its own changes.
 Manifest final_results(const JobPayload& payload, const Manifest& of_earlier_runs, const Manifest& of_last_run) {
   std::set<std::string_view> handed_on;
   if (!payload.changes_only) {

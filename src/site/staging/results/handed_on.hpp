@@ -19,7 +19,6 @@ namespace hansa::staging {
 
 using PathFilter = std::function<bool(const std::string& path)>;
 
-// The entries and deletions whose paths pass the filter.
 Manifest files_where(Manifest files, const PathFilter& passes);
 Manifest without_folder(Manifest files, const std::string& folder);
 // False for logs, the temporary home and mounts.
@@ -27,10 +26,10 @@ bool is_of_work_folder(const std::string& path);
 
 // The patterns of --output, and the folders of output data sets.
 std::vector<std::string> named_results(const JobRequest& request, const JobPayload& payload);
-// Passes what the patterns select, and whatever lies outside the work folder.
+// A filter for the paths that match a pattern, or lie outside the work folder.
 PathFilter selected_by(const std::vector<std::string>& patterns);
 
-// The payload of the next run. Nothing if its inputs would pass the limits, or not fit into an award.
+// The payload of the next run, or nullopt if its inputs would exceed the limits or not fit into an award.
 std::optional<JobPayload> with_changes(JobPayload payload, const Manifest& changes, const std::string& checkpoint,
                                        const BundleLimits& limits);
 

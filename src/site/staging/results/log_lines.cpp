@@ -9,7 +9,7 @@
 namespace hansa::staging {
 namespace {
 
-// One line, whatever a host put into a name or a reason.
+// Replaces control characters, so that a host can't forge log lines through a file name or a reason.
 std::string as_log_line(std::string text) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' '; }, ' ');
@@ -20,7 +20,7 @@ std::string as_log_line(std::string text) {
 
 Reason remark_on_home(const SiteName& host, const WriteBack& plan) {
   const auto& entries = plan.results.entries;
-  // The last by name is seldom a hidden file of settings.
+  // Show the last file by name as the example, because it is seldom a hidden settings file.
   const auto shown = std::find_if(entries.rbegin(), entries.rend(),
                                   [](const ManifestEntry& entry) { return entry.path.starts_with(home_entries); });
   if (shown == entries.rend()) return {};
@@ -32,13 +32,13 @@ Reason remark_on_home(const SiteName& host, const WriteBack& plan) {
 
 std::string log_lines_of(const SiteName& self, const PullOutputs& command, const WriteBack& plan,
                          const MissingResults& lost) {
-  // A log that grows has the remarks on earlier runs already.
+  // A log that is appended to already has the remarks on earlier runs.
   auto lines = plan.appends_streams ? std::string() : as_log_line(to_text(command.earlier_remark));
   lines += as_log_line(to_text(remark_on_home(command.host, plan)));
   auto missing = command.missing;
   missing.add_all(lost);
   if (!missing.empty()) lines += as_log_line("missing: " + to_text(missing));
-  // At home a job is a guest only because it, or the job that submitted it, travelled.
+  // Explain that a failed job ran as a guest. At its own site that applies only if it, or its parent, ran elsewhere.
   const auto& home = *command.request->home;
   if (command.failed && (command.host != self || home.family_only))
     lines += as_log_line(to_text(Reason{ReasonCode::failed_in_copy, {{"site", command.host.value}}}));

@@ -1,4 +1,4 @@
-// What Hansa tells in the log of a run that worked in a copy. The write-back adds its own conflicts and failures.
+// The lines that Hansa appends to the log of a run that worked in a copy. The write-back adds its own conflicts.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace hansa::staging {
 
-// Where the files of the run's temporary home are. Empty when it left none.
+// Tells the user where the files of the run's temporary home were put. Empty if it left none.
 Reason remark_on_home(const SiteName& host, const WriteBack& plan);
 
-// Empty for a run that needs no word. `lost`: what did not reach this site.
+// Empty if there is nothing to report. `lost` has the results that did not reach this site.
 std::string log_lines_of(const SiteName& self, const PullOutputs& command, const WriteBack& plan,
                          const MissingResults& lost);
 

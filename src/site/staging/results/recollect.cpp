@@ -12,7 +12,6 @@
 namespace hansa::staging {
 namespace {
 
-// Stores those chunks of a stream that are wanted.
 class WantedChunks final : public ChunkSink {
  public:
   WantedChunks(ChunkStore& chunks, const std::vector<ContentHash>& wanted) : chunks_(chunks), wanted_(wanted) {}
@@ -46,7 +45,7 @@ void Recollector::store_missing(const RunKey& run, const Manifest& manifest, con
   for (const auto stream : {LogStream::out, LogStream::err}) {
     ManifestEntry entry{.path = std::string(stream == LogStream::out ? stdout_entry : stderr_entry)};
     const auto file = open_stream(folders_, run, stream);
-    if (file.ok()) static_cast<void>(pack_file(file->get(), entry, wanted));  // whatever it gives counts
+    if (file.ok()) static_cast<void>(pack_file(file->get(), entry, wanted));  // even a partial read may help
   }
   const auto folder = folders_.folder_of(run);
   if (!folder.ok() || folder->empty()) return;

@@ -1,7 +1,7 @@
-// Gives the chunk store back what it lost of a run's collected outputs, out of the files that the run left.
+// Recollector: rebuilds lost chunks of a run's collected outputs from the files that are still in the run's folder.
 //
-// At the host collected chunks are not synced: until they are home, the run's own files are their second copy. A file
-// that changed since it was collected does not count, as its chunks have other names.
+// A host does not sync collected chunks, because the run's own files are a second copy until the results are home. A
+// file that has changed since it was collected is of no use, as its chunks have other hashes.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -20,7 +20,7 @@ class Recollector {
   Recollector(RunFolders& folders, ManifestBook& collected, ChunkStore& chunks)
       : folders_(folders), collected_(collected), chunks_(chunks) {}
 
-  // Brings back all chunks that are missing. Once it could not bring them all, it does not try again for this run.
+  // Rebuilds all missing chunks. If some can't be rebuilt, later calls for this run do nothing.
   void recollect(const RunKey& run);
   void forget(const RunKey& run);
 
@@ -30,7 +30,7 @@ class Recollector {
   RunFolders& folders_;
   ManifestBook& collected_;
   ChunkStore& chunks_;
-  std::mutex mutex_;  // one run at a time: many chunks of it are asked for at once
+  std::mutex mutex_;  // one rebuild at a time: many requests for a run's chunks arrive at once
   std::set<RunKey> incomplete_;
 };
 

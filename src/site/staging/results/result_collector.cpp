@@ -16,7 +16,7 @@
 
 namespace hansa::staging {
 
-// Sockets, and links that lead out of the folder, count as missing only among the results. Mounts have absolute paths.
+// Reports a socket or an outward link as missing only if it is a named result, or in a mount (an absolute path).
 static void forget_special_files(MissingResults& missing, const PathFilter& is_result) {
   std::erase_if(missing.named, [&](const MissingResult& one) {
     const auto code = one.why.coded->code;
@@ -104,11 +104,11 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   return found;
 }
 
-// All that the run has changed, or else only its named results (handed_on.hpp).
+// Collects all that the run has changed if that fits the limits, or else only its named results (handed_on.hpp).
 Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& command, const JobPayload& payload,
                                                         WantedOutputs wanted, ChunkSink& sink) const {
   const auto& checkpoint = command.checkpoint;
-  // Without a next run no state is named, and all of the checkpoint folder counts as changed.
+  // If no run follows, `checkpoint` is empty, and the whole checkpoint folder is collected as changed.
   const auto sent =
       without_folder(without_folder(payload.inputs, std::string(list_entry)), command.continued->checkpoint);
   wanted.unless_in = &sent;
@@ -131,7 +131,7 @@ Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& co
   return collect_by(named, false);
 }
 
-// A folder that becomes no volume comes home as any result does, as far as it can.
+// Packs the output folders into volumes. A folder for which that fails is collected like any other result.
 void ResultCollector::make_datasets(Collection& collection, WantedOutputs& wanted) const {
   const auto& command = collection.command;
   const auto& seams = context_.seams;
@@ -148,7 +148,7 @@ void ResultCollector::make_datasets(Collection& collection, WantedOutputs& wante
     wanted.dataset_folders.push_back(std::ranges::find(outputs, volume.name, &OutputDataset::name)->folder);
 }
 
-// For the run's origin, until it has them.
+// Protects the results from garbage collection until the run's origin has fetched them.
 Status ResultCollector::hold(const Collection& collection, Collected& found) const {
   if (const auto& folder = collection.command.checkpoint; !folder.empty()) {
     if (auto added = add_to_outputs(context_, folder, collection.checkpoint.files, found); !added.ok()) return added;
@@ -160,7 +160,7 @@ Status ResultCollector::hold(const Collection& collection, Collected& found) con
   return held;
 }
 
-// A full disk is no reason to lose results: tried again until there is room.
+// A failed collection is retried, on a full disk without limit, so that no results are lost.
 void ResultCollector::collected(const Op& op, const Result<Collected>& result) {
   if (!result.ok()) {
     if (result.error().kind == ErrorKind::internal) ++op->disk_failures;

@@ -1,6 +1,6 @@
 // ResultCollector: at the host, lists what a run left, with its checkpoint, and holds that until the origin has it.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,7 @@ class ResultCollector {
   ResultCollector(const Context& context, CheckpointWatcher& watcher, Recollector& recollector);
 
   void start(const CollectOutputs& command);
-  // Its results and the states of its checkpoint may go.
+  // Releases the run's results and the states of its checkpoint.
   void drop(const RunKey& run) { collections_.drop(run); }
   bool is_idle() const { return collections_.empty(); }
   void cancel_all() { collections_.cancel_all(); }
@@ -28,7 +28,7 @@ class ResultCollector {
  private:
   struct Collection : Operation {
     CollectOutputs command;
-    std::shared_ptr<CheckpointWatch> watch;  // if the job goes on from a checkpoint
+    std::shared_ptr<CheckpointWatch> watch;  // null unless the job has a checkpoint folder
     LastState checkpoint;
     MadeDatasets datasets;
   };

@@ -24,7 +24,7 @@
 namespace hansa::staging {
 namespace {
 
-// Without the list of the results, all that the job named counts as missing, and its log.
+// If the list of results is lost, every output that the job named counts as missing, and so does its log.
 MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
   MissingResults missing;
   for (const auto& glob : wanted.globs) missing.add(missing_file(glob, why));
@@ -32,7 +32,7 @@ MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
   return missing;
 }
 
-// Of a folder or a mount, the results hold only what has changed.
+// Whether the job changed files in its folder or a mount. For those, the results hold only the changed files.
 bool has_changed_files(const ResultPull& pull) {
   const bool has_folder = pull.command.request->home->has_folder() || (pull.hands_on() && pull.handed_on.is_whole);
   return std::ranges::any_of(pull.manifest.entries, [&](const ManifestEntry& entry) {
@@ -127,7 +127,7 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   for (const auto& one : left_out) miss_entry(pull.missing, one.path, one.why.why(), wanted);
   pull.manifest = std::move(manifest).value();
   pull.has_manifest = true;
-  if (!is_here(pull)) {  // else its run holds them
+  if (!is_here(pull)) {  // a run at this site already holds its results
     if (auto held = context_.bundles.put(pull_holder(pull.run), pull.manifest); !held.ok()) return held.error();
   }
   auto missing = context_.missing_for(pull.host, chunks_of(pull.manifest));
@@ -136,7 +136,7 @@ Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   return context_.chunks.missing(missing);
 }
 
-// The checkpoint is the first to make room, since it is brought again under limits of its own.
+// Shrinks `changes` to the limits. The checkpoint is dropped first, since it is pulled separately with its own limits.
 void ResultPuller::narrow_to_fit(ResultPull& pull, Manifest& changes) const {
   const auto fits = [&](Manifest files) {
     leave_out_surplus(pull, files);
@@ -152,13 +152,14 @@ void ResultPuller::narrow_to_fit(ResultPull& pull, Manifest& changes) const {
   note_left_out(changes.changes, "");
 }
 
-// Returns the limits that the rest has to keep. What ran here was counted when it was collected.
+// Drops results beyond the limits and the organisation's share, and returns the limits that the rest must keep. A run
+// at this site was counted against that share when its results were collected.
 BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results) const {
   auto limits = context_.options.output_limits;
   Surplus surplus(limits);
   surplus.fit_limits(results.entries);
   if (const auto party = context_.seams.directory.organisation_of_run(pull.run); party && !is_here(pull)) {
-    // What came before a restart has its room already.
+    // Chunks that arrived before a restart are stored already, and need no new room.
     const auto all = std::min(limits.bytes_max, results.size_bytes());
     const auto here = std::min(all, bytes_without(results, context_.missing_for(pull.host, chunks_of(results))));
     limits.bytes_max =
@@ -171,7 +172,7 @@ BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results
   return limits;
 }
 
-// The last state of the checkpoint folder is usually the largest part of what a run hands on.
+// Reports the progress as a checkpoint's, because the checkpoint is usually most of what a run hands on.
 void ResultPuller::on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) {
   if (const auto op = pulls_.find(run);
       op && op->hands_on() && op->progress.add(bytes, context_.options.progress_every))
@@ -185,7 +186,7 @@ void ResultPuller::refuse(const Op& op, const Error& why) {
   bring_home(op);
 }
 
-// Nothing when the job is of another site, which this one adopted.
+// Empty for a job that this site adopted from another, because its payload is not here.
 WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
   const auto encoded = context_.seams.directory.payload_of(job);
   const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{});
@@ -219,7 +220,7 @@ Status ResultPuller::add_to_earlier_runs(ResultPull& pull) const {
   return success();
 }
 
-// What can't be had is named and left out, so that what is listed can be read.
+// Moves files with lost chunks from the manifest to the missing results, so that every listed file can be read.
 void ResultPuller::leave_out_lost(ResultPull& pull) const {
   if (pull.lost.empty()) return;
   const auto wanted = wanted_by(pull.run.job);
@@ -239,8 +240,8 @@ void ResultPuller::leave_out_lost(ResultPull& pull) const {
   });
 }
 
-// The host has no list of the outputs any more, but an earlier try may have brought them. False when that one left some
-// out, or there was none: nobody knows any more which there were.
+// The host has lost the list of outputs, so use the list that an earlier attempt stored. Returns false if there was
+// none, or if it was incomplete: then the names of the missing files are unknown.
 bool ResultPuller::take_earlier_outputs(ResultPull& pull) const {
   const auto encoded = context_.outputs.get_encoded(file_name(pull.run.job));
   auto earlier = encoded.ok() ? decode<Manifest>(*encoded) : Result<Manifest>(encoded.error());
@@ -261,7 +262,7 @@ void ResultPuller::kept(const Op& op, const Status& status) {
   finish(op);
 }
 
-// An interrupted write-back knows its own lines only while no other job has added the same.
+// An interrupted write-back goes first in its folder: it could mistake another job's appended lines for its own.
 bool ResultPuller::awaits_interrupted(const ResultPull& pull) {
   std::erase_if(interrupted_, [&](const RunKey& run) { return pulls_.find(run) == nullptr; });
   return !interrupted_.contains(pull.run) && std::ranges::any_of(interrupted_, [&](const RunKey& run) {
@@ -300,7 +301,7 @@ void ResultPuller::written(const Op& op, const Result<WrittenBack>& result) {
   finish(op);
 }
 
-// Last, because they may take hours.
+// Data sets are fetched last, because they may take hours.
 void ResultPuller::bring_datasets(const Op& op) {
   const auto brought = [this, op](const MadeDatasets& made) {
     op->datasets = made.volumes;
@@ -312,7 +313,7 @@ void ResultPuller::bring_datasets(const Op& op) {
   context_.seams.volumes->outputs().bring(op->command, pulls_.hand_over(op, brought));
 }
 
-// As a missing result, a workspace that is not saved stays at its host.
+// A failed save is reported as a missing result, which makes the host keep the workspace's files.
 void ResultPuller::save_workspace(const Op& op) {
   const auto saved = [this, op](const Result<Volume>& volume) {
     if (!volume) {

@@ -1,8 +1,8 @@
 // ResultPuller: at the origin, pulls the results of a run home, and writes them to the job's submission folder.
 //
-// As much comes home as can: a result that can't be had is left out and named with its reason.
+// A result that can't be fetched is left out and reported with its reason. All other results still come home.
 //
-// Threading: of the loop alone.
+// Threading: only on the staging event loop.
 #pragma once
 
 #include <string>
@@ -21,8 +21,8 @@ struct ResultPull : Pull {
   PullOutputs command;
   MissingResults missing;
   std::uint64_t conflicts = 0;
-  std::optional<std::vector<Volume>> datasets;  // once they were brought
-  Reason remark;                                // on files that were put beside those of the submission folder
+  std::optional<std::vector<Volume>> datasets;  // set once the output data sets have been fetched
+  Reason remark;                                // tells the user of conflicts, data sets and the workspace
   HandedOn handed_on;
   TransferProgress progress;
 
@@ -34,9 +34,9 @@ class ResultPuller final : public Puller<ResultPull> {
   ResultPuller(const Context& context, Downloads& downloads, Recollector& recollector);
 
   void start(const PullOutputs& command);
-  // Its results may go, those at home and those on their way.
+  // Releases the job's results, both those at this site and those that are being pulled.
   void drop(const JobId& job);
-  // What is kept from one run to the next.
+  // Releases the manifests that are kept across the job's runs.
   void drop_of_all_runs(const JobId& job);
 
  private:
@@ -60,7 +60,7 @@ class ResultPuller final : public Puller<ResultPull> {
   void finish(const Op& op);
 
   Recollector& recollector_;
-  std::set<RunKey> interrupted_;  // whose write-back an earlier daemon began
+  std::set<RunKey> interrupted_;  // the runs whose write-back began before the last restart
 };
 
 }  // namespace hansa::staging

@@ -20,30 +20,30 @@ bool uses_letter(const std::string& pattern, std::string_view letters) {
   return uses;
 }
 
-// Whether a run may have chosen the names of the streams. One that only requeued itself keeps those of its user.
+// Whether a run, not the user, may have chosen the names of stdout and stderr. A job that only requeued itself did not.
 bool streams_are_confined(const JobHome& home) {
   const bool has_job_name = uses_letter(home.stdout_path, "x") || uses_letter(home.stderr_path, "x");
   return home.confined && (home.parent != 0 || !home.family_only || has_job_name);
 }
 
-// Confined streams stay within the folder.
+// The file for stdout or stderr. A name that a run may have chosen must stay within the submission folder.
 std::string stream_file(const std::string& pattern, const JobHome& home, const StreamFacts& facts) {
   const auto file = (std::filesystem::path(home.start_folder) / expand_stream_path(pattern, facts)).lexically_normal();
   if (pattern.empty() || file == "/dev/null") return {};
   if (!streams_are_confined(home)) return file;
   const auto place = place_of_stream(file.lexically_relative(home.folder));
-  if (place && !home.folder_stays) return *place;  // not ".profile" in a home folder
+  if (place && !home.folder_stays) return *place;  // in a home folder, a run could name ".profile"
   return expand_stream_path(pattern == home.stdout_path ? "slurm-%j.out" : "slurm-%j.err", facts);
 }
 
-// Beside the log. Each run of a job that ran again has its own.
+// The temporary home's files go beside the log. Each run of a restarted job gets its own folder.
 std::string folder_for_home(const PullOutputs& command, const WriteBack& plan) {
   auto name = "slurm-" + plan.job + ".home";
   if (command.request->home->restarts > 0) name += "." + std::to_string(command.run.epoch.value);
   return std::filesystem::path(plan.stdout_file.empty() ? plan.stderr_file : plan.stdout_file).replace_filename(name);
 }
 
-// Confined streams change only a file that their host had anyway, or the numbered log of a person's own job.
+// A log whose name a run may have chosen can only change a file that was sent to the host, or the job's numbered log.
 bool may_change_logs(const JobHome& home, const WriteBack& plan, const StreamFacts& facts) {
   const auto may_change = [&](const std::string& file) {
     const std::string name = std::filesystem::path(file).filename();
@@ -62,7 +62,7 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   const auto& job = command.run.job;
   const auto& home = *command.request->home;
   const StreamFacts facts{job, command.request->name, command.request->user, command.host.value};
-  if (command.request->hands_files_on()) {  // its work folder is no copy of the user's
+  if (command.request->hands_files_on()) {  // its work folder is not a copy of the submission folder
     for (auto* files : {&payload.inputs, &results})
       *files = files_where(std::move(*files), std::not_fn(is_of_work_folder));
   }
@@ -74,7 +74,7 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
                  .stderr_file = stream_file(payload.stderr_path, home, facts)};
   if (may_change_logs(home, plan, facts)) {
     plan.appends_streams = appends;
-    // A later run replaces the log of the one before.
+    // A later run replaces the log of the run before. A first run replaces only a file older than its submission.
     if (!appends)
       plan.streams_replace_before_ns = home.restarts > 0 ? INT64_MAX : command.submitted.unix_ms * 1'000'000;
   }

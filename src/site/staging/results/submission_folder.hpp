@@ -1,4 +1,4 @@
-// Where in a job's submission folder its results and its streams go, once they are home.
+// Decides where in a job's submission folder its results, stdout and stderr go, once they are home.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace hansa::staging {
 
 WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manifest results);
 
-// Names the first few of the files that were put beside others.
+// A remark that names the first five conflicts of a write-back, and counts the rest.
 Reason remark_on(const std::vector<Reason>& conflicts);
 
 }  // namespace hansa::staging

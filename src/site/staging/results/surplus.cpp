@@ -26,7 +26,7 @@ struct CandidateGroup {
   bool is_flat = false;
 };
 
-// The cheapest first.
+// Splits a folder into its subfolders and its own files, the cheapest first.
 std::vector<CandidateGroup> parts_of_folder(const CandidateGroup& folder) {
   std::map<std::string_view, CandidateGroup> by_name;
   for (auto* each : folder.members) {
@@ -48,7 +48,7 @@ std::vector<CandidateGroup> parts_of_folder(const CandidateGroup& folder) {
   return parts;
 }
 
-// Both return what they took of the room.
+// This function and the next return how much of `room` they used.
 std::uint64_t take_in_order(const CandidateGroup& group, std::uint64_t room) {
   std::uint64_t taken = 0;
   for (auto* each : group.members) {
@@ -79,7 +79,7 @@ bool Surplus::skips(const std::string& path) {
 }
 
 void Surplus::fit(Entries& entries, std::uint64_t room, const Cost& cost, const Reason& why) {
-  constexpr std::uint64_t cost_max = 1ull << 46;  // sizes are a host's word, and their sum must not overflow
+  constexpr std::uint64_t cost_max = 1ull << 46;  // the host reports the sizes; their sum must not overflow
   std::vector<Candidate> candidates;
   candidates.reserve(entries.size());
   CandidateGroup all;
@@ -114,7 +114,7 @@ void Surplus::fit_limits(Entries& entries, const Manifest& taken) {
 
 void Surplus::note(const std::string& path, const Reason& why) {
   const auto parent = parent_of(path);
-  const auto mount_bytes = parent.starts_with(mounts_folder) ? parent.find('/') + 1 : 0;  // each mount apart
+  const auto mount_bytes = parent.starts_with(mounts_folder) ? parent.find('/') + 1 : 0;  // one group per mount
   auto& group = groups_[{parent.substr(0, parent.find('/', mount_bytes)), to_word(why.code)}];
   if (group.count++ == 0) {
     group.why = why;

@@ -1,7 +1,7 @@
-// Surplus: which results stay at the host when they pass a limit, and how they are named.
+// Surplus: when results exceed a limit, chooses the files that stay at the host, and reports them as missing.
 //
-// At each level of folders the small ones come whole, and those that don't fit share what is left. So `runs/best.pt`
-// comes home beside a million pictures, wherever these lie.
+// At each level of the tree, small folders come home whole, and those that don't fit share the remaining room. So
+// `runs/best.pt` comes home even if there are a million pictures in another folder.
 #pragma once
 
 #include <functional>
@@ -19,22 +19,22 @@ class Surplus {
   using Entries = std::vector<ManifestEntry>;
   using Cost = std::function<std::uint64_t(const ManifestEntry&)>;
 
-  // A walk holds so many entries beyond the limit at most.
+  // A walk keeps at most this many entries beyond the limit in memory.
   static constexpr std::size_t walked_max = 300'000;
 
   explicit Surplus(const BundleLimits& limits) : limits_(limits) {}
 
-  // Asked for each file of a walk. Far beyond the limit it only counts the further files of large folders, so that the
-  // walk still reaches the small ones.
+  // Call it for each file of a walk. Far beyond the limit, the further files of large folders are only counted, so that
+  // the walk still reaches the small folders.
   bool skips(const std::string& path);
 
-  // These leave entries out until the rest costs at most `room`. The two streams always stay, and so does the order.
+  // Both remove entries until the rest costs at most `room`. They keep the order, and never remove stdout or stderr.
   void fit(Entries& entries, std::uint64_t room, const Cost& cost, const Reason& why);
   void fit_bytes(Entries& entries, std::uint64_t room, const Reason& why);
-  // Beside those that are `taken` already.
+  // Applies the limits on count and size. The files in `taken` have used part of them already.
   void fit_limits(Entries& entries, const Manifest& taken = {});
 
-  // Names what stayed: a few files one by one, and more by their folder.
+  // Reports the files that were left out: a few one by one, and larger groups by their folder.
   void tell(MissingResults& missing, FolderChanges& changes);
 
  private:

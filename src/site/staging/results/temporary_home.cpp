@@ -15,8 +15,8 @@
 namespace hansa::staging {
 namespace {
 
-// The origin accepts only links that descend. Others hold no data: the host makes them for mounts, and libraries such
-// as PulseAudio for their folders in /tmp.
+// Whether the link is absolute or contains "..", which the origin refuses. Such links hold no data: the host makes them
+// for mounts, and libraries such as PulseAudio make them for their folders in /tmp.
 bool is_link_that_stays(int home, const std::string& path, const BundleLimits& limits) {
   std::array<char, PATH_MAX> target{};
   const auto size = ::readlinkat(home, path.c_str(), target.data(), target.size());

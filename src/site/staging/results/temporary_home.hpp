@@ -10,8 +10,8 @@
 
 namespace hansa::staging {
 
-// Adds as much as the limits leave beside the other results; the rest is missing, as "~/PATH". An Error only when the
-// sink fails.
+// Adds as much as fits the limits beside the other results; the rest is missing, as "~/PATH". Fails only if `sink`
+// does.
 Status collect_home(const std::string& home, const BundleLimits& limits, ChunkSink& sink, Manifest& results,
                     MissingResults& missing);
 

@@ -1,7 +1,7 @@
-// The runs of a job whose user's command merges the results, or that hands its files on. To its user they look like one
-// run.
+// Combines the runs of a job whose results the user's command merges, or that hands its files on, so that the user sees
+// them as one run.
 //
-// The book of outputs holds what all runs have changed, and, once a later run has other inputs, those of the first.
+// state/outputs holds the changes of all runs. Once a later run has other inputs, it also holds the first run's inputs.
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@ namespace hansa::staging {
 
 std::string all_results_holder(const JobId& job);
 std::string first_inputs_holder(const JobId& job);
-// Of any job: an empty manifest, which says that a user deleted the results.
+// An empty manifest under this name records that the user deleted the job's results. Any job may have one.
 std::string discarded_holder(const JobId& job);
 
-// All wait for the disk, and may be repeated. Results count against an organisation's share.
+// These three wait for the disk, and are idempotent. Results count against an organisation's share.
 Status keep_results(const Context& context, const std::string& holder, const RunKey& run, const Manifest& results);
 Status add_unmerged_run(const Context& context, const RunKey& run, const Manifest& results);
 Status keep_first_inputs(const Context& context, const JobId& job, const Manifest& inputs);

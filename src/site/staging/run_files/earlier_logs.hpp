@@ -17,11 +17,10 @@ class EarlierLogs {
  public:
   EarlierLogs(const ManifestBook& outputs, const JobId& job);
 
-  // Takes the streams from a run's results. Beyond a thousand runs, the oldest is dropped.
+  // Adds stdout and stderr from a run's results. Beyond 1,000 runs, the oldest is dropped.
   void add(Epoch epoch, const Manifest& results);
   const Manifest& manifest() const { return logs_; }
 
-  // Null if the run is not among them.
   const ManifestEntry* of_run(Epoch epoch, LogStream stream) const;
   std::vector<const ManifestEntry*> of_all_runs(LogStream stream) const;
 

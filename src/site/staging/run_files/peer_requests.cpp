@@ -15,9 +15,9 @@ struct PeerRequests::State final : AdapterState {
     BulkMessage get;
     Error unconnected;
     AnswerTo<BulkMessage> reply;
-    Instant since = boot_now();  // it was made, or last lost its link
+    Instant since = boot_now();  // when it was made, or last lost its link
     bool is_sent = false;
-    bool has_given_up = false;  // it stays open until its caller has heard so
+    bool has_given_up = false;  // it stays in `open` until its caller has the error
   };
   struct Response {
     SiteName to;

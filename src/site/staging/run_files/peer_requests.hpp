@@ -11,8 +11,8 @@
 namespace hansa::staging {
 
 struct PeerRequestOptions {
-  Duration link_patience = std::chrono::seconds(2);       // the link for files may come up after the one for messages
-  Duration offer_every = std::chrono::milliseconds(200);  // what the lane has not taken
+  Duration link_patience = std::chrono::seconds(2);       // the bulk link may come up after the control link
+  Duration offer_every = std::chrono::milliseconds(200);  // the retry interval for messages that the lane refused
 };
 
 class PeerRequests {
@@ -20,9 +20,9 @@ class PeerRequests {
   PeerRequests(const PeerRequestOptions& options, BulkSender& sender, AdapterHost& adapters);
 
   struct Terms {
-    AdapterTimeout timeout;  // the wait for the link comes on top
+    AdapterTimeout timeout;  // link_patience is added to this
     Error unconnected;
-    Share place;  // held until the answer
+    Share place;  // the caller's share, held until the answer
   };
   // Fills in the request's number.
   template <class Get>
@@ -35,7 +35,7 @@ class PeerRequests {
     const auto number = data.request;
     on_data(number, from, std::move(data));
   }
-  // Offers an answer to the lane until that takes it, the link breaks, or the time is over. Holds `place` so long.
+  // Retries sending an answer until the lane takes it, the link breaks or `within` has passed. Holds `place` till then.
   void respond(const SiteName& to, BulkMessage data, Duration within, Share place);
   void on_link(const SiteName& peer, bool up);
 
@@ -45,7 +45,7 @@ class PeerRequests {
   void on_data(std::uint64_t number, const SiteName& from, BulkMessage data);
 
   const Duration link_patience_;
-  std::atomic<std::uint64_t> requests_ = 0;  // outlasts a restart of the actor, so that no late answer is mistaken
+  std::atomic<std::uint64_t> requests_ = 0;  // outlives the actor, so that a late answer matches no new request
   Adapter<State> adapter_;
 };
 

@@ -20,7 +20,7 @@ Error host_gives_no_answer(const SiteName& host) {
   return unreachable({ReasonCode::files_host_silent, {{"site", host.value}}});
 }
 
-// As if it never was here, for those whom it does not concern.
+// Sites other than the origin get this error too, so that they can't learn whether a run is here.
 Error no_such_files(const SiteName& host) {
   return not_found({ReasonCode::run_files_gone, {{"site", host.value}}});
 }
@@ -44,7 +44,7 @@ Result<RunFilePage> from_wire(FolderData data) {
   return std::move(data.page);
 }
 
-// Nobody relies on more than this: each slice has its bytes.
+// Checks only that the bytes match their hash, and add up to the sizes of the slices that were asked for.
 Result<FileSlices> from_wire(FileData data, std::size_t asked) {
   if (!data.error.empty()) return refusal(recognised(data.error, run_files_messages));
   auto bytes = data.zstd.empty() ? Result<std::string>(std::string()) : open_chunk(data.hash, data.zstd);
@@ -120,7 +120,7 @@ void RunFiles::read(const RunKey& run, const SiteName& host, const std::vector<F
   ask(host, get, options_.read_within,
       [this, run, answer = std::move(answer), asked = get.slices.size()](Result<BulkMessage> reply) {
         if (!reply.ok()) return answer(reply.error());
-        // Unpacking 4 MiB would hold up other answers.
+        // Decompress in the adapter: unpacking 4 MiB on this thread would delay other answers.
         auto unpack = [asked, message = std::move(*reply)]() mutable {
           auto* data = std::get_if<FileData>(&message);
           return data ? from_wire(std::move(*data), asked) : corrupt(ReasonCode::host_answer_wrong);
@@ -133,7 +133,7 @@ void RunFiles::steps(const RunKey& run, const SiteName& host, StepsAnswer answer
   ask_about_steps(host, StepsGet{.request = 0, .run = run, .with_ended = true}, std::move(answer));
 }
 
-// `hansa job` asks this on the side, so it must not wait long for a host.
+// The timeout is short, because `hansa job` shows the use only as an extra and must not hang on a silent host.
 void RunFiles::use(const RunKey& run, const SiteName& host, AnswerTo<RunUse> answer) {
   constexpr std::chrono::seconds patience(2);
   if (host == options_.self)
@@ -212,7 +212,7 @@ void RunFiles::serve(const SiteName& from, const Get& get, const Adapter<>& adap
   const auto holder = directory_.holder_of_run(get.run).at(from);
   auto place = serving_.take(holder);
   if (!place) return;
-  // The work holds the place too: while a file system hangs, it stays queued beyond its timeout.
+  // The task holds the share too, because on a hanging file system it stays queued beyond its timeout.
   auto work = [this, from, place, run = get.run, make = std::move(make)]() -> Result<BulkMessage> {
     if (!directory_.is_origin(from, run)) return no_such_files(options_.self);
     return BulkMessage(make());

@@ -1,7 +1,6 @@
-// The files of a run while its host keeps them: listed and read by its origin, wherever the run is. Its steps
-// and signals to it go the same way.
+// RunFiles: lets a run's origin list and read the run's files at its host, query its steps, and send it signals.
 //
-// A run of this site is read by an adapter, one of another site by a request to it (peer_requests.hpp).
+// An adapter reads a run at this site. For a run at another site, a request goes to that host (peer_requests.hpp).
 #pragma once
 
 #include <functional>
@@ -15,7 +14,7 @@ struct RunFilesOptions {
   SiteName self;
   Duration list_within = std::chrono::seconds(10);        // else the host is silent, or too old to know the request
   Duration read_within = std::chrono::minutes(2);         // 4 MiB over a slow link that others use too
-  Duration steps_begin_within = std::chrono::seconds(2);  // later, nobody may wait for the answer any more
+  Duration steps_begin_within = std::chrono::seconds(2);  // after this the asker may have given up
 };
 
 class RunFiles {
@@ -24,20 +23,20 @@ class RunFiles {
   using SlicesAnswer = std::function<void(Result<FileSlices>)>;
   using StepsAnswer = std::function<void(Result<RunSteps>)>;
 
-  // The seams outlive it.
+  // `directory`, `folders` and `peers` must outlive this object.
   RunFiles(const RunFilesOptions& options, StagingDirectory& directory, RunFolders& folders, PeerRequests& peers,
            AdapterHost& adapters);
 
-  // For a user who may read them. `host` is where the run is.
+  // The caller must have checked that the user may read the run's files. `host` is the site that has the run.
   void list(const RunKey& run, const SiteName& host, const std::vector<std::string>& patterns, const std::string& after,
             PageAnswer answer);
   void read(const RunKey& run, const SiteName& host, const std::vector<FileSlice>& slices, SlicesAnswer answer);
   void steps(const RunKey& run, const SiteName& host, StepsAnswer answer);
-  // An older host has no samples.
+  // A host of an older release answers without samples.
   void use(const RunKey& run, const SiteName& host, AnswerTo<RunUse> answer);
   void signal(const RunKey& run, const SiteName& host, const RunSignal& signal, std::function<void(Status)> answer);
 
-  // From peers. Only the origin of a run is answered about it.
+  // Requests from peers. Only a run's origin gets answers about that run.
   void on_get(const SiteName& from, const FolderGet& get);
   void on_get(const SiteName& from, const FileGet& get);
   void on_get(const SiteName& from, const StepsGet& get);
@@ -46,12 +45,12 @@ class RunFiles {
  private:
   template <class Get>
   void ask_about_steps(const SiteName& host, const Get& get, StepsAnswer answer);
-  // Work for steps_.
+  // Wraps a request as a task for the adapter steps_.
   template <class Get>
   std::function<StepsData()> work_for(const Get& get);
   template <class Get>
   void ask(const SiteName& host, Get get, Duration within, AnswerTo<BulkMessage> reply);
-  // Sends what `make` makes in the adapter.
+  // Runs `make` in `adapter`, and sends its result to the peer.
   template <class Get, class Make>
   void serve(const SiteName& from, const Get& get, const Adapter<>& adapter, Make make);
 
@@ -60,11 +59,11 @@ class RunFiles {
   StagingDirectory& directory_;
   RunFolders& folders_;
   PeerRequests& peers_;
-  Shares asking_{rule_of(SharedResource::file_requests).limits};  // of hosts
-  // Answers to origins, until they have left. More requests are not answered.
+  Shares asking_{rule_of(SharedResource::file_requests).limits};  // our open requests to hosts
+  // Requests of origins, counted until their answers are sent. Requests beyond the share get no answer.
   Shares serving_{rule_of(SharedResource::file_requests).limits};
   const Adapter<> files_;
-  const Adapter<> steps_;  // may wait for a batch system, which must hold up no files
+  const Adapter<> steps_;  // separate from files_, because it may wait for a batch system
 };
 
 }  // namespace hansa::staging

@@ -49,14 +49,14 @@ std::string target_of(int parent, const std::string& name) {
   return size < 0 ? std::string() : std::string(target, static_cast<std::size_t>(size));
 }
 
-// Common frameworks write absolute links into the folder itself.
+// Makes an absolute link into the run's own folder relative. Common ML frameworks write such links.
 std::string relative_to_link(const std::string& target, const std::string& root, const std::string& link) {
   if (!target.starts_with(root + '/')) return target;
   return std::filesystem::path(target).lexically_relative(std::filesystem::path(root) / parent_of(link)).string();
 }
 
-// One page of a walk in the order of names, a folder before what is in it. `after` is a place in that order: what comes
-// before it is skipped without a look.
+// Collects one page of a walk that is ordered by name, with each folder before its contents. `after` is the last path
+// of the previous page. Everything up to that path is skipped without a stat().
 class PageWalk {
  public:
   struct Root {
@@ -83,7 +83,7 @@ class PageWalk {
       if (name < first) continue;
       const auto below = path.empty() ? name : path + '/' + name;
       if (is_reserved(below)) continue;
-      if (!after.empty() && name == first) {  // an earlier page has it, and perhaps part of what is in it
+      if (!after.empty() && name == first) {  // an earlier page listed it, and perhaps part of its contents
         visit_folder_again(folder.get(), name, below, slash == std::string::npos ? "" : after.substr(slash + 1));
       } else {
         visit(folder.get(), name, below);
@@ -161,7 +161,7 @@ void add_streams(RunFolders& folders, const RunKey& run, const std::vector<Glob>
   }
 }
 
-// Unlike check_path() it takes names that are not UTF-8.
+// Whether the path stays inside the folder. Unlike check_path(), this accepts names that are not UTF-8.
 bool stays_below(const std::string& path) {
   if (path.empty() || path.find('\0') != std::string::npos) return false;
   const auto parts = split_path(path);
@@ -190,7 +190,6 @@ SliceFacts facts_of(const struct stat& file) {
           .changed_ns = nanoseconds(file.st_ctim)};
 }
 
-// Read again when the file changed meanwhile.
 SliceFacts read_slice(const Fd& file, const FileSlice& slice, std::size_t size, std::string& bytes) {
   constexpr int attempts = 5;
   for (int attempt = 0; attempt < attempts; ++attempt) {

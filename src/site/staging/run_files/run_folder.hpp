@@ -1,8 +1,8 @@
 // Reads the folder of a run for the run's origin: a listing in pages, and slices of files.
 //
-// Both are stateless: nothing is copied or kept, so files of any size can be had, also from a disk that is full and
-// from a job that runs. A page ends after a while of looking, so that even a folder of millions of files is answered in
-// time. What the job may have planted (links that lead out, pipes, other users' files) is not followed or opened.
+// Both are stateless: nothing is copied or kept, so files of any size can be read, even from a full disk or a running
+// job. A page has a time limit, so that even a folder of millions of files is answered in time. Whatever the job may
+// have planted (links that lead out, pipes, other users' files) is not followed or opened.
 #pragma once
 
 #include <string>
@@ -21,12 +21,12 @@ struct PageLimits {
   Duration look_max = std::chrono::seconds(1);  // then the page ends, whatever it holds
 };
 
-// What `patterns` select behind `after`; empty patterns select everything. The streams come first.
+// Lists the paths after `after` that match `patterns`, or all without patterns. stdout and stderr come first.
 Result<RunFilePage> list_folder(RunFolders& folders, const RunKey& run, const std::vector<std::string>& patterns,
                                 const std::string& after, const PageLimits& limits = {});
 
-// Each slice is of one moment: a file that changes while a slice is read is read again, and in the end given up with an
-// error. Beyond slices_max and slice_bytes_max nothing is read.
+// Each slice is consistent: a file that changes during the read is read again, and after five attempts the slice gets
+// an error. A call reads at most slices_max slices and slice_bytes_max bytes.
 Result<FileSlices> read_slices(RunFolders& folders, const RunKey& run, const std::vector<FileSlice>& slices);
 
 }  // namespace hansa::staging

@@ -1,4 +1,4 @@
-// Which chunks belong to a bundle, and where each lies: asked once for each chunk that is served.
+// Finds whether a chunk belongs to a bundle, and where it is stored. It is consulted for every chunk that is served.
 #pragma once
 
 #include <list>
@@ -14,12 +14,12 @@ namespace hansa::staging {
 struct ChunkPlace {
   ContentHash hash;
   ContentHash stored;                  // the chunk itself, or the shared chunk of which it is a part
-  std::uint32_t offset = 0, size = 0;  // of a part
+  std::uint32_t offset = 0, size = 0;  // where a part lies in its shared chunk
 
   bool is_part() const { return stored != hash; }
 };
 
-// As it is sent; checked in full.
+// The chunk's compressed frame, ready to send, after a full check of its hash.
 Result<std::string> frame_at(const ChunkPlace& place, ChunkStore& chunks);
 
 class ChunkIndex {
@@ -29,10 +29,10 @@ class ChunkIndex {
   std::optional<ChunkPlace> find(const ContentHash& hash) const;
 
  private:
-  std::vector<ChunkPlace> places_;  // by hash
+  std::vector<ChunkPlace> places_;  // sorted by hash
 };
 
-// The indexes of the bundles that were asked about last. Every method may be called from any thread.
+// An LRU cache of the indexes of 16 bundles. Every method may be called from any thread.
 template <class Key>
 class RecentIndexes {
  public:

@@ -1,4 +1,4 @@
-// For whom a chunk may count as present.
+// ChunkOwner: a user, job or site that can have a claim to a chunk (see chunk_owners.hpp).
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ struct ChunkOwner {
 
   Kind kind = Kind::user;
   ContentHash id;
-  std::optional<ContentHash> group{};  // of users who have one share of the disk, though each has their own claims
+  std::optional<ContentHash> group{};  // users of one group share disk space, but not their claims
 
   static ChunkOwner user(std::string_view identity) { return {Kind::user, chunk_hash(identity)}; }
   static ChunkOwner job(const JobId& number) { return {Kind::job, chunk_hash(file_name(number))}; }
@@ -26,11 +26,10 @@ struct ChunkOwner {
   auto operator<=>(const ChunkOwner&) const = default;
 };
 
-// Who uploads chunks, or names them in a submission.
 struct Uploader {
   ChunkOwner user;
   bool is_operator = false;
-  // A run that lacks its user's rights. It owns its inputs and its uploads, which count towards the user's share.
+  // Set for a run that lacks its user's rights. It can claim only its inputs and uploads, within the user's share.
   std::optional<JobId> job{};
 
   ChunkOwner owner() const { return job ? ChunkOwner::job(*job) : user; }

@@ -6,7 +6,7 @@
 namespace hansa::staging {
 namespace {
 
-// The chunk's hash, the letter of the owner's kind, the owner's id, and its group if it has one.
+// A claim's file name is the chunk's hash, the letter of the owner's kind, the owner's id, and its group if any.
 std::optional<std::pair<ContentHash, ChunkOwner>> parse_claim(std::string_view name) {
   constexpr std::size_t digits = 64;
   const bool has_group = name.size() == 3 * digits + 1;
@@ -39,7 +39,7 @@ std::string ChunkOwners::path_of(const Key& key) const {
   return folder_ + '/' + to_hex(key.first) + static_cast<char>(kind) + to_hex(id) + (group ? to_hex(*group) : "");
 }
 
-// The store is asked only about chunks with a claim: asking keeps a chunk, and takes a time that tells of it.
+// Asks the store only about claimed chunks: asking extends a chunk's life, and its timing could reveal the chunk.
 ChunkOwners::Hashes ChunkOwners::missing(const ChunkOwner& owner, const Hashes& hashes) {
   std::set<ContentHash> absent;
   const auto until = end_of_grace();
@@ -55,10 +55,10 @@ ChunkOwners::Hashes ChunkOwners::missing(const ChunkOwner& owner, const Hashes& 
 
 void ChunkOwners::note_sent(const ChunkOwner& owner, const ContentHash& hash, std::uint64_t bytes) {
   const Key key{hash, owner};
-  if (charge(key, bytes)) (void)disk_.write(path_of(key), "");  // else the claim lasts until a restart
+  if (charge(key, bytes)) (void)disk_.write(path_of(key), "");  // if this fails, the claim ends at the next restart
 }
 
-// True when the owner had not sent it before. A small file takes a whole block.
+// Counts the chunk against the owner's share, as at least one disk block. Returns true the first time.
 bool ChunkOwners::charge(const Key& key, std::uint64_t bytes) {
   constexpr std::uint64_t block_bytes = 4096;
   const std::lock_guard lock(mutex_);
@@ -104,7 +104,7 @@ void ChunkOwners::drop_expired() {
   for (auto claim = claims_.begin(); claim != claims_.end();) claim = drop_if_expired(claim);
 }
 
-// With the mutex held. Returns the next claim.
+// The caller holds the mutex. Returns the next claim.
 ChunkOwners::Claims::iterator ChunkOwners::drop_if_expired(Claims::iterator claim) {
   const auto& [hash, owner] = claim->first;
   const auto& [holds, bytes_sent, promised_until] = claim->second;

@@ -1,12 +1,12 @@
 // ChunkOwners: who has a claim to which chunk. The store keeps each content once, but a chunk counts as present only
-// for those with a claim. So a hash gives no bytes, and does not tell whether somebody else has that content here.
+// for owners with a claim. So knowing a hash neither gives its bytes nor reveals that somebody else has stored them.
 //
 // - A user: what the user sent, until it is unused for the grace time. Inputs and results of the user's jobs.
 // - A job: what its run sent, until it is unused for the grace time.
 // - A site: what it sent here or fetched from here, while the chunk is stored.
 //
-// A claim by sending is an empty file in state/owners/. It is not synced: without it the sender sends the chunk again.
-// Claims by jobs are rebuilt from their manifests at each start.
+// A claim for a sent chunk is an empty file in state/owners/. It is not synced: if it is lost, the sender just sends
+// the chunk again. Claims through jobs are rebuilt from their manifests at each start.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -26,18 +26,18 @@ class ChunkOwners {
  public:
   using Hashes = std::vector<ContentHash>;
 
-  // Takes up the claims that the folder holds. The first claim makes the folder.
+  // Loads the claims from `folder`, which is created with the first claim.
   ChunkOwners(std::string folder, ChunkStore& chunks, Disk& disk = local_disk());
 
-  // Those that are not here for this owner, sorted and each once. The others are kept for the grace time.
+  // The chunks that are not present for this owner, sorted and unique. The others are then kept for the grace time.
   Hashes missing(const ChunkOwner& owner, const Hashes& hashes);
   bool has(const ChunkOwner& owner, const ContentHash& hash) { return missing(owner, {hash}).empty(); }
 
   // The owner has sent the chunk's content, which takes `bytes` on disk.
   void note_sent(const ChunkOwner& owner, const ContentHash& hash, std::uint64_t bytes);
-  // The owner may read these by another right. A restart forgets it.
+  // Gives the owner a claim without an upload, because it may read these chunks anyway. Not kept over a restart.
   void grant(const ChunkOwner& owner, const Hashes& hashes);
-  // A job of the owner names these. Counted: as many releases as holds.
+  // Claims the chunks for a job of the owner. Holds are counted: each needs its own release().
   void hold(const ChunkOwner& owner, const Hashes& hashes);
   void release(const ChunkOwner& owner, const Hashes& hashes);
 
@@ -49,8 +49,8 @@ class ChunkOwners {
  private:
   struct Claim {
     std::uint32_t holds = 0;
-    std::uint32_t bytes_sent = 0;  // not 0: it has a file
-    Instant promised_until{};      // for a submission that is still to come
+    std::uint32_t bytes_sent = 0;  // if not 0, the claim has a file
+    Instant promised_until{};      // the claim is kept until then for a coming submission
   };
   using Key = std::pair<ContentHash, ChunkOwner>;
   using Claims = std::map<Key, Claim>;
@@ -64,7 +64,7 @@ class ChunkOwners {
   ChunkStore& chunks_;
   Disk& disk_;
   HeldShares held_{chunks_};
-  mutable std::mutex mutex_;  // taken before the store's
+  mutable std::mutex mutex_;  // lock this before the chunk store's mutex
   Claims claims_;
   std::map<ChunkOwner, std::uint64_t> bytes_sent_;
 };

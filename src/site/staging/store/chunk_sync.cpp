@@ -1,4 +1,4 @@
-// Chunks that must survive a power loss.
+// The part of ChunkStore that syncs chunks, so that they survive a power loss.
 //
 // Files are synced one by one and then each of their folders once: the first sync commits the file system's journal for
 // the rest, so that three hundred small results a second cost a few commits and not a thousand. (One syncfs would be
@@ -16,7 +16,7 @@ bool ChunkStore::is_synced(const std::vector<ContentHash>& hashes) const {
   return unsynced(hashes).empty();
 }
 
-// Again for what was written anew meanwhile, and after a folder lost names: older files in it are still good.
+// Repeats for chunks that were rewritten meanwhile, and after a folder's sync failed: its older files are still good.
 Status ChunkStore::sync(const std::vector<ContentHash>& hashes) {
   constexpr int tries_max = 4;
   const std::lock_guard one_at_a_time(sync_mutex_);
@@ -40,7 +40,7 @@ std::vector<ChunkStore::Unsynced> ChunkStore::unsynced(const std::vector<Content
   return chunks;
 }
 
-// What the disk lost is thrown away. An error when syncing could not be tried.
+// Discards the chunks that the disk has lost. Fails only if a sync could not be attempted.
 Status ChunkStore::sync_files(const std::vector<Unsynced>& chunks) {
   std::set<std::string> folders, synced_folders;
   if (chunks.size() > 1) {
@@ -62,7 +62,7 @@ Status ChunkStore::sync_files(const std::vector<Unsynced>& chunks) {
     if (!synced.ok() && !is_lost(synced.error())) return synced;
     if (synced.ok()) synced_folders.insert(folder);
   }
-  const auto named = disk_.sync(folder_);  // the folders' own names
+  const auto named = disk_.sync(folder_);  // makes the subfolders' names durable
   if (!named.ok()) return is_lost(named.error()) ? success() : named;
   for (const auto& chunk : chunks) {
     if (synced_folders.contains(parent_of(path_of(chunk.hash)))) mark_synced(chunk);
@@ -70,7 +70,7 @@ Status ChunkStore::sync_files(const std::vector<Unsynced>& chunks) {
   return success();
 }
 
-// The machine may have lost its power since it was written, and then it may be torn.
+// Syncs a chunk from before this start. Checks its hash first, because a power loss since then may have torn it.
 Status ChunkStore::sync_older(const ContentHash& hash) {
   const auto frame = read_frame(hash);
   return frame.ok() ? disk_.sync(path_of(hash)) : Status(frame.error());

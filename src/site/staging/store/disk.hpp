@@ -1,8 +1,8 @@
 // What the chunk store and the manifests ask of a disk.
 //
-// A file is written whole or not at all, and survives a power loss only once it is synced, and its folder after it.
-// When a sync fails, the kernel says so once, and from then on takes the lost pages for clean: the next sync succeeds,
-// and the file is gone all the same. So what a sync fails for is removed at once, and has to be written anew.
+// A file is written whole or not at all. It survives a power loss only after it is synced, and then its folder. When a
+// sync fails, the kernel reports that once and marks the lost pages clean: the next sync succeeds, but the data is
+// gone. So a file whose sync failed is removed at once, and must be written again.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -28,31 +28,28 @@ class Disk {
 
   virtual ~Disk() = default;
 
-  // With its parents, when it is not there. Its name is synced.
+  // Creates the folder and its parents if they are missing, and syncs the folder's name.
   virtual Status make_folder(const std::string& path) = 0;
-  // The regular files in it, by name.
+  // The regular files in the folder, sorted by name.
   virtual std::vector<File> files_in(const std::string& folder) = 0;
-  // `not_found`, `corrupt` when it can't be read or is longer than `bytes_max`, `internal` when it may be readable
-  // later.
+  // Errors: `not_found`; `corrupt` if the file is unreadable or exceeds `bytes_max`; `internal` if a retry may work.
   virtual Result<std::string> read(const std::string& path, std::size_t bytes_max) = 0;
-  // Replaces the file at once, for whoever reads it; not synced. Makes the file's own folder when it is not there.
-  // `overloaded` when the disk is full.
+  // Replaces the file atomically, without a sync, and creates its folder if needed. `overloaded` on a full disk.
   virtual Status write(const std::string& path, std::string_view bytes) = 0;
   virtual void remove(const std::string& path) = 0;
-  // On the disk of this folder; nothing when it does not say.
+  // The free space on this folder's disk; nullopt if unknown.
   virtual std::optional<std::uint64_t> free_bytes(const std::string&) { return std::nullopt; }
-  // Begins to write the file's bytes to the disk. Before the syncs of many files it makes them two to three times as
-  // quick: the first one then commits for all.
+  // Starts writing the file to the disk. Calling this for many files before their syncs makes those two to three times
+  // faster, because the first sync then commits all of them.
   virtual void start_sync(const std::string&) {}
-  // Of a file its bytes, of a folder the names in it. `corrupt`: the disk lost the file, or in the folder what came
-  // since its last sync, and that is removed: only for folders that hold nothing but such files. `not_found`: there is
-  // no such file. Any other error: not tried, and may be tried again.
+  // Syncs a file's bytes, or a folder's names. `corrupt`: the disk lost the file, or the folder's entries since its
+  // last sync, and they have been removed. So use it only on folders that hold nothing but such files. `not_found`:
+  // there is no such file. Any other error: the sync was not attempted, and may be retried.
   virtual Status sync(const std::string& path) = 0;
-  // Notes with the file, for a later daemon, that it and its name are on disk.
+  // Marks the file as durable, together with its name, so that the next daemon need not sync it again.
   virtual void mark_synced(const std::string&) {}
 };
 
-// Whether an error of sync() says that the file is gone.
 inline bool is_lost(const Error& error) {
   return error.kind == ErrorKind::corrupt || error.kind == ErrorKind::not_found;
 }

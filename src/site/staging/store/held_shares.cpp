@@ -12,7 +12,7 @@ void HeldShares::add(Party& party, const ContentHash& hash, const Use& use) {
   party.use.coming += use.coming;
 }
 
-// With the mutex held.
+// The caller holds the mutex.
 void HeldShares::release(const std::string& holder) {
   const auto held = holders_.extract(holder);
   if (!held) return;

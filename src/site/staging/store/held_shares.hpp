@@ -1,6 +1,6 @@
 // HeldShares: what the store holds for each party beside its uploads: results, and the inputs of guests.
 //
-// It only counts, and gives no claim to a chunk. What several holders of a party name counts once.
+// It only counts, and gives no claim to a chunk. A chunk that several holders of one party name counts once.
 //
 // Threading: every method may be called from any thread.
 #pragma once
@@ -21,7 +21,7 @@ class HeldShares {
     std::uint64_t stored = 0;
     std::uint64_t coming = 0;
   };
-  // Files that are about to be stored. Holders who name the same `list` wait for the same files.
+  // A request for room for files that are about to be stored. Requests with the same `list` share one reservation.
   struct Wish {
     std::string holder;
     ChunkOwner party;
@@ -31,7 +31,7 @@ class HeldShares {
 
   explicit HeldShares(const ChunkStore& chunks) : chunks_(chunks) {}
 
-  // Both replace what counted for the holder. reserve() returns how much of the wish `room_after` allows.
+  // reserve() and count() replace the holder's earlier figures. reserve() returns the bytes that `room_after` allows.
   std::uint64_t reserve(const Wish& wish, const std::function<std::uint64_t(const Use&)>& room_after);
   void count(const std::string& holder, const ChunkOwner& party, std::vector<ContentHash> stored);
   void drop(const std::string& holder);
@@ -50,7 +50,7 @@ class HeldShares {
   void release(const std::string& holder);
 
   const ChunkStore& chunks_;
-  mutable std::mutex mutex_;  // taken before the store's
+  mutable std::mutex mutex_;  // lock this before the chunk store's mutex
   std::map<ChunkOwner, Party> parties_;
   std::map<std::string, std::pair<ChunkOwner, std::vector<ContentHash>>> holders_;
 };

@@ -19,11 +19,10 @@
 namespace hansa::staging {
 namespace {
 
-// The folder of a file that is about to be written.
 Fd open_or_make(const std::string& folder) {
   Fd fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (fd.valid() || errno != ENOENT) return fd;
-  ::mkdir(folder.c_str(), 0700);  // opening it says what is wrong
+  ::mkdir(folder.c_str(), 0700);  // a failure shows in the open() below
   return Fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 }
 
@@ -31,8 +30,7 @@ bool is_marked(mode_t mode) {
   return (mode & S_IWUSR) == 0;
 }
 
-// When it got its name: a file with its last change, a folder when it was made. 0 when the file system does not say,
-// and for a file that is marked as synced.
+// When the entry was created: a file's ctime, or a folder's birth time. 0 if unknown, or if the file is marked synced.
 std::int64_t named_at(int folder, const std::string& name) {
   struct statx facts {};
   if (::statx(folder, name.c_str(), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME, &facts) != 0) return 0;
@@ -84,7 +82,7 @@ class LocalDisk final : public Disk {
 
   void start_sync(const std::string& path) override {
     const Fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-    if (fd.valid()) ::sync_file_range(fd.get(), 0, 0, SYNC_FILE_RANGE_WRITE);  // its errors come with the sync
+    if (fd.valid()) ::sync_file_range(fd.get(), 0, 0, SYNC_FILE_RANGE_WRITE);  // fsync() reports its errors later
   }
 
   Status sync(const std::string& path) override {
@@ -106,7 +104,7 @@ class LocalDisk final : public Disk {
   void mark_synced(const std::string& path) override { ::chmod(path.c_str(), S_IRUSR); }
 
  private:
-  // By the clock that stamps files.
+  // The current time on the coarse clock that the kernel uses for file timestamps.
   static std::int64_t file_time() {
     timespec now{};
     ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
@@ -130,7 +128,7 @@ class LocalDisk final : public Disk {
 
   const std::int64_t started_ = file_time();
   std::mutex mutex_;
-  std::map<std::string, std::int64_t> synced_;  // when the last sync of a folder began that succeeded
+  std::map<std::string, std::int64_t> synced_;  // by folder: when its last successful sync began
 };
 
 }  // namespace

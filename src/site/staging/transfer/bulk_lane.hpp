@@ -1,4 +1,4 @@
-// BulkLane: sends staging's messages on the transport's lane for large data, and says which of them go first.
+// BulkLane: sends staging's messages on the transport's lane for large data, and sets the priority of each.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// Who waits for the chunks of a run is told what became of each. All is called on the loop.
+// ChunkListener: learns what became of each chunk that a run waits for. All calls come on the staging event loop.
 #pragma once
 
 #include <cstddef>
@@ -14,11 +14,11 @@ class ChunkListener {
  public:
   virtual ~ChunkListener() = default;
 
-  // It is in the store. `is_last`: no other chunk is awaited.
+  // The chunk is now in the store. `is_last` is true if the run waits for no other chunk.
   virtual void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) = 0;
-  // The peer can't give it. The listener must give it up.
+  // The peer can't supply the chunk. The listener must call Downloads::give_up() for it.
   virtual void on_lost(const RunKey& run, const ContentHash& hash, const Reason& why) = 0;
-  // This site's disk did not take it. It is asked for again later, unless the listener gives it up.
+  // This site's disk could not store the chunk. It is requested again later, unless the listener gives it up.
   virtual void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) = 0;
 };
 

@@ -9,7 +9,7 @@
 namespace hansa::staging {
 namespace {
 
-// Beyond what can have been asked for; whoever sends more was not asked.
+// The limit is more than all open requests together, so only a peer that sends unrequested chunks can reach it.
 std::uint64_t queued_bytes_max(const DownloadOptions& options) {
   return (options.window_total + options.window_per_peer) * chunk_bytes_max;
 }
@@ -49,14 +49,14 @@ void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>&
   if (gathered_.size() == hash_lanes) store(std::exchange(gathered_, {}));
 }
 
-// Those who will lay it out. Outputs are only kept.
+// How many runs will read the chunk at once to lay it out. Chunks of outputs are only stored.
 std::size_t ChunkReceiver::readers_of(const PeerChunk& chunk) const {
   const auto waiting = downloads_.waiting_for(chunk);
   return static_cast<std::size_t>(std::count_if(
       waiting.begin(), waiting.end(), [](const TransferKey& transfer) { return transfer.side == BundleSide::inputs; }));
 }
 
-// Whole chunks wait a moment for those behind them. Returns until when.
+// Full-size chunks wait up to 40 ms for more to hash together. Returns the time at which the wait ends.
 Instant ChunkReceiver::store_gathered(Instant now) {
   constexpr auto wait_max = std::chrono::milliseconds(40);
   if (gathered_.empty()) return end_of_time;
@@ -97,7 +97,7 @@ void ChunkReceiver::ask_again(const PeerChunk& chunk) {
     listener_of_(transfer).on_lost(transfer.run, chunk.hash, ReasonCode::chunk_damaged);
 }
 
-// A pull that gives the chunk up does so before its peer is paused. Inputs fail after that.
+// Results are told first, so that a pull can give the chunk up before later() pauses its peer. Inputs are told last.
 void ChunkReceiver::ask_later(const PeerChunk& chunk, const Error& why) {
   const auto tell = [&](BundleSide side) {
     for (const auto& transfer : downloads_.waiting_for(chunk)) {

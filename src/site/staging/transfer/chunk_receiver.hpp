@@ -1,5 +1,4 @@
-// ChunkReceiver: sends the requests that Downloads decides on, checks and stores the chunks that come, and tells those
-// who wait for them.
+// ChunkReceiver: sends the requests of Downloads, verifies and stores arriving chunks, and tells their listeners.
 //
 // Threading: on_data() from any thread; all else from the loop.
 #pragma once
@@ -25,7 +24,7 @@ class ChunkReceiver {
 
   void on_data(const SiteName& from, ChunkData data);
   void on_missing(const SiteName& from, const ChunkMissing& missing);
-  // Does what is due. Returns when it wants to be called again.
+  // Sends the requests that are due, and returns the time of the next call.
   Instant tick(Instant now);
 
  private:
@@ -47,7 +46,7 @@ class ChunkReceiver {
   Downloads& downloads_;
   const ListenerOf listener_of_;
   std::atomic<std::uint64_t> queued_bytes_{0};  // of chunks that came and wait to be stored
-  std::vector<Fetched> gathered_;               // whole chunks, to be hashed together
+  std::vector<Fetched> gathered_;               // full-size chunks, which are faster to hash together
   Instant gathered_since_;
 };
 

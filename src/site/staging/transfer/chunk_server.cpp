@@ -31,7 +31,7 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   auto frame = doubtful || place->is_part() ? frame_at(*place, context_.chunks) : context_.chunks.load(get.hash);
   const bool is_gone = !frame.ok() && frame.error().kind != ErrorKind::internal;
   if (is_gone && get.side == BundleSide::outputs) {
-    recollector_.recollect(get.run);  // or another request has just done so
+    recollector_.recollect(get.run);  // another request may have rebuilt it already
     frame = frame_at(*place, context_.chunks);
   }
   if (frame.ok()) {
@@ -44,7 +44,7 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   }
 }
 
-// It may be readable later: no answer, so that the peer asks again. A disk that goes on failing is an answer.
+// A read error may be transient, so send no answer and let the peer ask again. After five errors, report it missing.
 void ChunkServer::not_read(const SiteName& peer, const ChunkGet& get, const Reason& why) {
   if (++unread_[get.hash] < disk_failures_max) return;
   unread_.erase(get.hash);

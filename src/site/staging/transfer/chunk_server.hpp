@@ -1,6 +1,6 @@
 // ChunkServer: gives chunks to the peers that may read them.
 //
-// Threading: of the loop alone. Workers read and send.
+// Threading: only on the staging event loop. Workers read and send.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ class ChunkServer {
  public:
   ChunkServer(const Context& context, Recollector& recollector) : context_(context), recollector_(recollector) {}
 
-  // False while as many answers to this peer are being prepared as it may have.
+  // False while the limit of answers in preparation for this peer is reached.
   bool has_room_for(const SiteName& peer) const;
   void serve(const SiteName& peer, const ChunkGet& get);
 

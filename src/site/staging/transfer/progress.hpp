@@ -1,4 +1,3 @@
-// How large the chunks of a manifest are, and how much of it has come.
 #pragma once
 
 #include <cstdint>
@@ -11,14 +10,14 @@
 namespace hansa::staging {
 
 ChunkSizes chunk_sizes_of(const Manifest& manifest);
-// The bytes of its files that lie in other chunks than these.
+// The bytes of the manifest's files that are already here, given the `missing` chunks.
 std::uint64_t bytes_without(const Manifest& manifest, const std::vector<ContentHash>& missing);
 
 struct TransferProgress {
   std::uint64_t bytes_here = 0;
   Instant told{};
 
-  // Whether it is time to tell the new sum.
+  // Adds the bytes, and returns whether a progress report is due.
   bool add(std::size_t bytes, Duration tell_every);
 };
 

@@ -1,9 +1,9 @@
-// Puller: how an origin gets files from the host of its run, be they results or a checkpoint.
+// Puller: the common steps by which an origin fetches results or a checkpoint from the host of its run.
 //
-// First comes the list of the files, then what it names. The files have nowhere else to go, so a pull waits for a host
-// that is away and for room on a full disk. A chunk that can't be had is noted as lost, and the others still come.
+// It fetches the list of files first, and then their chunks. No other site can take these files, so a pull waits for an
+// unreachable host and for room on a full disk. A chunk that can't be had is noted as lost, and the others still come.
 //
-// Threading: of the loop alone, except plan().
+// Threading: only on the staging event loop, except plan().
 #pragma once
 
 #include <algorithm>
@@ -26,24 +26,22 @@ struct Pull : Operation {
   ContentHash outputs;  // the list of the run's results
   Manifest manifest;    // once known
   bool has_manifest = false;
-  std::map<ContentHash, Reason> lost;   // chunks that can't be had, and why, as MissingResult has it
+  std::map<ContentHash, Reason> lost;   // the chunks that can't be had, with the reason for the user
   std::map<ContentHash, int> unstored;  // how often this site's disk failed to take a chunk
 
   void lose(const ContentHash& hash, const Reason& why) {
     lost.emplace(hash, quoting({ReasonCode::file_lost, {{"site", host.value}}}, "why", why));
   }
-  // Whether to try again: always on a full disk, a few times on one that fails.
+  // Whether to retry: always on a full disk, but only a few times after disk errors.
   bool is_worth_retrying(const Error& error) {
     if (error.kind == ErrorKind::overloaded) return true;
     return error.kind == ErrorKind::internal && ++disk_failures < disk_failures_max;
   }
 };
 
-// `Kind` derives from Pull.
 template <class Kind>
 class Puller : public ChunkListener {
  public:
-  // Null when none is under way.
   std::shared_ptr<const Pull> pull_of(const RunKey& run) const { return pulls_.find(run); }
   // Whether the run's pull was given up, but a worker still has it.
   bool is_ending(const RunKey& run) const {
@@ -72,7 +70,7 @@ class Puller : public ChunkListener {
   void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override {
     const auto op = pulls_.find(run);
     if (op == nullptr || why.kind != ErrorKind::internal) return;
-    op->disk_failures = std::max(op->disk_failures, ++op->unstored[hash]);  // after one chunk no other waits as long
+    op->disk_failures = std::max(op->disk_failures, ++op->unstored[hash]);  // shared, so later chunks give up at once
     if (op->disk_failures >= disk_failures_max)
       do_without(run, hash, quoting(ReasonCode::file_not_stored, "error", reason_of(why)));
   }
@@ -86,11 +84,11 @@ class Puller : public ChunkListener {
         pulls_(context.workers, context.options.retry_after, [this](const RunKey& run) { release(run); }),
         downloads_(downloads) {}
 
-  // On a worker. The chunks that are missing: at first those of the list, and then those of its files.
+  // Runs on a worker. Returns the missing chunks: first those of the list, and at a later call those of its files.
   virtual Result<Missing> plan(Kind& pull) = 0;
-  // The list can't be used.
+  // Called when plan() has failed for good.
   virtual void refuse(const Op& op, const Error& why) = 0;
-  // Each chunk is here or lost.
+  // Called once every chunk is here or lost.
   virtual void bring_home(const Op& op) = 0;
 
   bool is_here(const Pull& pull) const { return pull.host == context_.options.self; }
@@ -101,8 +99,8 @@ class Puller : public ChunkListener {
         [this, op](const Result<Missing>& missing) { planned(op, missing); });
   }
 
-  // This site is about to be the only one that has the files: `then`, once they are on disk. What the disk lost is
-  // fetched again first.
+  // Syncs the files and then calls `then`, because the host will soon delete its copy. If the sync fails, the lost
+  // chunks are fetched again first.
   void make_durable(const Op& op, FilesToSync files, std::function<void()> then) {
     auto synced = [this, op, then = std::move(then)](const Status& status) {
       if (status.ok()) return then();
@@ -136,7 +134,7 @@ class Puller : public ChunkListener {
     if (arrival.complete) all_came(op);
   }
 
-  // All that was asked for has come, or never will.
+  // Called when every requested chunk has arrived or is lost. If only the list has come, its files are next.
   void all_came(const Op& op) {
     op->has_manifest || op->lost.contains(op->outputs) ? bring_home(op) : ask_for_missing(op);
   }
