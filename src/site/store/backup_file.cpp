@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint32_t backup_application_id = 0x48616e42;  // "HanB"
 
-// No place that a journal can have (journal_place.hpp).
+// Stored as the journal's place. No real file matches it, so a restored journal counts as a copy (journal_place.hpp).
 constexpr std::string_view in_a_backup = "backup";
 
 std::string set_application_id(std::uint32_t id) {
@@ -104,7 +104,7 @@ Status unpack_journal(const std::filesystem::path& file, const std::filesystem::
   if (auto copied = copy_journal(*backup, made); !copied) return copied;
   auto journal = sqlite::Database::open(made, sqlite::OpenAs::writer);
   if (!journal) return journal.error();
-  // The keys are not to stay in free pages.
+  // secure_delete overwrites the dropped table, so that the site's keys don't stay in the journal's free pages.
   const auto drop = "PRAGMA secure_delete = ON; BEGIN; DROP TABLE site_files; " +
                     set_application_id(journal_application_id) + "; COMMIT";
   if (journal->execute(drop.c_str()) == SQLITE_OK) return success();

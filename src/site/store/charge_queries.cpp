@@ -22,7 +22,7 @@ void query_filtered(sqlite::Statement& rows, const ChargeFilter& filter, const M
              Text{filter.organisation}, std::int64_t{filter.without_organisations ? 1 : 0}, more...);
 }
 
-// Each row is a record and its id. False for one that can't be decoded.
+// Appends rows of (record, id) to the page. Returns false if a record can't be decoded.
 bool read_charges(sqlite::Statement& rows, ChargePage& page) {
   while (rows.next()) {
     auto row = billing::from_bytes<ChargeRow>(rows.bytes(0));
@@ -75,7 +75,7 @@ ChargePage ChargeQueries::find(const ChargeQuery& query) const {
   return page;
 }
 
-// Added up here: SQL's sum() fails where an Amount saturates.
+// Sums in C++, because SQL's sum() fails on overflow, whereas an Amount saturates.
 std::vector<UsageSum> ChargeQueries::usage(const ChargeFilter& filter, const UsageGroups& groups) const {
   const std::string columns =
       "month, host, origin, user, budget, pool, currency, booked, runs, billed_seconds, billed_unit_hours, unit_hours, "

@@ -8,7 +8,7 @@ namespace hansa {
 
 class ChargeQueries final : public ChargeReader {
  public:
-  // `readers` outlives the queries.
+  // `readers` must outlive this object.
   explicit ChargeQueries(PayloadReaders& readers) : readers_(readers) {}
 
   std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const override;

@@ -23,7 +23,7 @@ int ChargeWriter::prepare(sqlite::Database& database) {
   return 0;
 }
 
-// Sealed copies belong to no sums, so no query of people finds them.
+// A sealed row is an encrypted copy of a site's records, not a charge. It joins no sums, so reports never find it.
 int ChargeWriter::write(const ChargeRow& row) {
   const auto& charge = row.charge.value;
   std::int64_t sums = 0;

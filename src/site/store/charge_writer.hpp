@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Both return SQLITE_OK, or what went wrong.
+// Both methods return SQLITE_OK or an SQLite error code.
 class ChargeWriter {
  public:
   int prepare(sqlite::Database& database);

@@ -27,7 +27,7 @@ Status write_copy(sqlite::Database& journal, const std::filesystem::path& to) {
   if (code != SQLITE_OK) return copy_failed(to, journal.message());
   auto copy = sqlite::Database::open(to, sqlite::OpenAs::writer);
   if (!copy) return copy.error();
-  // What the mark says of the log is in the copy itself. A journal older than the mark has none, which is no failure.
+  // The copy has no log, so clear the mark that expects one. An old journal lacks this table, so ignore errors.
   copy->execute("UPDATE log_mark SET more = 0");
   return success();
 }
@@ -40,7 +40,7 @@ bool sync_copy(const std::filesystem::path& to) {
 }  // namespace
 
 Status copy_journal(sqlite::Database& journal, const std::filesystem::path& to) {
-  // SQLite writes into an empty file; made here, nobody else may read it.
+  // Create the empty file here with mode 0600, because SQLite would make it readable for others.
   Fd made(::open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (!made.valid()) return copy_failed(to, std::strerror(errno));
   made.reset();

@@ -1,4 +1,4 @@
-// A copy of a journal in one file, which needs no log beside it.
+// Copies a journal into a single file, which needs no write-ahead log beside it.
 //
 // The journal may be in use meanwhile: the copy holds what was committed at one moment. SQLite writes it anew, without
 // the free pages (VACUUM INTO).
@@ -11,8 +11,7 @@
 
 namespace hansa {
 
-// Refused when `to` exists. Only its owner may read it. It is on disk when this returns; after a failure nothing is
-// left of it.
+// Fails if `to` exists. The copy is readable only by its owner, and is on disk on return. A failed copy is removed.
 Status copy_journal(sqlite::Database& journal, const std::filesystem::path& to);
 
 }  // namespace hansa

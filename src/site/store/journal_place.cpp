@@ -16,18 +16,18 @@ namespace hansa {
 
 namespace fs = std::filesystem;
 
-// A copy often gets the inode of the journal that was just removed, but not its generation. Only local disks keep a
-// file's handle for good.
+// A copy often reuses the inode of the journal that was just removed, but the file handle has another generation. Only
+// local file systems keep a handle stable.
 static std::string generation_of(const fs::path& path) {
-  const Fd file(::open(path.c_str(), O_PATH | O_CLOEXEC));  // closing any other kind would drop SQLite's locks
+  const Fd file(::open(path.c_str(), O_PATH | O_CLOEXEC));  // closing a normal fd would drop SQLite's locks
   const auto type = file_system_of(file.get());
   const bool is_local = type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC;
   const auto handle = is_local ? file_handle_text(file.get()) : "";
   return handle.empty() ? "" : "h" + handle;
 }
 
-// "INODE SECONDS.NANOSECONDS". Where it is not known when a file was made, as before Linux 4.11: "INODE hHANDLE", or
-// "INODE ".
+// The format is "INODE SECONDS.NANOSECONDS". If the creation time is unknown, as before Linux 4.11, it is "INODE
+// hHANDLE", or just "INODE ".
 std::string place_of_journal(const fs::path& state_folder) {
   struct statx file {};
   const auto path = state_folder / "journal.db";
@@ -44,7 +44,7 @@ bool is_copied(std::string_view recorded, std::string_view now) {
   const auto inode = [&](std::string_view place) { return place.substr(0, space(place)); };
   const auto made = [&](std::string_view place) { return place.substr(space(place) + 1); };
   if (inode(recorded) != inode(now)) return true;
-  if (made(recorded).starts_with('h') != made(now).starts_with('h')) return false;  // under another kernel
+  if (made(recorded).starts_with('h') != made(now).starts_with('h')) return false;  // not comparable: other kernel
   return !made(recorded).empty() && !made(now).empty() && made(recorded) != made(now);
 }
 

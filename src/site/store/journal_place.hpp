@@ -1,11 +1,11 @@
 // Whether a journal lies where it was written, or is a copy.
 //
-// Problem: somebody puts an older copy of the state folder back, or starts a second site with it. Nothing in the files
-// shows that. Idea: the journal holds the number of its own file and the time at which that file was made. A copy is
-// another file. To move a folder within its filesystem changes neither.
+// Somebody may put an older copy of the state folder back, or start a second site with it, and the files' contents
+// don't show that. So the journal records its own file's inode and creation time: its "place". A copy has another
+// place, while moving a folder within its file system keeps it.
 //
-// Peers show what this can't see (JournalMarks): a snapshot of the whole disk or machine, and a file that was
-// overwritten in place.
+// This misses a snapshot of the whole disk or machine, and a file that was overwritten in place. Peers detect those
+// (JournalMarks).
 #pragma once
 
 #include <filesystem>
@@ -17,20 +17,20 @@
 
 namespace hansa {
 
-// Empty when the system doesn't say.
+// Empty if the journal's file can't be examined.
 std::string place_of_journal(const std::filesystem::path& state_folder);
 
-// Whether a journal that recorded `recorded` and lies at `now` is a copy. An empty one says nothing.
+// Whether a journal that has `recorded` one place and is `now` at another is a copy. False if either is unknown.
 bool is_copied(std::string_view recorded, std::string_view now);
 
-// After a copied folder was checked by an operator: its journal is no copy, but was moved here. The site must be down.
+// An operator confirms that the journal was moved here, and is not a copy. The site must be down.
 Status accept_moved_journal(const std::filesystem::path& state_folder);
 
-// Lets a restored journal start again that was held because its original still ran. The site must be down.
+// Lets a restored journal start again after it was held because its original still ran. The site must be down.
 Status release_held_journal(const std::filesystem::path& state_folder);
 
-// The files of jobs are named by the store. Gives those of `former` names of `fresh` as well; staging removes the old
-// names. False when the folder has no files of jobs.
+// The names of jobs' files contain the store id. Hard-links the files of `former` under names with `fresh`; staging
+// removes the old names later. Returns false if the folder has no files of jobs.
 bool rename_job_files(const std::filesystem::path& state_folder, const StoreId& former, const StoreId& fresh);
 
 }  // namespace hansa

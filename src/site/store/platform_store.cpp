@@ -113,7 +113,7 @@ Status PlatformStore::migrate(std::string_view part, std::initializer_list<const
   });
 }
 
-// The rollback journal stays for its room, but the old pages in it must go. The lock keeps other writers out.
+// The rollback journal is kept for its disk space, but zeroed, as it holds deleted data. BEGIN locks other writers out.
 void PlatformStore::keep_room() {
   constexpr off_t room_bytes = 1 << 20;
   auto* handle = database_->handle();

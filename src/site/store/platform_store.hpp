@@ -25,7 +25,7 @@ namespace hansa::platform {
 
 inline constexpr const char* store_file_name = "platform.db";
 
-// What stands for a ? of a statement.
+// A value for a "?" placeholder of a statement.
 struct SqlValue {
   template <std::convertible_to<std::string_view> Text>
   SqlValue(const Text& value) : text(value) {}
@@ -47,7 +47,7 @@ struct Row {
   WallTime time(std::size_t column) const { return {integer(column)}; }
 };
 
-// After a statement has failed, the others do nothing and find nothing, and the transaction returns that failure.
+// After a statement has failed, later ones do nothing and return no rows, and transact() returns that failure.
 class Transaction {
  public:
   Transaction(const Transaction&) = delete;
@@ -57,7 +57,6 @@ class Transaction {
   std::vector<Row> rows(std::string_view sql, SqlValues values = {});
   // The first column of the first row, or 0.
   std::int64_t number(std::string_view sql, SqlValues values = {});
-  // Returns how many rows it changed.
   std::int64_t run(std::string_view sql, SqlValues values = {});
 
  private:
@@ -79,10 +78,10 @@ class PlatformStore {
   static Result<std::unique_ptr<PlatformStore>> open(const std::string& path);
   ~PlatformStore();
 
-  // Runs those of a part's SQL scripts that have not run yet. A release may only append to them.
+  // Runs those of a part's SQL scripts that have not run yet. A new release may only append scripts to the list.
   Status migrate(std::string_view part, std::initializer_list<const char*> scripts);
 
-  // `work` takes a Transaction& and returns a Result. A value is on disk when it is returned; an error undoes the work.
+  // `work` takes a Transaction& and returns a Result. On success its changes are on disk; an error rolls them back.
   // Transactions may nest.
   template <class Work>
   auto transact(Work work) -> decltype(work(std::declval<Transaction&>())) {
@@ -102,14 +101,14 @@ class PlatformStore {
 
  private:
   explicit PlatformStore(sqlite::Database database);
-  // So that an operator can suspend an organisation while the disk is full.
+  // Preallocates disk space, so that an operator can still suspend an organisation when the disk is full.
   void keep_room();
 
   std::recursive_mutex mutex_;
   std::unique_ptr<sqlite::Database> database_;
   std::optional<Error> failure_;
   std::function<void()> on_change_ = [] {};
-  int changes_ = -1;  // at the last keep_room()
+  int changes_ = -1;  // SQLite's count of changes at the last keep_room()
 };
 
 }  // namespace hansa::platform

@@ -8,16 +8,16 @@
 
 namespace hansa::streams {
 
-// On the control lane, to a site with reach_label: "dial the stream lane, or keep it".
+// Sent on the control lane to a site that has reach_label. It means: "dial the stream lane, or keep it open".
 inline constexpr std::string_view lane_wanted = "\xff\xffstreams";
 
 struct LaneMessage {
-  // Numbers are sent: append only.
+  // These numbers go over the wire, so only append new kinds.
   enum class Kind : std::uint8_t {
     open = 1,    // the run's folder name, NUL, its user, NUL, a StreamRequest
-    frames = 2,  // whole ones; `offset` is the cost of all before them
-    credit = 3,  // `offset` is the cost of all that the reader has taken
-    ping = 4,    // `offset` is the cost of all that was sent
+    frames = 2,  // whole frames; `offset` sums cost_of() over all earlier ones
+    credit = 3,  // `offset` sums cost_of() over all frames that the reader has taken
+    ping = 4,    // `offset` sums cost_of() over all frames sent so far
     close = 5,   // a failure_text()
   };
 

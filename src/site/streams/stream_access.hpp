@@ -1,4 +1,4 @@
-// How the gateway opens streams into running jobs. Only a job's submitter may.
+// How the gateway opens streams into running jobs. Only a job's submitter may open one.
 //
 // Any thread; no call blocks. A stream is a non-blocking Unix socket, and closing that ends the stream.
 #pragma once
@@ -16,7 +16,7 @@ namespace hansa {
 // A connection to a job's port. Its socket carries plain bytes.
 struct PortStream {
   Fd socket;
-  // When the socket ends, this tells whether the job closed the connection. Otherwise the stream broke on its way.
+  // After the socket has ended: true if the job closed the connection, false if the stream broke on its way.
   std::shared_ptr<const std::atomic<bool>> was_closed_by_job;
 };
 
@@ -28,7 +28,7 @@ class StreamAccess {
   virtual Status may_open(const Caller& caller, const JobName& job) const = 0;
   // The socket carries frames (frames/frames.hpp), from `open` to `exit` or `failed`.
   virtual Result<Fd> open(const Caller& caller, const JobName& job) = 0;
-  // To a port, by number or name. The answer comes from any thread.
+  // Connects to a port of the job, given by number or name. `answer` is called from any thread.
   virtual void connect(const Caller& caller, const JobName& job, const std::string& port,
                        AnswerTo<PortStream> answer) = 0;
 };

@@ -14,7 +14,7 @@ namespace hansa {
 using streams::StreamRoute;
 using streams::StreamTable;
 
-// The site that asks closes the lane first, so that it never opens a stream on a lane that is closing.
+// The origin closes an idle lane before the host does, so that it never opens a stream on a lane that is closing.
 static constexpr std::chrono::seconds lane_kept_by_origin{120}, lane_kept_by_host{180};
 
 static AdapterTimeout patience_with(const SiteName& site, std::chrono::seconds time) {
@@ -39,7 +39,7 @@ StreamService::StreamService(Parts parts)
 
 // --- For the gateway ------------------------------------------------------------------------------------------------
 
-// Operators and administrators may cancel a job, but not act as its user. Nor may a job, whose host could speak for it.
+// Only the job's user gets in, not operators or administrators. Nor does a job, whose host can act in its name.
 Result<StreamRoute> StreamService::route_for(const Caller& caller, const JobName& job) const {
   const auto id = job.site == parts_.site ? parts_.directory.resolve(job) : std::nullopt;
   const auto placed = id ? parts_.directory.find(*id) : std::nullopt;
@@ -124,7 +124,7 @@ bool StreamService::send(const SiteName& to, std::string message) {
   return true;
 }
 
-// An older site would take the question for a breach.
+// Checks reach_label first, because an older site would treat the lane_wanted message as a protocol violation.
 void StreamService::want_lane(const SiteName& host) {
   if (host == parts_.site) return;
   parts_.controller({.user = "", .is_operator = true}, ListSites{}, [this, host](const ApiReply& reply) {
@@ -176,7 +176,7 @@ bool StreamService::is_current(const StreamRoute& route) {
   return placed && !placed->ended && placed->host == route.peer && placed->epoch == route.run.epoch;
 }
 
-// Only a run's origin enters it, so a host reaches nothing at the origins of its guests.
+// Only a run's origin may open a stream into it, so a host can't reach jobs at the sites that send it guests.
 ReasonId StreamService::objection_to(const StreamRoute& route) {
   auto& runs = parts_.directory;
   const bool is_its_user =

@@ -1,6 +1,6 @@
-// StreamService: joins the actor of streams to its site: to the gateway, the transport, the backend and the rights.
+// StreamService: connects the streams' actor to the gateway, the transport, the backend and the site's policy.
 //
-// It stands before the transport's other handler and takes what concerns streams. Any thread.
+// It is the transport's handler: it takes the messages about streams, and passes all others on. Any thread.
 #pragma once
 
 #include "hansa/policy.hpp"
@@ -31,7 +31,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   };
 
   explicit StreamService(Parts parts);
-  // Before the adapters' host is destroyed.
+  // Call it before the AdapterHost is destroyed.
   void stop() { watcher_.stop(); }
 
   Status may_open(const Caller& caller, const JobName& job) const override;
@@ -43,7 +43,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
 
  private:
   Result<streams::StreamRoute> route_for(const Caller& caller, const JobName& job) const;
-  // What a new stream begins with. The caller gets `near`, and the table `far`.
+  // A new stream's route, share and socket pair. The caller gets `near`, and the table gets `far`.
   struct Opening {
     streams::StreamRoute route;
     Share share;

@@ -11,7 +11,6 @@
 
 namespace hansa::streams {
 
-// As in hansad.toml.
 struct ConnectionLimits {
   std::uint64_t of_site = 2'048;
   std::uint64_t of_job = 512;
@@ -22,7 +21,6 @@ class StreamShares {
   explicit StreamShares(const ConnectionLimits& limits)
       : connections_(shared_by_users(limits.of_site)), of_runs_({.total = UINT32_MAX, .per_party = limits.of_job}) {}
 
-  // Null when there is no room.
   Share take(const ShareHolder& holder, const RunKey& run, bool is_connection) {
     if (!is_connection) return shells_.take(holder);
     auto both = std::make_shared<std::pair<Share, Share>>(connections_.take(holder), of_runs_.take({file_name(run)}));

@@ -1,4 +1,4 @@
-// What origin and host do alike. Each entry ends with settle(), which alone removes a stream.
+// The parts of StreamTable that origin and host share. Each handler ends with settle(), which alone removes a stream.
 #include "src/site/streams/stream_table.hpp"
 
 #include <sys/epoll.h>
@@ -80,7 +80,7 @@ void StreamTable::follow_exec(Stream& stream, std::string_view frames) {
   }
 }
 
-// Tells both sides. Without a failure, the user has left.
+// Closes the stream towards the peer and the local socket. An empty `failure` means that the user has left.
 void StreamTable::fail(Stream& stream, const std::string& failure) {
   if (stream.phase == Phase::draining) return;
   if (stream.phase >= Phase::opening) send(stream, LaneMessage::Kind::close, 0, failure);
@@ -88,7 +88,7 @@ void StreamTable::fail(Stream& stream, const std::string& failure) {
   finish(stream, failure.empty() ? success() : Status(failure_in(failure)));
 }
 
-// The audit log gets a failure's code only: its detail may be a job's words.
+// The audit log gets only a failure's code, because its detail may be text that the job chose.
 void StreamTable::finish(Stream& stream, const Status& how) {
   const bool was_open = std::exchange(stream.phase, Phase::draining) == Phase::open;
   const auto why = how ? "" : ": " + std::string(to_word(reason_of(how.error()).code));
@@ -98,7 +98,7 @@ void StreamTable::finish(Stream& stream, const Status& how) {
   if (stream.on_opened) std::exchange(stream.on_opened, {})(how ? Status(failure_in({})) : how);
 }
 
-// A browser opens many connections to one port, so those are counted. A job at home is noted once.
+// Port connections are logged as counted repeats, since a browser opens many. A local job is logged by the origin only.
 void StreamTable::note(const Stream& stream, bool allowed, const std::string& text) {
   const auto& route = stream.route;
   if (stream.purpose.empty() || (stream.is_hosted && route.peer == self_)) return;
@@ -115,7 +115,7 @@ bool StreamTable::is_reading(const Stream& stream) const {
   return stream.phase != Phase::awaits_lane && stream.phase != Phase::draining && stream.end.may_read();
 }
 
-// What an exec wrote before it ended waits for credit. A client that has left waits for nothing.
+// An exec that hangs up still has its last output sent, as credit allows. A client that hangs up ends the stream now.
 void StreamTable::on_ready(Handle handle, std::uint32_t events) {
   auto* stream = find(handle);
   if (stream == nullptr) return;
@@ -162,7 +162,7 @@ bool StreamTable::tick() {
   return goes_on;
 }
 
-// After a job's end its last output may still be on its way to a slow reader.
+// Runs a stream's timeouts and pings. A stream briefly outlives its job, so that a slow reader gets the last output.
 void StreamTable::age(Stream& stream) {
   const auto& route = stream.route;
   if ((++stream.age_s > opening_max_s && stream.phase != Phase::open) || ++stream.silent_s > silence_max_s)

@@ -28,13 +28,12 @@ class StreamWorld {
   using Handle = std::uint64_t;
   virtual ~StreamWorld() = default;
 
-  // False when the lane is down.
   virtual bool send(const SiteName& to, std::string message) = 0;
-  // Brings the lane up, or keeps it for two minutes. May be answered by on_unable().
+  // Brings the lane up, or keeps it for two minutes. If the host has no streams, on_unable() is called.
   virtual void want_lane(const SiteName& host) = 0;
-  // Answered once by on_ready(), also when the socket is closed at its other side. Events are those of epoll.
+  // Calls on_ready() once when one of the epoll `events` occurs, or when the other side closes the socket.
   virtual void watch(int socket, Handle stream, std::uint32_t events) = 0;
-  // Answered by on_exec().
+  // Starts an exec in the run, and later calls on_exec() with its socket.
   virtual void open_exec(const StreamRoute& route, Handle stream) = 0;
   // As origin: whether the run is still at that host.
   virtual bool is_current(const StreamRoute& route) = 0;
@@ -47,7 +46,7 @@ class StreamTable final : public AdapterState {
  public:
   using Handle = StreamWorld::Handle;
 
-  // Handles count up from `first`, which must be far from those of earlier tables.
+  // Handles count up from `first`. It must be far from earlier tables' handles, so that old messages match no stream.
   StreamTable(SiteName self, StreamWorld& world, Handle first, const ConnectionLimits& limits = {})
       : self_(std::move(self)), world_(world), next_handle_(first), of_users_(limits), of_guests_(limits) {}
   ~StreamTable() override;
@@ -75,14 +74,13 @@ class StreamTable final : public AdapterState {
     Share share = {};
     StreamEnd end = {};
     Phase phase = Phase::unasked;
-    std::string first_frames = {};  // until the lane is up
+    std::string first_frames = {};  // buffered until the lane is up
     std::string purpose = {};       // empty: not audited yet
     AnswerTo<Unit> on_opened = {};
     std::optional<std::uint32_t> watched = {};
     unsigned age_s = 0, silent_s = 0, outlived_s = 0;
   };
 
-  // stream_table.cpp
   Stream* find(Handle handle);
   void for_each(const std::function<void(Stream&)>& act);
   bool send(const Stream& stream, LaneMessage::Kind kind, std::uint64_t offset, std::string_view body = {});
@@ -96,12 +94,10 @@ class StreamTable final : public AdapterState {
   void age(Stream& stream);
   bool is_reading(const Stream& stream) const;
 
-  // stream_table_origin.cpp
   Stream& add(StreamRoute route);
   void take_request(Stream& stream, std::string frames);
   void ask_host(Stream& stream);
 
-  // stream_table_host.cpp
   void host(const SiteName& origin, const LaneMessage& message);
 
   const SiteName self_;

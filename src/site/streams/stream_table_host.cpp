@@ -1,4 +1,4 @@
-// From an origin's question to an exec in its job.
+// The host's part of StreamTable: checks an origin's request for a stream, and starts an exec in the job.
 #include "messages/streams.hpp"
 #include "src/site/streams/stream_table.hpp"
 
@@ -13,7 +13,7 @@ void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
   auto& stream = streams_[handle] = {
       .handle = handle, .is_hosted = true, .number = message.stream, .route = route, .phase = Phase::opening};
   auto objection = run && request ? world_.objection_to(route) : ReasonCode::stream_malformed;
-  // Made-up runs and names would fill the audit log.
+  // Audit only requests for real runs, because a peer could fill the audit log with made-up runs and names.
   if (request && run && objection != ReasonCode::stream_job_not_running) stream.purpose = request->purpose();
   const auto share =
       of_guests_.take(holder_of_user(route.user).at(origin), route.run, request && !request->port.empty());

@@ -1,4 +1,4 @@
-// From a client's socket to the question to the job's host.
+// The origin's part of StreamTable: reads a client's request from its socket, and sends it to the job's host.
 #include "messages/streams.hpp"
 #include "src/site/streams/stream_table.hpp"
 

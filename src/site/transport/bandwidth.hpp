@@ -1,4 +1,4 @@
-// Bandwidth: keeps the operator's caps, for each direction, in all and by peer. Time is an argument.
+// Bandwidth: enforces the operator's caps for each direction, in total and per peer. Callers pass in the time.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace hansa::transport {
 using Clock = std::chrono::steady_clock;
 inline constexpr Clock::time_point never = Clock::time_point::max();
 
-// Bytes a second that one peer may take now, or all together for an empty name. 0: no cap.
+// The current cap in bytes per second for one peer, or for all peers together if the name is empty. 0: no cap.
 using BandwidthCaps = std::function<std::uint64_t(const SiteName&)>;
 
 enum class Direction : std::uint8_t { out, in };
@@ -28,9 +28,9 @@ class Bandwidth {
     accounts_.clear();
   }
 
-  // When a link as fast as the caps would have carried these bytes, behind all that was charged before.
+  // Returns when a link at the capped rate would have finished carrying these bytes, after all earlier ones.
   Clock::time_point charge(const SiteName& peer, Direction direction, std::size_t bytes, Clock::time_point now) {
-    constexpr std::chrono::milliseconds saved_max{100};  // makes up for a thread that woke late
+    constexpr std::chrono::milliseconds saved_max{100};  // credit for a thread that woke late
     auto carried = now;
     for (auto* account : {&account_of({}, now), &account_of(peer, now)}) {
       if (account->rate == 0) continue;
@@ -41,7 +41,7 @@ class Bandwidth {
     return carried;
   }
 
-  // What the caps let through in 20 ms: a larger piece would make others wait.
+  // The bytes that the caps allow in 20 ms. A larger piece would delay other messages.
   std::size_t piece_bytes_max(const SiteName& peer, Clock::time_point now) {
     std::size_t bytes = SIZE_MAX;
     for (const auto rate : {account_of({}, now).rate, account_of(peer, now).rate})
@@ -52,7 +52,7 @@ class Bandwidth {
  private:
   struct Account {
     std::uint64_t rate = 0;
-    Clock::time_point valid_until{};  // caps change by the hour
+    Clock::time_point valid_until{};  // caps depend on the time of day, so `rate` is refreshed
     std::array<Clock::time_point, 2> free_at{};
   };
 

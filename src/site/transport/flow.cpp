@@ -44,7 +44,7 @@ std::optional<Flow::Message> Flow::next_signal() {
   return Message{pack_ping(owed_.pings.extract(owed_.pings.begin()).value())};
 }
 
-// An answer gets none itself: a ping after each would double the traffic of probes.
+// A message sent soon after hearing from the peer expects no answer: pinging after each reply would double the probes.
 std::optional<Flow::Message> Flow::next_of_control(Clock::time_point now) {
   constexpr std::size_t slowest_bytes_per_ms = 32;
   auto message = packed(outbox_.take());
@@ -149,7 +149,7 @@ void Flow::ping(Lane lane) {
   if (connection_.via && connection_.knows_pieces) owed_.pings.insert(lane);
 }
 
-// An older peer answers no ping, but TCP notices a message that is not acknowledged.
+// An older peer answers no ping, so just send something: TCP notices if that is not acknowledged.
 void Flow::doubt(Clock::time_point now) {
   if (connection_.knows_pieces)
     watch_.doubt(now);
@@ -157,7 +157,7 @@ void Flow::doubt(Clock::time_point now) {
     owed_.sign_of_life = true;
 }
 
-// No firewall may forget the control lane: only by it can a site that only dials out be told to test its other lanes.
+// Keep-alives stop firewalls from dropping the control lane, through which a dial-only site learns of dead lanes.
 Clock::time_point Flow::keep_alive_at() const {
   if (lane_ != Lane::control) return never;
   const std::chrono::seconds idle_max{connection_.via == Via::dialled ? 25 : 60};

@@ -1,11 +1,11 @@
-// Flow: what leaves next on one lane to one peer, and what the messages that come mean. No I/O; time is an argument.
+// Flow: picks the next message to send on one lane to one peer, and decodes arriving ones. It does no I/O.
 //
-// On every lane but control, messages travel in pieces within a window, and the outbox's lines take turns: a log waits
-// for a piece, not for a chunk. A cap on what comes in delays receipts, so that it looks like a thin link to the
-// sender.
+// On every lane but control, messages travel in pieces within a window, and the outbox's priorities (lines) take turns,
+// so a log waits for one piece and not for a whole chunk. An inbound cap delays receipts, so the sender sees a slow
+// link.
 //
-// A peer shows that it knows pieces and pings by a message without frames, which releases up to 0.3.0 take and never
-// send. Those get whole messages, and a cap on what they send delays the requests for more.
+// A peer shows that it supports pieces and pings by sending a message without frames, which releases up to 0.3.0 accept
+// but never send. Those releases get whole messages, and an inbound cap delays our requests to them instead.
 #pragma once
 
 #include <set>
@@ -20,27 +20,27 @@ class Flow {
  public:
   struct Message {
     std::string bytes;
-    std::size_t frames = 0;  // that it completes
+    std::size_t frames = 0;  // how many frames are fully sent with this message
   };
 
   Flow(Lane lane, SiteName peer, Outbox& outbox, Bandwidth& bandwidth, Clock::duration silence_max)
       : lane_(lane), peer_(std::move(peer)), outbox_(outbox), bandwidth_(bandwidth), watch_(silence_max) {}
 
-  // Another connection is in use from now on.
+  // Call this when the lane starts to use another connection.
   void begin(Run peer_run, Via via, Clock::time_point now);
   // The link is lost. Returns how many frames were dropped.
   std::size_t end();
 
-  // Nothing while nothing may leave: ask again after hear() and tick().
+  // Returns nullopt while nothing may be sent. Call it again after hear() and tick().
   std::optional<Message> next(Clock::time_point now);
-  // Returns the message that a piece completes.
+  // Handles an arriving message. If it is the last piece of a larger message, returns that message.
   std::optional<std::string> hear(const Unpacked& message, std::size_t bytes, Clock::time_point now);
 
   // Asks the peer for a sign of life, or to test another lane.
   void ping(Lane lane);
   // Tests the connection now.
   void doubt(Clock::time_point now);
-  // Until when requests for files must be taken to wait behind others.
+  // Until this time a large transfer from the peer is under way, so unanswered requests for files may just be queued.
   Clock::time_point busy_until() const { return busy_until_; }
 
   SilenceWatch::Verdict tick(Clock::time_point now);

@@ -4,7 +4,7 @@
 namespace hansa::transport {
 
 FlushResult PeerLane::flush() {
-  // A socket is looked at after every try, without waiting: tried in every turn, a full one would keep a core busy.
+  // Pause after a full socket, because retrying it on every turn of the loop would keep a core busy.
   constexpr std::chrono::milliseconds pause_when_full{1};
   if (reactor_.now < retry_at_) return FlushResult::blocked;
   for (int i = 0; i < messages_per_turn(lane_); ++i) {
@@ -101,7 +101,7 @@ void PeerLane::doubt(Lane which) {
   sibling->wake();
 }
 
-// Perhaps only the peer can dial, and it does not notice by itself that an idle connection is dead.
+// Has the peer test this lane. It may be the only side that can dial, and would not notice a dead idle connection.
 void PeerLane::ask_peer_to_test() {
   auto* control = reactor_.lane_of(site_, Lane::control);
   if (control == nullptr || control == this || link_.in_use() == Via::dialled) return;

@@ -26,7 +26,7 @@ void SendWindow::hear(const Receipt& receipt, Clock::time_point now) {
   }
 }
 
-// The link carried `piece.in_flight` in this round trip. Where it was not full, that is only a lower bound.
+// The link carried `piece.in_flight` bytes in this round trip. If the link was not full, that is only a lower bound.
 void SendWindow::resize(const Sent& piece, double round_trip_us, double one_way_us) {
   constexpr double slack_us = 100'000, growth_max = 4;
   quickest_us_ = std::min(quickest_us_, one_way_us);
@@ -34,7 +34,7 @@ void SendWindow::resize(const Sent& piece, double round_trip_us, double one_way_
   const auto wanted_us = without_queue_us + std::min(without_queue_us, 2 * slack_us) + slack_us;
   const auto factor = std::min(wanted_us / round_trip_us, growth_max);
   const auto window = static_cast<double>(window_), carried = static_cast<double>(piece.in_flight);
-  // It narrows piece by piece: receipts come in bursts while the other direction is full too.
+  // Shrink a little per piece, because receipts come in bursts while the other direction is full too.
   const auto fitting = factor < 1 ? std::min(window, 2 * carried) - (1 - factor) * static_cast<double>(piece.bytes)
                                   : std::max(window, carried * factor);
   window_ = std::clamp(static_cast<std::size_t>(std::max(fitting, 0.0)), piece_bytes_min, window_max);

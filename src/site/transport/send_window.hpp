@@ -1,10 +1,10 @@
-// SendWindow: how many bytes may be on their way to a peer. Time is an argument.
+// SendWindow: limits the bytes in flight to a peer, by measuring the queueing delay. Callers pass in the time.
 //
-// Problem: nothing overtakes what libzmq, the kernel or a proxy has taken, and they take seconds of a thin link.
-// Idea: a receipt tells when a piece came, by the peer's clock. What it took longer than the quickest piece, it spent
-// in queues; the clocks' offset cancels out, and so do queues of the other direction. The window is what the link
-// carries in a round trip and 100 to 300 ms. A piece that travels alone is the new quickest; once a minute one must,
-// since clocks drift and routes change.
+// Nothing can overtake the bytes that libzmq, the kernel or a proxy has buffered, and on a slow link that is seconds of
+// data. A receipt says when a piece arrived, by the peer's clock. The time that a piece took beyond the quickest piece
+// was spent in queues; the clocks' offset cancels out, and so do queues in the other direction. The window is what the
+// link carries in a round trip plus 100 to 300 ms. A piece that travels alone resets the quickest time. The window
+// drains once a minute to force that, since clocks drift and routes change.
 #pragma once
 
 #include <deque>
@@ -26,11 +26,11 @@ class SendWindow {
   }
   std::size_t piece_bytes() const { return std::clamp(window_ / 8, piece_bytes_min, piece_bytes_max); }
 
-  // Returns the piece's number.
+  // Records a sent piece, and returns its number.
   std::uint64_t sent(std::size_t bytes, Clock::time_point now);
-  // Counts for all earlier pieces too.
+  // A receipt also acknowledges all earlier pieces.
   void hear(const Receipt& receipt, Clock::time_point now);
-  // On another connection: no receipt is expected any more.
+  // Call this for a new connection: it forgets the pieces in flight, whose receipts will never come.
   void restart();
 
   static constexpr std::size_t pieces_max = 4'096;
@@ -42,7 +42,7 @@ class SendWindow {
   struct Sent {
     std::uint64_t number = 0;
     std::size_t bytes = 0;
-    std::size_t in_flight = 0;  // with it
+    std::size_t in_flight = 0;  // the bytes in flight when it was sent, including its own
     Clock::time_point at;
   };
   void resize(const Sent& piece, double round_trip_us, double one_way_us);

@@ -1,6 +1,6 @@
 // SilenceWatch: notices a dead connection soon after its use, and costs nothing while it is idle. Time is an argument.
 //
-// TCP's own timeout sees no further than the next proxy. So a peer that stays silent after a message is pinged.
+// TCP's own timeout covers only the path to the next proxy. So a peer that stays silent after a message is pinged.
 #pragma once
 
 #include "src/site/transport/bandwidth.hpp"
@@ -13,7 +13,7 @@ class SilenceWatch {
 
   explicit SilenceWatch(Clock::duration silence_max) : before_ping_(silence_max / 6) {}
 
-  // `on_the_way`: how long the message may keep a ping waiting behind it.
+  // `on_the_way` is how long the message itself may take to send, which delays a ping behind it.
   void expect_answer(Clock::time_point now, Clock::duration on_the_way = {}) {
     if (due_ == never) due_ = now + before_ping_;
     if (has_pinged_)
@@ -32,7 +32,7 @@ class SilenceWatch {
 
   Verdict tick(Clock::time_point now) {
     if (now < due_) return Verdict::none;
-    const bool was_paused = now - due_ > std::chrono::seconds(1);  // the answer may wait unread
+    const bool was_paused = now - due_ > std::chrono::seconds(1);  // we stalled: the answer may be unread
     if (std::exchange(has_pinged_, true) && !was_paused) return Verdict::dead;
     due_ = now + 5 * before_ping_ + extra_;
     return Verdict::ping;

@@ -61,7 +61,7 @@ const PeerLane* SpareKeys::lane_of(const Site& site) const {
   return peers_.admitted(z85_of(site.key(site.uses_spare)), Lane::control);
 }
 
-// Each endpoint before the last may take a handshake's time to fail.
+// A turn lasts longer for a site with several endpoints, since each one before the last may take a handshake to fail.
 void SpareKeys::begin_turn(Site& site, bool uses_spare, bool is_shown_spare) const {
   const auto slow = std::max<std::ptrdiff_t>(0, std::ssize(site.address.endpoints) - 1);
   site.uses_spare = uses_spare;
@@ -71,14 +71,14 @@ void SpareKeys::begin_turn(Site& site, bool uses_spare, bool is_shown_spare) con
       (uses_spare || is_shown_spare ? options_.patience / 4 : options_.patience + reactor_.timing.handshake);
 }
 
-// Both of the peer's keys with this site's usual key, then with its spare one. Each turn makes the connections anew.
+// Tries both keys of the peer with our usual key, then both with our spare key. Each turn opens new connections.
 void SpareKeys::next_turn(Site& site) const {
   if (!site.uses_spare) return begin_turn(site, true, site.is_shown_spare);
   begin_turn(site, false,
              !site.is_shown_spare && options_.has_rotated && !uses_spare_ && !site.address.endpoints.empty());
 }
 
-// The usual key takes the place of the spare one at once.
+// A peer's usual key replaces its spare key at once. Its spare key is accepted only while there is no link.
 void SpareKeys::offer(std::string_view user_id) {
   if (peers_.admits(user_id)) return;
   for (auto& [name, site] : sites_) {
@@ -109,8 +109,8 @@ void SpareKeys::tick() {
   if (unused_keys_) look_at_own_key(has_link);
 }
 
-// The spare key's turn outlasts a round of a peer that only dials. With a link it lasts until the peer listens to a
-// restored daemon (DaemonWatch). It ends even then, since older peers know no spare key.
+// Our spare key stays in use long enough for a dial-only peer to try all its keys. With a link, it stays until the peer
+// accepts a restored daemon (DaemonWatch). Then we switch back anyway, because older peers know no spare key.
 void SpareKeys::look_at_own_key(bool has_link) {
   if (std::exchange(had_link_, has_link) != has_link) since_ = reactor_.now;
   const auto lasted = (reactor_.now - since_) / options_.patience;

@@ -1,9 +1,9 @@
-// SpareKeys: two sites meet although one has another transport key than the other expects (A28).
+// SpareKeys: lets two sites connect although one has another transport key than the other expects (A28).
 //
-// Problem: a site from a backup has a key that its peers have retired, and lacks the newer one. Idea: each site has a
-// spare key, the Curve25519 form of its identity key, which peers can compute. A site that doubts its key and reaches
-// nobody uses the spare one for a while. Peers accept it while they have no link to that site, and now and then dial
-// it. A site that has rotated its key also dials with its spare key now and then: its greeting names the new one.
+// A site that was restored from a backup may have a key that its peers have retired, and lack the newer one. So each
+// site has a spare key, the Curve25519 form of its identity key, which peers can compute. A site that doubts its key
+// and reaches nobody uses the spare one for a while. Peers accept and sometimes dial it while they have no link to that
+// site. A site that has rotated its key also sometimes dials with its spare key, and its greeting names the new key.
 #pragma once
 
 #include <map>
@@ -22,9 +22,9 @@ class SpareKeys {
       : reactor_(reactor), peers_(peers), listeners_(listeners) {}
 
   void configure(SpareKeyOptions options);
-  // Passes them on, each with the key that is tried now.
+  // Passes the addresses on to Peers, each with the key that is currently being tried.
   void set(std::vector<PeerAddress> addresses);
-  // A connection has proved that it holds this key.
+  // Call this when a connection has proved that it holds the key `user_id`. Switches to it if it is a peer's other key.
   void offer(std::string_view user_id);
   void tick();
   Clock::time_point deadline() const { return sites_.empty() ? never : next_look_; }
@@ -34,13 +34,13 @@ class SpareKeys {
     PeerAddress address;
     TransportKey spare;
     bool uses_spare = false;
-    bool is_shown_spare = false;  // of this site; such a turn ends even with a link
-    Clock::time_point turn_ends;  // of the key in use, if there is no link by then
+    bool is_shown_spare = false;  // we dial with our own spare key; this turn ends even with a link
+    Clock::time_point turn_ends;  // when the next key is tried, if there is no link by then
 
     const TransportKey& key(bool of_spare) const { return of_spare ? spare : address.key; }
   };
 
-  // Null while the site is cut off.
+  // The site's control lane; null while the site is not admitted.
   const PeerLane* lane_of(const Site& site) const;
   void begin_turn(Site& site, bool uses_spare, bool is_shown_spare = false) const;
   void next_turn(Site& site) const;
@@ -56,10 +56,10 @@ class SpareKeys {
   Clock::time_point next_look_;
 
   CurveKeys own_spare_;
-  std::optional<CurveKeys> unused_keys_;  // of this site, while it doubts its key
+  std::optional<CurveKeys> unused_keys_;  // our key pair that is not in use; set while our key is in doubt
   bool uses_spare_ = false;
   bool had_link_ = false;
-  Clock::time_point since_;  // the last change of these two
+  Clock::time_point since_;  // when uses_spare_ or had_link_ last changed
 };
 
 }  // namespace hansa::transport

@@ -12,10 +12,10 @@ class Traffic {
  public:
   struct OfPeer {
     std::atomic<std::uint64_t> sent{0}, received{0};
-    std::atomic<Clock::time_point> busy_until{};  // Flow's, of the bulk lane
+    std::atomic<Clock::time_point> busy_until{};  // Flow::busy_until() of the bulk lane
   };
 
-  // It stays where it is.
+  // The reference stays valid as long as this object lives.
   OfPeer& of(const SiteName& peer) {
     const std::scoped_lock lock(mutex_);
     return peers_[peer];

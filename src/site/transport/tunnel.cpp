@@ -15,7 +15,7 @@ namespace {
 
 constexpr int socket_flags = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
-// The kernel chooses an abstract name.
+// Binding without a name makes the kernel choose a unique abstract name.
 Fd open_entrance() {
   Fd fd(::socket(AF_UNIX, SOCK_STREAM | socket_flags, 0));
   const sockaddr any{.sa_family = AF_UNIX, .sa_data = {}};
@@ -41,7 +41,7 @@ Fd begin_to_connect(const std::string& address, std::chrono::milliseconds timeou
   return fd;
 }
 
-// False when the connection is broken.
+// Writes as much as the socket takes. Returns false if the connection is broken.
 bool write_some(const Fd& to, std::string& bytes) {
   while (!bytes.empty()) {
     const auto sent = ::send(to.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
@@ -111,7 +111,7 @@ void Tunnel::shake_hands() {
   }
 }
 
-// True when there may be more to do at once.
+// Copies one buffer. Returns true if more data may be ready at once.
 bool Tunnel::copy(const Fd& from, std::string& waiting, const Fd& to) {
   if (!write_some(to, waiting)) has_ended_ = true;
   if (!waiting.empty()) return false;

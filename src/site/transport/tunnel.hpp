@@ -1,7 +1,7 @@
 // Tunnel: one dialled connection that goes through a proxy.
 //
-// libzmq knows no HTTP proxy, and takes no connected descriptor. So it dials a Unix socket that only this process may
-// use, and the transport's thread copies between that and the proxy. The bytes are encrypted already.
+// libzmq supports no HTTP proxy, and accepts no connected descriptor. So it dials a Unix socket that only this process
+// may use, and the transport's thread copies the already encrypted bytes between that socket and the proxy.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace hansa::transport {
 
 class Tunnel : public Pollable {
  public:
-  // `address` is the proxy's, in numbers. Throws zmq::error_t.
+  // `address` is the proxy's numeric address. Throws zmq::error_t.
   Tunnel(Reactor& reactor, Lane lane, const Proxy& proxy, const std::string& address, const std::string& endpoint);
   ~Tunnel() override;
 
@@ -37,10 +37,10 @@ class Tunnel : public Pollable {
   bool has_ended_ = false;
 };
 
-// What is dialled to reach an endpoint: its proxy, or itself.
+// The endpoint to dial in order to reach `endpoint`: its proxy if it has one, or else itself.
 std::string first_hop(const Reactor& reactor, const std::string& endpoint);
 
-// `address` is the first hop in numbers. The tunnel, if one is needed, must stay as long as the socket.
+// `address` is the first hop's numeric address. Keep the returned tunnel, if any, as long as the socket.
 std::unique_ptr<Tunnel> connect_socket(Reactor& reactor, zmq::socket_t& socket, Lane lane, const std::string& endpoint,
                                        const std::string& address);
 
