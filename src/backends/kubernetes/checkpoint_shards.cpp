@@ -13,7 +13,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// How long a new shard waits for any other pod, and for one that may owe a shard.
+// How long a new shard waits for the other pods: briefly as a rule, and long for a pod that is expected to save too.
 constexpr std::int64_t short_patience_us = 5'000'000, long_patience_us = 300'000'000;
 
 enum class EmptyFolders { kept, dropped };
@@ -31,7 +31,6 @@ bool link_folder(int from, int to, const FileEntry& entry, EmptyFolders empty) {
   return true;
 }
 
-// Of two versions of a file the newer stays.
 bool link_file(int from, int to, const FileEntry& entry) {
   const char* name = entry.name.c_str();
   if (struct stat there{}; ::fstatat(to, name, &there, AT_SYMLINK_NOFOLLOW) == 0) {
@@ -51,7 +50,7 @@ bool link_files(int from, int to, EmptyFolders empty) {
   return errno == 0;
 }
 
-// NFS can't do it in one step.
+// NFS does not support RENAME_EXCHANGE, so the fallback swaps the folders with three renames.
 bool exchange_folders(const std::string& path, int parent, const std::string& name) {
   if (::renameat2(AT_FDCWD, path.c_str(), parent, name.c_str(), RENAME_EXCHANGE) == 0) return true;
   const auto older = path + ".older";
@@ -61,7 +60,7 @@ bool exchange_folders(const std::string& path, int parent, const std::string& na
   return true;
 }
 
-// Files that have not just arrived are links into the pod's last state.
+// A file with one link has just arrived. The other files are hard links into the pod's last state.
 StateFiles files_of_state(const std::string& folder) {
   StateFiles files;
   std::error_code error;
@@ -79,7 +78,7 @@ std::string plain_checkpoint_path(const std::string& checkpoint) {
   return std::filesystem::path("./" + checkpoint + "/").lexically_normal().parent_path();
 }
 
-// A job that has removed the folder has no checkpoint.
+// If the job has removed its checkpoint folder, nothing is swapped, and that counts as success.
 bool exchange_checkpoint(const std::string& run_folder, const std::string& checkpoint, const std::string& state) {
   const std::filesystem::path path = plain_checkpoint_path(checkpoint);
   Fd parent = open_folder(run_folder + "/work");
@@ -91,7 +90,7 @@ bool exchange_checkpoint(const std::string& run_folder, const std::string& check
   return exchange_folders(state, parent.get(), name);
 }
 
-// An earlier daemon may have left states that it had not joined.
+// An earlier daemon may have left states that it had not joined yet, so a round begins if their folder exists.
 CheckpointShards::CheckpointShards(std::string run_folder, std::string checkpoint, std::size_t pods)
     : run_folder_(std::move(run_folder)), checkpoint_(std::move(checkpoint)), shards_(pods) {
   if (open_folder(folder_).valid()) begin_round();
@@ -107,7 +106,7 @@ Fd CheckpointShards::fresh_folder(const std::string& name) const {
   return made ? std::move(*made) : Fd();
 }
 
-// The first pod begins with the checkpoint that the run was given, and the others with nothing of their own.
+// Until a pod has saved, its state is empty. Pod 0 instead begins with the checkpoint that the run was given.
 Fd CheckpointShards::last_state_of(std::size_t pod) const {
   const auto path = folder_ + "/" + std::to_string(pod);
   if (Fd state = open_folder(path); state.valid()) return state;
@@ -117,7 +116,7 @@ Fd CheckpointShards::last_state_of(std::size_t pod) const {
   return ::rename((folder_ + "/first").c_str(), path.c_str()) == 0 ? std::move(first) : Fd();
 }
 
-// The puller replaces files and writes into none, so the links keep the last state whole.
+// The new state begins as hard links to the last one. That is safe, because pull_folder() never writes into a file.
 bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t free_bytes_min) {
   const auto name = std::to_string(pod), arriving = folder_ + "/arriving-" + name;
   std::unique_lock lock(mutex_);
@@ -136,7 +135,8 @@ bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t fre
   return true;
 }
 
-// A new folder is no shard yet. A pod without files has handed its shard to the first, at the end of a step.
+// Only new files make a shard new, not new folders. The exception is a pod that has no files left: it has handed its
+// shard to pod 0 at the end of a step.
 void CheckpointShards::note_state(std::size_t pod, const StateFiles& files) {
   auto& shard = shards_[pod];
   shard.confirmed = 0;
@@ -164,7 +164,7 @@ void CheckpointShards::begin_round() {
     shard.is_awaited =
         shard.is_new ? !shard.files.empty() && shard.size.is_partial(growth) : shard.has_saved || !have_gone_on;
   }
-  // Patience counts from the first shard, not from a log that came before it.
+  // The wait counts from the first real shard: a much larger file restarts it, since the first may have been a log.
   if (new_since_us_ == INT64_MAX || growth > ShardSize::tolerance * growth_) {
     new_since_us_ = boottime_us();
     growth_ = growth;
@@ -174,7 +174,7 @@ void CheckpointShards::begin_round() {
   ++round_;
 }
 
-// The round is read first, so that a new one is never judged by the times of the last.
+// Read the round before the deadlines, so that a new round is never compared with the deadlines of the previous one.
 std::int64_t CheckpointShards::round_due(std::int64_t now_us) const {
   const auto round = round_.load();
   const auto owes = [](const Shard& shard) { return shard.is_awaited && !shard.is_idle; };

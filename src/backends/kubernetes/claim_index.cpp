@@ -16,7 +16,7 @@ bool ClaimIndex::is_whole(const std::string& name) const {
   return index_entry(folder_, name).number("whole") != 0;
 }
 
-// Without room for the entry, the volume counts as missing.
+// If the entry can't be written, as on a full disk, the volume counts as missing from the claim.
 void ClaimIndex::note(const ClaimedVolume& volume, bool whole) const {
   FieldText entry;
   entry.add("source", volume.source);
@@ -32,7 +32,7 @@ void ClaimIndex::forget(const std::string& name) const {
 }
 
 std::vector<ClaimedVolume> ClaimIndex::to_remove(const std::set<std::string>& in_use, std::uint64_t room_bytes) const {
-  constexpr std::size_t at_once_max = 256;  // their names must fit into one variable
+  constexpr std::size_t at_once_max = 256;  // the filler pod gets all names in one environment variable
   std::vector<ClaimedVolume> removed;
   std::multimap<std::int64_t, ClaimedVolume> idle;
   for (const auto& name : staging::names_in(open_folder(folder_).get())) {

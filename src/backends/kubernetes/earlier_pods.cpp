@@ -15,7 +15,7 @@ bool PodSupervisor::may_have_other_daemon(const SeenPod& pod) {
   if (!parsed || address == cluster_.daemon_address) return false;
   auto& other = other_daemons_[address];
   if (now() >= other.try_at) {
-    if (now() > other.try_at + std::chrono::seconds(10)) other.answers.reset();  // it may have been started since
+    if (now() > other.try_at + std::chrono::seconds(10)) other.answers.reset();  // the last answer is stale
     other.try_at = now() + std::chrono::seconds(5);
     calls_.ask(
         "dial " + address, [to = *parsed] { return ApiReply{.status = connect_tcp(to).valid() ? 200 : 0}; },
@@ -24,7 +24,7 @@ bool PodSupervisor::may_have_other_daemon(const SeenPod& pod) {
   return other.answers.value_or(true);
 }
 
-// tend() deletes them meanwhile. The site hears no event before its first command.
+// Holds commands back until tend() has deleted the earlier pods. Events wait until the site has sent its first command.
 void PodSupervisor::await_earlier_pods() {
   if (in_charge() || !has_waiting()) return;
   LoadReported waiting;

@@ -5,10 +5,10 @@
 namespace hansa::kubernetes {
 namespace {
 
-// A job that fails on more nodes is taken for the cause itself.
+// If a job fails on more nodes than this, the job is blamed and not the nodes.
 constexpr std::size_t blamed_nodes_max = 2;
 
-// "OutOfcpu" is a race with another pod, which the next attempt wins.
+// The kubelet's "OutOfcpu" and the like mean a lost race with another pod, not a broken node.
 bool says_nothing_of_node(const RunPod& pod) {
   if (!pod.state || pod.state->node.empty() || pod.is_gone || pod.state->is_deleted) return true;
   return pod.state->failure.starts_with("OutOf") ||

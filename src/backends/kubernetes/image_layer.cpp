@@ -25,7 +25,7 @@ class TarHeader {
   bool is_valid() const { return block_.size() == tar_block && number(checksum) == sum(); }
   std::string path() const { return (text(magic) == "ustar" ? text(prefix) : "") + "/" + text(name); }
 
-  // Octal, or binary after a byte with the highest bit.
+  // A tar number is octal text, or big-endian binary if its first byte has the highest bit set.
   std::uint64_t number(Field field) const {
     if ((block_[field.at] & 0x80) == 0) return std::strtoull(text(field).c_str(), nullptr, 8);
     std::uint64_t value = 0;
@@ -48,7 +48,7 @@ class TarHeader {
     return block_.substr(field.at, std::min(field.size, block_.find('\0', field.at) - field.at));
   }
 
-  // Of a field of 8 bytes.
+  // `field` must be 8 bytes long. A value too large for 7 octal digits is written in binary.
   void set(Field field, std::uint64_t value) {
     const bool is_octal = value <= 07'777'777;
     block_[field.at + (is_octal ? 7 : 0)] = is_octal ? '\0' : '\x80';
@@ -84,7 +84,7 @@ class LayerOpening {
  private:
   static std::uint64_t padded(std::uint64_t bytes) { return (bytes + tar_block - 1) / tar_block * tar_block; }
 
-  // umoci ends a layer without padding.
+  // Copies `bytes` and their padding. An early end is no error, because umoci ends a layer without padding.
   bool pass(std::uint64_t bytes) {
     for (auto left = padded(bytes); left > 0;) {
       const auto piece = streams_.read(std::min<std::uint64_t>(left, tar_piece));
@@ -104,7 +104,7 @@ class LayerOpening {
     return streams_.write(text);
   }
 
-  // "LENGTH KEY=VALUE\n"
+  // Parses the records of a pax extended header, each of the form "LENGTH KEY=VALUE\n".
   void take_records(std::string_view text) {
     for (std::size_t length = 0; !text.empty(); text.remove_prefix(length)) {
       const auto read = std::from_chars(text.data(), text.data() + text.size(), length);

@@ -1,4 +1,4 @@
-// One layer of an image, as a stream: what it holds, and the same layer with its files open to a pod's user.
+// Streams one layer of an image: lists its entries, and rewrites them so that a pod's user can read them.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +16,13 @@ struct LayerEntry {
 };
 
 struct LayerStreams {
-  std::function<std::string(std::size_t bytes)> read;  // of a tar archive; fewer only at its end
+  std::function<std::string(std::size_t bytes)> read;  // reads the tar archive; returns fewer bytes only at its end
   std::function<bool(std::string_view)> write;
-  std::function<void(const LayerEntry&)> on_entry;  // as it came
+  std::function<void(const LayerEntry&)> on_entry;  // gets each entry with its original mode and owner
 };
 
 // Gives each entry to `owner`, readable by all and without set-id bits. All other bytes stay, so images that shared a
-// layer still do. False when it is no tar archive, or `write` refuses.
+// layer still do. Returns false if the layer is not a tar archive, or if `write` fails.
 bool open_layer(const LayerStreams& streams, std::uint32_t owner);
 
 }  // namespace hansa::kubernetes

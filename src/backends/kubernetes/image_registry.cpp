@@ -50,11 +50,12 @@ static Status note_closed_software(const ImageSource& source, const std::string&
   return staging::file_error(ReasonCode::path_not_written, target, errno);
 }
 
-// An image that can't be opened goes as it is. If it needs opening and only disk lacks, the cache makes room.
+// If open_image() can't rewrite the image, the original is pushed. But if the pods' user needs the rewrite and only
+// disk space is missing, the error is returned, so that the cache makes room.
 Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
                               const images::UnpackLimits& limits, const std::atomic<bool>& stop) {
   const auto& own = settings.of<KubernetesSettings>();
-  const auto image = images::read_layout(layout);  // it refuses layers that skopeo would fetch from elsewhere
+  const auto image = images::read_layout(layout);  // also refuses layers that skopeo would fetch from elsewhere
   if (!image) return image.error();
   if (!replace_file(target + "/config.json", image->config_text, {}))
     return staging::file_error(ReasonCode::path_not_written, target, errno);

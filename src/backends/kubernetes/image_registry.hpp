@@ -11,14 +11,14 @@
 
 namespace hansa::kubernetes {
 
-// Opens and pushes the image, if there is a registry, and notes its name there in `target`.
+// If the site has a registry, makes the image readable for the pods' user, pushes it, and notes its name in `target`.
 Status prepare_image_for_pods(const OwnSettings& settings, const std::string& layout, const std::string& target,
                               const images::UnpackLimits& limits, const std::atomic<bool>& stop);
 
-// Refuses an image whose software is closed to this user.
+// Refuses an image whose software lies in a folder that `user` can't enter.
 Status check_image_for_user(const StagedVolume& image, std::uint32_t user);
 
-// Empty: it was not pushed.
+// The image's name in the site's registry; empty if it was not pushed.
 std::string pushed_name_of(const StagedVolume& image);
 
 }  // namespace hansa::kubernetes

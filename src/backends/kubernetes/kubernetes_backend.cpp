@@ -22,7 +22,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Nodes of any architecture may come later.
+// Opens the programs of every architecture, because nodes of any kind may join later. Only a declared pool needs them.
 Status open_all_programs(const BackendSettings& settings, Cluster& cluster) {
   const auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
@@ -49,7 +49,8 @@ Result<Cluster> reach_cluster(const BackendSettings& settings, PoolFinder::Use u
   return cluster;
 }
 
-// Jobs that have waited for the daemon are planned at once, and must count what the cluster adds to their pods.
+// Learns by dry runs which sidecars the cluster adds to pods. Waiting jobs are planned right after the daemon's start,
+// and their sizes must include those sidecars.
 void learn_admission(Cluster& cluster, const SiteName& site) {
   bool is_news = false;
   for (const auto& pool : cluster.pools)
@@ -58,7 +59,7 @@ void learn_admission(Cluster& cluster, const SiteName& site) {
   if (auto found = cluster.finder.ask(*cluster.client, site)) cluster.take_pools(std::move(*found));
 }
 
-// On the port of last time if it can, so that pods need not be told.
+// Prefers the port of the daemon's last start, so that running pods need no new address.
 Result<Fd> listen_for_pods(const KubernetesSettings& own, SiteFile& site) {
   auto address = parse_tcp_address(own.listen);
   if (!address) return usage_error("kubernetes.listen: '" + own.listen + "' is not an IP address with a port");
@@ -84,7 +85,7 @@ Result<std::string> address_for_pods(const KubernetesSettings& own, const ApiCli
                      "': set kubernetes.advertise to an IP address of this machine that they reach");
 }
 
-// No NetworkPolicy holds for a pod in its node's network.
+// Offers no separate networks if any pool uses hostNetwork, because NetworkPolicies don't apply to those pods.
 void offer_networks(const Cluster& cluster, BackendAbilities& abilities) {
   const auto is_open = [](const PodPool& pool) { return json_at(pool.pod_template, {"spec", "hostNetwork"}) == true; };
   if (std::ranges::any_of(cluster.pools, is_open)) return;
@@ -127,7 +128,7 @@ Status open_site(const BackendSettings& settings, const RunFolders& folders, Clu
   auto listener = listen_for_pods(own, site);
   if (!listener) return listener.error();
   auto address = address_for_pods(own, *cluster.client, site.port);
-  // The name of an API server that is away may not resolve, so that the way to it is not known.
+  // While the API server is unreachable, the route to it may be unknown. The address of the last start then serves.
   if (!address && (cluster.finder.was_answered() || site.address.empty())) return address.error();
   if (address) site.address = std::move(*address);
   cluster.listener = std::move(*listener);
@@ -173,7 +174,7 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   return obstacles;
 }
 
-// A dry run shows the value of a class, unless the quota is full.
+// Compares the priorities of two dry runs. A full quota hides them, and the lent class then counts as lower.
 bool lends_at_lower_priority(const Cluster& cluster, const PodPool& pool, const BackendSettings& settings) {
   const auto& name = settings.own.of<KubernetesSettings>().lend_priority_class;
   if (name.empty()) return false;

@@ -19,7 +19,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// OpenSSL uses the processor's instructions for it, and libsodium does not.
+// SHA-256 by OpenSSL, which uses the processor's SHA instructions. libsodium does not, and is slower.
 class StreamDigest {
  public:
   StreamDigest() { ::EVP_DigestInit_ex(state_.get(), ::EVP_sha256(), nullptr); }
@@ -38,7 +38,7 @@ class LayerReader {
  public:
   explicit LayerReader(const ImageSource& source) : source_(source) {}
 
-  // The digest of the layer's plain archive; empty when it was not read to its end.
+  // Returns the digest of the uncompressed layer; empty if the layer was not read to its end.
   std::string read(const images::Descriptor& layer, LayerStreams streams, std::uint32_t owner) {
     const auto path = source_.layout + "/" + layer.path();
     const std::unique_ptr<gzFile_s, int (*)(gzFile)> file(::gzopen(path.c_str(), "rbe"), ::gzclose);
@@ -68,7 +68,7 @@ class ClosedSoftware {
     }
   }
 
-  // A later layer may open a folder, or delete it.
+  // Entries come in the order of the layers. A later layer may change a folder's mode, or delete it with a whiteout.
   void note(const LayerEntry& entry) {
     const auto slash = entry.path.rfind('/');
     if (entry.path.size() > PATH_MAX || entry.path.size() <= 1) return;
@@ -95,7 +95,7 @@ class ClosedSoftware {
  private:
   static constexpr std::size_t noted_max = 4'096;
 
-  // Tools that build an image leave Pythons in their caches.
+  // A Python below .cache does not count: tools that build images leave those behind.
   bool is_software(const std::string& folder, const std::string& name) const {
     const auto is_searched = [&](const char* end) {
       return search_path_.find(":" + folder + end) != std::string::npos;
@@ -106,13 +106,13 @@ class ClosedSoftware {
 
   std::string search_path_;
   std::map<std::string, LayerEntry> closed_;
-  std::set<std::string> programs_;  // their folders, each with a slash
+  std::set<std::string> programs_;  // the folders that hold programs, each with a trailing slash
 };
 
 }  // namespace
 
 Result<bool> open_image(const ImageSource& source, const std::string& target, std::uint32_t owner) {
-  const auto is_shallow = [](int depth, Json::parse_event_t, const Json&) { return depth < 32; };  // writing recurses
+  const auto is_shallow = [](int depth, Json::parse_event_t, const Json&) { return depth < 32; };  // dump() recurses
   auto config = Json::parse(source.image.config_text, is_shallow, false);
   auto manifest = source.image.manifest;
   const auto promised = array_at(config, {"rootfs", "diff_ids"});

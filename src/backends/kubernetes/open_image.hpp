@@ -1,5 +1,5 @@
-// At a process host a job reads all of its image. A pod's user is not root, and many images keep their software below
-// /root. So the site opens the image on its way to the nodes, or else finds out beforehand that it can't run.
+// Under the process backend a job can read all of its image. A pod's user is not root, and many images keep their
+// software below /root. So the site makes the files readable before it pushes the image, or finds that it can't run.
 #pragma once
 
 #include <atomic>
@@ -19,11 +19,11 @@ struct ImageSource {
   const std::atomic<bool>& stop;
 };
 
-// Writes the OCI layout `target`, in which all files are `owner`'s. False for layers that are neither plain nor gzip,
-// that pass the limits, or that differ from their digests. An error when the disk does not take them.
+// Writes the OCI layout `target`, in which `owner` owns all files. Returns false if a layer is neither plain nor gzip,
+// exceeds the limits, or differs from its digest. Returns an error if writing to the disk fails.
 Result<bool> open_image(const ImageSource& source, const std::string& target, std::uint32_t owner);
 
-// A folder that only its owner enters, with a Python or a program of the image's PATH in it.
+// Finds a folder that only its owner can enter, and that holds a Python or a program of the image's PATH.
 std::optional<LayerEntry> closed_software_in(const ImageSource& source);
 
 }  // namespace hansa::kubernetes

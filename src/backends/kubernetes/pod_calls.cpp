@@ -28,7 +28,8 @@ void PodCalls::ask(const std::string& subject, std::function<ApiReply()> request
   });
 }
 
-// Somebody may have deleted them. Those of another release go: a pod needs its loader only to start.
+// Recreates the loaders' ConfigMaps, in case somebody has deleted them. Those of another release are deleted: a pod
+// needs its loader only to start.
 ApiReply PodCalls::provide_loaders() {
   constexpr std::int64_t check_every_us = 60'000'000;
   if (boottime_us() < check_loaders_at_us_) return {.status = 200};

@@ -1,7 +1,7 @@
-// PodCalls: the requests that change the cluster, one after the other in a thread of their own. Of each kind, one for a
-// pod waits at most, so they don't pile up while the API server is away.
+// PodCalls: sends the requests that change the cluster, one after the other in a thread of their own. At most one
+// request of each kind waits for each pod, so they don't pile up while the API server is unreachable.
 //
-// Threading: of the supervisor's loop, in which the answers arrive too.
+// Threading: only the supervisor's loop calls it, and the answers arrive there too.
 #pragma once
 
 #include <functional>
@@ -15,24 +15,24 @@
 
 namespace hansa::kubernetes {
 
-// One that exists already counts as created.
+// An object that exists already counts as created, so the call can be repeated.
 ApiReply create_object(ApiClient& client, const std::string& path, const Json& object);
 
 class PodCalls {
  public:
   using Answer = std::function<void(const ApiReply&)>;
 
-  // All of these outlive it.
+  // All arguments must outlive this object.
   PodCalls(ApiClient& client, const SiteName& site, const std::map<std::string, PodPrograms>& programs,
            EventLoop& answers);
   void stop() { requests_.stop(); }
 
-  // Only if the request `before` it succeeds.
+  // If `before` is given, that request is sent first, and the pod is created only if it succeeds.
   void create(const Json& pod, Answer answer, const std::function<ApiReply()>& before = nullptr);
   void remove(const std::string& pod, bool by_force);
   void tell_address(const std::string& pod, const std::string& address);
   void ask_warnings(const std::string& pod, Answer answer);
-  // Any other; dropped while one of this subject waits.
+  // Queues any request. It is dropped if a request with the same `subject` is still waiting.
   void ask(const std::string& subject, std::function<ApiReply()> request, Answer answer = nullptr);
 
  private:
@@ -43,7 +43,7 @@ class PodCalls {
   const std::map<std::string, PodPrograms>& programs_;
   EventLoop& answers_;
   std::set<std::string> waiting_;
-  std::int64_t check_loaders_at_us_ = 0;  // of the requests' thread
+  std::int64_t check_loaders_at_us_ = 0;  // used only in the thread of requests_
   EventLoop requests_{"pod requests"};
 };
 

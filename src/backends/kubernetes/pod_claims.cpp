@@ -1,5 +1,5 @@
-// A run whose volumes are not in the claim yet first has one small pod, the filler, in place of its own. When that is
-// ready, the run is prepared once more. A volume has one filler at a time, and stays while any run uses it.
+// If a run's volumes are not in the site's claim yet, one small pod, the filler, first copies them there. Then the run
+// is prepared again, with its real pods. A volume has one filler at a time, and stays while any run uses it.
 #include "messages/pod_jobs.hpp"
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 #include "src/backends/kubernetes/pod_view.hpp"
@@ -59,7 +59,7 @@ std::optional<FillAttempt> PodSupervisor::after_filler(const PodRun& run) const 
   return FillAttempt{.copies = volumes_to_remove(run.claim, bytes).empty(), .room_bytes = bytes};
 }
 
-// Somebody may have emptied the claim. Then the kubelet or the agent finds a volume missing.
+// Somebody may have emptied the claim. If the kubelet or the agent finds a volume missing, the claim is filled again.
 std::optional<FillAttempt> PodSupervisor::next_attempt(const PodRun& run) const {
   const auto& use = run.claim;
   if (use.waits) return waits_for_filler(use) ? std::nullopt : std::optional(FillAttempt{});

@@ -32,7 +32,7 @@ void PodSupervisor::on(const StopRun& command) {
   tell_never_started(key);
 }
 
-// Only this daemon grants a start, so it wins also where the disk takes no claim.
+// Pods start only when this daemon grants it, so the host wins even if the claim can't be written to the disk.
 void PodSupervisor::on(const ClaimRun& command) {
   const auto& key = command.run;
   const auto status = status_on_disk(key);
@@ -74,7 +74,7 @@ bool PodSupervisor::stop_stray(const RunKey& run) {
     claim_for_host(run);
     return false;
   }
-  loop_.post([this, run] { end_run(run, StopRequest::cancelled); });  // it may end at once, but not before this returns
+  loop_.post([this, run] { end_run(run, StopRequest::cancelled); });  // the end must come after this returns
   return true;
 }
 
@@ -91,7 +91,8 @@ void PodSupervisor::pass_notice_on(const RunKey& run) {
   for (const auto& pod : runs_.at(run).pods) known_.at(pod.name).link->wake();
 }
 
-// Kubernetes gives notice to one pod, and the whole job must save its state. A job that had ended before gets none.
+// Kubernetes gives notice to one pod, but all pods of the job must save their state, so the notice is passed on. A job
+// that had ended before the notice gets none.
 void PodSupervisor::share_notice(const RunKey& key, const PodRun& run) {
   if (run.notice == Duration{0} || run.has_notice) return;
   for (const auto& pod : run.pods) {
@@ -126,7 +127,7 @@ void PodSupervisor::look_at_granted(const RunKey& key, PodRun& run) {
 void PodSupervisor::look_for_witness(const PodRun& run, RunPod& pod) {
   if (!pod.is_gone || !pod.is_silent(now()) || is_dead(run, pod, now())) return;
   if (const auto seen = seen_.find(pod.witness_name()); seen != seen_.end()) {
-    if (seen->second.state.job_has_ended) pod.state = seen->second.state;  // by the operator's word
+    if (seen->second.state.job_has_ended) pod.state = seen->second.state;  // the operator declared it dead
     if (seen->second.state.is_taken_up) pod.witnessed = std::min(pod.witnessed, now());
   } else if (now() >= pod.witness_at) {
     pod.witness_at = now() + pod_silence;
@@ -137,7 +138,7 @@ void PodSupervisor::look_for_witness(const PodRun& run, RunPod& pod) {
   }
 }
 
-// The pods go only when the status is on disk: until then they hold the only results that are sure to be whole.
+// Delete the pods only when the status is on disk: until then they hold the only results that are sure to be complete.
 bool PodSupervisor::conclude(const RunKey& run_key, PodRun& run) {
   if (!std::ranges::all_of(run.pods, [&](const RunPod& pod) { return is_settled(run, pod, now()); })) return false;
   const auto key = run_key;

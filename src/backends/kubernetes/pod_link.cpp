@@ -18,7 +18,7 @@
 namespace hansa::kubernetes {
 
 PodLink::PodLink(Place place, Listener listener) : place_(std::move(place)), listener_(std::move(listener)) {
-  promise_lease();  // the daemon may have given it before its restart
+  promise_lease();  // an earlier daemon may have given this lease to the pod
 }
 
 std::optional<std::int64_t> PodLink::promise_lease() {
@@ -49,7 +49,7 @@ void PodLink::close() {
   const std::scoped_lock writers_are_gone(writes_logs_, writes_files_);
 }
 
-// Before the grant, any agent with the pod's secret may get ready. After it, only the one that has it is heard.
+// Until the start is granted, any agent with the pod's secret may fetch inputs. Then only the granted agent is served.
 void PodLink::serve(Channel& channel, const Hello& hello) {
   if (hello.purpose == Purpose::control) return exchange(channel, hello.instance);
   std::unique_lock<std::mutex> writes;
@@ -99,7 +99,7 @@ void PodLink::hear(const Report& report) {
   reported_.notify_all();
 }
 
-// The pod read its clock before now, so a delay only shortens the lease.
+// The lease is converted to the pod's clock. The pod read that clock before now, so a delay only shortens the lease.
 Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_us) {
   auto given = orders();
   if (!given.granted.empty() && given.granted != instance) return {.dismissed = true};
@@ -126,7 +126,7 @@ void PodLink::send_inputs(Channel& channel) const {
   });
 }
 
-// The streams of the other pods' tasks go through srun.
+// Only the first pod's output is kept. The output of the other pods' tasks reaches it through srun.
 void PodLink::take_logs(Channel& channel) const {
   const Fd control = open_folder(folder("control"));
   const auto open_log = [&](const char* name, int flags) {
@@ -146,8 +146,8 @@ void PodLink::take_logs(Channel& channel) const {
   if (frame) channel.send({});
 }
 
-// Staging takes whatever lies still in the checkpoint's folder for a whole state. So a state arrives beside it, and the
-// two change places. The older one is what the next is compared with.
+// Staging takes a checkpoint folder that has stopped changing for a complete state. So a new state arrives in another
+// folder, and the two are then swapped. The older state stays as the base for the next transfer.
 void PodLink::take_checkpoint(Channel& channel) const {
   if (place_.shards) {
     if (place_.shards->take(place_.index, channel, place_.free_bytes_min)) channel.send({});
@@ -162,7 +162,7 @@ void PodLink::take_checkpoint(Channel& channel) const {
   channel.send({});
 }
 
-// A job that ends answers no round. Its results bring the workspace, and then the pod is dismissed.
+// A job that is ending does not answer. Its results then bring the workspace, and the pod's dismissal ends the wait.
 Status PodLink::fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled) {
   std::unique_lock lock(mutex_);
   const auto round = workspace_round_ = std::max(boottime_us(), workspace_round_ + 1);
@@ -177,7 +177,7 @@ Status PodLink::fetch_workspace(std::chrono::milliseconds patience, const std::a
   return success();
 }
 
-// Staging saves this copy. The job's inputs may have a link in its place.
+// Updates the daemon's copy of the workspace, unless the job's inputs have put a symbolic link in its place.
 void PodLink::take_workspace(Channel& channel) const {
   const auto work = folder("work");
   if (staging::open_beneath(open_folder(work).get(), workspace_files, O_PATH | O_DIRECTORY).valid() &&
@@ -185,13 +185,13 @@ void PodLink::take_workspace(Channel& channel) const {
     end_pulling(channel);
 }
 
-// After a failure the round stays due.
+// If joining the shards fails, the pod gets no answer and the round stays due.
 void PodLink::take_confirmation(Channel& channel) const {
   const auto answer = channel.receive_fields();
   if (answer && place_.shards && place_.shards->confirm(place_.index, answer->number("round"))) channel.send({});
 }
 
-// An agent sends its last checkpoint before its results.
+// An agent sends its last checkpoint before its results, so the results confirm its shard for all later rounds.
 Status PodLink::take_results(Channel& channel) const {
   PullOptions options{.only_newer = !is_first(), .is_synced = true, .free_bytes_min = place_.free_bytes_min};
   auto pulled = place_.shards ? place_.shards->confirm(place_.index, last_round) : success();
@@ -209,7 +209,6 @@ void PodLink::ask_for_exec(Fd stream) {
   wake();
 }
 
-// Without those whose users have given up.
 std::vector<std::string> PodLink::waiting_execs() {
   const std::lock_guard lock(mutex_);
   std::erase_if(execs_, [](const auto& exec) {

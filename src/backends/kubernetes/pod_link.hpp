@@ -1,4 +1,4 @@
-// PodLink: all that the connections of one pod may touch. The supervisor's thread gives the orders.
+// PodLink: the daemon's side of one pod's connections, and all the state they may touch. The supervisor sets orders.
 #pragma once
 
 #include <sys/eventfd.h>
@@ -37,18 +37,18 @@ class PodLink {
 
   PodLink(Place place, Listener listener);
 
-  // Without the lease and the signals, which are read from the run's folder.
+  // Sets the pod's orders, except for the lease and the signals, which are read from the run's folder.
   void give(Orders orders);
   void wake() const { ::eventfd_write(wake_.get(), 1); }
-  // The pod has heard of no later end, by this machine's boot time. The run's own lease is renewed without the pod.
+  // The latest end of a lease that the pod was told, in this machine's boot time. The run's own lease may be later.
   std::optional<std::int64_t> longest_lease_us() const;
-  // The pod's agent joins this socket to an exec in the job.
+  // Asks the pod's agent to connect `stream` to an exec in the job.
   void ask_for_exec(Fd stream);
-  // Waits until the run's folder has the workspace as it is now in the pod. Fails if the pod is silent for so long.
+  // Waits until the run's folder has the pod's current workspace. Fails if the pod is silent for `patience`.
   Status fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled);
-  // Until the connection ends.
+  // Serves one connection of the pod, and blocks until it ends.
   void serve(Channel& channel, const Hello& hello);
-  // Once its connections are shut down. Nothing writes to the run's folder afterwards.
+  // Call this after shutting down the pod's connections. Once it returns, nothing writes to the run's folder.
   void close();
 
  private:
@@ -74,10 +74,10 @@ class PodLink {
   const Fd wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   mutable std::mutex mutex_;
   Orders orders_;
-  std::vector<std::pair<std::string, Fd>> execs_;  // that wait, the oldest first
+  std::vector<std::pair<std::string, Fd>> execs_;  // streams that wait for an exec, the oldest first
   std::optional<std::int64_t> longest_lease_us_;
-  std::int64_t workspace_round_ = 0;  // the boot time at which it was asked for
-  Report report_;                     // the latest
+  std::int64_t workspace_round_ = 0;  // the boot time of the last fetch_workspace()
+  Report report_;                     // the pod's latest report
   std::int64_t reported_us_ = 0;
   std::condition_variable reported_;
   std::mutex writes_logs_, writes_files_;

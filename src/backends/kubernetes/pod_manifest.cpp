@@ -11,7 +11,6 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Objects are merged and lists are joined. Of other values, `top` wins.
 Json laid_over(Json base, const Json& top) {
   if (base.is_array() && top.is_array()) {
     base.insert(base.end(), top.begin(), top.end());
@@ -28,7 +27,7 @@ std::string as_dns_label(std::string text) {
   return text.substr(0, 32);
 }
 
-// The kubelet expands $(NAME) in commands and variables.
+// Doubles each $, because the kubelet expands $(NAME) in commands and variables.
 std::string unexpanded(std::string text) {
   for (auto at = text.find('$'); at != text.npos; at = text.find('$', at + 2)) text.insert(at, "$");
   return text;
@@ -99,7 +98,6 @@ Json pod_volumes(const PodPlan& plan, const PodIdentity& pod, const PodPrograms&
           {{"name", "hansa-daemon"}, {"downwardAPI", {{"items", Json::array({address})}}}}};
 }
 
-// The operator's template may name another user.
 Json restricted_pod(const SiteName& site, const std::string& name, const Json& pod_template) {
   constexpr int nobody = 65'534;
   const Json usual{{"runAsUser", nobody}, {"runAsGroup", nobody}, {"seccompProfile", {{"type", "RuntimeDefault"}}}};
@@ -114,7 +112,6 @@ Json restricted_pod(const SiteName& site, const std::string& name, const Json& p
                       {"securityContext", {{"runAsNonRoot", true}}}}}});
 }
 
-// Takes it out of the template's.
 Json take_container(Json& containers, const std::string& name) {
   for (auto each = containers.begin(); each != containers.end(); ++each) {
     if (!each->is_object() || role_of_container(*each) != name) continue;
@@ -157,7 +154,7 @@ Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& p
   return with_view(std::move(manifest), plan, pool);
 }
 
-// Its container need not run. No queue and no scheduler of the template must hold it up.
+// The container need not run. The template's queue and scheduler are left out, so that nothing delays the witness.
 Json witness_manifest(const SiteName& site, const std::string& name, const std::string& node, const std::string& image,
                       const PodPool& pool) {
   const auto user = pool.pod_template.value("/spec/securityContext"_json_pointer, Json::object());

@@ -9,7 +9,7 @@
 namespace hansa::kubernetes {
 
 inline constexpr const char* daemon_annotation = "hansa/daemon";
-// After the job's own grace: for the checkpoint and the results of a pod that Kubernetes ends.
+// Added to the job's grace period, so that a pod that Kubernetes ends can still send its checkpoint and results.
 inline constexpr Duration results_grace = std::chrono::seconds(30);
 
 struct PodIdentity {
@@ -23,13 +23,14 @@ struct PodIdentity {
 
 Json pod_manifest(const PodPlan& plan, const PodPool& pool, const PodIdentity& pod, const PodPrograms& programs);
 
-// A pod that does nothing, on the node of one that has vanished. A kubelet that takes it up has heard of that too.
+// A witness is a pod that does nothing, placed on the node of a pod that was deleted and is silent. A kubelet that
+// accepts the witness has also heard of the deletion.
 Json witness_manifest(const SiteName& site, const std::string& name, const std::string& node, const std::string& image,
                       const PodPool& pool);
 
 Json loader_manifest(const SiteName& site, const PodPrograms& programs);
 
-// "hansa-taihu-1042-5f3a9c21": new each time, so that no pod is taken for an earlier one.
+// "hansa-taihu-1042-5f3a9c21". The last part is random, so that no pod is mistaken for one of an earlier start.
 std::string new_pod_prefix(const std::string& job);
 
 }  // namespace hansa::kubernetes

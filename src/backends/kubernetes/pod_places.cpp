@@ -16,7 +16,7 @@ void Cluster::take_pools(FoundPools found) {
   }
 }
 
-// A pool stays for as long as it has runs.
+// Updates the pools from the cluster. A pool whose nodes have gone stays for as long as it has runs.
 void PodSupervisor::follow_pools() {
   auto found = view_->find_pools(cluster_.finder);
   if (!found) return;
@@ -51,8 +51,8 @@ Steering PodSupervisor::steering_of(const RunKey& key) const {
           places.contains(run.pool) ? places.at(run.pool) : PoolPlaces{}, failing_.shunned_by(key.job)};
 }
 
-// The planner gives away the accelerators of a run that has ended, while its pod holds them for a moment longer. The
-// scheduler would break up another node meanwhile.
+// The planner reuses the accelerators of an ended run while its pod still holds them for a moment. A new pod waits for
+// them, because the scheduler would otherwise put it on another node and fragment that one.
 bool PodSupervisor::waits_for_ended_pods(const PodRun& run, const Steering& steering) const {
   if (!steering.has_accelerators || now() - run.placed_since > std::chrono::seconds(10)) return false;
   return std::ranges::any_of(seen_, [&](const auto& each) {
@@ -84,12 +84,12 @@ static bool waits_for_new_node(const PodRun& run) {
          });
 }
 
-// An autoscaler takes minutes.
+// A run that needs a new node gets five times as long, because an autoscaler takes minutes.
 Duration PodSupervisor::start_timeout_of(const PodRun& run) const {
   return own_.start_timeout * (waits_for_new_node(run) ? 5 : 1);
 }
 
-// The site hears of it before it places the job again.
+// Reports the load at once, so that the site knows of the avoided nodes before it places the job again.
 void PodSupervisor::blame_nodes(const RunKey& key, const PodRun& run) {
   failing_.start_failed(key.job, run, now());
   const auto hindrance = hindrance_of(run, now());

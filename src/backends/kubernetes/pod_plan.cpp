@@ -71,7 +71,7 @@ class PodPlanner {
  private:
   static constexpr std::uint64_t programs_bytes_max = 32u << 20;
 
-  // When the scheduler preempts the pod, its TERM is the notice.
+  // For a lent run, the TERM that the pod gets when it is preempted serves as the notice.
   void lend() {
     const auto& own = settings_.own.of<KubernetesSettings>();
     spec_.term_notice_us = command_.loan.notice.count();
@@ -80,7 +80,7 @@ class PodPlanner {
     if (command_.request->wishes.rental.empty()) plan_.priority_class = own.lend_priority_class;
   }
 
-  // The agent has the job's socket, and the daemon the secret of its calls.
+  // The spec loses its socket and secret: the agent serves the job's socket, and the secret stays with the daemon.
   void move_spec_into_pod() {
     spec_.work_folder = in_pod::work;
     spec_.tmp_folder = in_pod::tmp;
@@ -121,7 +121,7 @@ class PodPlanner {
     return success();
   }
 
-  // A data set of the operator is where the pod's template mounts it.
+  // An operator's data set is taken from the path at which the pod template mounts it.
   Status add_users_mounts() {
     const auto& own = settings_.own.of<MountSettings>();
     for (const auto& mount : command_.request->home->mounts) {
@@ -160,7 +160,7 @@ class PodPlanner {
     return success();
   }
 
-  // Root keeps the image's own accounts, and may add to them.
+  // A user other than root gets Hansa's /etc/passwd and /etc/group. Root keeps the image's, and may add to them.
   void choose_account(const PodPool& pool) {
     spec_.uid = user_of_pods(pool.pod_template);
     spec_.stays_root = spec_.uid == 0;
@@ -191,7 +191,7 @@ class PodPlanner {
     return success();
   }
 
-  // A pod sees its own devices alone, counted from 0. Also at home it has none of its user's session.
+  // A pod sees only its own devices, numbered from 0. It gets none of its user's session, even at the job's own site.
   void set_environment(const Pool& pool) {
     auto& devices = command_.allocation.nodes.front().accelerators;
     devices.resize(plan_.per_node.accelerators);
@@ -238,7 +238,7 @@ class PodPlanner {
   const BackendSettings& settings_;
   RunSpec& spec_;
   PodPlan plan_;
-  std::string folder_ = in_pod::work;  // as the job sees it
+  std::string folder_ = in_pod::work;  // the work folder as the job sees it
   std::string step_secret_;
   int datasets_ = 0;
 };

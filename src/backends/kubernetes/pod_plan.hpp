@@ -12,7 +12,7 @@
 
 namespace hansa::kubernetes {
 
-// On the network of its nodes, a run has ports of its own: for srun, and MASTER_PORT.
+// With hostNetwork, each run needs ports of its own: one for srun, and MASTER_PORT.
 inline constexpr int ports_per_run = 2;
 
 struct PodPlan {
@@ -20,34 +20,33 @@ struct PodPlan {
   std::string job = {};
   std::string payer = {};
   std::string image;
-  bool asks_registry = false;  // also for an image that the node has: another user's login may have pulled it
+  bool asks_registry = false;  // even if the node has the image: another user's login may have pulled it
   NodeResources per_node;
   std::size_t pods = 1;
   RunView view = {};                      // the sources of its mounts are paths in the agent's container
-  std::vector<std::string> volumes = {};  // that each pod gets a copy of: their folders at the daemon
-  std::uint64_t copied_bytes = 0;         // of those, the job's folder and Hansa's programs
-  std::string claim = {};                 // empty: none
+  std::vector<std::string> volumes = {};  // the daemon's folders of the volumes that are copied into each pod
+  std::uint64_t copied_bytes = 0;         // the size of those volumes, the job's folder and Hansa's programs
+  std::string claim = {};                 // the PersistentVolumeClaim for volumes; empty: none
   std::vector<ClaimedVolume> claimed = {};
-  bool keeps_image = false;  // read-only
+  bool keeps_image = false;  // the image is mounted read-only
   int first_port = 0;        // 0: the pods have their own network
   std::string checkpoint = {};
   std::uint64_t disk_bytes_max = 0;        // 0: no limit
   Duration grace{0};                       // from Kubernetes' TERM to the job's death
-  std::optional<Duration> copy_time = {};  // after that; nothing: results_grace
+  std::optional<Duration> copy_time = {};  // added to `grace` for sending files; nothing: results_grace
   std::string priority_class = {};         // empty: the template's
 };
 
-// What the site has for one run.
 struct PodMeans {
   std::string claim;
   int free_port = 0;  // the first of `ports_per_run`
 };
 
-// `spec` comes as RunLayout has made it for the daemon's machine, and becomes that of the pods.
+// `spec` is RunLayout's spec for the daemon's machine. It is rewritten in place for use inside the pods.
 Result<PodPlan> plan_pods(const StartRun& command, const JobPayload& payload, const PodPool& pool,
                           const BackendSettings& settings, const PodMeans& means, RunSpec& spec);
 
-// The run without what only a pod can mount, for RunLayout.
+// Removes the mounts and the account from the command, so that RunLayout does not set them up on the daemon's machine.
 StartRun without_mounts(StartRun command);
 
 // "pod0", "pod[0-3]"

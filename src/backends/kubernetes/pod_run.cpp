@@ -8,11 +8,11 @@ namespace hansa::kubernetes {
 namespace {
 
 constexpr Duration ending_margin{ending_margin_us};
-// For a kubelet to act on a deletion that it has heard of.
+// How long a kubelet may take to act on a deletion that it has heard of.
 constexpr Duration kubelet_delay = std::chrono::seconds(10);
-// For the API server to say why a pod has ended.
+// How long to wait for the API server to say why a pod has ended.
 constexpr Duration cause_patience = std::chrono::seconds(8);
-// For a node to come back with the results of a job that can only have ended.
+// How long to wait for the results of an ended job, while its node is silent or the daemon's disk is full.
 constexpr Duration results_patience = std::chrono::minutes(10);
 
 bool has_passed(Instant since, Duration time, Instant now) {
@@ -38,7 +38,7 @@ bool is_past_time_limit(const PodRun& run, const RunPod& pod, Instant now) {
          now - pod.heard >= results_patience;
 }
 
-// A wrapper ends its job by the node's own clock: after TERM, at the end of its lease, and at its time limit.
+// A silent pod's job is dead after any deadline that its wrapper enforces alone: TERM, the lease or the time limit.
 bool is_dead_by_now(const PodRun& run, const RunPod& pod, Instant now) {
   return has_passed(pod.terminating_since, run.grace + ending_margin, now) ||
          has_passed(pod.witnessed, kubelet_delay + run.grace + ending_margin, now) || now >= pod.dead_by ||
@@ -55,7 +55,7 @@ bool was_stopped(const RunPod& pod) {
   return status && status->ending == RunEnding::stopped;
 }
 
-// The script's pod, unless another one broke down and took the script with it.
+// The pod whose end decides the run's state: the script's pod, unless another pod's failure ended the script.
 const RunPod& deciding_pod(const PodRun& run) {
   const auto& first = run.pods.front();
   const auto status = reported_status(first);
@@ -133,7 +133,7 @@ Hindrance hindrance_of(const PodRun& run, Instant now) {
   return worst;
 }
 
-// A run whose agents all answer has its nodes.
+// A pod whose agent has not reported may still wait for a node.
 bool holds_up(const PodRun& placed, const PodRun& next) {
   return placed.pool == next.pool && placed.pods.size() > 1 && next.pods.size() > 1 &&
          placed.placed_since < end_of_time &&
@@ -165,8 +165,8 @@ std::string trouble_of(const PodRun& run, Instant now) {
   return {};
 }
 
-// The script is stopped first, and passes TERM on to its tasks. Its results come first too: they replace the folder,
-// and those of the others are added.
+// The first pod, which runs the script, is stopped first and passes TERM on to its tasks. Its results also come first:
+// they replace the work folder, and those of the other pods are added.
 Orders orders_for(const PodRun& run, std::size_t index, Instant now) {
   const auto &pod = run.pods[index], &first = run.pods.front();
   Orders orders{.granted = pod.instance};
@@ -195,7 +195,7 @@ std::optional<RunStatus> final_status(const PodRun& run, RunStatus unheard, Inst
     if (own.reason.why().code != ReasonCode::setup_failed)
       status.reason = said("the job's processes in the pod " + pod->name + " were killed");
   }
-  if (status.ending == RunEnding::exited) {  // it must not pass for complete without its results
+  if (status.ending == RunEnding::exited) {  // a run without all its results must not count as complete
     const auto lacking = std::ranges::find(run.pods, false, &RunPod::has_results);
     if (lacking == run.pods.end()) return status;
     pod = &*lacking;
@@ -204,7 +204,7 @@ std::optional<RunStatus> final_status(const PodRun& run, RunStatus unheard, Inst
   }
   const auto ended = std::ranges::find_if(run.pods, [](const RunPod& each) { return each.report.is_terminating; });
   if (run.has_notice && ended != run.pods.end() && !run.stop && status.ending != RunEnding::lease_out) {
-    pod = &*ended;  // only Kubernetes knows why it gave the notice
+    pod = &*ended;  // take the cause from this pod: only Kubernetes knows why it gave the notice
     status.ending = RunEnding::machine_restarted;
   }
   if (status.ending != RunEnding::machine_restarted) return status;

@@ -10,7 +10,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Beyond them the oldest goes: connections that say nothing can't keep a pod out.
+// Beyond this many unauthenticated connections the oldest is closed, so that idle ones can't keep a pod out.
 constexpr std::ptrdiff_t unproven_max = 128;
 constexpr std::ptrdiff_t per_pod_max = 72;
 
@@ -35,7 +35,7 @@ void PodServer::stop() {
 void PodServer::accept_all() {
   while (true) {
     Fd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
-    if (!socket.valid() && errno == EINVAL) return;  // it was shut down
+    if (!socket.valid() && errno == EINVAL) return;  // stop() has shut the listener down
     if (socket.valid()) {
       admit(std::move(socket));
     } else {
@@ -63,7 +63,7 @@ void PodServer::admit(Fd socket) {
       connection.is_done = true;
     });
   } catch (const std::system_error&) {
-    connections_.pop_back();  // no thread is to be had; the pod dials again
+    connections_.pop_back();  // no thread could be started; the pod will dial again
   }
 }
 
@@ -97,7 +97,7 @@ void PodServer::send_program(int socket) const {
   }
 }
 
-// An agent has one connection for each purpose but calls and execs, so an older one is dead.
+// Except for calls and execs, an agent has one connection for each purpose. So an older one is dead, and is closed.
 bool PodServer::note_genuine(Connection& connection, const std::string& pod, Purpose purpose) {
   const std::lock_guard lock(mutex_);
   std::ptrdiff_t count = 0;
@@ -122,7 +122,7 @@ void PodServer::add(const std::string& pod, std::shared_ptr<PodLink> link) {
   links_[pod] = std::move(link);
 }
 
-// The connection for orders stays, to carry the last of them.
+// The control connection stays open, so that it can carry the pod's dismissal.
 void PodServer::remove(const std::string& pod) {
   std::unique_lock lock(mutex_);
   const auto link = links_.extract(pod);

@@ -68,7 +68,7 @@ bool PodSupervisor::may_be_placed(const PodRun& run) const {
          std::ranges::none_of(runs_, [&](const auto& other) { return holds_up(other.second, run); });
 }
 
-// Below the ports of Services and of outgoing connections. Drawn, since other sites may use the same nodes.
+// Picks ports below the ranges of NodePorts and outgoing connections. At random, because other sites may share nodes.
 int PodSupervisor::free_port() const {
   constexpr int lowest = 20'000, choices = 4'500;
   std::set<int> taken;
@@ -96,15 +96,15 @@ void PodSupervisor::look_at_unclaimed(const RunKey& key, PodRun& run) {
   for (auto& pod : run.pods) ask_for_pod(pod);
 }
 
-// Only events say why a container is not created: a volume that can't be mounted, a network that is not set up.
+// Creates the pod, or else reads its events: only those say why a container is not created, such as a failed mount.
 void PodSupervisor::ask_for_pod(RunPod& pod) {
   const auto& name = pod.name;
   if (!pod.manifest.is_null() && now() >= pod.create_at) return create_pod(pod);
   if (!pod.instance.empty() || now() < pod.ask_warnings_at) return;
-  pod.ask_warnings_at = now() + std::chrono::minutes(2) + pod_silence;  // the kubelet tries again within two
+  pod.ask_warnings_at = now() + std::chrono::minutes(2) + pod_silence;  // the kubelet retries within two minutes
   calls_.ask_warnings(name, [this, name](const ApiReply& reply) {
     learn(name, [&](PodRun&, RunPod& asked) {
-      // A warning that has not come again is over, and the node may be pulling a large image by now.
+      // A warning that was not repeated no longer applies. The node may be pulling a large image by now.
       const auto events = reply.ok() ? reply.body.value("items", Json()).dump() : "";
       asked.refusal = std::exchange(asked.events, events) == events ? "" : latest_warning(reply.body);
     });
@@ -152,7 +152,7 @@ static std::string where_scheduled(const PodRun& run) {
   return run.pool + "[" + compact_host_list(nodes) + "]";
 }
 
-// With a full disk there is no claim, but no pod of the run can get one either.
+// On a full disk the host's claim is not written. That is safe, because no pod can be granted the start either.
 void PodSupervisor::fail_start(const RunKey& key, const Reason& cause) {
   const auto why = with_claim_named(key, cause);
   const auto where = runs_.contains(key) ? where_scheduled(runs_.at(key)) : "";

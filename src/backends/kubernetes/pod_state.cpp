@@ -8,7 +8,6 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Null where it is missing.
 const Json& part_of(const Json& object, std::initializer_list<const char*> path) {
   static const Json none;
   const Json* at = &object;
@@ -53,7 +52,7 @@ void read_scheduling(const Json& scheduled, PodState& state) {
   (is_queued ? state.waits_for : state.obstacle) = reason_and_message(scheduled);
 }
 
-// A pod that is evicted without being marked as disrupted has passed a limit of its own.
+// An eviction without the condition DisruptionTarget can mean that the pod exceeded one of its own limits.
 std::optional<PodState::Cause> cause_of_end(const Json& status, const Json& job_end, const Json& agent_end) {
   const auto& disruption = item_where(part_of(status, {"conditions"}), "type", "DisruptionTarget");
   if (text_at(disruption, {"status"}) == "True") {
@@ -113,7 +112,7 @@ std::string pod_name(const Json& pod) {
   return text_at(pod, {"metadata", "name"});
 }
 
-// A new quota refuses every pod until its use has been counted.
+// "status unknown" counts too: a new quota refuses every pod until Kubernetes has counted its use.
 bool is_over_quota(const ApiReply& reply) {
   const auto says = [&](const char* words) { return reply.problem.find(words) != std::string::npos; };
   return reply.status == 403 && (says("exceeded quota") || says("status unknown for quota"));

@@ -9,7 +9,7 @@
 
 namespace hansa::kubernetes {
 
-// With the value "yes": the operator's word that nothing of the pod is alive.
+// An operator sets this annotation to "yes" to declare that nothing of the pod is alive.
 inline constexpr const char* ended_annotation = "hansa/ended";
 
 struct PodState {
@@ -20,16 +20,16 @@ struct PodState {
 
   std::string daemon_address;
   std::string node = {};     // empty: it is not scheduled
-  std::string place = {};    // its place_label
-  bool is_deleted = false;   // it may live on for its grace, or on a node that is cut off
-  bool is_taken_up = false;  // by a kubelet
+  std::string place = {};    // the value of the pod's place_label
+  bool is_deleted = false;   // the pod may live on during its grace period, or on a node that is cut off
+  bool is_taken_up = false;  // a kubelet has accepted the pod
 
-  // Before the start.
-  std::string waits_for;  // what takes its time: "ContainerCreating"
-  std::string obstacle;   // what may pass: "Unschedulable: …"
-  std::string failure;    // what will not
+  // Why the pod has not started.
+  std::string waits_for;  // a normal wait: "ContainerCreating"
+  std::string obstacle;   // a problem that may be transient: "Unschedulable: …"
+  std::string failure;    // a permanent problem
 
-  // Only by the kubelet's or the operator's word.
+  // Set only when the kubelet reports the container's end, or the operator declares it.
   bool job_has_ended = false;
   bool agent_has_ended = false;
   std::optional<Cause> cause;
@@ -39,9 +39,8 @@ PodState state_of_pod(const Json& pod);
 std::string pod_name(const Json& pod);
 
 bool is_over_quota(const ApiReply& reply);
-// Whether the same pod may be taken later.
+// Whether the refusal is transient, so that the same request may succeed later.
 bool is_passing_refusal(const ApiReply& reply);
-// Of a list of events; empty: it has none.
 std::string latest_warning(const Json& events);
 
 }  // namespace hansa::kubernetes

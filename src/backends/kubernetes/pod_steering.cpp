@@ -7,14 +7,14 @@ namespace hansa::kubernetes {
 namespace {
 
 constexpr const char* preferred_terms = "preferredDuringSchedulingIgnoredDuringExecution";
-// Keeps a pod small in a cluster of thousands.
+// Keeps the manifest small in a cluster of thousands of nodes.
 constexpr std::size_t named_nodes_max = 256;
 
 Json requirement(const char* key, const char* relation, const std::vector<std::string>& values = {}) {
   return {{"key", key}, {"operator", relation}, {"values", values}};
 }
 
-// A field takes only one value.
+// A matchFields requirement takes only one value, so each node gets its own.
 template <class Names>
 void exclude_nodes(const Names& nodes, Json& term) {
   for (const auto& node : nodes) {
@@ -45,7 +45,7 @@ void steer_by_nodes(const Steering& steering, Json& affinity) {
   for (auto& term : terms) exclude_nodes(steering.places.barred, term);
 }
 
-// A tenant knows no nodes. Its pod seeks those that were planned for the same one, and keeps off the others.
+// For a site that may not list nodes: the pod prefers hosts of pods that were planned for its node, and avoids others.
 void steer_by_pods(const Steering& steering, const Json& labels, Json& affinity) {
   std::vector<std::string> places;
   for (const auto node : steering.planned) places.push_back(place_in(steering.pool, node));

@@ -1,4 +1,4 @@
-// From the plan to a pod's affinity. The planned node is a wish, so the cluster's scheduler has the last word.
+// Turns the planner's choice of nodes into a pod's affinity. That is only a preference: the scheduler decides.
 #pragma once
 
 #include <set>
@@ -7,22 +7,21 @@
 
 namespace hansa::kubernetes {
 
-// The same for all pods of a run: Kueue takes at most eight kinds of pods in a group.
+// All pods of a run get the same steering, because Kueue takes at most eight different pod specs in a group.
 struct Steering {
   std::string pool;
   bool has_accelerators = false;
   std::vector<std::uint32_t> planned;
   PoolPlaces places;
-  std::set<std::string> shunned = {};  // nodes to take last
+  std::set<std::string> shunned = {};  // nodes that the scheduler should choose last
 
-  // Empty: not known.
+  // The name of the pool's node with this number; empty if it is not known.
   std::string node_at(std::uint32_t number) const { return number < places.nodes.size() ? places.nodes[number] : ""; }
   bool needs_new_node() const;
 };
 
-// The value of place_label.
 std::string place_in(const std::string& pool, std::uint32_t node);
-// The template's affinity holds too.
+// Adds the affinity to the manifest. Any affinity from the operator's template stays in force.
 Json steered(Json manifest, const Steering& steering);
 
 }  // namespace hansa::kubernetes

@@ -1,4 +1,4 @@
-// What the agents and the API server say, and the load that the site is told.
+// Handles the reports of the pods' agents and of the API server, and reports the cluster's load to the site.
 #include "src/backends/kubernetes/pod_supervisor.hpp"
 
 #include <sys/timerfd.h>
@@ -47,7 +47,7 @@ std::string PodSupervisor::machines_of(const RunKey& run) const {
   return granted ? host_list_of(granted->pods.size()) : "";
 }
 
-// A pod does not know the name of its node.
+// Stores the run's use of resources. The node's name comes from the agent, because the wrapper does not know it.
 void PodSupervisor::keep_use(const RunKey& run, const Report& report) {
   auto use = UseReport::from_text(report.use);
   use.node = report.node;
@@ -92,7 +92,7 @@ const PodPool* PodSupervisor::pool_called(const std::string& name) const {
   return found == cluster_.pools.end() ? nullptr : &*found;
 }
 
-// Before any agent is heard: one whose run is not known is told to end.
+// Must run before the server starts, because an agent whose run is unknown is told to end.
 void PodSupervisor::take_up_granted_runs() {
   for (const auto& key : folders_.all()) {
     const auto control = control_of(key);
@@ -181,7 +181,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
   });
 }
 
-// A pod that was created after the list was made is not gone.
+// A pod that was never seen does not count as gone before the grant: it may have been created after the list was made.
 void PodSupervisor::on_pods(const std::map<std::string, Json>& pods) {
   has_listed_pods_ = true;
   std::erase_if(seen_, [&](const auto& each) { return !pods.contains(each.first); });
@@ -195,7 +195,7 @@ void PodSupervisor::on_pod(const std::string& name, const Json& pod, bool is_gon
   const auto state = state_of_pod(pod);
   if (is_gone) {
     seen_.erase(name);
-    for (auto& [key, run] : runs_) {  // its share of the quota is free
+    for (auto& [key, run] : runs_) {  // the pod's quota is free again, so refused pods can be retried now
       for (auto& each : run.pods) each.create_at = std::min(each.create_at, now());
     }
   } else {
@@ -226,7 +226,7 @@ void PodSupervisor::look_at(const RunKey& key) {
   look_at_unclaimed(key, found->second);
 }
 
-// A pod without a run has no right to anything, so it may be deleted by force when its node does not answer.
+// Tells a run's pod the daemon's address, and deletes a pod without a run: by force if its node does not answer.
 void PodSupervisor::tend(const std::string& name, SeenPod& pod) {
   const bool is_witness = name.ends_with(witness_suffix) && known_.contains(name.substr(0, name.rfind(witness_suffix)));
   if (is_witness || now() < pod.change_at) return;
@@ -238,7 +238,7 @@ void PodSupervisor::tend(const std::string& name, SeenPod& pod) {
     pod.unwanted_since = std::min(pod.unwanted_since, now());
     const bool is_stuck = now() - pod.unwanted_since > settings_.grace + 2 * results_grace;
     if (pod.state.is_deleted && !is_stuck) return;
-    calls_.remove(name, is_stuck && in_charge());  // an earlier pod must be known to be dead
+    calls_.remove(name, is_stuck && in_charge());  // force would hide whether an earlier daemon's pod is dead
   }
   pod.change_at = now() + std::chrono::seconds(5);
 }
@@ -250,7 +250,7 @@ void PodSupervisor::site_listens() {
 
 void PodSupervisor::report_load() {
   if (!load_) return;
-  if (load_has_changed_.exchange(false) || now() >= ask_load_at_) {  // a silent API server tells of no change
+  if (load_has_changed_.exchange(false) || now() >= ask_load_at_) {  // polling detects a silent API server
     look_at_cluster();
     ask_load_at_ = now() + std::chrono::seconds(5);
   }

@@ -36,16 +36,16 @@ namespace hansa::kubernetes {
 struct Cluster {
   std::unique_ptr<ApiClient> client;
   PoolFinder finder;
-  std::vector<PodPool> pools = {};  // they change, in the loop's thread
+  std::vector<PodPool> pools = {};  // changed only in the loop's thread
   std::vector<Reason> warnings = {};
   std::map<std::string, PodPrograms> programs = {};  // by architecture
   Fd listener = {};
   std::string daemon_address = {};
   std::string key = {};
   SiteFile site_file = {};
-  bool is_new_folder = false;  // pods of an earlier one may live; the site's file is written once they are gone
+  bool is_new_folder = false;  // pods of an earlier state folder may live; site_file is written once they are gone
 
-  // Those that it has programs for.
+  // Takes the pools for whose architecture there are programs, and warns of the others.
   void take_pools(FoundPools found);
   const PodPrograms& programs_of(const PodPool& pool) const {
     return programs.at(std::string(architecture_of(pool.pool)));
@@ -54,14 +54,14 @@ struct Cluster {
 
 LoadReported::Offer offer_of(const Cluster& cluster, const BackendSettings& settings);
 
-// The cluster looks at a pod as at a real one, and stores nothing. A full quota passes.
+// Creates the pool's smallest pod as a dry run, which the cluster checks but does not store. A full quota is no error.
 ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& site,
                  const std::string& priority_class = {});
 
 class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
  public:
   PodSupervisor(BackendSettings settings, BackendAbilities abilities, RunFolders folders, Cluster cluster);
-  ~PodSupervisor() override;  // pods and their jobs go on
+  ~PodSupervisor() override;  // the pods and their jobs keep running
 
   std::string machines_of(const RunKey& run) const override;
   Result<RunSteps> steps_of(const RunKey& run) override;
@@ -78,11 +78,11 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   struct SeenPod {
     PodState state;
     Instant unwanted_since = end_of_time;
-    Instant change_at = {};  // when it may be deleted or patched again
+    Instant change_at = {};  // the earliest time to delete or patch the pod again
   };
 
   struct OtherDaemon {
-    std::optional<bool> answers;  // nothing: it was not tried yet
+    std::optional<bool> answers;  // whether its port accepts connections; nothing: not tried yet
     Instant try_at = {};
   };
 
@@ -100,7 +100,7 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   // pod_claims.cpp
   // Returns the folders that the run's pods may then pull.
   std::vector<std::string> put_filler_first(PodRun& run, const PodPlan& plan, const PodPool& pool);
-  // True when the run waits, or was replaced.
+  // Returns true if the run waits for another run's filler, or was prepared anew. `run` is invalid in the second case.
   bool look_at_claim(const RunKey& key, const PodRun& run);
   std::optional<FillAttempt> next_attempt(const PodRun& run) const;
   std::optional<FillAttempt> after_filler(const PodRun& run) const;
@@ -148,7 +148,7 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   void take_up_granted_runs();
   void keep(const RunKey& key, PodRun run, const std::vector<std::string>& volumes);
   void drop(const RunKey& key);
-  // Changes what is known of a pod, if it is still of a run, and looks at that run.
+  // Applies `change` to the pod if it still belongs to a run, and then calls look_at() for that run.
   void learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change);
   void keep_use(const RunKey& run, const Report& report);
   void on_report(const std::string& name, const std::string& instance, const Report& report);
@@ -166,20 +166,20 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   const ClaimIndex claim_index_{settings_.state_folder + "/claims/" + own_.volume_claim};
   Cluster cluster_;
   std::map<RunKey, PodRun> runs_;
-  std::map<std::string, KnownPod> known_;  // the pods of those
-  std::map<std::string, SeenPod> seen_;    // all that the API server has of this site
+  std::map<std::string, KnownPod> known_;  // the pods of runs_, by name
+  std::map<std::string, SeenPod> seen_;    // all pods of this site that the API server lists
   bool has_listed_pods_ = false;
   std::map<std::string, OtherDaemon> other_daemons_;  // by the address that their pods dial
-  std::optional<BackendEvent> told_while_waiting_;    // for the earlier pods
-  std::optional<LoadReported> load_;                  // as last told; nothing: the site does not listen yet
+  std::optional<BackendEvent> told_while_waiting_;    // the last event that await_earlier_pods() sent
+  std::optional<LoadReported> load_;                  // the last load reported; nothing: the site does not listen yet
   std::atomic<bool> load_has_changed_ = true;
   ClusterLoad cluster_load_;
   FailingNodes failing_;
-  std::map<std::string, std::pair<Json, RangeFacts>> admission_asked_;  // by pool: with this template and range
+  std::map<std::string, std::pair<Json, RangeFacts>> admission_asked_;  // by pool: the inputs of its last dry run
   Instant ask_load_at_{};
   Fd timer_;
 
-  std::mutex mutex_;  // of what other threads read
+  std::mutex mutex_;  // guards steps_ and first_links_, which other threads read
   std::map<RunKey, RunSteps> steps_;
   std::map<RunKey, std::shared_ptr<PodLink>> first_links_;
 

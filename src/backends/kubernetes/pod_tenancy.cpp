@@ -42,7 +42,7 @@ Json address_range(std::string range) {
   return {{"ipBlock", {{"cidr", range}}}};
 }
 
-// A daemon inside the cluster gets another address with each of its pods.
+// Also allows the daemon by its label, because a daemon inside the cluster gets a new address with each of its pods.
 Json way_to_daemon(const std::string& address) {
   auto host = address.substr(0, address.rfind(':'));
   std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
@@ -51,7 +51,7 @@ Json way_to_daemon(const std::string& address) {
           {"ports", Json::array({port})}};
 }
 
-// A tenant can't know where the cluster's name servers are.
+// Allows DNS to any address, because a site with only a namespace can't know where the cluster's name servers are.
 void add_ways_to_internet(const GuestRights& rights, Json& egress) {
   auto ranges = Json::array({address_range("0.0.0.0/0")});
   ranges[0]["ipBlock"]["except"] = private_ranges;

@@ -8,9 +8,9 @@
 
 namespace hansa::kubernetes {
 
-// The text, if a label may have it. Else as much of it as may be, and its hash.
+// Returns `text` if it is a valid label value. Otherwise returns a valid prefix of it with a hash appended.
 std::string label_value(const std::string& text);
-// Its origin, and there its organisation, else its budget, else its user: "taihu.org-5f3a9c21".
+// The run's origin, followed by its organisation, or else its budget, or else its user: "taihu.org-5f3a9c21".
 std::string payer_of_run(const StartRun& command);
 inline std::string group_of_pod(const std::string& name) {
   return name.substr(0, name.rfind('-'));
@@ -20,15 +20,15 @@ struct Tenant {
   std::string job, payer, group;
   std::size_t pods = 1;
 };
-// Also puts them in for ${job}, ${payer}, ${group} and ${pods} in the template's labels and annotations.
+// Also fills in ${job}, ${payer}, ${group} and ${pods} in the template's labels and annotations.
 void add_tenant_labels(Json& manifest, const Tenant& tenant);
 
-// Only the group's own pods may dial them. Where they may dial, the command's network says.
+// The policy lets only the group's own pods connect to its pods. `command.network` decides where they may connect to.
 Json network_policy_manifest(const SiteName& site, const std::string& group, const StartRun& command,
                              const std::string& daemon_address);
 
-// Vendors' container runtimes give an image the devices that its variables name. These override them, but for the
-// vendor of `granted`, whose device plugin does.
+// Vendors' container runtimes give a container the devices that its image's variables name. The returned variables
+// override those. The vendor of `granted` is left out, because its device plugin sets the variable.
 Json hidden_devices(const PodPool* granted = nullptr);
 
 }  // namespace hansa::kubernetes

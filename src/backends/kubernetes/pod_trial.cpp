@@ -21,7 +21,7 @@ ApiReply try_pod(const Cluster& cluster, const PodPool& pool, const SiteName& si
   return reply;
 }
 
-// Shows the sidecars that the cluster injects before the first job does.
+// Learns by a dry run which sidecars the cluster injects, so that even the pool's first job is sized correctly.
 void PodSupervisor::ask_admission(const PodPool& pool) {
   const auto name = pool.pool.name;
   const auto asked = std::pair(pool.pod_template, pool.range);
@@ -49,7 +49,7 @@ void PodSupervisor::try_job() {
   };
   calls_.ask("trial", try_pools, [this](const ApiReply& reply) {
     if (reply.ok()) return trials_.ended({});
-    // A cluster that admits only some registries refuses the made-up image, and may take those of jobs.
+    // A cluster that admits only some registries refuses the made-up image, but may accept the images of real jobs.
     const bool is_open = is_passing_refusal(reply) || reply.problem.find("image.invalid") != std::string::npos;
     trials_.ended(is_open ? incomplete_trial(said(reply.problem)) : failed_trial(said(reply.problem)));
   });

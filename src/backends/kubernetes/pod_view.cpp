@@ -16,7 +16,7 @@ Json whole_claim() {
   return {{"name", claim_volume}, {"mountPath", in_pod::claim}};
 }
 
-// A part of the innermost volume that holds the source. The cluster refuses a pod for which there is none.
+// Mounts the source as a subPath of the innermost volume that holds it. If none does, the cluster refuses the pod.
 Json mount_of(const Bind& bind, const Json& volumes) {
   Json holder{{"name", "not-mounted-by-the-template"}};
   for (const auto& each : volumes) {
@@ -31,7 +31,7 @@ Json mount_of(const Bind& bind, const Json& volumes) {
           {"readOnly", bind.kind != Bind::writable}};
 }
 
-// An /etc/passwd or /etc/hosts of the template or the user stays.
+// A path that the template or the user mounts, such as /etc/passwd or /etc/hosts, is not replaced by Hansa's file.
 void add_view_mounts(const RunView& view, Json& job) {
   auto volumes = job["volumeMounts"];
   volumes.push_back(whole_claim());
@@ -56,7 +56,7 @@ void add_claim(const PodPlan& plan, Json& spec) {
   }
 }
 
-// The standard "baseline" allows these capabilities. The agent must read whatever the job writes.
+// The Pod Security Standard "baseline" allows these capabilities. The agent gets them too, to read all the job writes.
 void run_as_root(const Json& pod_template, Json& spec) {
   spec["securityContext"].erase("runAsNonRoot");
   for (const std::size_t container : {0, 1}) {
@@ -92,14 +92,14 @@ void leave_queues(Json& pod) {
 
 Json with_view(Json pod, const PodPlan& plan, const PodPool& pool) {
   auto& spec = pod["spec"];
-  // The kubelet starts the job's container only when this hook has ended, and so finds all that it shall mount.
+  // The kubelet starts the job's container only when this hook has ended, so the sources of its mounts exist by then.
   spec["containers"][0]["lifecycle"]["postStart"]["exec"]["command"] = Json::array({in_pod::loader, "--await-files"});
   add_view_mounts(plan.view, spec["containers"][1]);
   add_claim(plan, spec);
   if (plan.keeps_image) spec["containers"][1]["securityContext"]["readOnlyRootFilesystem"] = true;
   if (user_of_pods(pool.pod_template) == 0) run_as_root(pool.pod_template, spec);
   for (const char* key : keys_that_share_processes) spec.erase(key);
-  // The scheduler puts no two pods with the same port on a machine, so a job's pods get different ones.
+  // The scheduler never puts two pods with the same hostPort on one node, so this also spreads a job's pods.
   for (int i = 0; plan.first_port > 0 && i < ports_per_run; ++i)
     spec["containers"][1]["ports"].push_back(
         {{"containerPort", plan.first_port + i}, {"hostPort", plan.first_port + i}});
@@ -127,7 +127,7 @@ Json filler_manifest(Json pod, const Filler& filler) {
   for (auto& volume : spec["volumes"]) {
     if (string_at(volume, {"name"}) == claim_volume) volume["persistentVolumeClaim"]["readOnly"] = false;
   }
-  auto& security = spec["securityContext"];  // a new claim is root's
+  auto& security = spec["securityContext"];  // a new claim belongs to root, so the filler needs an fsGroup
   security.emplace("fsGroup", json_at(security, {"runAsGroup"}));
   security.emplace("fsGroupChangePolicy", "OnRootMismatch");
   return pod;

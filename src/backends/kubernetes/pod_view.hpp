@@ -14,12 +14,12 @@ Json with_view(Json pod, const PodPlan& plan, const PodPool& pool);
 struct Filler {
   std::string name;
   std::string secret;
-  std::string image;  // nothing of it runs; empty: the job's
+  std::string image;  // only Hansa's agent runs in it; empty: the job's image
   std::vector<ClaimedVolume> fills;
   std::vector<ClaimedVolume> removes;
 };
 
-// The agent of a job's pod alone, with the whole claim to write to. It is in no queue and no gang.
+// Reduces a job's pod to its agent, with write access to the whole claim. The filler joins no queue and no gang.
 Json filler_manifest(Json pod, const Filler& filler);
 
 }  // namespace hansa::kubernetes

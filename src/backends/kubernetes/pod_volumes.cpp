@@ -24,14 +24,14 @@ std::string copy_into_pod(const ClaimedVolume& volume, PodPlan& plan) {
   return in_pod::volumes + ("/" + std::to_string(number));
 }
 
-// The kubelet follows links within the claim, also into the volumes of others.
+// Refuses symbolic links in `part`, because the kubelet would follow them into other users' volumes in the claim.
 bool has_without_links(const std::string& folder, const std::string& part) {
   return part.empty() || staging::open_beneath(open_folder(folder).get(), part, O_RDONLY | O_NONBLOCK).valid();
 }
 
 }  // namespace
 
-// A folder of the cache has a random name, and its files never change.
+// The name in the claim is that of the cache's folder, which is random and whose files never change.
 Result<std::string> place_volume(const StagedVolume& staged, const std::string& part, const SiteName& site,
                                  PodPlan& plan) {
   constexpr std::uint64_t block_bytes = 4'096;

@@ -11,7 +11,7 @@ namespace hansa::kubernetes {
 Result<std::string> place_volume(const StagedVolume& staged, const std::string& part, const SiteName& site,
                                  PodPlan& plan);
 
-// Nobody may write to a volume in the claim. So one that lacks the mount point of another mount is copied instead.
+// Volumes in the claim are read-only, so no mount point can be made in them. A volume that lacks one is copied instead.
 void copy_volumes_without_mount_points(std::vector<Bind>& mounts, PodPlan& plan);
 
 }  // namespace hansa::kubernetes

@@ -12,7 +12,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// 0 unless it is a static program of that architecture.
+// The length of the ELF file up to the end of its last segment; 0 unless it is a static program of that architecture.
 std::uint64_t bytes_to_run(int file, const std::string& architecture) {
   Elf64_Ehdr head{};
   if (::pread(file, &head, sizeof head, 0) != sizeof head) return 0;

@@ -12,18 +12,18 @@ namespace hansa::kubernetes {
 
 struct PodProgram {
   std::string name;
-  Fd file;                  // stays what it is while an upgrade replaces its name
-  std::uint64_t bytes = 0;  // that it needs to run: without what only a debugger reads
-  std::string hash;         // of those
+  Fd file;                  // kept open, so that an upgrade of the file does not change what pods get
+  std::uint64_t bytes = 0;  // the length that is needed to run it, without what only a debugger reads
+  std::string hash;         // the hash of those bytes
 };
 
 struct PodPrograms {
-  std::string loader;  // in base64
+  std::string loader;  // hansa-loader in base64
   std::string loader_hash;
   std::vector<PodProgram> fetched;  // hansa-pod is the last: the job's container waits for it
 };
 
-// From FOLDER/ARCHITECTURE, or else from beside the wrapper.
+// Opens the programs in `folder`/`architecture`, or if that does not exist, those beside `shim`.
 Result<PodPrograms> open_programs(const std::string& folder, const std::string& shim, const std::string& architecture);
 
 }  // namespace hansa::kubernetes

@@ -12,7 +12,7 @@
 
 namespace hansa::kubernetes {
 
-// By the hash of each file's path: its size, if it has just arrived.
+// The files of a pod's state, by the hash of their paths. A file has its size only if it has just arrived.
 using StateFiles = std::map<std::size_t, std::optional<std::uint64_t>>;
 
 class ShardSize {
@@ -24,13 +24,13 @@ class ShardSize {
     ++saves_;
     largest_ = std::max(largest_, bytes);
   }
-  // Its largest new file, as a multiple of the one in its last shard.
+  // The size of the largest new file, divided by that of the largest file in the pod's last shard.
   double growth() const { return saves_ == 0 ? 0 : static_cast<double>(largest_) / static_cast<double>(last_largest_); }
-  // `growth_max`: among all pods.
+  // Whether the pod has saved too few or too small files. `growth_max` is the largest growth() among all pods.
   bool is_partial(double growth_max) const {
     return saves_ < fewest_files_ || tolerance * growth() < std::max(growth_max, 1.0);
   }
-  // It has become part of a checkpoint.
+  // Call this when the shard has become part of a checkpoint. Later shards are compared with it.
   void settle() {
     if (saves_ == 0) return;
     fewest_files_ = fewest_files_ == 0 ? paths_.size() : std::min(fewest_files_, paths_.size());
@@ -41,7 +41,7 @@ class ShardSize {
   }
 
  private:
-  static constexpr std::uint64_t small_bytes = 1024;  // smaller files count as this
+  static constexpr std::uint64_t small_bytes = 1024;  // smaller files count as this size
 
   std::set<std::size_t> paths_;
   std::size_t saves_ = 0, fewest_files_ = 0;

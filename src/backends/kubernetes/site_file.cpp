@@ -14,7 +14,7 @@ SiteFile SiteFile::read(const std::string& runs_folder) {
   return {std::string(in.find("key")), static_cast<std::uint16_t>(in.number("port")), std::string(in.find("address"))};
 }
 
-// A site whose disk is full starts all the same.
+// If only the address has changed, a failed write is no error, so that a site with a full disk still starts.
 Status SiteFile::write(const std::string& runs_folder) const {
   const auto before = read(runs_folder);
   const bool is_needed = before.key != key || before.port != port;

@@ -11,7 +11,7 @@ namespace hansa::kubernetes {
 struct SiteFile {
   std::string key;  // each pod's secret is made from it; empty: the folder is new
   std::uint16_t port = 0;
-  std::string address = {};  // at which pods dial the daemon
+  std::string address = {};  // the address at which pods dial the daemon
 
   static SiteFile read(const std::string& runs_folder);
   Status write(const std::string& runs_folder) const;

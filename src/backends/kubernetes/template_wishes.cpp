@@ -17,7 +17,7 @@ const Json& security_of_job(const Json& pod_template) {
   return none;
 }
 
-// Finding the pools reports a template that can't be read.
+// Null if the template can't be read. PoolFinder reports that error.
 Json template_of_pool(const KubernetesSettings& settings, const std::string& name) {
   PodPool pool{.pool = {.name = name}};
   return apply_pool_settings(settings, pool) ? pool.pod_template : Json();
@@ -38,7 +38,7 @@ std::uint32_t usual_user_of_pods(const KubernetesSettings& settings) {
   return user_of_pods(template_of_pool(settings, "*"));
 }
 
-// Only root can write to the top folder of a container.
+// Images count as writable only for root, because only root can write to a container's top folder.
 std::vector<std::string> labels_of_views(const std::vector<PodPool>& pools) {
   std::vector<std::string> labels{setup_label, entrypoint_label, environment_files_label};
   const auto has_root = [](const PodPool& pool) { return user_of_pods(pool.pod_template) == 0; };
@@ -51,7 +51,7 @@ std::vector<std::string> labels_of_views(const std::vector<PodPool>& pools) {
   return labels;
 }
 
-// Kubernetes sets no ambient capabilities, so a process that is not root loses them when it starts.
+// Added capabilities need root: Kubernetes sets no ambient capabilities, so any other user loses them at exec.
 std::vector<Reason> wishes_without_effect(const KubernetesSettings& settings) {
   std::vector<Reason> wishes;
   for (const auto& entry : settings.templates) {

@@ -7,12 +7,12 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Load balancers drop idle connections without a word.
+// An idle connection is not reused after this time, because load balancers drop those silently.
 constexpr auto idle_time_max = std::chrono::seconds(30);
 constexpr std::size_t idle_connections_max = 8;
 constexpr int unauthorized = 401, too_many_requests = 429;
 
-// Gateways, and a TLS port that is asked in plain HTTP, explain themselves in one line of text.
+// Quotes the first line of a plain-text body: gateways, and TLS ports that get plain HTTP, explain their errors there.
 std::string problem_without_message(const HttpResponse& response) {
   const auto line = cut_to_bytes(response.body, std::min<std::size_t>(response.body.find_first_of("\r\n"), 200));
   const bool is_text =
@@ -67,7 +67,7 @@ struct ApiClient::Parts {
     return {.status = too_many_requests, .problem = "the API server asks for fewer requests"};
   }
 
-  // False if the server wants no request within the limit.
+  // Sleeps until the pause after a 429 is over. Returns false if `limit` comes first.
   bool wait_for_turn(const WaitLimit& limit) {
     std::unique_lock lock(mutex);
     const auto end = held_until;
@@ -98,7 +98,7 @@ struct ApiClient::Parts {
     return connection;
   }
 
-  // The pause is what the server asks for, up to ten minutes, or more when it says 429 again and again.
+  // After a 429, pauses for Retry-After (ten minutes at most), or for an exponential backoff if that is longer.
   void note_pace(const HttpResponse& response) {
     refusals = response.status == too_many_requests ? std::min(refusals + 1, 7) : 0;
     if (refusals == 0) return;
@@ -112,7 +112,7 @@ struct ApiClient::Parts {
   LoginSource logins;
   StopFlag stop;
 
-  std::mutex mutex;  // of the rest
+  std::mutex mutex;  // guards the members below
   std::vector<Idle> idle;
   SteadyClock::time_point held_until;
   int refusals = 0;

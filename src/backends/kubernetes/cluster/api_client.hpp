@@ -18,7 +18,7 @@ using Json = nlohmann::json;
 class StopFlag;
 
 struct ApiReply {
-  int status = 0;  // 0: no answer came, and the request may have been carried out
+  int status = 0;  // the HTTP status; 0: no answer came, but the request may have been carried out
   Json body;
   std::string problem;  // unless ok(): the server's own message, or why it did not answer
 
@@ -27,22 +27,22 @@ struct ApiReply {
 
 class ApiClient {
  public:
-  // Reads the kubeconfig, and asks nobody yet.
+  // Reads the kubeconfig. It sends no request yet.
   static Result<std::unique_ptr<ApiClient>> open(const KubernetesSettings& settings);
   ~ApiClient();
 
   // A PATCH is a JSON merge patch.
   ApiReply call(const std::string& method, const std::string& target, const Json& body = nullptr);
-  // A GET that `stop` ends too.
+  // A GET that also ends early when `stop` is raised.
   ApiReply get(const std::string& target, const StopFlag& stop);
   // Hands over each event of a watch, until the server ends it (200), it breaks (0) or `on_event` says false. The first
   // event is null: the server has accepted the watch.
   ApiReply watch(const std::string& target, Duration time_max, const StopFlag& stop,
                  const std::function<bool(Json event)>& on_event);
   const std::string& namespace_name() const;
-  // "/api/v1/namespaces/NAMESPACE/pods" of "pods".
+  // Returns "/api/v1/namespaces/NAMESPACE/pods" for "pods".
   std::string path_of(const std::string& resource) const;
-  // This machine's IP address on the way to the API server; empty: there is no such way.
+  // The IP address from which this machine reaches the API server; empty if there is no route.
   std::string local_address() const;
   // Ends the calls that are under way, and all later ones.
   void stop();

@@ -55,7 +55,7 @@ std::optional<PodFacts::Own> own_of(const Json& metadata) {
   return own;
 }
 
-// A quota has two names for some of its limits.
+// Kubernetes has two names for some limits of a quota, such as "cpu" and "requests.cpu". The lower limit counts.
 Amounts with_one_name(const Amounts& amounts) {
   Amounts named;
   for (const auto& [name, amount] : amounts) {
@@ -119,7 +119,7 @@ Demand sidecars_of(const Json& pod) {
   Demand all{amounts_at(pod, {"spec", "overhead"}), amounts_at(pod, {"spec", "overhead"})};
   const auto add = [&](const Json& container) {
     auto own = demand_of_container(container);
-    own.requests.insert(own.limits.begin(), own.limits.end());  // as the API server completes them
+    own.requests.insert(own.limits.begin(), own.limits.end());  // a missing request defaults to the limit
     all += own;
   };
   for (const auto& each : array_at(pod, {"spec", "containers"})) {
@@ -146,7 +146,7 @@ std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_
   const auto phase = string_at(pod, {"status", "phase"});
   PodFacts facts{.node = string_at(spec, {"nodeName"}),
                  .in_namespace = string_at(metadata, {"namespace"}) == namespace_name};
-  // The room that a pod has made by preemption is not free.
+  // A pod that has preempted others counts on its nominated node, because the room there is reserved for it.
   if (facts.node.empty()) facts.node = string_at(pod, {"status", "nominatedNodeName"});
   if (phase == "Succeeded" || phase == "Failed" || (facts.node.empty() && !facts.in_namespace)) return {};
   facts.requests = pod_amounts(spec, "requests");

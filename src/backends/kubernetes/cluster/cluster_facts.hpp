@@ -1,4 +1,4 @@
-// The little that a site keeps of the cluster's pods, nodes and quotas.
+// The few fields that a site keeps of the cluster's pods, nodes and quotas.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,13 @@ inline constexpr double one_unit = 1'000, one_mib = one_unit * 1'048'576;
 
 inline constexpr const char *disk_resource = "ephemeral-storage", *disk_quota = "requests.ephemeral-storage";
 
-// The thousandths of "100m", "4Gi" or "1e3"; 0 for what is no quantity.
+// Parses a Kubernetes quantity such as "100m", "4Gi" or "1e3" into thousandths. Returns 0 if it is malformed.
 double thousandths_of(std::string_view quantity);
 double amount_of(const Amounts& amounts, const std::string& name);
 void add_amounts(Amounts& sum, const Amounts& more, double factor = 1);
-// Rounded down, and not below 0.
+// Converts to whole accelerators, cores and MiB, rounded down and never below 0.
 NodeResources whole_resources(const Amounts& amounts, const std::string& accelerator);
 
-// Of some containers.
 struct Demand {
   Amounts requests = {}, limits = {};
 
@@ -35,26 +34,26 @@ struct Demand {
   bool operator==(const Demand&) const = default;
 };
 
-// Its name. In a template, one without an image can only mean "agent" or "job".
+// The container's name. A container without an image counts as "job", unless it is named "agent".
 std::string role_of_container(const Json& container);
 Demand demand_of_container(const Json& container);
-// What runs beside job and agent in a pod or a template, with the overhead of its runtime.
+// The demand of the containers other than job and agent in a pod or a template, plus the overhead of its runtime.
 Demand sidecars_of(const Json& pod);
 
 struct PodFacts {
   // A pod of this site that is not being deleted.
   struct Own {
     RunKey run;
-    std::string pool;  // and `node`: where the planner put it
+    std::string pool;  // `pool` and `node` say where the planner put the pod
     std::uint32_t node = 0;
 
     bool operator==(const Own&) const = default;
   };
   std::string node;  // empty: not scheduled
   Amounts requests;  // as the scheduler counts them
-  Amounts limits;    // only in the site's namespace
+  Amounts limits;    // known only for pods in the site's namespace
   bool in_namespace = false;
-  bool is_resident = false;  // of a DaemonSet, or static: it stays as long as its node
+  bool is_resident = false;  // a DaemonSet's pod or a static pod, which stays as long as its node
   bool is_of_site = false;
   std::optional<Own> own;
 
@@ -71,7 +70,7 @@ struct NodeFacts {
   std::string name;
   std::map<std::string, std::string> labels;
   Amounts capacity, allocatable;
-  std::vector<Taint> taints;  // that keep pods away
+  std::vector<Taint> taints;  // only the taints that keep pods away
   bool is_cordoned = false, is_ready = true;
 
   std::string label(const std::string& key) const;
@@ -79,7 +78,7 @@ struct NodeFacts {
 };
 
 struct QuotaFacts {
-  Amounts hard, used;           // "cpu" and "memory" as "requests.…", "count/pods" as "pods"
+  Amounts hard, used;           // "cpu" and "memory" are stored as "requests.…", and "count/pods" as "pods"
   Json scopes = Json::array();  // as the expressions of a scopeSelector
 
   bool operator==(const QuotaFacts&) const = default;
@@ -87,23 +86,23 @@ struct QuotaFacts {
 
 // What LimitRanges allow.
 struct RangeFacts {
-  Amounts least = {}, most = {}, usual_limit = {}, ratio = {};  // of a container; `ratio` is of limit to request
+  Amounts least = {}, most = {}, usual_limit = {}, ratio = {};  // per container; `ratio` is limit to request
   Amounts least_of_pod = {}, most_of_pod = {};
 
   void narrow(const RangeFacts& other);
   bool operator==(const RangeFacts&) const = default;
 };
 
-// Each by name; pods by "namespace/name".
+// The maps' keys are the objects' names, and for pods "namespace/name".
 struct ClusterFacts {
   std::map<std::string, PodFacts> pods;
-  std::optional<std::map<std::string, NodeFacts>> nodes;  // nothing: they may not be read
+  std::optional<std::map<std::string, NodeFacts>> nodes;  // nothing: the site may not list nodes
   std::map<std::string, QuotaFacts> quotas;
   std::map<std::string, RangeFacts> ranges = {};
 };
 
 bool is_pod_of_site(const Json& pod, const std::string& namespace_name, const std::string& site);
-// Nothing for a pod that takes no room: it has ended, or waits in another namespace.
+// Returns nothing for a pod that takes no resources: it has ended, or it is unscheduled in another namespace.
 std::optional<PodFacts> pod_facts(const Json& pod, const std::string& namespace_name, const std::string& site);
 NodeFacts node_facts(const Json& node);
 QuotaFacts quota_facts(const Json& quota);

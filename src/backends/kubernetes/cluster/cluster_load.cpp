@@ -13,7 +13,6 @@
 namespace hansa::kubernetes {
 namespace {
 
-// What the pods on one node request.
 struct NodeUse {
   Amounts all, of_others;
 };
@@ -33,15 +32,14 @@ NodeResources lesser(const NodeResources& a, const NodeResources& b) {
   return {std::min(a.accelerators, b.accelerators), std::min(a.cores, b.cores), std::min(a.memory_mib, b.memory_mib)};
 }
 
-// A node as the planner counts it.
 struct PoolNode {
   std::string name;       // empty: not known
-  std::string closed;     // why it takes no pod
-  NodeResources offered;  // if the site had no pod on it
+  std::string closed;     // why the node takes no pod; empty: it is open
+  NodeResources offered;  // what would be free if the site had no pod on the node
   NodeResources free;
   NodeResources own;
   bool has_accelerators = false;
-  std::set<std::string> hosts;  // of the pods that count here
+  std::set<std::string> hosts;  // the real nodes of the pods that are counted on this one
 
   // A site that may not read the nodes still learns their names from its own pods.
   std::string shown_name() const { return name.empty() ? compact_host_list({hosts.begin(), hosts.end()}) : name; }
@@ -103,8 +101,8 @@ class PoolLoad {
     }
   }
 
-  // Of more nodes than the pool has, the emptiest count. The site's own pods do not change that choice. A pool of cores
-  // takes nodes with accelerators last.
+  // If more nodes match than the pool has, the emptiest are chosen. The site's own pods do not change that choice. A
+  // CPU pool takes nodes with accelerators last.
   void choose_nodes() {
     std::ranges::stable_sort(nodes_, std::greater{}, [](const PoolNode& node) {
       return std::tuple(node.closed.empty(), !node.has_accelerators, node.offered);
@@ -119,8 +117,8 @@ class PoolLoad {
     return lesser(size_, whole_resources(rounded_up, pool_.resource));
   }
 
-  // Where the pods are, or else where the planner put them. Two pods of a run may share a node: the second then counts
-  // as a foreign use there.
+  // Counts each pod on its real node, or else on the node that the planner chose. If two pods of a run share a node,
+  // the second counts as a foreign use there.
   void add_runs(const ClusterFacts& facts, LoadReported& report) {
     std::map<std::string, std::uint32_t> numbers;
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) numbers[nodes_[node].name] = node;
@@ -170,7 +168,7 @@ class PoolLoad {
          .is_down = !node.closed.empty()});
   }
 
-  // A quota that the site's own runs fill closes nothing: jobs wait for those as at any site.
+  // A quota that the site's own runs fill does not close the pool: new jobs just wait for those runs to end.
   LoadReported::Outlook outlook(const ClusterFacts& facts) const {
     const auto usable = std::ranges::count(nodes_, "", &PoolNode::closed);
     LoadReported::Outlook told{.pool = pool_.pool.name, .nodes_usable = static_cast<std::uint32_t>(usable)};
@@ -195,7 +193,7 @@ class PoolLoad {
 
 ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
                          const AvoidedNodes& avoided) {
-  constexpr Duration step = std::chrono::minutes(10);  // so that the report stays the same for a while
+  constexpr Duration step = std::chrono::minutes(10);  // rounding keeps the report the same for a while
   const Instant guessed_end = Instant{now.time_since_epoch() / step * step} + std::chrono::hours(1);
   auto uses = uses_by_node(facts);
   ClusterLoad report;

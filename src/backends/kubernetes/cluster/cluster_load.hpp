@@ -12,16 +12,16 @@
 
 namespace hansa::kubernetes {
 
-// Why starts have failed there, by node.
+// The nodes to avoid by name, each with the reason why starts have failed there.
 using AvoidedNodes = std::map<std::string, std::string>;
-// Stands for the nodes that a declared pool lacks. No node has such a name.
+// A key of AvoidedNodes for the nodes that an autoscaler did not add to a declared pool. No real node has such a name.
 inline std::string missing_nodes_of(const std::string& pool) {
   return "/" + pool;
 }
 
 struct PoolPlaces {
-  std::vector<std::string> nodes;        // as the planner counts them; empty: not known, or not there yet
-  std::vector<std::string> barred = {};  // that the scheduler might choose: avoided ones, then those of other pools
+  std::vector<std::string> nodes;        // names by the planner's node number; empty: not known, or not there yet
+  std::vector<std::string> barred = {};  // nodes to keep pods off: avoided ones, then those of other pools
   bool sees_nodes = false;
 };
 

@@ -17,12 +17,11 @@ struct WatchHealth {
   SteadyClock::time_point silent_since = SteadyClock::time_point::max();
 };
 
-// What the threads of a view share.
 struct ViewState {
   std::string namespace_name, site;
   ClusterView::Listener listener;
 
-  mutable std::mutex mutex;  // of the rest
+  mutable std::mutex mutex;  // guards the members below
   ClusterFacts facts;
   std::array<WatchHealth, 4> health;
 
@@ -31,7 +30,6 @@ struct ViewState {
     return *std::ranges::min_element(health, {}, &WatchHealth::silent_since);
   }
 
-  // `change` says whether it changed anything.
   template <class Change>
   void update(Change change) {
     std::unique_lock lock(mutex);
@@ -43,7 +41,6 @@ struct ViewState {
 
 namespace {
 
-// Keeps the facts of one kind of object.
 template <class Facts>
 class KeptKind : public WatchedKind {
  public:
@@ -141,7 +138,7 @@ class KeptNodes final : public KeptKind<NodeFacts> {
   }
 };
 
-// Of the namespace. Those that may not be read count as none.
+// Keeps the namespace's quotas or LimitRanges. If the site may not read them, it assumes that there are none.
 template <class Facts, Facts (*facts_from)(const Json&), std::map<std::string, Facts> ClusterFacts::*member>
 class KeptRules final : public KeptKind<Facts> {
  public:

@@ -14,12 +14,12 @@ namespace hansa::kubernetes {
 
 class ClusterView {
  public:
-  // Called from the view's threads, those about pods in order. They must only forward.
+  // The view's threads call these, the two about pods in order. They must only pass the event on, and not block.
   struct Listener {
-    // All pods of this site by name: at the start, and whenever a watch could not be taken up again.
+    // Gets all pods of this site by name: at the start, and whenever a watch could not be resumed.
     std::function<void(std::map<std::string, Json> pods)> on_pods;
     std::function<void(Json pod, bool deleted)> on_pod;
-    // Not for what time alone changes: ask for load() every few seconds too.
+    // Not called for changes that come from time alone, so also call load() every few seconds.
     std::function<void()> on_load_changed;
   };
 
@@ -30,12 +30,12 @@ class ClusterView {
 
   ClusterView(ApiClient& client, const SiteName& site, Listener listener,
               Patience patience = {std::chrono::seconds(5), std::chrono::minutes(5)});
-  ~ClusterView();  // nothing is told afterwards
+  ~ClusterView();  // no listener is called afterwards
 
-  // Any thread. Others' pods, closed nodes and the quota as foreign uses; this site's pods as uses of their runs,
-  // without an end; `problem` while the API server does not answer, or has not yet. It has no waits.
+  // Any thread. Reports others' pods, closed nodes and the quota as foreign uses, and this site's pods as uses without
+  // an end. Sets `problem` while the API server does not answer, or has not answered yet. Leaves `waits` empty.
   ClusterLoad load(const std::vector<PodPool>& pools, const AvoidedNodes& avoided = {}) const;
-  // Any thread. Nothing until the cluster is listed.
+  // Any thread. Returns nothing until the first lists of the cluster have arrived.
   std::optional<Result<FoundPools>> find_pools(PoolFinder& finder) const;
 
  private:

@@ -10,7 +10,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// A watch may be silent for a minute. Probes find a dead peer within 15 s.
+// A watch may be silent for a minute, so TCP keepalive is used to detect a dead peer within 15 s.
 curl_socket_t open_probed_socket(void*, curlsocktype, curl_sockaddr* to) {
   const int socket = ::socket(to->family, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const auto set = [&](int level, int name, int value) { ::setsockopt(socket, level, name, &value, sizeof value); };
@@ -21,7 +21,7 @@ curl_socket_t open_probed_socket(void*, curlsocktype, curl_sockaddr* to) {
   return socket;
 }
 
-// libcurl has resolved the name, and gets no socket.
+// Notes the local address for the resolved host by connecting a UDP socket. Gives libcurl no socket, so it stops here.
 curl_socket_t note_own_address(void* result, curlsocktype, curl_sockaddr* to) {
   auto& address = *static_cast<std::string*>(result);
   const Fd socket(::socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
@@ -36,14 +36,13 @@ curl_socket_t note_own_address(void* result, curlsocktype, curl_sockaddr* to) {
   return CURL_SOCKET_BAD;
 }
 
-// One request in libcurl's hands.
 class Transfer {
  public:
   explicit Transfer(CURLM* multi) : multi_(multi) {
-    set(CURLOPT_PROXY, "");  // the environment names no proxy, and exempts nobody from one
+    set(CURLOPT_PROXY, "");  // ignore the proxy variables of the environment
     set(CURLOPT_NOPROXY, "");
     set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_QUICK_EXIT, 1L);  // a stop does not wait for a name server
+    set(CURLOPT_QUICK_EXIT, 1L);  // ending a transfer does not wait for a DNS lookup
     set(CURLOPT_CONNECTTIMEOUT, long{connect_time_max.count()});
     libcurl().multi_add_handle(multi_, handle());
   }
@@ -64,7 +63,6 @@ class Transfer {
     set(option, lists_.emplace_back(list, libcurl().slist_free_all).get());
   }
 
-  // Waits once, and does what is due. Has a value when the transfer is over.
   std::optional<CURLcode> step(const WaitLimit& limit) {
     std::vector<curl_waitfd> stops;
     for (const auto* stop : limit.stops) stops.push_back({stop->fd(), CURL_WAIT_POLLIN, 0});
@@ -92,7 +90,7 @@ void set_proxy(Transfer& transfer, const Url& proxy) {
   transfer.set(CURLOPT_SOCKS5_AUTH, CURLAUTH_BASIC);
 }
 
-// libcurl verifies the name in the URL, and dials the server whatever that name is.
+// libcurl verifies the host in the URL, so the URL gets tls-server-name, and CURLOPT_CONNECT_TO the real server.
 void set_route(Transfer& transfer, const ClusterAccess& access, const std::string& target) {
   auto named = access.server;
   if (!access.tls_name.empty()) named.host = access.tls_name;
@@ -118,11 +116,11 @@ void set_tls(Transfer& transfer, const Login& login) {
   transfer.set_pem(CURLOPT_SSLKEY_BLOB, login.credentials.key);
 }
 
-// A header without a value turns libcurl's own off.
+// A header without a value, such as "Expect:", keeps libcurl from sending its own.
 void set_request(Transfer& transfer, const ApiRequest& request, const Login& login) {
   const auto& server = login.access.server;
   auto host = server.authority();
-  if (server.scheme == "https" && server.port == "443") host.resize(host.rfind(':'));  // gateways route by this text
+  if (server.scheme == "https" && server.port == "443") host.resize(host.rfind(':'));  // gateways route by "Host"
   const std::string type = request.method == "PATCH" ? "application/merge-patch+json" : "application/json";
   auto lines = login.access.impersonation;
   lines.insert(lines.end(), {"Host: " + host, "User-Agent: hansad", "Accept: application/json",
@@ -133,7 +131,7 @@ void set_request(Transfer& transfer, const ApiRequest& request, const Login& log
   if (request.method != "GET") transfer.set(CURLOPT_POSTFIELDS, request.body.c_str());
 }
 
-// Takes the whole lines out of `body`. False when the listener has had enough.
+// Passes each complete line of `body` to `on_event`, and removes it. Returns false once `on_event` does.
 Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>& on_event) {
   std::size_t begin = 0;
   for (auto end = body.find('\n'); end != std::string::npos; begin = end + 1, end = body.find('\n', begin)) {
@@ -145,7 +143,6 @@ Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>
   return true;
 }
 
-// What libcurl's callbacks have been told of one request.
 struct Progress {
   const ApiRequest& request;
   TransferTrace trace = {};
@@ -159,7 +156,7 @@ struct Progress {
     for (const auto option : {CURLOPT_PREREQDATA, CURLOPT_HEADERDATA, CURLOPT_WRITEDATA}) transfer.set(option, this);
   }
 
-  // libcurl would send any request again when a kept connection ends without an answer.
+  // libcurl resends any request when a reused connection ends without an answer. That is safe only for a GET.
   static int before_sending(void* self, char*, char*, int, int) {
     auto& own = *static_cast<Progress*>(self);
     const bool is_repeated = std::exchange(own.trace.was_sent, true);
@@ -178,7 +175,6 @@ struct Progress {
     return size;
   }
 
-  // False when a watch's listener has had enough.
   Result<bool> digest(CURL* transfer) {
     const int before =
         std::exchange(response.status, static_cast<int>(transfer_fact(transfer, CURLINFO_RESPONSE_CODE)));

@@ -14,22 +14,22 @@ inline constexpr auto call_time_max = std::chrono::seconds(30), connect_time_max
 struct ApiRequest {
   std::string method, target, body;
   WaitLimit limit;
-  const std::function<bool(Json)>* on_event = nullptr;  // of a watch
+  const std::function<bool(Json)>* on_event = nullptr;  // set only for a watch
 };
 
 struct HttpResponse {
   int status = 0;
   std::int64_t retry_after_s = 0;
-  std::string body;  // of a watch, what is no whole event yet
+  std::string body;  // for a watch, only the bytes of an incomplete event
 };
 
 class Connection {
  public:
   Connection();
 
-  // Dials if need be. If a kept connection breaks, only a GET is sent again.
+  // Connects if needed. If a reused connection breaks, only a GET is sent again.
   Result<HttpResponse> exchange(const ApiRequest& request, const Login& login);
-  // False unless it is open, and the other side has not spoken unasked.
+  // Whether the connection can be reused: it is open, and the server has sent nothing unasked.
   bool is_quiet() const;
 
  private:
@@ -37,7 +37,7 @@ class Connection {
   int socket_ = -1;
 };
 
-// This machine's IP address on the way there; empty: there is no way. Sends nothing there.
+// The IP address from which this machine reaches `to`; empty if there is no route. Sends no packet to that host.
 std::string address_towards(const Url& to, const WaitLimit& limit);
 
 }  // namespace hansa::kubernetes

@@ -20,7 +20,6 @@ std::vector<std::string> plugin_environment(const ExecPlugin& plugin) {
   return all;
 }
 
-// ": TEXT" in one short line, or nothing.
 std::string as_remark(std::string text) {
   text = cut_to_bytes(text, std::min<std::size_t>(400, trimmed_at_end(text).size()));
   std::ranges::replace_if(
@@ -28,7 +27,6 @@ std::string as_remark(std::string text) {
   return text.empty() ? "" : ": " + text;
 }
 
-// RFC 3339.
 std::optional<std::time_t> seconds_of_timestamp(const std::string& text) {
   std::tm parts{};
   const char* rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);

@@ -15,7 +15,7 @@ struct IssuedCredentials {
 };
 
 Result<IssuedCredentials> parse_exec_credential(std::string_view text);
-// At the limit, the plugin is killed with all that it started.
+// When `limit` is reached, the plugin and all its child processes are killed.
 Result<IssuedCredentials> run_plugin(const ExecPlugin& plugin, const WaitLimit& limit);
 
 }  // namespace hansa::kubernetes

@@ -1,4 +1,4 @@
-// Fields of JSON that others wrote. One that is missing, or of another type, reads as empty.
+// Reads fields of untrusted JSON. A field that is missing, or has another type, reads as empty.
 #pragma once
 
 #include <initializer_list>
@@ -38,7 +38,7 @@ inline const Json::object_t& object_at(const Json& top, JsonPath path) {
   return value.is_object() ? value.get_ref<const Json::object_t&>() : none;
 }
 
-// Bytes that are no UTF-8 become U+FFFD.
+// Serialises without throwing: bytes that are not UTF-8 become U+FFFD.
 inline std::string dumped(const Json& value) {
   return value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

@@ -21,14 +21,12 @@ bool fits_a_header(std::string_view text) {
   return std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == 127; });
 }
 
-// A cluster, a user or a context.
 struct KubeconfigEntry {
   Json fields;
   std::filesystem::path folder;
 
   std::string text(const char* key) const { return without_margins(string_at(fields, {key})); }
 
-  // KEY-data, else the file KEY.
   Status read_pem(const std::string& key, std::string& pem) const {
     if (const auto data = text((key + "-data").c_str()); !data.empty()) {
       const auto bytes = data.starts_with("-----BEGIN") ? data : from_base64(data, Base64::unpadded, "= \t\r\n\v\f");

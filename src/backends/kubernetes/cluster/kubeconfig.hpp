@@ -12,16 +12,15 @@
 namespace hansa::kubernetes {
 
 struct Credentials {
-  std::string authorization;     // the header's value
+  std::string authorization;     // the value of the Authorization header
   std::string certificate, key;  // PEM
 
   bool operator==(const Credentials&) const = default;
 };
 
-// A program that prints credentials.
 struct ExecPlugin {
   std::vector<std::string> words;
-  std::vector<std::string> environment;  // beside the daemon's
+  std::vector<std::string> environment;  // "NAME=value", added to the daemon's environment
   std::string install_hint;
 
   bool operator==(const ExecPlugin&) const = default;
@@ -31,7 +30,7 @@ struct ClusterAccess {
   std::string context, namespace_name;
   Url server;
   std::optional<Url> proxy;
-  std::string authority;  // PEM; empty: those of this machine
+  std::string authority;  // the CA certificates in PEM; empty: those of this machine
   std::string tls_name;   // empty: the server's host
   bool skips_verification = false;
   Credentials credentials;
@@ -42,17 +41,17 @@ struct ClusterAccess {
 };
 
 struct KubeconfigFile {
-  std::string path;  // files that it names are relative to its folder
+  std::string path;  // relative paths in the file start from its folder
   std::string text;
 };
 
-// The first file that has a name or a current context decides, as for kubectl. An empty `context` is the current one.
+// Merges as kubectl does: the first file to define a name or a current context wins. Empty `context`: the current one.
 Result<ClusterAccess> access_in(const std::vector<KubeconfigFile>& files, const std::string& context);
-// Of "a:b", a file that does not exist is skipped.
+// `paths` may be a list such as "a:b", as in KUBECONFIG. Files in it that don't exist are skipped.
 Result<ClusterAccess> read_kubeconfig(const std::string& paths, const std::string& context);
 Result<ClusterAccess> read_service_account(const std::string& folder);
 
-// "Bearer TOKEN", without the white space and byte order mark that files have.
+// Returns "Bearer TOKEN", without the white space and byte order mark that a token file may have.
 Result<std::string> bearer(std::string_view token);
 
 }  // namespace hansa::kubernetes

@@ -1,5 +1,5 @@
-// libcurl, loaded at its first use. With its thirty libraries it would double the start of each program that knows the
-// backends, also of the daemon's helper for a job's folder. Packages, archive and image have it for hansa-oidc.
+// libcurl, loaded at its first use. Linking its thirty libraries would double the start time of each program with the
+// backends, also of the daemon's helper for a job's folder. Packages, archive and image include it for hansa-oidc.
 #pragma once
 
 #include <curl/curl.h>
@@ -29,7 +29,7 @@ struct Libcurl {
   HANSA_CURL(slist_append);
   HANSA_CURL(slist_free_all);
 #undef HANSA_CURL
-  // An older one would skip options that it does not know.
+  // A libcurl older than 7.87 would silently skip the options that it does not know.
   bool is_usable = library != nullptr && version_info(CURLVERSION_NOW)->version_num >= CURL_VERSION_BITS(7, 87, 0) &&
                    global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
 };

@@ -43,7 +43,7 @@ class Follower {
     return reply;
   }
 
-  // The server ends it after a minute, so that one that hangs is noticed.
+  // Asks the server to end the watch after a minute, so that a watch that hangs is noticed.
   ApiReply watch() {
     const auto target = paths_[path_] + "?watch=true&allowWatchBookmarks=true&timeoutSeconds=60&resourceVersion=" +
                         query_escaped(version_);
@@ -69,14 +69,14 @@ class Follower {
     if (type != "BOOKMARK") kind_.change(std::move(event["object"]), type == "DELETED");
   }
 
-  // A server that has just started forbids everything until it has read its roles.
+  // Tolerates ten 403s after a working watch: a restarted server forbids everything until it has read its roles.
   bool is_forbidden_for_good() {
     if (refusals_left_ == 0) return true;
     --refusals_left_;
     return false;
   }
 
-  // The right may have been granted since.
+  // Returns to the preferred path if the right to read it has been granted meanwhile.
   void try_first_path() {
     forbidden_at_ = SteadyClock::now();
     if (!client_.get(paths_.front() + "?limit=1", stop_).ok()) return;
@@ -108,7 +108,7 @@ class Follower {
   const Duration ask_again_;
   std::size_t path_ = 0;
   SteadyClock::time_point forbidden_at_;
-  std::string version_;  // empty: a list is due
+  std::string version_;  // the resourceVersion to watch from; empty: list first
   Duration pause_{0};
   int refusals_left_ = 0;
 };

@@ -15,7 +15,6 @@ namespace hansa::kubernetes {
 
 inline constexpr int status_forbidden = 403;
 
-// Page by page. The reply is that of the last page.
 ApiReply list_objects(ApiClient& client, const std::string& path, const StopFlag& stop,
                       const std::function<void(Json object)>& on_object);
 
@@ -23,13 +22,13 @@ class WatchedKind {
  public:
   virtual ~WatchedKind() = default;
 
-  virtual void begin_list() = 0;  // the last one may have failed halfway
+  virtual void begin_list() = 0;  // discards a previous list that failed halfway
   virtual void add_listed(Json object) = 0;
   virtual void end_list() = 0;
   virtual void change(Json object, bool deleted) = 0;
-  // No path may be read. False if the site can't do without.
+  // Called when all paths are forbidden. Returns false if the site can't work without this kind of object.
   virtual bool do_without() = 0;
-  // Empty: the server answers.
+  // `problem` is empty when the server answers again.
   virtual void set_problem(const std::string& problem) = 0;
 };
 

@@ -12,7 +12,7 @@ auto pem_source(const std::string& pem) {
   return std::unique_ptr<BIO, decltype(&BIO_free)>(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
 }
 
-// Else OpenSSL would ask at the terminal.
+// Without this callback, OpenSSL would ask for a passphrase at the terminal.
 int no_passphrase(char*, int, int, void*) {
   return -1;
 }
@@ -55,7 +55,7 @@ Result<SharedLogin> LoginSource::current(const WaitLimit& limit, const SharedLog
   const bool is_refused = refused && refused == login_;
   if (is_refused) issued_.reset();
   if (is_refused || SteadyClock::now() - read_at_ > std::chrono::minutes(1)) {
-    // While a file is being rewritten, a login that works stays.
+    // The kubeconfig may be half rewritten, so a failed read is an error only if the current login was refused.
     if (const auto read = reread(); !read && is_refused) return read.error();
   }
   const auto now = credentials(limit);
@@ -64,7 +64,7 @@ Result<SharedLogin> LoginSource::current(const WaitLimit& limit, const SharedLog
   const auto tls = check_certificates(access_, *now);
   if (tls) login_ = std::make_shared<const Login>(Login{access_, *now});
   if (tls) return login_;
-  read_at_ -= std::chrono::minutes(1);  // a certificate and its key may be renewed one after the other
+  read_at_ -= std::chrono::minutes(1);  // reread next time: a certificate and its key may be renewed separately
   if (login_ && !is_refused) return login_;
   return tls.error();
 }

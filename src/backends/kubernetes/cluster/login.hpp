@@ -20,14 +20,14 @@ struct Login {
 using SharedLogin = std::shared_ptr<const Login>;
 
 Result<ClusterAccess> read_access(const std::string& kubeconfig, const std::string& context);
-// libcurl would find their faults only when it connects, and name no key of the kubeconfig.
+// Checks certificates and key early. libcurl would fail only when it connects, and name no key of the kubeconfig.
 Status check_certificates(const ClusterAccess& access, const Credentials& credentials);
 
 class LoginSource {
  public:
   LoginSource(std::string kubeconfig, ClusterAccess access);
 
-  // The same object for as long as nothing changed. `refused`: one that the server answered with 401.
+  // Returns the same object while nothing changes. Pass a login that got 401 as `refused`, to have it renewed.
   Result<SharedLogin> current(const WaitLimit& limit, const SharedLogin& refused = nullptr);
 
  private:

@@ -20,7 +20,7 @@ bool meets_expression(const NodeFacts& node, const Json& expression) {
   return relation == "Gt" ? own > bound : own < bound;
 }
 
-// Kubernetes knows one field here: metadata.name.
+// The only field that Kubernetes allows in matchFields is metadata.name.
 bool meets_field(const NodeFacts& node, const Json& field) {
   const bool is_in = std::ranges::count(array_at(field, {"values"}), Json(node.name)) > 0;
   return is_in == (string_at(field, {"operator"}) == "In");
@@ -37,7 +37,7 @@ bool meets_affinity(const NodeFacts& node, const Json& pod_template) {
          });
 }
 
-// A declared pool has slices only by the operator's word: its model, its resource, or a selector of the product.
+// A declared pool gets MIG or time-shared slices only if its model, its resource or a product selector allows them.
 bool takes_slices(const PodPool& pool) {
   const auto model = in_lower_case(pool.pool.model);
   return model.find("mig") != model.npos || model.find("shared") != model.npos ||

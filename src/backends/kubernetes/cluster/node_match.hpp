@@ -10,13 +10,13 @@ namespace hansa::kubernetes {
 
 inline constexpr const char* architecture_label = "kubernetes.io/arch";
 
-// The same for nodes of one size. Memory counts in steps of a fifth, since like machines differ by some MiB.
+// A key that is equal for nodes of one size. Memory counts in steps of 19%, since equal machines differ by some MiB.
 std::string size_of_node(const NodeFacts& node, const std::string& resource);
-// Whether selector, template and resource let the cluster's scheduler choose it. No label tells some kinds apart.
+// Whether the scheduler may put the pool's pods on the node. That can include nodes of other pools with equal labels.
 bool is_selected(const PodPool& pool, const NodeFacts& node);
 bool is_node_of(const PodPool& pool, const NodeFacts& node);
 bool is_tolerated(const Taint& taint, const PodPool& pool);
-// Why it takes no pod of the pool now, in the scheduler's words; empty if it does.
+// Why the node takes no pod of the pool now, in the scheduler's words; empty if it takes them.
 std::string why_closed(const NodeFacts& node, const PodPool& pool);
 
 }  // namespace hansa::kubernetes

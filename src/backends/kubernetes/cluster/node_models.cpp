@@ -9,7 +9,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// As the vendors' device plugins name them. The first of a vendor is its usual one.
+// The resources as the vendors' device plugins name them. A vendor's first entry is its default.
 struct KnownResource {
   std::string_view vendor, resource, model;
 };
@@ -30,7 +30,7 @@ constexpr KnownResource known_resources[] = {{"NVIDIA", "nvidia.com/gpu", "nvidi
                                              {"Intel", "gpu.intel.com/i915", "intel-gpu"},
                                              {"Cambricon", "cambricon.com/mlu", "cambricon-mlu"}};
 
-// Parts of the names of network cards, of other devices, and of an accelerator's own memory and cores.
+// A resource with one of these in its name is a network card, another device, or an accelerator's memory or cores.
 constexpr std::string_view no_accelerator_words[] = {"rdma",    "roce",     "hca",  "sriov", "mlnx", "mellanox",
                                                      "network", "hostdev",  "-eni", "/eni",  "vpc.", "kubernetes.io",
                                                      "k8s.io",  "kubevirt", "fuse", "sgx",   "mem",  "-core"};
@@ -56,12 +56,12 @@ bool is_slice_resource(const std::string& resource) {
   return resource.starts_with("nvidia.com/mig-") || resource == "nvidia.com/gpu.shared";
 }
 
-// The labels of a shared resource keep its first name.
+// Removes ".shared", because a node's labels use the resource's name without it.
 std::string unshared(const std::string& resource) {
   return resource.substr(0, resource.find(".shared"));
 }
 
-// "a100" of "NVIDIA-A100-SXM4-80GB", "rtx4090" of "NVIDIA-GeForce-RTX-4090".
+// Shortens "NVIDIA-A100-SXM4-80GB" to "a100", and "NVIDIA-GeForce-RTX-4090" to "rtx4090".
 std::string short_product(const std::string& product) {
   auto lower = in_lower_case(product);
   std::ranges::replace(lower, '_', '-');
@@ -73,7 +73,7 @@ std::string short_product(const std::string& product) {
   return lower;
 }
 
-// "910b" of "910B3", "module-910b-8" and "ascend-snt9b". Empty: the labels say no more than the resource.
+// The Ascend chip by the node's labels: "910b" for "910B3", "module-910b-8" or "ascend-snt9b". Empty if none names it.
 std::string ascend_chip(const NodeFacts& node) {
   constexpr std::pair<const char*, const char*> chips[] = {{"910c", "910c"}, {"910_93", "910c"}, {"snt9c", "910c"},
                                                            {"-a3-", "910c"}, {"910b", "910b"},   {"snt9b", "910b"},
@@ -96,7 +96,6 @@ std::string model_of_resource(const std::string& resource) {
                        resource.substr(resource.find('/') + 1));
 }
 
-// "1g.5gb"
 std::string mig_profile(const NodeFacts& node, const std::string& resource, const std::string& product) {
   if (resource.starts_with("nvidia.com/mig-")) return unshared(resource).substr(resource.find('-') + 1);
   const auto at = product.find("-mig-");
@@ -105,7 +104,7 @@ std::string mig_profile(const NodeFacts& node, const std::string& resource, cons
   return rest.substr(0, rest.find("-shared"));
 }
 
-// Some plugins only offer each device several times.
+// Some device plugins don't mark time-sharing, and just offer more units than the node has devices.
 bool is_time_shared(const NodeFacts& node, const std::string& resource, const std::string& product) {
   if (resource.ends_with(".shared") || product.ends_with("-shared")) return true;
   if (amount_of(node.capacity, resource + ".shared") > 0) return false;

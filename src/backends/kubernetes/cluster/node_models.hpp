@@ -11,18 +11,19 @@ namespace hansa::kubernetes {
 
 // The extended resource that the model's vendor uses; empty: not known.
 std::string usual_resource(const std::string& model);
-// Those of `named` (kubernetes.resources), the known ones, and NVIDIA's slices that the cluster has.
+// The resources that count as accelerators: `named` (kubernetes.resources), the known ones, and NVIDIA's slices.
 std::vector<std::string> accelerator_resources(const ClusterFacts& facts, const std::vector<std::string>& named);
 // Extended resources of nodes and quotas that may be accelerators too.
 std::set<std::string> unknown_resources(const ClusterFacts& facts, const std::vector<std::string>& named);
-// Those of `resources` that give the node a pool: its first, or all of NVIDIA's. Two others may name the same devices.
+// The resources for which the node gets a pool: the first of `resources` that it has, or all of NVIDIA's. Other vendors
+// may offer the same devices under two names.
 std::vector<std::string> resources_of_node(const NodeFacts& node, const std::vector<std::string>& resources);
 
-// Its key; empty: the node has none.
+// The key of the node's label that names the accelerator's product; empty if the node has none.
 std::string product_label(const NodeFacts& node, const std::string& resource);
-// "-mig-1g-5gb", "-shared"; empty: one of the resource is a whole accelerator.
+// The model's suffix for slices: "-mig-1g-5gb", "-shared". Empty if one unit of the resource is a whole accelerator.
 std::string slice_of_node(const NodeFacts& node, const std::string& resource);
-// "nvidia-a100", "nvidia-a100-shared", "huawei-ascend910b"; "example-npu" of example.com/npu.
+// The model's name, such as "nvidia-a100" or "nvidia-a100-shared". The unknown example.com/npu becomes "example-npu".
 std::string model_of_node(const NodeFacts& node, const std::string& resource);
 
 }  // namespace hansa::kubernetes

@@ -16,7 +16,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// What pools are made of, without the operator's settings: "nodes", "resident", "quotas" and "ranges".
+// The cluster's facts from which pools are made, with the keys "nodes", "resident", "quotas" and "ranges".
 using Survey = Json;
 constexpr const char* survey_file = "/kubernetes-pools.json";
 
@@ -29,7 +29,7 @@ Json surveyed_node(const Json& node) {
         {"allocatable", json_at(node, {"status", "allocatable"})}}}};
 }
 
-// What may not be read is left out. Of `pods`, the survey has only what the resident ones request on each node.
+// Leaves out what the site may not read. Fills `pods`; the survey keeps only the resident pods' requests by node.
 Result<Survey> ask_for_survey(ApiClient& client, const SiteName& site, std::map<std::string, PodFacts>& pods) {
   const StopFlag never;
   Survey survey = Json::object();
@@ -163,7 +163,7 @@ Result<FoundPools> PoolFinder::discover(const ClusterFacts& facts) {
   return found;
 }
 
-// By the labels of NVIDIA's GPU Feature Discovery. A size that the operator has declared stays.
+// Reads memory and driver from the labels of NVIDIA's GPU Feature Discovery. A memory size that was declared stays.
 static void measure_cards(const ClusterFacts& facts, PodPool& pool) {
   if (!facts.nodes || !pool.resource.starts_with("nvidia.com/")) return;
   CardFacts weakest;

@@ -25,7 +25,7 @@ std::uint64_t whole_mib(double amount) {
   return static_cast<std::uint64_t>(std::clamp(amount / one_mib, 1.0, 1e12));
 }
 
-// Exact, since a bound need not be whole MiB.
+// Writes bytes where MiB would round, because a LimitRange's bound need not be whole MiB.
 Json quantities(const Amounts& amounts) {
   Json listed = Json::object();
   for (const auto& [name, amount] : amounts) {
@@ -61,14 +61,14 @@ Demand agent_demand(const PodPool& pool) {
   return agent;
 }
 
-// Of the job's container. The template can say it where the site may not read LimitRanges.
+// The least that the job's container may request. A template can state it for a site that may not read LimitRanges.
 double least_of_job(const PodPool& pool, const std::string& name) {
   const auto wished = name == "cpu" ? 0 : amount_of(wish_of_template(pool, "job").requests, name);
   return std::max({wished, amount_of(pool.range.least, name),
                    amount_of(pool.range.least_of_pod, name) - amount_of(beside_job(pool).requests, name)});
 }
 
-// The planner counts whole cores, so a small sidecar must not cost one.
+// The planner counts whole cores. So that a small sidecar costs none, up to half a core comes out of the job's request.
 NodeResources overhead_of(const PodPool& pool) {
   const auto beside = beside_job(pool).requests;
   const auto spared = std::clamp(one_unit - least_of_job(pool, "cpu"), 0.0, one_unit / 2);
@@ -76,14 +76,14 @@ NodeResources overhead_of(const PodPool& pool) {
           .memory_mib = whole_up(amount_of(beside, "memory") - agent_request_mib * one_mib, one_mib)};
 }
 
-// Others' pods may stay for ever, and a job that names no memory must fit beside them. They count in steps, so that the
-// pool seldom changes. For pods that take more than half, jobs wait.
+// Others' pods may stay for ever, and a job that names no memory must fit beside them. Their use is rounded up to
+// sixteenths, so that the pool seldom changes. At most half is subtracted: beyond that, jobs wait.
 double left_beside(double all, double of_others) {
   const auto step = std::max(1.0, all / 16);
   return all - std::min(all / 2, std::ceil(std::max(0.0, of_others) / step) * step);
 }
 
-// For the pool's jobs on one node. A node that can't be seen keeps an unknown part for itself.
+// The memory that the pool's jobs can use on one node. If nodes can't be listed, a sixteenth is left to the system.
 double memory_of_node(const ClusterFacts& facts, const PodPool& pool) {
   const auto all = static_cast<double>(pool.pool.per_node.memory_mib) * one_mib;
   if (!facts.nodes) return left_beside(all, all / 16);
@@ -102,10 +102,10 @@ double memory_of_node(const ClusterFacts& facts, const PodPool& pool) {
                    static_cast<double>(pools));
   }
   std::ranges::sort(left);
-  return left.empty() ? left_beside(all, all / 16) : left[left.size() / 10];  // a few crowded nodes don't decide
+  return left.empty() ? left_beside(all, all / 16) : left[left.size() / 10];  // 10th percentile: a few may be full
 }
 
-// So that the quota's memory is enough for all its cores, or all its accelerators. `kind`: "requests." or "limits.".
+// Lowers the default memory until the quota has enough for all its cores or accelerators. `kind` is the quota's prefix.
 void bound_by_quota(const ClusterFacts& facts, const QuotaRoom& quota, const std::string& kind, PodPool& pool) {
   if (!quota.left.contains(kind + "memory")) return;
   const bool of_limits = kind == "limits.";
@@ -142,7 +142,7 @@ void size_memory(const ClusterFacts& facts, const QuotaRoom& quota, PodPool& poo
   for (const char* kind : {"requests.", "limits."}) bound_by_quota(facts, quota, kind, pool);
 }
 
-// The planner counts no disk, so by default it must not run out before the cores do.
+// The planner does not count disk space, so the default request is small enough that the cores run out first.
 double scratch_of(const ClusterFacts& facts, const QuotaRoom& quota, const PodPool& pool) {
   if (const auto wish = wish_of_template(pool, "job"); wish.requests.contains(disk_resource))
     return least_of_job(pool, disk_resource);
@@ -182,7 +182,7 @@ void size_pool(const ClusterFacts& facts, PodPool& pool) {
   if (pool.pool.per_node.memory_mib > 0) {
     size_memory(facts, quota, pool);
   } else {
-    pool.pool.sizing.overhead.memory_mib = 0;  // the pool counts none
+    pool.pool.sizing.overhead.memory_mib = 0;  // the pool does not count memory
   }
 }
 
@@ -214,7 +214,7 @@ Json job_resources(const NodeResources& given, std::uint64_t copied_bytes, const
   }
   if (mib == 0) job.limits.erase("memory");
   if (given.accelerators > 0) job.limits[pool.resource] = given.accelerators * one_unit;
-  auto others_limits = wish_of_template(pool, "job").limits;  // which no request may pass
+  auto others_limits = wish_of_template(pool, "job").limits;  // the disk request must not exceed these limits
   others_limits.insert(pool.range.usual_limit.begin(), pool.range.usual_limit.end());
   const auto copied = std::ceil(static_cast<double>(copied_bytes) * one_unit / one_mib) * one_mib;
   job.requests[disk_resource] = std::min(pool.scratch + copied, bound_of(others_limits, disk_resource));

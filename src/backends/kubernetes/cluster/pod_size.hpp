@@ -8,15 +8,13 @@
 
 namespace hansa::kubernetes {
 
-// All of a pod but its job's container.
 Demand beside_job(const PodPool& pool);
-// What a pod's limits exceed the planned size by.
+// How much a pod's limits exceed the size that the planner counts for it.
 NodeResources limits_beyond_plan(const PodPool& pool);
 
-// Sets what follows from the namespace's LimitRanges and quotas, and from the nodes.
+// Sets the pool's sizing and scratch space from the namespace's LimitRanges and quotas, and from the nodes.
 void size_pool(const ClusterFacts& facts, PodPool& pool);
 
-// The `resources` of containers.
 Json agent_resources(const PodPool& pool);
 Json witness_resources(const PodPool& pool);
 Json job_resources(const NodeResources& given, std::uint64_t copied_bytes, const PodPool& pool);

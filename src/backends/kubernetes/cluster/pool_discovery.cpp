@@ -39,7 +39,7 @@ PodPool pool_of_node(const NodeFacts& node, const std::string& resource, const s
   return made;
 }
 
-// Before the operator's settings are added.
+// The pool's key in NamesOfKinds. Call this before the operator's settings change the selector.
 std::string kind_of_pool(const PodPool& made) {
   return dumped(Json::array({made.resource, made.pool.model, made.selector, made.pool.architecture, made.node_size,
                              made.other_resources.empty()}));
@@ -52,7 +52,7 @@ std::string earlier_name(const PodPool& made, const NodeFacts& node, const std::
   return has_own_resource ? name : name.substr(0, name.size() - slice_of_node(node, made.resource).size());
 }
 
-// While `made` has the plain name of its kind. A slice comes from the whole accelerator.
+// The names that the pool inherits from: its kind's, and for a slice the whole accelerator's. Call before name_pool().
 std::vector<std::string> plain_names_of(const PodPool& made) {
   std::vector<std::string> names{made.pool.name};
   const auto slice = std::min(names[0].find("-mig-"), names[0].find("-shared"));
@@ -69,12 +69,12 @@ void derive_pool(PodPool& made, const std::vector<std::string>& plain_names) {
   }
 }
 
-// A node may be in a pool of accelerators and in one of cores. Their prices are for different things.
+// A node may be in both an accelerator pool and a CPU pool. They get separate keys, as their prices have other units.
 std::string key_of_node(const std::string& node, const PodPool& made) {
   return node + (made.resource.empty() ? "" : "+");
 }
 
-// Kubernetes sets these itself, and takes them away again.
+// Kubernetes sets these taints itself, and removes them again.
 bool is_passing(const Taint& taint) {
   return taint.key.starts_with("node.kubernetes.io/");
 }
@@ -88,7 +88,7 @@ class NodeSurvey {
         apply_(apply),
         names_(names),
         before_(before) {
-    // A node that is tainted or has lost its accelerators for now may come back as another kind.
+    // Keep the origin of every node that still exists: one that is in no pool for now may come back as another kind.
     origins = before;
     std::erase_if(origins.pool_of_node,
                   [this](const auto& each) { return !nodes_.contains(each.first.substr(0, each.first.find('+'))); });
@@ -121,7 +121,7 @@ class NodeSurvey {
   }
 
   bool gives_earlier_names = false;
-  bool has_cpu_nodes = false;  // also such as are tainted since
+  bool has_cpu_nodes = false;  // includes known CPU nodes that have been tainted since
   std::vector<PodPool> pools;
   PoolOrigins origins;
 
@@ -131,7 +131,6 @@ class NodeSurvey {
     return known == before_.former_pools.end() ? std::vector<std::string>() : known->second;
   }
 
-  // The pool that the nodes of a new kind were in; empty if they are new too.
   std::string former_pool_of(const PodPool& made) const {
     for (const auto& [name, node] : nodes_) {
       const auto known = before_.pool_of_node.find(key_of_node(name, made));
@@ -152,7 +151,7 @@ class NodeSurvey {
     std::erase(made.former_pools, name);
   }
 
-  // Of a node with whole accelerators and slices, the pool of the whole ones counts, which has the shortest name.
+  // A node with both whole accelerators and slices is noted under the pool of whole ones, which has the shortest name.
   void note_origins(const PodPool& made) {
     origins.former_pools[made.pool.name] = made.former_pools;
     if (made.former_pools.empty()) origins.former_pools.erase(made.pool.name);
@@ -173,7 +172,7 @@ class NodeSurvey {
     pools.push_back(std::move(made));
   }
 
-  // Those with most untainted nodes first, so that they get the plain names.
+  // One pool for each kind of node. Kinds with the most untainted nodes come first, so they get the unnumbered names.
   std::vector<PodPool> kinds(const std::vector<std::string>& resources) const {
     std::map<std::string, PodPool> by_kind;
     for (const auto& entry : nodes_) {
@@ -195,7 +194,7 @@ class NodeSurvey {
     return all;
   }
 
-  // A node has all its accelerators in the pool, also one that is broken now. A tainted node stays for its runs.
+  // Accelerators count by capacity, so a broken one does not shrink the pool. A tainted node stays while it has runs.
   void count_nodes(PodPool& made) const {
     auto& pool = made.pool;
     pool.nodes = 0;
@@ -213,17 +212,17 @@ class NodeSurvey {
     }
   }
 
-  std::map<std::string, NodeFacts> nodes_;  // without what their resident pods take
+  std::map<std::string, NodeFacts> nodes_;  // `allocatable` is reduced by what resident pods request
   const std::vector<std::string>& named_;
   const ApplySettings& apply_;
   NamesOfKinds& names_;
   const PoolOrigins& before_;
   std::set<std::string> noted_;                         // keys of `origins` that this survey has set
-  std::set<std::string> taken_;                         // names of pools
-  std::set<std::pair<std::string, std::string>> busy_;  // pool and node
+  std::set<std::string> taken_;                         // the pool names in use
+  std::set<std::pair<std::string, std::string>> busy_;  // each pool and node where the site has a pod
 };
 
-// Nodes of at most 8 accelerators or 32 cores. A pool of cores has two or more, so that jobs on several nodes fit.
+// Splits a quota into nodes of at most 8 accelerators or 32 cores. A CPU pool gets two or more, for multi-node jobs.
 void guess_nodes(NodeResources all, Pool& pool) {
   const auto parts = [](std::uint64_t whole, std::uint64_t part) { return (whole + part - 1) / part; };
   const std::uint32_t units = all.accelerators > 0 ? all.accelerators : all.cores;

@@ -10,19 +10,17 @@
 
 namespace hansa::kubernetes {
 
-// The value of the label kubernetes.io/arch.
 std::string cluster_architecture(const Pool& pool);
-// That of the pool's selector, by Hansa's name for it; empty: not known.
+// The architecture in the pool's selector, as Hansa spells it; empty if it is not known.
 std::string_view selected_architecture(const PodPool& pool);
 
-// Adds what the operator set for a pool of that name.
 using ApplySettings = std::function<Status(PodPool&)>;
 
 // One pool for each kind of node: its accelerators and their product, its size and its architecture. If all nodes have
 // accelerators, jobs without any get pools on the same nodes. `named`: kubernetes.resources.
 Result<std::vector<PodPool>> pools_of_nodes(const ClusterFacts& facts, const std::vector<std::string>& named,
                                             const ApplySettings& apply, NamesOfKinds& names, PoolOrigins& origins);
-// Those that release 0.3.0 gave. It told neither slices nor Ascend's chips apart.
+// The pool names of release 0.3.0, for a site that is upgraded. It told neither slices nor Ascend's chips apart.
 NamesOfKinds earlier_names(const ClusterFacts& facts, const std::vector<std::string>& named,
                            const ApplySettings& apply);
 // One pool for each kind of accelerator in the quota, and one without. The size of their nodes is a guess.

@@ -22,7 +22,7 @@ Json toleration_of(const std::string& text) {
   return toleration;
 }
 
-// People write `queue: 7` or `gpu: true` where Kubernetes takes only strings.
+// Turns the map's values into strings. People write `queue: 7` or `gpu: true` where Kubernetes takes only strings.
 Status make_strings(Json& owner, const std::string& key, const Json& as_text) {
   if (json_at(owner, {key.c_str()}).is_null()) return owner.erase(key), success();
   if (!owner[key].is_object()) return usage_error(key + " must be a map");
@@ -37,7 +37,7 @@ const Json& template_in(const Json& top) {
   return string_at(top, {"kind"}) == "PodTemplate" ? json_at(top, {"template"}) : top;
 }
 
-// Only labels and annotations are taken, so the API server would never see a misspelt key.
+// Only labels and annotations reach the API server, so a misspelt key must be caught here.
 Status check_template_metadata(const Json& pod) {
   static const std::set<std::string> known{"labels",          "annotations", "name",
                                            "generateName",    "namespace",   "uid",
@@ -108,8 +108,8 @@ Result<Json> parse_pod_template(std::string_view text) {
   return read;
 }
 
-// What a pool inherits never selects other nodes than its own. A toleration would open nodes that the operator has not
-// chosen, so it passes only to nodes that were in its pool before.
+// Settings that a derived pool inherits never override the selector of its own kind of node. A toleration could open
+// nodes that the operator has not chosen, so it is inherited only from pools that these nodes were in before.
 Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
   const auto of_its_kind = pool.selector;
   const auto name_in = [&](const std::vector<std::string>& list) { return name_in_list(list, pool.pool); };

@@ -10,7 +10,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// The site's pods have requests. Only a template gives them a deadline or a priority class.
+// The site's pods have requests, so they are never BestEffort. Their deadline and priority class are the template's.
 bool is_in_scope(const Json& scope, const PodPool& pool) {
   const auto name = string_at(scope, {"scopeName"}), relation = string_at(scope, {"operator"});
   const bool has_deadline = !json_at(pool.pod_template, {"spec", "activeDeadlineSeconds"}).is_null();
@@ -36,7 +36,7 @@ std::string quantity_text(const std::string& resource, double thousandths) {
   return text.str();
 }
 
-// A quota's status follows the pods a little later.
+// Sums the pods' use here, because a quota's status lags behind the pods.
 Amounts use_of_namespace(const ClusterFacts& facts) {
   Amounts used;
   for (const auto& [name, pod] : facts.pods) {
@@ -64,7 +64,6 @@ Amounts smallest_pod(const PodPool& pool) {
 
 constexpr NodeResources agent_limits{.cores = agent_limit_millicores / 1'000, .memory_mib = agent_limit_mib};
 
-// `kind` is "requests." or "limits.".
 NodeResources resources_left(const QuotaRoom& room, const std::string& kind, const std::string& accelerator) {
   Amounts left{{accelerator, 1e24}, {"cpu", 1e24}, {"memory", 1e24}};
   for (auto& [name, amount] : left) {

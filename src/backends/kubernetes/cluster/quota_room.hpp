@@ -12,20 +12,19 @@
 namespace hansa::kubernetes {
 
 struct QuotaRoom {
-  Amounts left;      // by the quotas' names: "requests.cpu"; what is missing has no limit
-  std::string full;  // why not even the smallest pod is taken, in Kubernetes' words; empty: it is
+  Amounts left;      // by the quota's key, such as "requests.cpu"; a missing key has no limit
+  std::string full;  // why even the smallest pod would be refused, in Kubernetes' words; empty: it fits
 
-  // For the job of one pod; 1e9 where there is no limit.
+  // What is left for the job of one more pod; 1e9 for a resource without a limit.
   NodeResources for_job(const std::string& accelerator) const;
 };
 
 QuotaRoom quota_room(const ClusterFacts& facts, const PodPool& pool);
-// If the namespace had no pods.
+// What the quotas would leave if the namespace had no pods.
 QuotaRoom whole_quota(const ClusterFacts& facts, const PodPool& pool);
-// For the planner. `own` is what it counts itself; all other use of the quotas is expected to last until `others_end`.
+// The quotas as limits for the planner, which counts `own` itself. All other use is assumed to last until `others_end`.
 std::vector<PoolLimit> quota_limits(const ClusterFacts& facts, const PodPool& pool, const PoolUse& own,
                                     Instant others_end);
-// One for each resource that a quota limits.
 std::vector<PoolCeiling> quota_ceilings(const ClusterFacts& facts, const PodPool& pool);
 
 }  // namespace hansa::kubernetes

@@ -1,4 +1,3 @@
-// Whether the site's login may do what the backend needs.
 #pragma once
 
 #include <string>

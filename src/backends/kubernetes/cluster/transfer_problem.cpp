@@ -7,7 +7,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// libcurl compares the name after OpenSSL has verified the chain.
+// libcurl compares the name after OpenSSL has verified the chain. So if the chain is good, the name was wrong.
 std::string why_not_trusted(long verified, const std::string& name) {
   if (verified == X509_V_OK || verified == X509_V_ERR_UNSPECIFIED)
     return "its certificate is not for " + name + "; check server or tls-server-name in the kubeconfig";
@@ -15,7 +15,6 @@ std::string why_not_trusted(long verified, const std::string& name) {
          "; check certificate-authority in the kubeconfig";
 }
 
-// Of the server or of its proxy.
 std::string why_no_answer(CURL* transfer, CURLcode code, const std::string& detail) {
   const auto error = static_cast<int>(transfer_fact(transfer, CURLINFO_OS_ERRNO));
   const auto socks = transfer_fact(transfer, CURLINFO_PROXY_ERROR);

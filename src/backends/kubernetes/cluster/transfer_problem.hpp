@@ -8,7 +8,7 @@ namespace hansa::kubernetes {
 
 struct TransferTrace {
   char detail[CURL_ERROR_SIZE] = {};
-  std::string proxy_answer;  // its first line
+  std::string proxy_answer;  // the status line of the proxy's answer
   bool was_sent = false;
 };
 

@@ -1,4 +1,3 @@
-// URLs of API servers and proxies.
 #pragma once
 
 #include <optional>

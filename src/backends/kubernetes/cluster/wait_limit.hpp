@@ -32,11 +32,10 @@ struct WaitLimit {
   SteadyClock::time_point deadline;
   std::vector<const StopFlag*> stops = {};
 
-  // An error once the limit is reached.
   Status check() const;
-  // How long one wait on the stops may last.
+  // The timeout for one poll() on the stop flags: the time left, but at most a minute.
   int poll_ms() const;
-  // False if the limit came first.
+  // Returns false if the deadline or a stop flag came before `end`.
   bool sleep_until(SteadyClock::time_point end) const;
   WaitLimit at_most(SteadyClock::duration time) const;
 };

@@ -26,7 +26,7 @@ Json typed_scalar(const std::string& word) {
   return real.is_number() ? real : Json(word);
 }
 
-// Tabs, and the spaces of web pages and of Chinese input, look like indentation. YAML takes them for none.
+// A hint for the error: tabs, no-break spaces and ideographic spaces look like indentation, but YAML rejects them.
 std::string wrong_indentation(std::string_view text) {
   for (int line = 1; !text.empty(); ++line) {
     text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
@@ -67,7 +67,7 @@ class YamlReader {
   struct Anchor {
     Json value;
     std::int64_t work = 0;
-    int depth = 0;  // at most
+    int depth = 0;  // an upper bound on the value's nesting
   };
 
   static std::string text_of(const yaml_char_t* text) {
@@ -97,7 +97,6 @@ class YamlReader {
     return problem_.empty();
   }
 
-  // Of the current event, and all that belong to it.
   Json value(int depth) {
     if (!may_add(32, depth)) return {};
     if (event_.type == YAML_ALIAS_EVENT) return aliased(depth);
@@ -157,7 +156,7 @@ class YamlReader {
   yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::map<std::string, Anchor> anchors_;
-  std::int64_t work_ = 0;  // about the bytes that were made; aliases can repeat a node any number of times
+  std::int64_t work_ = 0;  // roughly the bytes built so far; limited, as aliases can repeat a node without end
   int deepest_ = 0;
   std::string problem_;
 };

@@ -1,4 +1,4 @@
-// An operator's files, and YAML or JSON in them.
+// Reads an operator's files, and parses the YAML or JSON in them.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@ inline constexpr std::size_t operator_file_bytes_max = 4u << 20;
 // The error names the file. Its kind is not_found if there is no such file.
 Result<std::string> read_operator_file(const std::string& path);
 
-// typed: a bare 8 or true is a number or a switch, as kubectl has it. text: only null is no string.
+// With `typed`, an unquoted 8 or true is a number or a boolean, as in kubectl. With `text`, all but null are strings.
 enum class Scalars : std::uint8_t { typed, text };
 
-// One document of at most 64 levels, with anchors and merge keys; null if there is none.
+// Parses one document of at most 64 levels, with anchors and merge keys. Returns null if the text has no document.
 Result<Json> parse_yaml(std::string_view text, Scalars scalars);
 
 bool is_yaml_true(std::string_view word);
