@@ -25,13 +25,13 @@ void add_new_cards(const Cards& present, Cards& known) {
     auto place = std::ranges::find_if(known, is_it);
     if (place == known.end()) place = std::ranges::find(known, "", &Card::id);
     if (place == known.end()) continue;
-    if (card.id != card.bus || place->id.empty()) place->id = card.id;  // a lost card of NVIDIA shows no UUID
+    if (card.id != card.bus || place->id.empty()) place->id = card.id;  // keep the UUID: a lost NVIDIA card shows none
     place->bus = card.bus;
     place->devices = card.devices;
   }
 }
 
-// An operator who changes the number of a vendor's cards has them counted anew.
+// The key in KnownCards includes the declared number of cards, so that changing that number renumbers them.
 std::string key_of_cards(const AcceleratorVendor& vendor, const std::vector<Pool>& pools) {
   std::uint64_t count = 0;
   for (const auto& pool : pools) {
@@ -40,7 +40,7 @@ std::string key_of_cards(const AcceleratorVendor& vendor, const std::vector<Pool
   return std::string(vendor.name) + "/" + std::to_string(count);
 }
 
-// While a card is absent the earlier order holds. A card that does not tell its size keeps the earlier one.
+// If a card is missing, the list of the last start is kept. A card that reports no memory size keeps its earlier size.
 Cards cards_at_start(const AcceleratorVendor& vendor, const Cards& earlier) {
   make_missing_devices(vendor, this_machine());
   auto present = find_cards(vendor, this_machine());
@@ -109,7 +109,7 @@ void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
 void CardWatch::start(std::function<void()> changed) {
   if (vendors_.empty()) return;
   loop_.emplace("card watch", [this, changed = std::move(changed)](Instant) { return tick(changed); });
-  loop_->post([] {});  // a loop ticks for the first time after a task
+  loop_->post([] {});  // a loop's first tick comes only after a task
 }
 
 void CardWatch::stop() {
@@ -117,7 +117,7 @@ void CardWatch::stop() {
   if (loop_) loop_->stop();
 }
 
-// It reads the cards at every tick while one is out, so that this card soon gets jobs again.
+// Reads the cards every 30 s. While a card is faulty it reads them every 5 s, so that the card soon gets jobs again.
 Instant CardWatch::tick(const std::function<void()>& changed) {
   constexpr std::chrono::seconds pause(5);
   constexpr int usual_pauses = 6;
@@ -134,7 +134,6 @@ Instant CardWatch::tick(const std::function<void()>& changed) {
   return Instant(std::chrono::microseconds(boottime_us())) + pause;
 }
 
-// Returns whether a fault has come or gone.
 bool CardWatch::look_at(Vendor vendor) {
   std::unique_lock lock(mutex_);
   auto& watched = vendors_.at(vendor);
@@ -166,7 +165,7 @@ bool CardWatch::has_job(Vendor vendor, std::uint32_t number) const {
   });
 }
 
-// While the vendor's tool hangs, each start would only wait for it.
+// While the vendor's tool hangs, wrappers skip their check of the cards, because each start would only wait for it.
 void CardWatch::describe(RunCards& cards, const Allocation& on_machine) const {
   const std::lock_guard lock(mutex_);
   const auto watched = vendors_.find(find_vendor(cards.vendor));
@@ -184,7 +183,7 @@ void CardWatch::job_takes(const RunKey& run, const std::string& vendor, std::vec
   const std::lock_guard lock(mutex_);
   const auto watched = vendors_.find(find_vendor(vendor));
   if (watched == vendors_.end()) return;
-  // After a restart the cards are read before their jobs are known.
+  // After a restart the cards are read before their jobs are known, so a job's own memory may have counted as a fault.
   for (auto& card : watched->second.cards) {
     if (card.fault == CardFault::filled && std::ranges::count(numbers, card.number) > 0) card.fault = CardFault::none;
   }
@@ -208,7 +207,6 @@ bool CardWatch::job_ended(const RunKey& run, const UseReport& report) {
   return has_fault;
 }
 
-// With each card's place among those of its pool.
 void CardWatch::for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const {
   const std::lock_guard lock(mutex_);
   for (const auto& pool : pools_) {
@@ -236,7 +234,7 @@ std::vector<CardState> CardWatch::cards() const {
   return states;
 }
 
-// The keys belong to no store, so no run has them.
+// Reports each faulty card as a foreign use. The made-up keys have no store id, so they can't collide with a run's.
 std::vector<LoadReported::Use> CardWatch::faulty_cards() const {
   std::vector<LoadReported::Use> uses;
   for_each_card([&](const Pool& pool, std::size_t place, const Card& card) {

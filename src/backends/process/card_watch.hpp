@@ -1,7 +1,7 @@
-// CardWatch: the health and use of this machine's cards, read in an event loop of its own. Any thread.
+// CardWatch: reads the health and use of this machine's accelerator cards in its own event loop. Any thread may call.
 //
-// It watches the vendors of which the machine has a card at the start, or had one at the last. A card keeps its number
-// also when it, or one before it, has gone.
+// It watches the vendors of which the machine has a card at this start of the daemon, or had one at the last. A card
+// keeps its number even when it, or a card before it, has gone.
 #pragma once
 
 #include <atomic>
@@ -29,15 +29,15 @@ class CardWatch {
   CardWatch(const BackendSettings& settings, MachineDevices devices, const std::string& folder);
   ~CardWatch();
 
-  // The pools with their cards' memory and driver. One whose driver can't be given to an image runs no images.
+  // The pools with their cards' memory and driver. A pool runs no images if its driver can't be mounted into one.
   std::vector<Pool> measured_pools() const { return pools_; }
   // `changed` is called in the watch's thread whenever a card has left the offer or returned.
   void start(std::function<void()> changed);
   void stop();
 
-  // Completes what a run's wrapper is told.
+  // Adds the cards' ids to a run's spec, and says whether its wrapper should check the cards before the start.
   void describe(RunCards& cards, const Allocation& on_machine) const;
-  // What a job's own processes hold does not count as foreign.
+  // Records that a job uses these cards, so that their used memory is not blamed on a process outside Hansa.
   void job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers);
   // Takes over the faults that the run's wrapper has seen. Returns whether any of its cards is faulty.
   bool job_ended(const RunKey& run, const UseReport& report);
@@ -49,9 +49,9 @@ class CardWatch {
 
  private:
   struct Watched {
-    Cards cards;  // by number; one that was never seen has no id
+    Cards cards;  // by number; a card that was never seen has no id
     bool has_hung = false;
-    std::set<std::uint32_t> jobs_ended_on = {};  // since the reading began, which may still show their memory
+    std::set<std::uint32_t> jobs_ended_on = {};  // cards whose job ended during this reading, which may show its memory
   };
   using Vendor = const AcceleratorVendor*;
   struct Job {
@@ -68,7 +68,7 @@ class CardWatch {
   void for_each_card(const std::function<void(const Pool&, std::size_t, const Card&)>& visit) const;
 
   // card_watch_failures.cpp
-  bool is_withdrawn(Vendor vendor, const Card& card) const;  // under the lock
+  bool is_withdrawn(Vendor vendor, const Card& card) const;  // the caller holds mutex_
   void count_survivors();
   Cards idle_cards(Vendor vendor) const;
   void probe_failing_cards(Vendor vendor);
@@ -83,7 +83,7 @@ class CardWatch {
   std::map<RunKey, Job> jobs_;
   FailingCards failing_;
   CardProbe probe_{[this] { return !is_stopping_; }};
-  int pauses_ = 0;  // since the last reading
+  int pauses_ = 0;  // ticks since the cards were last read
   std::atomic<bool> is_stopping_{false};
   std::optional<EventLoop> loop_;
 };

@@ -1,4 +1,4 @@
-// CardWatch's part in FailingCards: it tells how jobs fare on the cards, and runs the probe.
+// CardWatch's use of FailingCards: it reports how jobs end on each card, and runs the probe that tests a card.
 #include <algorithm>
 
 #include "src/backends/process/card_watch.hpp"
@@ -19,7 +19,7 @@ void CardWatch::count(const RunKey& run, const RunCards& cards, const Outcome& o
   failing_.ended({run, cards.user, outcome, cards.vendor, cards.own_ids}, {wall_ms()});
 }
 
-// A job may run for days, so its cards count as working long before it ends.
+// A job may run for days, so its cards count as working as soon as it has outlived EarlyFailures::soon.
 void CardWatch::count_survivors() {
   const std::lock_guard lock(mutex_);
   const WallTime now{wall_ms()};
@@ -41,7 +41,7 @@ Cards CardWatch::idle_cards(Vendor vendor) const {
   return cards;
 }
 
-// The probe runs without the lock.
+// The lock is released while the probe runs, so that a slow probe delays no start.
 void CardWatch::probe_failing_cards(Vendor vendor) {
   for (const auto& card : idle_cards(vendor)) {
     const auto key = key_of_card(*vendor, card);
@@ -56,7 +56,7 @@ void CardWatch::probe_failing_cards(Vendor vendor) {
   }
 }
 
-// It takes the last card, which is the least likely to get a job meanwhile.
+// Probes the last idle card, which is the least likely to get a job meanwhile.
 void CardWatch::probe_neighbour_of(Vendor vendor, const Card& suspect) {
   auto cards = idle_cards(vendor);
   std::unique_lock lock(mutex_);

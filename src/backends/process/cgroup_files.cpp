@@ -5,7 +5,6 @@
 
 namespace hansa {
 
-// In a list such as "cpu,cpuacct".
 static bool lists_controller(const std::string& list, const std::string& controller) {
   std::istringstream names(list);
   for (std::string each; std::getline(names, each, ',');)

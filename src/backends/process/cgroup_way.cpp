@@ -4,8 +4,7 @@
 
 namespace hansa {
 
-// A user's systemd may end with the last logout, and its scopes with it. It gets the jobs only if it has the daemon
-// too.
+// A user's systemd may end at the last logout, with its scopes. So it gets the jobs only if it runs the daemon too.
 static CgroupWay way_of_user_manager(const DaemonPlace& place) {
   const auto user = std::to_string(place.user);
   if (place.group.find("/user@" + user + ".service/") == place.group.npos)
@@ -18,10 +17,10 @@ CgroupWay choose_cgroup_way(const DaemonPlace& place) {
   if (place.under_systemd && place.user == 0) return {.manager = "/run/systemd/private"};
   if (place.under_systemd) return way_of_user_manager(place);
   if (place.in_root_group) return {.why_not = "hansad is in the machine's root cgroup; start it in one of its own"};
-  // A part of this process that was here before may have moved it down already.
+  // An earlier backend in this process may already have moved the daemon into its subgroup.
   const auto moved = std::string("/") + daemon_group;
   if (!place.group.ends_with(moved)) return {.group = place.group};
-  if (place.group == moved) return {.group = "/"};  // the top of a container
+  if (place.group == moved) return {.group = "/"};  // the root of a container's cgroup namespace
   return {.group = place.group.substr(0, place.group.size() - moved.size())};
 }
 

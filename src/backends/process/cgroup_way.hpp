@@ -13,19 +13,18 @@
 
 namespace hansa {
 
-// Where the daemon finds itself.
 struct DaemonPlace {
   bool under_systemd = false;  // systemd manages this machine
   uid_t user = 0;
   std::string group;           // its cgroup, as in /proc/self/cgroup
-  bool in_root_group = false;  // that is the root group
+  bool in_root_group = false;  // `group` is the machine's root cgroup
   std::string runtime_folder;  // XDG_RUNTIME_DIR
 };
 
 struct CgroupWay {
-  std::string manager;  // the socket of the systemd that makes scopes; or
-  std::string group;    // the group to divide; or
-  std::string why_not;  // what prevents both
+  std::string manager;  // set if systemd makes a scope for each run: its socket
+  std::string group;    // set if the daemon divides its own cgroup: that group
+  std::string why_not;  // set if neither is possible: the reason
 };
 CgroupWay choose_cgroup_way(const DaemonPlace& place);
 
@@ -33,10 +32,10 @@ CgroupWay choose_cgroup_way(const DaemonPlace& place);
 inline constexpr const char* jobs_slice = "hansa.slice";
 std::string scope_name(const std::string& run);
 
-// A nice value counts only among the processes of one group. Between groups, this weight has the same effect.
+// The cpu.weight that matches a nice value. A nice value has an effect only among the processes of one cgroup.
 std::uint64_t cpu_weight_of(std::uint32_t nice);
 
-// In a group that the daemon divides: where the daemon itself is, since such a group may hold no process.
+// The subgroup into which the daemon moves itself when it divides its cgroup. A divided cgroup may hold no process.
 inline constexpr const char* daemon_group = "hansad-process";
 
 }  // namespace hansa

@@ -49,7 +49,7 @@ void FailingCards::withdraw_blamed(WallTime now) {
   save();
 }
 
-// A clock that was set back must not delay the probe.
+// The absolute difference keeps a clock that was set back from delaying the probe.
 bool FailingCards::wants_probe(const Key& card, WallTime now) const {
   const auto out = out_.find(card);
   if (out == out_.end()) return suspects_.contains(card);
@@ -64,7 +64,7 @@ bool FailingCards::probed(const Key& card, ProbeVerdict verdict, WallTime now) {
   if (verdict == ProbeVerdict::passed || (verdict == ProbeVerdict::untested && has_rested)) {
     out_.erase(out);
     is_saved_ = false;
-    streaks_.worked(card.vendor, {card.id}, now, {});  // it starts afresh, but does not yet vouch for its neighbours
+    streaks_.worked(card.vendor, {card.id}, now, {});  // clears its failures, but is no evidence against its neighbours
     save();
   }
   return false;

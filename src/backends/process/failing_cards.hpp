@@ -33,12 +33,12 @@ class FailingCards {
   void worked(const Key& card, WallTime started, WallTime now);
   bool is_out(const Key& card) const { return out_.contains(card); }
 
-  // A card that is out, after each pause. Also a suspect, once after each failure: that is a card with a streak whose
-  // neighbours have had no job, as on a quiet machine, where every job gets the first card.
+  // True for a withdrawn card after each probe_pause. Also true once after each failure on a suspect: a card that keeps
+  // failing while its neighbours have had no job, as on a quiet machine where every job gets the first card.
   bool wants_probe(const Key& card, WallTime now) const;
   // Returns whether a suspect has failed. The caller then probes a neighbour, and tells worked() if that one passes.
   bool probed(const Key& card, ProbeVerdict verdict, WallTime now);
-  // Writes the file if it is out of date, as it is after a full disk has refused it.
+  // Writes the file if it is out of date. Call this regularly, because a full disk may have refused the last write.
   void save();
 
  private:

@@ -14,7 +14,8 @@ static double processes_of_machine() {
   return std::min(numbers, threads);
 }
 
-// The plan has no share for a pool that does not know its memory, or for a job that became a guest while it waited.
+// Gives a guest a memory limit if its allocation has none. That happens if the pool declares no memory, or if the job
+// became a guest while it waited.
 void RunSupervisor::complete_memory(StartRun& command) const {
   auto& taken = command.allocation.per_node;
   const auto pool = std::ranges::find(settings_.pools, command.allocation.pool, &Pool::name);

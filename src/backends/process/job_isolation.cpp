@@ -27,7 +27,6 @@ bool has_own_ipc(const ProcessSettings& own) {
   return own.private_view && own.private_ipc && try_isolation(0, {.own_ipc = true}).empty();
 }
 
-// Of the daemon's session bus: "/run/bus" for the key "path=" in "unix:path=/run/bus,guid=1f".
 std::string session_bus_part(std::string_view key) {
   const auto address = from_environment("DBUS_SESSION_BUS_ADDRESS");
   const auto at = address.find(key);
@@ -67,7 +66,7 @@ bool JobIsolation::allows(ReasonId gap, const Reason& why_not) {
   return why_not.empty();
 }
 
-// Under root, cgroups and the daemon's session belong to no job's user.
+// Under root there is nothing more to lock or hide: the cgroups and the daemon's session belong to no job's user.
 void JobIsolation::probe_session() {
   of_all_.hides_session = true;
   if (::geteuid() == 0) return;
@@ -90,7 +89,7 @@ void JobIsolation::probe_guests(const BackendSettings& settings) {
   auto& read_only = of_guests_.read_only;
   read_only.insert(read_only.end(), settings.module_paths.begin(), settings.module_paths.end());
   read_only.push_back(std::filesystem::path(settings.shim_path).parent_path());
-  // Also by itself, since its folder may be a hidden one.
+  // The program hansa gets its own entry, because its folder may be hidden from jobs.
   read_only.push_back(std::filesystem::path(settings.shim_path).replace_filename("hansa"));
 }
 

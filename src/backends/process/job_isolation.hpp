@@ -1,4 +1,4 @@
-// JobIsolation: what the operator wants of isolation and this machine allows, found out by trying at the start.
+// JobIsolation: the isolation that the operator asks for and this machine allows. It tries each part at the start.
 #pragma once
 
 #include <string>
@@ -13,11 +13,11 @@ namespace hansa {
 
 class JobIsolation {
  public:
-  // `settings.hidden` is empty where jobs have no private view.
+  // An empty `settings.hidden` means that jobs have no private view.
   explicit JobIsolation(const BackendSettings& settings);
 
   const std::vector<Reason>& gaps() const { return gaps_; }
-  // That guests can have beside the host's.
+  // The networks that guests can have in addition to the host's.
   const std::vector<GuestNetwork>& networks() const { return networks_; }
   bool isolates_guests() const { return of_guests_.own_processes && of_guests_.own_ipc; }
 

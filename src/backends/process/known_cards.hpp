@@ -1,7 +1,7 @@
 // KnownCards: the cards that this machine had at the daemon's last start, in their order.
 //
-// A card may be absent at a start, or the whole driver. The others must then keep their numbers, because jobs and pools
-// have them by those.
+// A card, or the whole driver, may be missing at a start. The other cards must then keep their numbers, because jobs
+// and pools refer to them by number.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// By a key for each vendor. The cards have only their number, id, bus and size.
+// One entry for each vendor. Only a card's number, id, bus and memory size are stored.
 using KnownCards = std::map<std::string, Cards>;
 
 KnownCards read_known_cards(const std::string& folder);

@@ -11,7 +11,7 @@
 namespace hansa {
 namespace {
 
-// As logind reads them: the main file, then the drop-ins by name. Of two with one name, the one in /etc counts.
+// The files in logind's order: the main file, then the drop-ins by name. Of two with one name, the one in /etc counts.
 std::vector<std::filesystem::path> logind_files(const std::filesystem::path& root) {
   std::map<std::string, std::filesystem::path> by_name;
   for (const auto* base : {"etc", "run", "usr/local/lib", "usr/lib"}) {
@@ -44,7 +44,7 @@ bool is_remove_ipc_on(const std::filesystem::path& root) {
 
 }  // namespace
 
-// logind spares the accounts of services. Root's daemon runs jobs under people's accounts.
+// logind spares system accounts (uid below 1000). Root's daemon is affected, as it runs jobs under people's accounts.
 bool logind_removes_ipc(const std::filesystem::path& root, uid_t daemon) {
   constexpr uid_t first_person = 1000;
   std::error_code error;

@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// For the jobs of a daemon that runs as this user, on the system whose files lie below `root`.
+// Whether a logout would remove the IPC objects of this daemon's jobs. The system's files are read below `root`.
 bool logind_removes_ipc(const std::filesystem::path& root, uid_t daemon);
 
 }  // namespace hansa

@@ -15,7 +15,7 @@ namespace hansa {
 namespace {
 
 constexpr const char* site_mark = "HANSA_WRAPPER_OF";
-constexpr int restart_seconds_max = 20;  // a daemon that is away for no longer may only be restarting
+constexpr int restart_seconds_max = 20;  // a daemon that is gone for less may only be restarting
 
 std::string path_in_proc(pid_t pid, const std::string& name) {
   return "/proc/" + std::to_string(pid) + "/" + name;
@@ -32,8 +32,8 @@ std::string path_of_descriptor(const Fd& file) {
   return "/proc/self/fd/" + std::to_string(file.get());
 }
 
-// The control folders that this user's wrappers were started with. A job may name its processes as it likes, and a
-// wrapper's forks have its words too, so processes below a wrapper do not count, unless this daemon is itself below it.
+// This user's wrappers with their control folders, by pid. Descendants of a wrapper don't count: its forks have the
+// same command line, and a job can imitate it. A wrapper that is an ancestor of this daemon is ignored altogether.
 std::map<pid_t, std::string> wrappers_on_machine() {
   const auto program = std::string("hansa-shim") + '\0';
   std::map<pid_t, std::string> all, outermost;
@@ -51,7 +51,7 @@ std::map<pid_t, std::string> wrappers_on_machine() {
   return outermost;
 }
 
-// A path to the wrapper's control folder that holds wherever the folder is now. One that has just begun has none open.
+// A path through /proc/PID/fd, which works even if the folder was moved. A new wrapper has not opened the folder yet.
 std::string open_control_folder(pid_t pid, const std::string& started_with, const RunKey& run) {
   std::error_code gone;
   for (std::filesystem::directory_iterator file(path_in_proc(pid, "fd"), gone);
@@ -73,14 +73,15 @@ LostWrappers::LostWrappers(const BackendSettings& settings, const RunFolders& fo
       identity_(settings.signatures != nullptr ? to_hex(settings.signatures->identity()) : ""),
       patience_s_(static_cast<int>(seconds(settings.grace)) + 10),
       lock_(open_folder(folders.root())) {
-  ::flock(lock_.get(), LOCK_SH);  // others hold it only for the moment of a look
+  ::flock(lock_.get(), LOCK_SH);  // blocks only briefly: other daemons just test the lock
 }
 
 std::string LostWrappers::mark() const {
   return identity_.empty() ? "" : std::string(site_mark) + "=" + identity_;
 }
 
-// Wrappers of release 0.5.0 and older have no mark. Containers may use the same path for other sites.
+// Wrappers of release 0.5.0 and older have no mark, so their path decides. It counts only in our own pid namespace,
+// because a container may use the same path for another site.
 bool LostWrappers::is_of_this_site(pid_t pid, const std::string& control_folder) const {
   const ProcessEnvironment environment(pid);
   if (const auto site = environment.value_of(site_mark); !site.empty()) return site == identity_;
@@ -105,7 +106,7 @@ std::vector<RunKey> LostWrappers::find(const std::function<bool(const RunKey&)>&
   return found;
 }
 
-// Where the lock can't be tried, the daemon may live.
+// Tests the lock on the wrapper's folder of runs. Any failure to take it counts as a living daemon, to be safe.
 bool LostWrappers::has_other_daemon(const Wrapper& wrapper) const {
   const auto& folder = wrapper.runs_folder;
   if (!folder.valid() || is_same_inode(path_of_descriptor(folder), path_of_descriptor(lock_))) return false;
@@ -123,7 +124,7 @@ bool LostWrappers::stop(const RunKey& run) {
   return true;
 }
 
-// Without its folder a wrapper may never get to its end, so it is killed in the end.
+// Runs every second. A wrapper without its folder may never finish, so it is killed patience_s_ after the stop request.
 void LostWrappers::look_again(const RunKey& run) {
   auto& wrapper = wrappers_.at(run);
   const bool is_stopping = wrapper.seconds_stopping >= 0;

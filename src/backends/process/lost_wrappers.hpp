@@ -6,7 +6,7 @@
 // keeps its own folder open. So the lock shows whether another daemon of the site still looks after the wrapper, even
 // if the folder was moved or deleted. Such a wrapper is left alone until that daemon has been gone for a while.
 //
-// Threading: of the supervisor's loop.
+// Threading: only the supervisor's loop calls it.
 #pragma once
 
 #include <functional>
@@ -25,21 +25,21 @@ class LostWrappers {
  public:
   using Ended = std::function<void(const RunKey& run)>;
 
-  // The folder of runs exists. `folders` and `loop` outlive it.
+  // The folder of runs must exist. `folders` and `loop` must outlive this object.
   LostWrappers(const BackendSettings& settings, const RunFolders& folders, EventLoop& loop, Ended ended);
 
-  // For the environment of each wrapper that this daemon starts; empty at a site without keys.
+  // The "NAME=value" that marks the environment of each wrapper as this site's; empty at a site without keys.
   std::string mark() const;
-  // Searches the machine, and returns the runs that it has found. Those for which `is_watched` holds are left out.
+  // Searches /proc for lost wrappers, and returns their runs. Runs for which `is_watched` is true are left out.
   std::vector<RunKey> find(const std::function<bool(const RunKey&)>& is_watched);
   bool has(const RunKey& run) const { return wrappers_.contains(run); }
-  // False for a run of another daemon that lives. Else `ended` is called once nothing of the run is alive.
+  // Returns false if another living daemon has the run. Otherwise stops it, and calls `ended` once all of it is dead.
   bool stop(const RunKey& run);
 
  private:
   struct Wrapper {
     ProcessIdentity process;
-    Fd runs_folder;             // that its own folder lies in, or lay in
+    Fd runs_folder;             // the folder of runs that holds, or held, the wrapper's folder
     int seconds_alone = 0;      // since its daemon was last seen
     int seconds_stopping = -1;  // negative: it was not asked to stop
   };

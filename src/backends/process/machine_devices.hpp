@@ -19,27 +19,27 @@ namespace hansa {
 
 class MachineDevices {
  public:
-  // `named`: "a100=2-3,6", for pools that do not have the next free numbers.
+  // `named` is backend.devices, with entries such as "a100=2-3,6". Other pools get the next free numbers.
   static Result<MachineDevices> assign(const std::vector<Pool>& pools, const std::vector<std::string>& named);
-  // The first mistake in `named`, whatever the size of the other pools.
+  // Returns the first mistake in `named`. It assigns nothing to the pools that are not named.
   static Status check(const std::vector<Pool>& pools, const std::vector<std::string>& named);
 
-  // The same allocation with the machine's numbers instead of the node's.
+  // Translates the allocation's accelerators from each node's numbers to the machine's.
   Allocation on_machine(Allocation allocation) const;
-  // Of a pool with accelerators, node by node.
+  // The machine's numbers for the pool's devices, node by node. The pool must have accelerators.
   const std::vector<std::uint32_t>& numbers_of(const std::string& pool) const { return pools_.at(pool).numbers; }
 
  private:
   struct PoolDevices {
     std::uint32_t per_node = 0;
-    std::vector<std::uint32_t> numbers;  // node by node
+    std::vector<std::uint32_t> numbers;
   };
   Status take_named(const std::vector<Pool>& pools, const std::vector<std::string>& named);
   Status take(const Pool& pool, std::vector<std::uint32_t> numbers);
   std::vector<std::uint32_t> next_free(const Pool& pool) const;
 
   std::map<std::string, PoolDevices> pools_;
-  // Each vendor numbers its own devices from 0.
+  // The pool of each device, by vendor and number. Each vendor numbers its own devices from 0.
   std::map<const AcceleratorVendor*, std::map<std::uint32_t, std::string>> owners_;
 };
 

@@ -52,7 +52,6 @@ void add_to_pools(const AcceleratorVendor& vendor, const CardPlace& place, std::
   for (const auto& [pool, its] : numbers) own.devices.push_back(pool + "=" + format_indices(its));
 }
 
-// As many as the pools declare, and enough for the highest number in backend.devices.
 std::uint64_t devices_needed(const AcceleratorVendor& vendor, const std::vector<Pool>& pools,
                              const ProcessSettings& own) {
   std::uint64_t declared = 0, numbered = 0;

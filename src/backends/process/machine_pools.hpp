@@ -1,4 +1,4 @@
-// Pools and the one machine that runs all their jobs: which it can have, and where declared ones promise too much.
+// Makes pools from this machine's hardware, and checks whether declared pools promise more than it has.
 #pragma once
 
 #include <string>
@@ -10,9 +10,9 @@
 
 namespace hansa {
 
-// `cpu`, and a pool for each model and size of accelerator. Each device gets an equal share of the cores and the memory
-// of `whole`, and so does `cpu`. A processor's built-in graphics get no pool. Where they come before a card, or
-// where a vendor's models alternate, `own` gets the numbers of the pools' devices.
+// Returns the pool `cpu`, and a pool for each model and size of accelerator. Each device gets an equal share of the
+// cores and memory of `whole`, and so does `cpu`. Built-in graphics get no pool. If they come before a card, or if a
+// vendor's models alternate, the pools' device numbers are written to `own.devices`.
 std::vector<Pool> divide_machine(const Pool& whole, ProcessSettings& own, const CardPlace& place = this_machine());
 
 // One sentence for each pool with several nodes, and for each vendor with fewer devices than the pools need.

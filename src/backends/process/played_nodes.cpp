@@ -6,13 +6,12 @@
 namespace hansa {
 namespace {
 
-// From 127.0.0.1 on.
 std::string address_of_node(std::size_t index) {
   constexpr std::size_t per_block = 254;
   return "127.0." + std::to_string(index / per_block) + "." + std::to_string(index % per_block + 1);
 }
 
-// Without a view of its own a job has the machine's /etc/hosts, so the addresses are the names.
+// A job without a private view can't get its own /etc/hosts, so its nodes are named by their addresses.
 void name_played_nodes(RunSpec& spec) {
   const auto names = expand_host_list(spec.variable("SLURM_JOB_NODELIST"));
   if (!names) return;
@@ -33,7 +32,7 @@ void play_nodes(const Allocation& allocation, RunSpec& spec) {
   name_played_nodes(spec);
   // Open MPI names its shared memory by the machine, so the ranks of two nodes would overwrite each other's.
   if (spec.variable("OMPI_MCA_btl").empty()) spec.set_variable("OMPI_MCA_btl", "self,tcp");
-  // An image is given the devices of the first node alone.
+  // A job in an image gets only the first node's devices, so its steps need no list.
   if (allocation.per_node.accelerators == 0 || !spec.mounts.image.empty()) return;
   std::string devices;
   for (const auto& node : allocation.nodes) devices += format_indices(node.accelerators) + ";";

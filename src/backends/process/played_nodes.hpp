@@ -1,4 +1,4 @@
-// One machine plays all nodes of a job. Each of them gets a name that resolves, and its own devices in steps.
+// The process backend simulates all nodes of a job on one machine. Each node gets a resolvable name and its devices.
 #pragma once
 
 #include "hansa/types/resources.hpp"
@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Once the spec says whether the job has a view of its own.
+// Call this after `spec.hidden` is set, which says whether the job has a private view.
 void play_nodes(const Allocation& allocation, RunSpec& spec);
 
 }  // namespace hansa

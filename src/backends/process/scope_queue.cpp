@@ -18,7 +18,7 @@ void ScopeQueue::add(ScopeOrder order, Fd notify) {
   });
 }
 
-// Its number may be another process's by now.
+// Checks the descriptor and not the pid, which may belong to another process by now.
 static bool wrapper_is_gone(const Fd& notify) {
   pollfd look{.fd = notify.get(), .events = 0};
   return ::poll(&look, 1, 0) > 0;

@@ -1,7 +1,7 @@
 // ScopeQueue: has systemd put waiting wrappers into scopes, one after the other.
 //
-// systemd can take seconds to answer, for instance while it reloads, and other runs need the supervisor's thread. So
-// this has one of its own. A wrapper that systemd refuses for ten seconds fails its start.
+// It has its own thread, because systemd can take seconds to answer, for instance while it reloads, and other runs need
+// the supervisor's thread. A wrapper that systemd refuses for ten seconds fails its start.
 #pragma once
 
 #include <memory>
@@ -16,15 +16,15 @@ class ScopeQueue {
  public:
   explicit ScopeQueue(std::string manager);
 
-  // `notify`: a copy of the wrapper's (process_handle.hpp). Wrappers that still wait when the queue goes leave, and the
-  // next daemon starts their runs.
+  // `notify` is a copy of the descriptor on which the wrapper waits (process_handle.hpp). Wrappers that still wait when
+  // the queue is destroyed exit, and the next daemon starts their runs.
   void add(ScopeOrder order, Fd notify);
 
  private:
   void attempt(const ScopeOrder& order, const std::shared_ptr<Fd>& notify, int number);
 
   const std::string manager_;
-  EventLoop thread_{"systemd scopes"};  // last: it uses what is above
+  EventLoop thread_{"systemd scopes"};  // declared last, because its thread uses the members above
 };
 
 }  // namespace hansa

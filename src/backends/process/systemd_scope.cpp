@@ -49,9 +49,9 @@ struct ManagerBus {
   }
   bool unit_existed() const { return sd_bus_error_has_name(&error, "org.freedesktop.systemd1.UnitExists") != 0; }
 
-  sd_bus_error error{};  // of the last call
+  sd_bus_error error{};  // the error of the last call
   sd_bus* bus = nullptr;
-  int problem = 0;  // of the connection; negative: errno
+  int problem = 0;  // the result of connecting; a negative errno on failure
 };
 
 Status start_scope(ManagerBus& systemd, const ScopeOrder& order) {
@@ -62,9 +62,9 @@ Status start_scope(ManagerBus& systemd, const ScopeOrder& order) {
                       "Slice", "s", jobs_slice,                                                          //
                       "PIDs", "au", 1, static_cast<std::uint32_t>(order.process),                        //
                       "CPUWeight", "t", order.cpu_weight,                                                //
-                      "Delegate", "b", 1,                        // the run's wrapper divides it
-                      "TasksMax", "t", no_limit,                 // else it is systemd's default for services
-                      "CollectMode", "s", "inactive-or-failed",  // nothing of it stays
+                      "Delegate", "b", 1,                        // the run's wrapper makes subgroups
+                      "TasksMax", "t", no_limit,                 // instead of systemd's default limit
+                      "CollectMode", "s", "inactive-or-failed",  // remove the unit even if it failed
                       other_units);
 }
 
@@ -72,7 +72,7 @@ bool is_in_scope(const ScopeOrder& order) {
   return cgroup_of(std::to_string(order.process), "").ends_with("/" + order.name);
 }
 
-// It names the weight, so that the next daemon can tell an earlier daemon's weight from the operator's.
+// The description names the weight, so that the next daemon can tell a daemon's weight from one that the operator set.
 std::string slice_description(std::uint64_t weight) {
   return "Hansa jobs (backend.nice asks for CPUWeight=" + std::to_string(weight) + ")";
 }
@@ -97,7 +97,7 @@ Result<std::string> enter_new_scope(const std::string& manager, const ScopeOrder
   const auto started = start_scope(systemd, order);
   // An earlier attempt may have made the scope, though its answer came too late.
   if (!started && !(systemd.unit_existed() && is_in_scope(order))) return started.error();
-  // The answer comes before the move.
+  // systemd answers before it has moved the process, so wait for the move.
   const auto deadline = std::chrono::steady_clock::now() + systemd_patience;
   while (!is_in_scope(order)) {
     if (std::chrono::steady_clock::now() > deadline)
@@ -105,8 +105,8 @@ Result<std::string> enter_new_scope(const std::string& manager, const ScopeOrder
                         " says why");
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }
-  // Before version 253, systemd stops a scope in which a process ran out of memory, unless it is abandoned. The job
-  // goes on without that program, as elsewhere, so a refusal changes little.
+  // Before version 253, systemd stops a scope in which a process ran out of memory, unless the scope is abandoned. A
+  // failure of this call is ignored, because it matters only in that case.
   [[maybe_unused]] const auto abandoned = systemd.call("AbandonScope", "s", order.name.c_str());
   return cgroup_of(std::to_string(order.process), "");
 }

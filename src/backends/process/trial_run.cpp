@@ -1,4 +1,4 @@
-// Trial jobs start as a guest does: one looks around before the site opens, the others are empty scripts.
+// Trial jobs start as a guest does. One inspects its sandbox before the site opens; the others are empty scripts.
 #include <algorithm>
 
 #include "hansa/types/utf8.hpp"
@@ -36,7 +36,7 @@ GuestTrial RunSupervisor::look_around_as_guest() {
   auto seen = looking_.emplace().get_future();
   loop_.post([this] {
     auto command = trial_command(settings_, look_around_script(), abilities_.usual_network);
-    if (!layout_.account_of(command)) command.account = layout_.account().name;  // it can't wait for a free id
+    if (!layout_.account_of(command)) command.account = layout_.account().name;  // don't wait for a free guest uid
     start_untouched(command);
   });
   return seen.get();
@@ -72,7 +72,7 @@ void RunSupervisor::tell(BackendEvent event) {
   end_trial(ended->run, why_it_failed(ended->outcome, printed, settings_.environment_file));
 }
 
-// A squashed root may get through as `nobody`, but can run no job of a local user.
+// Root squash overrides the verdict: the trial may pass as `nobody`, although no job of a local user could run.
 void RunSupervisor::end_trial(const RunKey& run, const Reason& why_failed) {
   const auto read = [&](const char* name) { return read_file_at(control_of(run).get(), name, 1u << 20).value_or(""); };
   GuestTrial seen{

@@ -1,4 +1,4 @@
-// One key of hansad.toml that belongs to one backend. The configuration reads, checks and explains it from this.
+// Describes one backend's key in hansad.toml. The configuration code reads, checks and documents the key from this.
 #pragma once
 
 #include <chrono>
@@ -48,15 +48,15 @@ struct BackendKey {
   template <class Value>
   struct Words {
     Field<Value> field;
-    Reason allowed;  // completes "must be …"
+    Reason allowed;  // completes the error message "must be …"
     bool (*is_allowed)(std::string_view);
-    // The text with each path in it changed, so that the file may have them relative to its folder; null: it has none.
+    // Applies a change to each path in the text, so that paths can be relative to hansad.toml. Null: it has no paths.
     std::string (*with_paths)(std::string_view, const PathChange&) = nullptr;
   };
   using Text = Words<std::string>;
   using List = Words<std::vector<std::string>>;
 
-  const char* table;  // the backend's name, or "backend"
+  const char* table;  // the TOML table: the backend's name, or "backend"
   const char* key;
   const char* meaning;
   std::variant<Switch, Number, Seconds, Milliseconds, Text, List> value;

@@ -21,7 +21,7 @@ bool maps_ids(const char* path, const SandboxSettings& settings) {
 bool is_id_of_host(uid_t id) {
   passwd user{}, *found_user = nullptr;
   group users{}, *found_group = nullptr;
-  std::vector<char> buffer(1u << 20);  // an entry lists all members
+  std::vector<char> buffer(1u << 20);  // large, because a group's entry lists all its members
   ::getpwuid_r(id, &user, buffer.data(), buffer.size(), &found_user);
   ::getgrgid_r(id, &users, buffer.data(), buffer.size(), &found_group);
   return found_user != nullptr || found_group != nullptr;
@@ -48,7 +48,7 @@ GuestIds::GuestIds(const SandboxSettings& settings, RunFolders folders)
     if (is_over(run)) continue;
     const auto spec =
         RunSpec::from_text(read_file_at(open_folder(folders_.control_of(run)).get(), "spec").value_or(""));
-    if (!spec || spec->account_home.starts_with('/')) continue;  // an account of the host
+    if (!spec || spec->account_home.starts_with('/')) continue;  // the run has a real account, not a guest id
     holders_[spec->uid].guest = spec->isolation.guest;
     holders_[spec->uid].runs.insert(run);
   }

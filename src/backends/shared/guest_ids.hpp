@@ -1,7 +1,7 @@
 // GuestIds: gives each guest's user a uid that no other user's run has at that time.
 //
-// The search begins at a hash of the name. So a user mostly gets the same id again, and two sites on one machine
-// rarely meet. The runs' specs say who has which, also to a new daemon.
+// The search begins at a hash of the name. So a user mostly gets the same id again, and two sites on one machine rarely
+// collide. The runs' specs record the ids, so a restarted daemon knows which are taken.
 #pragma once
 
 #include <map>
@@ -14,17 +14,16 @@
 
 namespace hansa {
 
-// "ana@wujiang"
 std::string guest_name(const StartRun& command);
 Account guest_account(uid_t id);
-// A container may have only some ids.
+// Whether the whole range of guest ids is mapped here. A container's user namespace may map only some ids.
 bool machine_has_ids(const SandboxSettings& settings);
 
 class GuestIds {
  public:
   GuestIds(const SandboxSettings& settings, RunFolders folders);
 
-  // The run has the id from when its spec is written until it has ended. An error while others have all ids.
+  // The run holds the id from when its spec is written until it has ended. Fails while other users hold all ids.
   Result<Account> account_for(const StartRun& command);
 
  private:

@@ -45,8 +45,8 @@ bool is_run_of_guest(const std::string& control_folder) {
 HiddenRuns::HiddenRuns(const RunFolders& folders)
     : root_(resolved_path(folders.root())), own_mounts_(mount_namespace_of(::getpid())) {}
 
-// A run can't return to the daemon's mount namespace, nor be another user than an ordinary user's daemon. Each of the
-// two other signs can be shed alone: the wrapper by killing it, the mounts by chroot in a user namespace.
+// A run can't return to the daemon's mount namespace, nor change its uid under an ordinary user's daemon. It can hide
+// its ancestors by killing its wrapper, or its mounts by chroot in a user namespace, so both are checked.
 bool HiddenRuns::may_have(pid_t pid, uid_t uid) const {
   const bool is_user_of_runs = ::geteuid() == 0 ? uid != 0 : uid == ::geteuid();
   if (!is_user_of_runs || pid <= 0 || own_mounts_ == 0) return false;
@@ -61,18 +61,17 @@ bool HiddenRuns::may_have(pid_t pid, uid_t uid) const {
          is_slurm_guest(root_, slurm_job_of(pid, *ancestors));
 }
 
-// A wrapper's words are "hansa-shim" and its run's control folder.
 std::string HiddenRuns::control_folder_of(pid_t pid) const {
   const auto words = read_process_file(pid, "cmdline");
   const auto program = std::string("hansa-shim") + '\0';
   if (!words.starts_with(program)) return {};
-  struct stat owner {};  // another user's words lead nowhere: a path of theirs might hang
+  struct stat owner {};  // never resolve a path from another user's command line: that might hang
   if (::stat(proc_file(pid, "").c_str(), &owner) != 0 || owner.st_uid != ::geteuid()) return {};
   const auto folder = resolved_path(&words[program.size()]);
   return folder.starts_with(root_ + "/") ? folder : "";
 }
 
-// A view mounts the run's folders where they were.
+// A private view mounts the run's folders at their own paths, so it has a mount point below the folder of the runs.
 bool HiddenRuns::may_have_view_of_run(pid_t pid) const {
   const auto mount_point = " " + as_in_mountinfo(root_) + "/";
   std::ifstream mounts(proc_file(pid, "mountinfo"));

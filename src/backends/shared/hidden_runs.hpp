@@ -1,7 +1,7 @@
-// HiddenRuns: knows the processes that the daemon's socket refuses: those of guests, and of runs with a private view.
+// HiddenRuns: recognises the processes that the daemon's socket refuses: those of guests and of runs in a private view.
 //
-// Such a view covers the socket. But a cover goes with the file that it lies on, and each daemon makes its socket anew.
-// Only /proc and the runs' folders are asked, so the answer holds from a daemon's first moment.
+// A private view hides the socket under a mount. But that mount vanishes with the file, and each daemon makes its
+// socket anew. The answer comes only from /proc and the runs' folders, so it is right from the daemon's start.
 #pragma once
 
 #include <sys/types.h>
@@ -16,15 +16,15 @@ class HiddenRuns {
  public:
   explicit HiddenRuns(const RunFolders& folders);
 
-  // For the peer of a socket, as the kernel names it. True too for one that has ended, and may have left its
-  // connection to another. Any thread.
+  // Whether the socket's peer, as SO_PEERCRED names it, may belong to such a run. Also true if the process has ended,
+  // because it may have passed its connection on. Any thread.
   bool may_have(pid_t pid, uid_t uid) const;
 
  private:
-  std::string control_folder_of(pid_t pid) const;  // empty: it is no wrapper of this site
+  std::string control_folder_of(pid_t pid) const;  // empty: the process is not a wrapper of this site
   bool may_have_view_of_run(pid_t pid) const;
 
-  std::string root_;  // of the runs, as the kernel has it
+  std::string root_;  // the folder of the runs, with symbolic links resolved
   ino_t own_mounts_;  // this process's mount namespace; 0: unknown
 };
 

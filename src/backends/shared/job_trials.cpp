@@ -18,7 +18,7 @@ Reason why_root_is_powerless(const std::string& folder, const Account& account) 
   if (!account.switch_user) return {};
   const auto path = folder + "/" + trial_prefix + random_name();
   const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  // A squashed root is `nobody`, as the account may be. Only root can take the file back.
+  // A squashed root acts as `nobody`, who may be the account itself. So also chown back to root, which only root can.
   const bool works =
       file.valid() && ::fchown(file.get(), account.uid, account.gid) == 0 && ::fchown(file.get(), 0, 0) == 0;
   const int error = works ? 0 : errno;
@@ -43,7 +43,7 @@ void JobTrials::start() {
   loop_.post(try_job_);
 }
 
-// Each trial has other numbers in the name of its folder or pod. That is no news.
+// Drops the digits, so that verdicts that differ only in the number of a folder or pod count as the same.
 static std::string gist_of(const Reason& verdict) {
   auto text = to_text(verdict);
   std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });

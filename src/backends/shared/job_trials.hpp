@@ -1,6 +1,6 @@
-// JobTrials: when a site tries a job, and what it tells of that. Each backend knows how to try one.
+// JobTrials: schedules a site's trial jobs, and reports their verdicts. Each backend supplies the trial itself.
 //
-// A site that is well tries nothing. One that is not tries again and again, so it opens when the cause is gone.
+// After a trial has passed, none runs until doubt(). A failed trial is repeated, so the site opens once it is repaired.
 #pragma once
 
 #include <functional>
@@ -20,21 +20,21 @@ inline Reason incomplete_trial(const Reason& why) {
   return quoting(ReasonCode::trial_incomplete, "why", why);
 }
 
-// Root gives each run's files to its account. Empty unless the file system of `folder` denies root that right.
+// Root must chown each run's files. Returns why the file system of `folder` denies that (root squash), or else nothing.
 Reason why_root_is_powerless(const std::string& folder, const Account& account);
 
-// The verdict of a trial that ran in a new folder, in `folder` or where that will be. Nothing of it stays.
+// Runs `trial` in a temporary folder inside `folder` or its nearest existing parent, and then deletes that folder.
 Reason try_in_own_folder(const std::string& folder, const std::function<Reason(const std::string&)>& trial);
 
 class JobTrials {
  public:
-  // Each call of `try_job` leads to one of ended().
+  // The backend must answer each call of `try_job` with one call of ended().
   JobTrials(EventLoop& loop, BackendHandler* handler, std::function<void()> try_job)
       : loop_(loop), handler_(handler), try_job_(std::move(try_job)) {}
 
-  void start();  // any thread; the others are for the loop's
+  void start();  // any thread; the other methods are only for the loop's thread
   void ended(const Reason& verdict);
-  // A real job did not start, perhaps through no fault of its own.
+  // Call this when a real job did not start. The site may be at fault, so a new trial follows.
   void doubt();
 
  private:
@@ -44,7 +44,7 @@ class JobTrials {
   BackendHandler* handler_;
   std::function<void()> try_job_;
   Reason told_ = ReasonCode::trial_running;
-  bool is_resting_ = false;  // the last one passed, and none is planned
+  bool is_resting_ = false;  // the last trial passed, and no other is scheduled
   int pause_s_ = 0;
 };
 

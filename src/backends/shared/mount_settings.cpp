@@ -14,13 +14,11 @@
 namespace hansa {
 namespace {
 
-// Empty if it is not of the form "pool=value".
 std::string_view value_after_pool(std::string_view text) {
   const auto equals = text.find('=');
   return equals == std::string_view::npos || equals == 0 ? "" : text.substr(equals + 1);
 }
 
-// Each as it was written and as the kernel has it.
 std::vector<std::string> in_both_spellings(const std::vector<std::string>& paths) {
   std::vector<std::string> spellings;
   for (const auto& path : paths) {
@@ -36,7 +34,7 @@ std::vector<std::string> in_both_spellings(const std::vector<std::string>& paths
 void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   auto of_site = settings.hidden;
   of_site.push_back(settings.state_folder);
-  // Not the modules' software: a job may bring its own Lmod or conda to the same path.
+  // Reserve the module files, but not their software: a job may bring its own Lmod or conda to the same path.
   if (const auto& modules = settings.modules; modules.is_offered)
     of_site.insert(of_site.end(), modules.paths.begin(), modules.paths.end());
   for (const auto& [name, path] : settings.datasets) of_site.push_back(path);
@@ -44,7 +42,7 @@ void reserve_folders(const BackendSettings& settings, MountSettings& own) {
   auto shared = settings.shared_paths;
   shared.push_back(settings.shim_path);
   own.shared_folders = in_both_spellings(shared);
-  // In its own view a job may replace one of these as a whole, but no folder that holds one.
+  // A job may mount over a guest folder itself, but not over a folder that contains one. So the parents are reserved.
   for (const auto& path : in_both_spellings(own.guest_folders))
     own.shared_folders.push_back((std::filesystem::path(path) / "").parent_path().parent_path());
 }

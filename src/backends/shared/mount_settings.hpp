@@ -12,13 +12,13 @@ namespace hansa {
 
 struct MountSettings {
   std::vector<std::string> guest_folders;
-  std::string image_runtime;             // empty: the first that works
+  std::string image_runtime;             // empty: the first runtime that works here
   std::vector<std::string> image_paths;  // "pool=/usr/local/Ascend/driver"
   std::vector<std::string> cdi_folders{"/etc/cdi", "/var/run/cdi"};
   std::vector<std::string> cdi_kinds;  // "pool=nvidia.com/gpu"
 
-  // No keys: the backend fills them in.
-  bool has_private_view = false;  // for every job; else only a job that needs mounts gets a mount namespace
+  // The members below are not keys of hansad.toml: the backend fills them in at its start.
+  bool has_private_view = false;  // true for all jobs; else only a job that needs mounts gets a mount namespace
   bool mounts_folders = false;
   std::string runtime_found;              // empty: no images run here
   bool has_layers = false;                // jobs can write in their images
@@ -30,18 +30,18 @@ struct MountSettings {
 
 std::vector<BackendKey> mount_keys();
 
-// Of a list of "pool=value", where "*" is every pool.
+// The pool's values in a list of "pool=value". Entries for "*" apply to every pool.
 std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool);
-// The name by which such a list speaks of a pool: its own, or else that of a pool from which it was derived.
+// The name to look up in a "pool=value" list: the pool's own if it is listed, or else one that it was derived from.
 std::string name_in_list(const std::vector<std::string>& list, const Pool& pool);
-// The values for one of the site's pools, by that name.
+// Like the other values_for_pool(), but a pool that the list does not name inherits by name_in_list().
 std::vector<std::string> values_for_pool(const std::vector<std::string>& list, const std::string& pool,
                                          const std::vector<Pool>& pools);
 
-// The command line of the wrapper's trial (wrapper/root/mount_trial.hpp).
+// The command line with which the wrapper tests what it can mount (src/node/shim/root/mount_trial.hpp).
 std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account);
 
-// From what the trial printed: completes the settings, and announces what works.
+// Completes the settings from the mount trial's output, and adds labels for what works to `abilities`.
 void announce_mounts(const std::string& trial, const Account& account, BackendSettings& settings,
                      BackendAbilities& abilities);
 

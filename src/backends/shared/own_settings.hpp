@@ -1,4 +1,4 @@
-// OwnSettings: the settings that only one backend has, in a struct of that backend's, which nobody else needs to know.
+// OwnSettings: holds each backend's own settings struct by its type, so that other code need not know those types.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace hansa {
 
 class OwnSettings {
  public:
-  // With their defaults until something is set.
+  // Returns the struct of this type, which has its defaults until something is set.
   template <class Own>
   Own& of() {
     const auto place = parts_.try_emplace(typeid(Own), Part{Own{}, &have_equal<Own>}).first;

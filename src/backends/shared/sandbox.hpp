@@ -15,8 +15,8 @@ struct SandboxSettings {
   std::uint32_t ids_from = 1'900'000'000;  // above the ranges of useradd, subuid and systemd
   std::uint32_t ids = 10'000'000;
 
-  // No keys: the backend finds out at its start what this machine allows. All are false unless it is enabled.
-  bool has_root = false;  // with /dev, and namespaces for processes, IPC and network
+  // The members below are not keys: the backend tests the machine at its start. All are false unless `enabled`.
+  bool has_root = false;  // guests get their own root folder, /dev, and namespaces for processes, IPC and network
   bool has_ids = false;
   bool has_filter = false;
   bool has_own_sockets = false;
@@ -27,13 +27,12 @@ struct SandboxSettings {
 
 std::vector<BackendKey> sandbox_keys();
 
-// From what the wrapper's trial found (wrapper/sandbox/sandbox_trial.hpp): completes the settings, and says what lacks.
+// Completes the settings from the trial's output (src/node/shim/sandbox/sandbox_trial.hpp), and notes what is missing.
 void announce_sandbox(const FieldText& trial, BackendSettings& settings, BackendAbilities& abilities);
 
-// Whether the run gets a root of its own.
 bool is_sandboxed(const BackendSettings& settings, const StartRun& command);
 
-// Adds as much of the sandbox as the machine allows. It leaves the spec of any other job than a guest's as it is.
+// Adds as much of the sandbox to a guest's spec as the machine allows. The spec of any other job stays unchanged.
 void describe_sandbox(const BackendSettings& settings, const StartRun& command, RunSpec& spec);
 
 }  // namespace hansa

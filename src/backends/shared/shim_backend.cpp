@@ -70,8 +70,7 @@ void ShimBackend::perform_waiting() {
 }
 
 Result<std::string> ShimBackend::folder_of(const RunKey& run) {
-  // Not for a run that has ended: its folder may be deleted at this moment, and an empty one would pass for its
-  // results.
+  // Don't recreate an ended run's folder: it may just have been deleted, and an empty one would pass for its results.
   if (::faccessat(control_of(run).get(), "status", F_OK, 0) != 0) {
     if (const auto made = folders_.make(run); !made) return made.error();
   }
@@ -79,7 +78,7 @@ Result<std::string> ShimBackend::folder_of(const RunKey& run) {
   return files_of(run) + "/work";
 }
 
-// The link names a process, which must still be the run's wrapper.
+// The link leads through a process's entry in /proc, so it is valid only while the run's wrapper is still running.
 std::string ShimBackend::files_of(const RunKey& run) const {
   const auto link = folders_.of(run) + live_link;
   const bool is_live =
@@ -131,11 +130,11 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
   const auto control = control_of(run);
   auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
   if (spec.environment.empty()) return spec;
-  remove_tmp_link(spec);  // of a wrapper that was killed
+  remove_tmp_link(spec);  // a wrapper that was killed has left the link behind
   spec.environment.clear();
   ::unlinkat(control.get(), user_spec_file, 0);
   write_file_at(control.get(), "spec", spec.to_text(), 0600);
-  ::unlinkat(control.get(), "spec.new", 0);  // the draft has changed places with the older spec
+  ::unlinkat(control.get(), "spec.new", 0);  // after the swap, this file is the old spec with the environment
   return spec;
 }
 
@@ -195,7 +194,7 @@ ShimBackend::HostClaim ShimBackend::claim_for_host(const RunKey& run) {
   const auto control = control_of(run);
   const auto attempt = make_claim(control.get(), {.by_host = true, .made_at_ms = wall_ms()});
   if (attempt == ClaimAttempt::won) {
-    ::unlinkat(control.get(), "status.new", 0);  // no run will need the room that was reserved for its end
+    ::unlinkat(control.get(), "status.new", 0);  // this file only reserved disk space for the run's status
     forget_environment(run);
     return HostClaim::ours;
   }
@@ -216,7 +215,7 @@ void ShimBackend::watch_disk_of(const RunKey& run, const RunSpec& spec) {
 }
 
 void ShimBackend::look_at_disk() {
-  if (!site_listens_) return;  // nobody would learn which results are gone
+  if (!site_listens_) return;  // the site would not learn which results were deleted
   guest_room_.keep_ahead();
   for (const auto& each : guest_room_.overdrawn()) loop_.post([this, each] { end_run(each.first, each.second); });
   sweeper_.look_often(guest_room_.needs_frequent_looks());
@@ -225,7 +224,7 @@ void ShimBackend::look_at_disk() {
     loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
 }
 
-// Its end once more, with what has become of the results that did not come home.
+// Reports the run's end again, now saying that the results that had not come home were deleted for lack of space.
 void ShimBackend::tell_results_deleted(const RunKey& run) {
   const auto status = RunStatus::from_text(read_file_at(control_of(run).get(), "status").value_or(""));
   auto end = end_of(run, status.value_or(RunStatus{}));
@@ -236,7 +235,7 @@ void ShimBackend::tell_results_deleted(const RunKey& run) {
 void ShimBackend::on(const ExtendLease& command) {
   const auto control = control_of(command.run);
   if (!control.valid()) return;
-  // If it can't be written the lease stays as short as it was, which is safe.
+  // A failed write is safe to ignore: the lease then keeps its earlier, shorter end.
   write_lease(control.get(), {.until_us = command.lease_until.time_since_epoch().count(),
                               .boot = layout_.boot(),
                               .skew_us = settings_.clock_skew.count()});
@@ -255,7 +254,7 @@ void ShimBackend::on(const StopStrayRuns& command) {
       [this](const RunKey& run) { return spare_stray(run); });
 }
 
-// A wrapper that died with its job has noted no time.
+// A wrapper that was killed together with its job has noted no time, so the run's end is used.
 WallTime ShimBackend::killed_at(const RunKey& run) const {
   const auto status = RunStatus::from_text(read_file_at(control_of(run).get(), "status").value_or(""));
   if (!status) return {};

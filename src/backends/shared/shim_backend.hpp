@@ -1,5 +1,5 @@
-// ShimBackend: what all backends share whose jobs run under hansa-shim: the folders of runs, one thread that carries
-// out commands in order, and what a run's folder alone decides.
+// ShimBackend: the base of the backends whose jobs run under hansa-shim. It has the folders of runs, one thread that
+// carries out commands in order, and the logic that needs only a run's folder.
 //
 // A backend derives from it, starts the loop last in its constructor, and stops it first in its destructor, because the
 // loop's thread uses the whole object.
@@ -52,25 +52,25 @@ class ShimBackend : public Backend {
  protected:
   ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
 
-  // For the run's wrapper to pass on. Any thread.
+  // Writes the signal into the run's control folder, from where the wrapper passes it to the job. Any thread.
   Status leave_signal(const RunKey& run, const RunSignal& signal) const;
   std::string step_log_of(const RunKey& run) const;
 
-  // All that follows is for the loop's thread.
-  // The steps of a run that has ended. They are kept in its control folder, as its temporary files go.
+  // The methods below are only for the loop's thread.
+  // The steps of a run that has ended. They are kept in its control folder, because its temporary files are deleted.
   RunSteps kept_steps(const RunKey& run) const;
   void keep_steps(const RunKey& run, const RunSteps& steps) const;
-  // For the run's wrapper. An earlier notice stands. False if the disk refuses it.
+  // Writes the notice for the run's wrapper, unless there is one already. Returns false if it can't be written.
   bool leave_notice(const RunKey& run, const RunNotice& notice) const;
   virtual void tell(BackendEvent event);
-  // Nothing of it is alive: its temporary files go.
+  // Builds the event for a run's end, and deletes its temporary files. No process of the run may be alive.
   RunEnded end_of(const RunKey& run, RunStatus status);
   RunFound found_ended(const RunKey& run, const RunStatus& status);
   void tell_end(const RunKey& run, const RunStatus& status) { tell(end_of(run, status)); }
   void tell_never_started(const RunKey& run);
 
-  // Of the start claim: the host's now, by this call or an earlier one; a wrapper's; or nobody's, as there is no room
-  // for it on the disk, or for another reason.
+  // Who has the start claim. ours: the host, by this call or an earlier one. taken: a wrapper. no_room and failed:
+  // nobody, because the disk is full or for another reason.
   enum class HostClaim { ours, taken, no_room, failed };
   HostClaim claim_for_host(const RunKey& run);
   Fd control_of(const RunKey& run) const { return open_folder(folders_.control_of(run)); }
@@ -78,11 +78,11 @@ class ShimBackend : public Backend {
   bool is_bounded(const StartRun& command) const {
     return abilities_.bounds_guests && command.is_guest_at(settings_.site);
   }
-  // Once it is laid out.
+  // Starts to watch the run's use of disk space. Call this once its folder is laid out.
   void watch_disk_of(const RunKey& run, const RunSpec& spec);
-  // For every run that has ended: StopStrayRuns may wait for it.
+  // Call this for every run that has ended, because a StopStrayRuns may be waiting for it.
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
-  // Carries out the commands that came while it was not in_charge().
+  // Carries out the commands that arrived while in_charge() was false.
   void perform_waiting();
   bool is_listened_to() const { return site_listens_; }
   bool has_waiting() const { return !waiting_.empty(); }
@@ -90,7 +90,7 @@ class ShimBackend : public Backend {
   BackendSettings settings_;  // only its pools change, in the loop and under abilities_mutex_
   const RunFolders folders_;
   RunLayout layout_;
-  BackendAbilities abilities_;  // the trial of a guest completes them before the site asks
+  BackendAbilities abilities_;  // the guest trial completes these before the site reads them
   GuestRoom guest_room_{settings_, folders_};
   NodeCards node_cards_;
   EventLoop loop_{"backend"};
@@ -105,34 +105,34 @@ class ShimBackend : public Backend {
   void on(const ExtendLease& command);
   void on(const StopStrayRuns& command);
   void reclaim(const StopRun& command);
-  // The notice is in the run's folder: the job shall hear it at once, and its end be told.
+  // The notice has been written to the run's folder. The backend must wake the job at once, and later report its end.
   virtual void pass_notice_on(const RunKey& run) = 0;
-  // Runs of this site that are alive, although this daemon lacks their folders. They are strays even if it knows them.
+  // This site's runs that are alive although this daemon lacks their folders. They are strays even if they are known.
   virtual std::vector<RunKey> find_runs_without_folder() { return {}; }
-  // Keeps the run from starting. Where it runs, asks it to stop and returns true.
+  // Keeps the run from starting. If it is running already, asks it to stop and returns true.
   virtual bool stop_stray(const RunKey& run) = 0;
   virtual std::optional<SparedRun> spare_stray(const RunKey&) { return std::nullopt; }
-  // False while another daemon may be.
+  // Returns false while another daemon may be in charge of the runs. Commands wait meanwhile.
   virtual bool in_charge() { return true; }
-  // Asks a run to stop that runs and was not asked yet.
+  // Asks the run to stop, if it is running and was not asked before.
   virtual void end_run(const RunKey& run, StopRequest why) = 0;
   // Begins a trial, and later gives its verdict to `trials_`.
   virtual void try_job() = 0;
-  // The last report of a run that has ended or did not start. It comes before that event is told.
+  // Gets the last report of a run that has ended or did not start. Called before the site is told of that.
   virtual void hear_of_cards(const RunKey& run, const UseReport& report) { node_cards_.hear_ended(run, report); }
-  // How a run with accelerators has ended. It comes before that event is told, and may come again.
+  // Gets the outcome of a run with accelerators. Called before the site is told of the end, and perhaps repeatedly.
   virtual void count_for_cards(const RunKey& run, const RunCards& cards, const UseReport& report,
                                const Outcome& outcome) {
     node_cards_.count(run, cards.user, report, outcome);
   }
-  // The site hears events from now on. What it was told before, it may have missed.
+  // Called once, when the site begins to listen for events. It may have missed those that were sent before.
   virtual void site_listens() {}
 
-  // By its folder. Any thread.
+  // Whether a wrapper has claimed the run and written no status yet. Any thread.
   bool has_running_job(const RunKey& run) const;
-  // Of a run that is over or will never start. Returns the rest of its spec.
+  // Erases the environment from the spec of a run that is over or will never start. Returns the rest of the spec.
   RunSpec forget_environment(const RunKey& run) const;
-  // Its folder, or while it runs on a disk of its own, that disk. Any thread.
+  // The run's folder, or the path into its own disk while it is running on one. Any thread.
   std::string files_of(const RunKey& run) const;
   void look_at_disk();  // in the sweeper's thread
   void tell_results_deleted(const RunKey& run);
@@ -142,7 +142,7 @@ class ShimBackend : public Backend {
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};
   RunDisk disk_{folders_, settings_.disk};
-  // Last: its thread uses what is above.
+  // Declared last, because its thread uses the members above.
   Sweeper sweeper_{[this] { look_at_disk(); }, [this](std::uint64_t bytes) { disk_.make_room_for(bytes); }};
 };
 

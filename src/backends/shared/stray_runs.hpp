@@ -12,14 +12,14 @@ namespace hansa {
 
 class StrayRuns {
  public:
-  // Keeps a run from starting. Where it runs, asks it to stop and returns true.
+  // Keeps a run from starting. If it is running already, asks it to stop and returns true.
   using Stop = std::function<bool(const RunKey& run)>;
-  // Keeps a run from starting. Returns it if it has started, and can go on.
+  // Keeps a run from starting. If it has started already and may go on, returns it.
   using Spare = std::function<std::optional<SparedRun>(const RunKey& run)>;
 
   explicit StrayRuns(std::function<void(StrayRunsStopped)> tell) : tell_(std::move(tell)) {}
 
-  // `runs`: all that the backend has.
+  // `runs` are all runs of the backend. Those that the command does not list as known are strays.
   void stop(const StopStrayRuns& command, const std::vector<RunKey>& runs, const Stop& stop_run,
             const Spare& spare = {}) {
     const std::set<RunKey> known(command.known.begin(), command.known.end());
@@ -37,7 +37,7 @@ class StrayRuns {
     hunts_.push_back(std::move(hunt));
   }
 
-  // For every run that has ended, stray or not.
+  // Call this for every run that has ended, stray or not.
   void ended(const RunKey& run) {
     for (auto& hunt : hunts_) {
       hunt.alive.erase(run);

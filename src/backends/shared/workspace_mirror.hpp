@@ -15,16 +15,16 @@ namespace hansa {
 class WorkspaceMirror {
  public:
   virtual ~WorkspaceMirror() = default;
-  // Waits until the run's folder has what the job has written to its workspace so far. Any thread, one for a run.
+  // Waits until the run's folder has all that the job has written to its workspace. Any thread, but one for each run.
   virtual Status fetch_workspace(const RunKey& run, const std::atomic<bool>& cancelled) = 0;
 };
 
-// While a wrapper brings the results back from a guest's disk, the work folder is whole at neither place.
+// While a wrapper copies the results back from a guest's disk, the work folder is complete in neither place.
 inline bool is_being_brought_back(const std::string& work) {
   return work_folder_in_job(work) != work && ::access(work.c_str(), F_OK) != 0 && errno == ENOENT;
 }
 
-// Of any backend: the run's work folder, with the latest files of its workspace.
+// Returns the run's work folder once it has the latest files of its workspace. Works with any backend.
 inline Result<std::string> current_folder_of(Backend& backend, const RunKey& run, const std::atomic<bool>& cancelled) {
   auto* mirror = dynamic_cast<WorkspaceMirror*>(&backend);
   const auto fetched = mirror != nullptr ? mirror->fetch_workspace(run, cancelled) : success();

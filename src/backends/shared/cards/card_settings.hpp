@@ -19,13 +19,12 @@ struct CardSettings {
 
 std::vector<BackendKey> card_keys();
 
-// For a run with accelerators of this pool.
 RunCards run_cards_in(const Pool& pool, const BackendSettings& settings);
 
-// The operator's label `cuda` replaces the version of NVIDIA's pools. Without it, `labels` gets their lowest version.
+// An operator's `cuda` label overrides the NVIDIA pools' CUDA version. Without one, `labels` gets their lowest version.
 void announce_cuda(const BackendSettings& settings, std::vector<Pool>& pools, std::vector<std::string>& labels);
 
-// Lowers each known fact of `pool` to that of one of its cards.
+// Lowers the pool's memory and CUDA version to the card's, so that it shows its weakest card. 0 means unknown.
 void add_card(const CardFacts& card, CardFacts& pool);
 
 }  // namespace hansa

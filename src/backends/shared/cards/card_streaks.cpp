@@ -4,7 +4,7 @@
 
 namespace hansa {
 
-// Cancels and limits say nothing about a card. A failure that the driver explains has ended as NODE_FAIL.
+// Only FAILED counts: cancels and limits say nothing about a card, and a fault that the driver reports is NODE_FAIL.
 bool CardStreaks::ended(const RunOnCards& run) {
   const auto& outcome = run.outcome;
   if (run.ids.empty() || run.node.empty() || run.user.empty()) return false;
@@ -14,7 +14,7 @@ bool CardStreaks::ended(const RunOnCards& run) {
   return true;
 }
 
-// Under Slurm a job can write its cards' names itself, so their number is limited.
+// The maps are bounded, because under Slurm a job can forge the names of its cards.
 void CardStreaks::worked(const std::string& node, const std::vector<std::string>& ids, WallTime started,
                          WallTime until) {
   constexpr std::size_t nodes_max = 20'000, cards_of_node_max = 64;

@@ -16,7 +16,6 @@
 
 namespace hansa {
 
-// A run that has ended, and the cards that it had.
 struct RunOnCards {
   RunKey run;
   std::string user;
@@ -33,14 +32,14 @@ class CardStreaks {
     bool neighbour_works = false;
   };
 
-  // A run may be told more than once. Returns whether it counts as a failure.
+  // Counts a run's end, which may be reported more than once. Returns whether it counts as an early failure.
   bool ended(const RunOnCards& run);
-  // These cards worked from `started` to `until`. Their failures before `started` count no more.
+  // Records that these cards worked from `started` to `until`. Their failures before `started` no longer count.
   void worked(const std::string& node, const std::vector<std::string>& ids, WallTime started, WallTime until);
   std::vector<Streak> streaks(WallTime now);
 
  private:
-  EarlyFailures failures_;  // its pools are nodes here, and its nodes are cards
+  EarlyFailures failures_;  // used with a node in place of a pool, and a card in place of a node
   std::map<std::string, std::map<std::string, WallTime>> worked_until_;  // by node and id
 };
 

@@ -75,7 +75,6 @@ void NodeCards::hear_ended(const RunKey& run, const UseReport& report) {
   }
 }
 
-// Each once, although jobs may share a card.
 std::vector<CardState> NodeCards::all() const {
   std::map<std::pair<std::string, std::string>, CardState> by_id;
   const std::lock_guard lock(mutex_);

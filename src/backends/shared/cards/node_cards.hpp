@@ -2,7 +2,7 @@
 //
 // A daemon beside Slurm or Kubernetes can't look at a node itself. It knows a card while a job has it, and remembers a
 // fault for five minutes. Then the node gets a job again, whose wrapper checks the card before the start. A card on
-// which jobs keep failing is named until a job works on it, and each further failure starts those five minutes anew.
+// which jobs keep failing is reported until a job succeeds on it, and each new failure restarts those five minutes.
 #pragma once
 
 #include <map>
@@ -44,7 +44,7 @@ class NodeCards {
   mutable std::mutex mutex_;
   std::map<RunKey, std::vector<CardState>> running_;
   std::map<std::pair<std::string, std::string>, Fault> faults_;   // by node and id
-  std::map<std::pair<std::string, std::string>, Failed> failed_;  // likewise, the cards on which a job has failed
+  std::map<std::pair<std::string, std::string>, Failed> failed_;  // the cards on which a job has failed, by node and id
   CardStreaks streaks_;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 using staging::Glob;
 
-// By an open folder, which nobody can exchange for a link.
+// A path through the folder's descriptor, so that no job can swap a parent folder for a symbolic link meanwhile.
 std::string name_in(int folder, const std::string& name) {
   return "/proc/self/fd/" + std::to_string(folder) + "/" + name;
 }

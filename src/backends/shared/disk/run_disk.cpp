@@ -44,7 +44,7 @@ bool RunDisk::is_full() const {
   return space.free_bytes < std::min(rules_.free_bytes_min, some_chunks) || space.lacks_files;
 }
 
-// One step at each look: some file systems free what was deleted a little later.
+// Takes only one step for each call, because some file systems show freed space a little later.
 std::vector<RunKey> RunDisk::make_room() {
   if (!is_low()) {
     results_only_.clear();
@@ -84,7 +84,6 @@ std::uint64_t RunDisk::deletable_bytes() {
   return sum;
 }
 
-// Those that have files, the first to end first.
 std::vector<RunDisk::Ended> RunDisk::ended_runs(bool only_unneeded) const {
   std::vector<Ended> found;
   for (const auto& run : folders_.all()) {
@@ -114,7 +113,7 @@ bool RunDisk::keep_results_only(const std::vector<Ended>& runs) {
   for (const auto& each : runs) {
     if (each.need != FilesNeed::run || !results_only_.insert(each.run).second) continue;
     const auto spec = read_text<RunSpec>(folders_, each.run, "spec");
-    if (!spec || !spec->names_results) continue;  // of an older daemon
+    if (!spec || !spec->names_results) continue;  // an older daemon's spec does not list the results
     delete_all_but(folders_.work_of(each.run), spec->results);
     any = true;
   }
@@ -137,7 +136,7 @@ void RunDisk::delete_largest(const std::vector<Ended>& runs) {
   full_since_.reset();
 }
 
-// Out of sight in one step first: nobody takes half of it for all.
+// Renames the folders before deleting them, so that nobody takes a half-deleted folder for the complete results.
 void RunDisk::delete_work(const RunKey& run) const {
   if (const auto home = folders_.set_aside(run, "home")) delete_folder(*home);
   delete_folder(folders_.set_aside(run, "work").value_or(folders_.work_of(run)));

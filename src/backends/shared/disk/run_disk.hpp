@@ -6,7 +6,7 @@
 //   free space below           what is deleted, the oldest run first
 //   run_files_free_percent     files of runs whose results are home
 //   free_bytes_min             files of runs whose results are collected; of those whose results are not, what their
-//                              users did not name as results; then, one run at each look, results that wait for people
+//                              users did not name as results; then, one run at each look, results kept for their users
 //   free_bytes_min, and full   results that can't be collected, as the disk has no room for their copies: of the run
 //   for full_patience          that takes the most
 //
@@ -31,13 +31,13 @@ class RunDisk {
  public:
   RunDisk(RunFolders folders, DiskRules rules) : folders_(std::move(folders)), rules_(std::move(rules)) {}
 
-  // Deletes files until there is room. The runs whose missing results are now gone for good.
+  // Deletes files until there is room. Returns the runs whose undelivered results were deleted.
   std::vector<RunKey> make_room();
-  // Until `bytes` fit above free_bytes_min. No result is lost by it.
+  // Deletes files until `bytes` fit above free_bytes_min. It never deletes the only copy of a result.
   void make_room_for(std::uint64_t bytes) const;
-  // What make_room_for() would delete if it had to. It measures each run once.
+  // The most that make_room_for() could free. Each run is measured only once.
   std::uint64_t deletable_bytes();
-  // Runs that are under way and take more than one run may. Not those that GuestRoom watches.
+  // The unfinished runs that use more than run_bytes_max. Guests that GuestRoom watches are left out.
   std::vector<RunKey> too_large(const std::function<bool(const RunKey&)>& is_known_guest = {}) const;
 
  private:
@@ -58,12 +58,12 @@ class RunDisk {
 
   const RunFolders folders_;
   const DiskRules rules_;
-  std::set<RunKey> results_only_;  // already
+  std::set<RunKey> results_only_;  // runs whose files other than results are deleted already
   std::map<RunKey, std::uint64_t> deletable_;
   std::optional<std::chrono::steady_clock::time_point> full_since_;
 };
 
-// How a limit is enforced: the end of a sentence about all limits.
+// Describes the disk limit of runs, as a clause to append to the sentence about all limits.
 std::string describe_disk_limit(const DiskRules& rules);
 
 }  // namespace hansa

@@ -11,15 +11,14 @@
 
 namespace hansa {
 
-// Those that hold the numbers of a job's devices.
 std::vector<std::string_view> accelerator_variables(std::string_view model);
 
 using EnvironmentMap = std::map<std::string, std::string>;
-// Replaces whatever the environment says of devices, such as the submitter's own choice.
+// Sets the variables to `devices`, and drops all earlier values, such as the submitter's CUDA_VISIBLE_DEVICES.
 void show_accelerators(std::string_view model, const std::vector<std::uint32_t>& devices, EnvironmentMap& environment);
 void hide_accelerators(EnvironmentMap& environment);
 
-// "CUDA_VISIBLE_DEVICES=2", "CUDA_VISIBLE_DEVICES=5": the devices that an environment of "NAME=value" shows to a job.
+// Lists each device that the environment shows to a job as one entry: "CUDA_VISIBLE_DEVICES=2".
 std::vector<std::string> devices_shown(const std::vector<std::string>& environment);
 
 // The device nodes of accelerators in `folder`, which is /dev outside of tests.

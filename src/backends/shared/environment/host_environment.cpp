@@ -10,7 +10,6 @@ namespace {
 
 using Environment = std::map<std::string, std::string>;
 
-// The submitter's session: its terminal, desktop, agents and service manager.
 constexpr std::array<std::string_view, 26> session_names{
     "COLORTERM",     "DESKTOP_SESSION", "DISPLAY",       "HOST",
     "HOSTNAME",      "ICEAUTHORITY",    "INVOCATION_ID", "JOURNAL_STREAM",
@@ -22,7 +21,7 @@ constexpr std::array<std::string_view, 26> session_names{
 constexpr std::array<std::string_view, 12> session_beginnings{"DBUS_", "GNOME_", "GPG_", "KDE_",    "LISTEN_", "SSH_",
                                                               "SUDO_", "TERM_",  "TMUX", "VSCODE_", "VTE_",    "XDG_"};
 
-// With a folder or file that is missing, programs fail that would run without the variable.
+// If one of these variables names a missing folder or file, programs fail that would run without the variable.
 constexpr std::array<std::string_view, 30> search_paths{"ACLOCAL_PATH",
                                                         "CLASSPATH",
                                                         "CMAKE_PREFIX_PATH",
@@ -60,7 +59,7 @@ bool is_of_session(std::string_view name) {
                      [&](auto beginning) { return name.starts_with(beginning); });
 }
 
-// The words of --export. None: the environment came from a program or an older client, which chose it by itself.
+// The words of the job's --export. Empty if a program or an older client chose the variables itself.
 std::vector<std::string> words_of_export(const Environment& environment) {
   std::vector<std::string> words;
   const auto found = environment.find(std::string(export_variable));

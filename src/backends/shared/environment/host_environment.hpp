@@ -16,8 +16,8 @@ struct HostAccount {
   std::string shell;
 };
 
-// Removes what means something only where the job was submitted, and names the account here. HOME and TMPDIR are
-// removed for the backend to set.
+// Removes the variables of the submitter's session, and sets USER, LOGNAME and SHELL to the host's account. HOME and
+// TMPDIR are removed, because the backend sets them.
 void fit_to_host(const HostAccount& account, std::map<std::string, std::string>& environment);
 
 // An image's variables override those that the user did not give by name.
@@ -26,7 +26,7 @@ void fit_to_image(const std::map<std::string, std::string>& of_image, std::map<s
 // The variables that win over an image's: those that the user gave by name.
 std::vector<std::string> named_variables(const std::map<std::string, std::string>& environment);
 
-// Variables of the environment with lists of folders that may not exist here (search_paths.hpp).
+// The variables that list folders which may not exist on this host (search_paths.hpp).
 std::vector<std::string> search_paths_in(const std::map<std::string, std::string>& environment);
 
 }  // namespace hansa

@@ -4,7 +4,7 @@
 
 namespace hansa {
 
-// "./start.sh" lies in the image's WORKDIR, and the job starts elsewhere.
+// Relative paths such as "./start.sh" get the image's WORKDIR in front, because the job starts in another folder.
 std::vector<std::string> entrypoint_in(std::string_view config_text) {
   auto config = nlohmann::json::parse(config_text, nullptr, false);
   if (!config.is_object() || !config["config"].is_object()) return {};

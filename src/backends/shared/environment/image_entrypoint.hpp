@@ -7,7 +7,6 @@
 
 namespace hansa {
 
-// Empty if it has none, or none that could run.
 std::vector<std::string> entrypoint_in(std::string_view config_text);
 
 }  // namespace hansa

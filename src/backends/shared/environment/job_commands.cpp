@@ -10,8 +10,8 @@
 
 namespace hansa {
 
-// Slurm runs it before each task of a step: there the job has its one number again, and the vendor's variables get
-// the task's devices. The first task tells the srun stand-in which step this is
+// Slurm runs this before each task of a step. It sets SLURM_JOB_ID back to Hansa's job number, and the vendor's
+// variables to the task's devices. The first task also tells Hansa's srun which step this is
 // (src/clients/command/slurm/steps/slurm_step.cpp).
 static constexpr std::string_view task_prolog = R"(#!/bin/sh
 echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
@@ -39,7 +39,7 @@ std::string place_commands(const RunFolders& folders, const std::string& shim, b
   const files::path folder = folders.root() + "/.commands";
   files::create_directory(folder, error);
   ::chmod(folder.c_str(), 0755);
-  // In one step: jobs that run go on with the new one.
+  // Replace the program atomically, because running jobs may call it at any moment.
   if (copies) {
     replace_file_by_copy(folder / "hansa", program, {.mode = 0755, .ignores_umask = true});
   } else {

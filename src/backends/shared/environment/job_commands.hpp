@@ -7,8 +7,8 @@
 
 namespace hansa {
 
-// Makes it beside the runs, with a link to the hansa that lies beside `shim`. With `copies` it gets the program itself:
-// for other machines, and for users who can't reach that folder. Empty when it can't be made.
+// Creates that folder beside the runs, with a link to the hansa beside `shim`. With `copies` it gets a copy instead,
+// for other machines and for users who can't reach the original. Returns the folder, or an empty path on failure.
 std::string place_commands(const RunFolders& folders, const std::string& shim, bool copies);
 
 }  // namespace hansa

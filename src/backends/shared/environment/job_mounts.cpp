@@ -18,7 +18,7 @@
 namespace hansa {
 namespace {
 
-// The job's account and its host decide on HOME and on Hansa's own variables.
+// The image's variables without HOME and HANSA_*, which the host sets itself.
 EnvironmentMap variables_of_image(const std::string& folder) {
   EnvironmentMap variables{{"PATH", std::string(default_path)}};
   std::istringstream entries(read_file_at(open_folder(folder).get(), "environment").value_or(""));
@@ -61,11 +61,11 @@ class MountChoice {
   }
 
  private:
-  // The job's user must reach the run's folder.
+  // An empty tmp_folder means that the job's user can't reach the run's folder, so nothing can be mounted from it.
   bool can_mount() const { return !place_.tmp_folder.empty() && (own_.mounts_folders || !mounts_.image.empty()); }
   bool is_free(const std::string& path) const { return may_mount_at(path, own_.site_folders, own_.shared_folders); }
 
-  // Modes alone keep a data set from a job of another user than the daemon's.
+  // A data set needs a read-only mount only if the job runs as the daemon's user. File modes protect it from others.
   bool has_mounts() const {
     const bool guards_datasets =
         !mounts_.of_host.empty() && !own_.has_private_view && !spec_.switch_user && can_mount();
@@ -78,13 +78,13 @@ class MountChoice {
            std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
   }
 
-  // A job that continues gets a view for its path alone, also on several nodes: its checkpoints may name that path.
+  // A guest that may be continued later gets a mount just to keep its path, because its checkpoints may name that path.
   bool is_worth_a_mount() const {
     const bool continues = command_.request->reclaimable.wished || payload_.passed_through.hands_on;
     return own_.has_private_view || has_mounts() || (continues && command_.is_guest_at(settings_.site));
   }
 
-  // In a path that the sites share, the folder itself is there, with the files that did not travel.
+  // Whether to mount the run's copy at the submission folder's path. Not in a shared path: the real folder is there.
   bool takes_own_path() const {
     const auto& home = *command_.request->home;
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };
@@ -179,7 +179,7 @@ class MountChoice {
     if (spec_.launch.runs_entrypoint)
       mounts_.entrypoint = entrypoint_in(read_file_at(open_folder(folder).get(), "config.json").value_or(""));
     place_.of_image = variables_of_image(folder);
-    spec_.preparation.clear();  // it prepares the host's software
+    spec_.preparation.clear();  // that script prepares the host's software, which an image does not see
     show_folders_in_image();
     add_drivers();
     return success();

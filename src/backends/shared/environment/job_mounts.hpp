@@ -1,4 +1,4 @@
-// From what a job brings to what its wrapper mounts: its folder, its environments, its data sets and its image.
+// Decides what a job's wrapper mounts: the job's folder, its environments, its data sets and its image.
 #pragma once
 
 #include <optional>
@@ -10,11 +10,11 @@
 
 namespace hansa {
 
-// From the temporary home to a folder that was brought from the user's.
+// If `path` lies in the user's `home`, returns a link to it from the same place in the job's temporary home.
 std::optional<Bind> link_from_home(const std::string& home, const std::string& path);
 
-// Once `spec` has its folders and its user. Fills in its mounts, and changes `place` to what the job sees. An error
-// when the job brings something that this host can't mount.
+// Fills in the mounts of `spec`, which must have its folders and user already, and changes `place` to the paths that
+// the job sees. Fails if the job brings something that this host can't mount.
 Status choose_mounts(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
                      JobPlace& place);
 

@@ -12,7 +12,7 @@ bool mentions(const std::string& text, const char* word) {
   return ::strcasestr(text.c_str(), word) != nullptr;
 }
 
-// "Energy,Task" for "task,energy".
+// Spells --profile as Slurm does: "task,energy" becomes "Energy,Task".
 std::string profile_of(const std::string& option) {
   std::string kinds;
   for (const char* kind : {"Energy", "Lustre", "Network", "Task"}) {
@@ -21,7 +21,7 @@ std::string profile_of(const std::string& option) {
   return kinds.empty() ? "None" : kinds;
 }
 
-// "Low-High:OnDemand" for "low-high:ondemand".
+// Spells --cpu-freq as Slurm does: "low-high:ondemand" becomes "Low-High:OnDemand".
 std::string frequency_of(std::string option) {
   for (const char* word :
        {"Low", "Medium", "High", "Conservative", "OnDemand", "Performance", "PowerSave", "SchedUtil", "UserSpace"}) {
@@ -31,7 +31,7 @@ std::string frequency_of(std::string option) {
   return option;
 }
 
-// "block:cyclic,nopack" for "*:*,NoPack".
+// Spells --distribution as Slurm does: "*:*,NoPack" becomes "block:cyclic,nopack".
 std::string distribution_of(const std::string& option) {
   std::string text;
   for (const unsigned char c : option) {

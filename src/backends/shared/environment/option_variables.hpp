@@ -8,10 +8,9 @@
 
 namespace hansa {
 
-// SLURM_CPUS_PER_TASK for "cpus-per-task", if the option was given.
+// Sets the option's variable, such as SLURM_CPUS_PER_TASK for "cpus-per-task", if the option was given.
 void repeat_option(const std::string& option, const PassedOptions& passed, std::map<std::string, std::string>& out);
 
-// All that Slurm repeats or derives from an option alone.
 void repeat_options(const PassedOptions& passed, std::map<std::string, std::string>& out);
 
 }  // namespace hansa

@@ -13,13 +13,13 @@
 namespace hansa {
 namespace {
 
-// A guest's `module` calls a program of its home, and would skip the modules that were loaded there.
+// A guest's `module` function calls a program of its origin, and would skip the modules that were loaded there.
 constexpr const char* forget_modules_of_home = R"sh(hansa_brought=$(declare -f module ml)
 unset -f module ml
 unset LOADEDMODULES _LMFILES_ "${!__MODULES_LM@}" "${!_ModuleTable@}"
 )sh";
 
-// After the site's lines, which may define `module` and may set MODULEPATH anew.
+// These lines run after backend.environment, because that may define `module` and may reset MODULEPATH.
 constexpr const char* offer_modules = R"sh(
 set +eu
 for hansa_file in "${hansa_homes[@]/%//init/bash}" /etc/profile.d/modules.sh; do
@@ -33,10 +33,10 @@ done
 export MODULEPATH
 )sh";
 
-// Debian's sh takes no functions from its environment. The wrapper keeps the job's command in hansa_job.
+// Debian's sh does not import functions such as `module`. The wrapper keeps the job's command in hansa_job.
 constexpr const char* use_bash_as_sh = R"sh(hansa_job=(/bin/bash --posix "${hansa_job[@]}"))sh";
 
-// Both Lmod and Environment Modules read this file.
+// Shell lines that put the aliases into a MODULERCFILE, which both Lmod and Environment Modules read.
 std::string alias_lines(const std::map<std::string, std::string>& aliases) {
   if (aliases.empty()) return {};
   std::string text = "#%Module";
@@ -50,7 +50,7 @@ export MODULERCFILE=$hansa_file ${LMOD_MODULERCFILE:+"LMOD_MODULERCFILE=$LMOD_MO
 }  // namespace
 
 Result<std::string> read_preparation(const std::string& path) {
-  constexpr std::uintmax_t bytes_max = 65'536;  // it becomes one argument of a shell
+  constexpr std::uintmax_t bytes_max = 65'536;  // the text becomes one argument of a shell
   if (path.empty()) return std::string();
   const auto wrong = [&](const std::string& what) { return refusal("backend.environment: " + path + " " + what); };
   std::error_code error;

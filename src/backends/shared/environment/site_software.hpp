@@ -8,11 +8,9 @@
 
 namespace hansa {
 
-// The text of backend.environment; empty for an empty path. The daemon reads it, since jobs don't see the site's
-// folder.
+// Reads the file that backend.environment names, if any. The daemon does this, since jobs don't see the site's folder.
 Result<std::string> read_preparation(const std::string& path);
 
-// Adds the lines that let this job load the site's modules, or those that it brings.
 std::string preparation_with_modules(const std::string& preparation, const BackendSettings& settings,
                                      const StartRun& command, const std::string& script);
 

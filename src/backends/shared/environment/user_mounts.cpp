@@ -43,7 +43,7 @@ class MountPlacement {
     return true;
   }
 
-  // Other roots have travelled by themselves.
+  // Mounts whose sources lie inside `outer` have travelled separately, so they are mounted into it again.
   bool show_roots_within(const Mount& outer) {
     return std::ranges::all_of(roots_, [&](const staging::FileRoot& root) {
       const auto& source = root.mount.source;
@@ -59,7 +59,6 @@ class MountPlacement {
     if (command_.request->home->copies_mounts()) placed_[path] = {.source = staging::mounts_cover, .path = path};
   }
 
-  // The job's folder is there already.
   std::vector<PlacedMount> all_beside(const std::string& folder) const {
     std::vector<PlacedMount> mounts;
     for (const auto& [path, each] : placed_) {
@@ -77,10 +76,10 @@ class MountPlacement {
 
   const StartRun& command_;
   const std::vector<staging::FileRoot> roots_ = staging::roots_of(*command_.request->home);
-  std::map<std::string, PlacedMount> placed_;  // by path
+  std::map<std::string, PlacedMount> placed_;
 };
 
-// Then the links on its way are in sight, and lead to its source.
+// If the mount's path lies in a folder that the job sees, the symbolic links there lead to its source already.
 bool lies_in_shown_folder(const Mount& mount, const JobHome& home) {
   return (home.has_folder() && path_is_within(mount.path, home.users_home)) ||
          staging::source_shown_at(home, staging::parent_of(mount.path)).has_value();
@@ -112,7 +111,7 @@ Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
   return placed;
 }
 
-// Without the cover, a job that empties its folder would empty its home.
+// The workspace lies inside the work folder, and is covered there. Else a job that empties its folder would delete it.
 std::vector<PlacedMount> place_workspace(const StartRun& command, const std::string& folder) {
   if (home_volume_in(command.request->volumes) == nullptr) return {};
   return {{.source = workspace_files, .path = workspace_path, .writable = true},

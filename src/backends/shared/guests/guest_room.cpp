@@ -28,7 +28,7 @@ std::uint64_t GuestRoom::deletable_bytes(std::uint64_t free_bytes) const {
   return deletable_.bytes + settings_.disk.idle_cache_bytes();
 }
 
-// A fast disk writes about a gigabyte between two looks.
+// Keeps up to 1 GiB free above the reserve, which is about what a fast disk writes between two checks.
 void GuestRoom::keep_ahead() const {
   if (!has_guests()) return;
   const auto ahead = std::min<std::uint64_t>(std::uint64_t{1} << 30, space_at(folders_.root()).all_bytes / 4);
@@ -36,7 +36,7 @@ void GuestRoom::keep_ahead() const {
   settings_.disk.shrink_cache(ahead);
 }
 
-// Runs under a batch system may wait for long, so nothing is set aside for them.
+// Runs under a batch system (pulse_us > 0) may wait for long, so their limits don't reduce the space of new guests.
 void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
   constexpr std::uint64_t loop_bytes_max = std::uint64_t{1} << 43;
   const auto& rules = settings_.disk;
@@ -97,8 +97,8 @@ bool GuestRoom::needs_frequent_looks() const {
   });
 }
 
-// Walking a tree is dear on a shared file system. A guest is measured again when the disk has filled by half of
-// what it had left. Since others may delete as fast as it writes, that is after a second for each MiB at the latest.
+// Walking a tree is slow on a shared file system. A guest is measured again when the disk has filled by half of what it
+// had left. Others may delete as fast as it writes, so it is also measured after a second for each MiB left.
 void GuestRoom::postpone(Guest& guest, std::int64_t used_bytes) const {
   if (!guest.is_on_shared_disk) return;
   const auto left = std::max<std::int64_t>(0, guest.bytes_max - used_bytes);

@@ -1,7 +1,7 @@
-// GuestRoom: gives each guest its disk space, and finds those that must end for it.
+// GuestRoom: gives each guest a limit of disk space, and finds the guests that must be ended for using too much.
 //
 // A guest without a disk of its own (guest_disk.hpp) is measured against its limit. And once half of the host's reserve
-// is gone, the guest ends that is furthest above the part that was sure to it.
+// is used up, the guest that is furthest above its guaranteed share is ended.
 //
 // Files that the site may delete count as free: those of ended runs, and cached volumes that no run needs. They are
 // deleted as guests fill the disk.
@@ -22,21 +22,21 @@ namespace hansa {
 
 class GuestRoom {
  public:
-  // Finds the guests of an earlier daemon. Both outlive this.
+  // Finds the guests that an earlier daemon started. Both arguments must outlive this object.
   GuestRoom(const BackendSettings& settings, const RunFolders& folders);
 
   // Sets the limits of disk space and processes, and notes the memory share. Any thread.
   void bound(const StartRun& command, RunSpec& spec) const;
-  // Once the run is laid out. Any thread.
+  // Starts to watch a guest. Call this once its folder is laid out. Any thread.
   void watch(const RunKey& run, const RunSpec& spec);
   void release(const RunKey& run);
   bool has_guests() const;
   bool has(const RunKey& run) const;
-  // Whether a guest could do harm within two seconds. Call it after overdrawn().
+  // Whether a guest could exceed its limit or fill the disk within two seconds. Call it after overdrawn().
   bool needs_frequent_looks() const;
-  // Deletes files that counted as free, before guests run into them. Call it before overdrawn().
+  // Deletes files that were counted as free, before the guests need their space. Call it before overdrawn().
   void keep_ahead() const;
-  // One thread at a time. Measures only when free space has fallen, or every few seconds.
+  // Returns the guests to end. One thread at a time. Measures only when free space has fallen, or every few seconds.
   std::vector<std::pair<RunKey, StopRequest>> overdrawn();
 
  private:
@@ -45,14 +45,14 @@ class GuestRoom {
     std::int64_t bytes_max = 0;
     RunLimits limits;
     bool is_on_shared_disk = false;
-    // On a shared file system, it is measured again when one of these is reached.
+    // On a shared file system, the guest is measured again when filled_bytes_ or the clock reaches these.
     std::uint64_t due_at_filled = 0;
     Clock::time_point due_at{};
   };
 
   struct Deletable {
     std::uint64_t bytes = 0;
-    std::uint64_t free_bytes = 0;  // when it was measured
+    std::uint64_t free_bytes = 0;  // the disk's free space when `bytes` was measured
     Clock::time_point at{};
   };
 
@@ -68,8 +68,8 @@ class GuestRoom {
   std::map<RunKey, Guest> guests_;
   std::uint64_t free_bytes_measured_ = 0;
   Clock::time_point measured_at_{};
-  std::uint64_t filled_bytes_ = 0;  // by anybody, since the start; under mutex_
-  mutable std::mutex measuring_;    // of the two below
+  std::uint64_t filled_bytes_ = 0;  // how much anybody has written to the disk since the start; under mutex_
+  mutable std::mutex measuring_;    // guards the two members below
   mutable RunDisk disk_{folders_, settings_.disk};
   mutable Deletable deletable_;
 };

@@ -11,7 +11,6 @@
 namespace hansa {
 namespace {
 
-// Each line is a name and a value.
 constexpr const char* look_around = R"sh(#!/bin/sh
 PATH=$PATH:/usr/bin:/bin
 stat -L -c '%n %d:%i' / /run /dev /dev/pts /proc/self/ns/pid /proc/self/ns/ipc /proc/self/ns/net 2>/dev/null
@@ -23,7 +22,7 @@ while read -r device to rest; do echo "route:$to $device"; done </proc/net/route
 echo "looked yes"
 )sh";
 
-// A job brings its own PATH, which may name any of the system's folders of programs.
+// Also lists the system's other folders of programs, because a job brings its own PATH, which may name any of them.
 constexpr const char* list_programs = R"sh(IFS=: folders=$PATH:/usr/local/bin:/usr/sbin:/sbin:/usr/games
 for folder in $folders; do (cd "$folder" && pwd -P); done 2>/dev/null | sort -u | while read -r folder; do
   find -L "$folder" -maxdepth 1 -type f -executable -printf 'program %f\n' 2>/dev/null
@@ -58,13 +57,13 @@ class TrialSights {
     return false;
   }
 
-  // The daemon may have a filter too. Before Linux 5.9 they are not counted.
+  // The daemon may have a seccomp filter too, so the counts must differ. Linux before 5.9 does not show the count.
   bool has_filter() const {
     return trial_.spec.isolation.call_filter == CallFilter::usual && inside("Seccomp:") == "2" &&
            (inside("Seccomp_filters:").empty() || differs("Seccomp_filters:"));
   }
 
-  // No way out, or one with routes that refuse 10/8, 172.16/12, 192.168/16 and 169.254/16.
+  // True if the guest has no default route, or has routes that refuse 10/8, 172.16/12, 192.168/16 and 169.254/16.
   bool has_closed_network() const {
     const auto refuses = [&](const std::string& range) { return inside("route:" + range) == "*"; };
     return has_own("/proc/self/ns/net") && inside("CapEff:") == "0000000000000000" &&
@@ -111,7 +110,7 @@ std::vector<DenialCheck> denial_checks(const GuestTrial& trial) {
 
 }  // namespace
 
-// The limits leave room for backend.environment.
+// A minute and 1 GiB are more than the script needs, so that backend.environment can run too.
 StartRun trial_command(const BackendSettings& settings, const std::string& script, GuestNetwork network) {
   JobRequest request;
   request.name = request.user = "hansa-trial";

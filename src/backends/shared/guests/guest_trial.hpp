@@ -1,4 +1,4 @@
-// The trial by which a site earns its labels: one script says what it sees, once outside and once as a guest.
+// The guest trial tests which isolation a site may announce: one script prints what it sees, outside and as a guest.
 #pragma once
 
 #include <string>
@@ -10,28 +10,27 @@
 
 namespace hansa {
 
-// A guest of one core, which no pool counts.
+// The command that starts `script` as a guest of one core, which the planner does not count.
 StartRun trial_command(const BackendSettings& settings, const std::string& script,
                        GuestNetwork network = GuestNetwork::host);
 
-// It reads only, and dials nothing.
+// The trial's script. It only reads, and opens no network connection.
 std::string look_around_script();
-// To run it as no job, in this folder.
+// The command line that runs the trial's script in `folder`, outside of any job.
 std::vector<std::string> look_around_words(const std::string& folder);
 
 struct GuestTrial {
-  std::string outside = {};  // what the script printed
+  std::string outside = {};  // what the script printed outside of any job
   std::string inside = {};
   RunSpec spec = {};
-  Reason failure = {};  // why the guest did not get through
+  Reason failure = {};  // why the trial guest failed
   uid_t shared_uid = 0;
-  Reason no_memory_limit = {};  // empty: a batch system has one
-  Reason no_disk = {};          // why guests would have none of their own
+  Reason no_memory_limit = {};  // the remedy if memory is not limited; empty: a batch system limits it
+  Reason no_disk = {};          // the remedy if guests get no disk of their own
 };
 
-// Adds the labels of what was seen, the guest's programs, and the table for hansa status.
+// Adds to `abilities` a label for each isolation that held, the guest's programs, and the table for `hansa status`.
 void announce_denials(const GuestTrial& trial, BackendAbilities& abilities);
-// The table of a site without backend.sandbox_guests.
 void announce_no_sandbox(BackendAbilities& abilities);
 
 }  // namespace hansa

@@ -15,13 +15,13 @@
 namespace hansa {
 namespace {
 
-// No pool accounts for its memory, so it gets 8 GiB at most.
+// No pool accounts for the command's memory, so ulimit caps it at 8 GiB.
 constexpr const char* command_script = R"(#!/bin/sh
 ulimit -d 8388608 2>/dev/null
 cd "$1" && exec >"$2" && shift 2 && exec "$@"
 )";
 
-// The folder names the user, so the command has a uid that no job has, and the same one when it is repeated.
+// The folder serves as the user's name. So the command gets a uid that no job has, and the same one if it is repeated.
 StartRun run_for(const BackendSettings& settings, const GuestCommand& command) {
   auto run = trial_command(settings, command_script, command.network);
   run.request.edit().user = command.folder;
@@ -30,7 +30,7 @@ StartRun run_for(const BackendSettings& settings, const GuestCommand& command) {
   return run;
 }
 
-// Unlike a job, it sees none of the site's data sets, modules and shared folders.
+// Unlike a job, the command sees none of the site's data sets, modules and shared folders.
 void give_only_its_own(const GuestCommand& command, RunSpec& spec) {
   spec.arguments = {command.folder, command.output};
   spec.arguments.insert(spec.arguments.end(), command.words.begin(), command.words.end());
@@ -77,7 +77,7 @@ Status run_in_sandbox(BackendSettings settings, const Account& of_guests, const 
       (::chown(command.folder.c_str(), spec->uid, spec->gid) != 0 || !open_volume_to(command.folder, spec->uid)))
     return internal_error({ReasonCode::folder_not_given, {{"error", std::strerror(errno)}}});
   auto done = layout.lay_out(run, payload, *spec);
-  // The configured wrapper may be for the processors of a cluster's nodes.
+  // Prefer the wrapper beside this program: the configured one may be built for the architecture of a cluster's nodes.
   const auto own_shim = find_shim("");
   if (done) done = run_laid_out(own_shim ? *own_shim : settings.shim_path, folders.control_of(run.run), command);
   close_volume_to(command.folder, spec->uid);

@@ -1,4 +1,3 @@
-// Runs a GuestCommand under the wrapper of jobs, in the sandbox of a guest.
 #pragma once
 
 #include "hansa/types/guests/guest_command.hpp"
@@ -7,7 +6,7 @@
 
 namespace hansa {
 
-// As Backend::run_as_guest. The command ends with the calling thread at the latest.
+// Implements Backend::run_as_guest. The command is ended if the calling thread ends first.
 Status run_in_sandbox(BackendSettings settings, const Account& of_guests, const GuestCommand& command);
 
 }  // namespace hansa
