@@ -12,7 +12,7 @@
 
 namespace hansa {
 
-// The file holds "BOOT COUNT", padded, so that rewriting it needs no room. These stand in the place of the boot.
+// The file holds "BOOT COUNT", padded so that rewriting it needs no new disk space. These two words can replace BOOT.
 static constexpr const char* owner_has_stopped = "stopped";
 static constexpr const char* owner_has_no_lock = "unlocked";
 static constexpr std::size_t owner_file_bytes = 128;
@@ -40,7 +40,7 @@ std::string Fence::owner() const {
   return first == std::filesystem::directory_iterator() ? "" : first->path().string();
 }
 
-// Opened each time: a network file system then shows what another machine has done.
+// Opens the file each time, because only then does a network file system show what another machine has done.
 bool Fence::write(const std::string& boot) {
   const auto file = open_owner_file(folder_ + name_);
   auto text = boot + " " + std::to_string(++beats_);
@@ -48,7 +48,7 @@ bool Fence::write(const std::string& boot) {
   return file.valid() && ::pwrite(file.get(), text.data(), text.size(), 0) > 0;
 }
 
-// The name is looked up in the folder, because a client of NFS may still reach a renamed file by its old one.
+// Lists the folder to find the owner, because an NFS client may still reach a renamed file by its old name.
 Fence::State Fence::hold() {
   const auto path = owner();
   if (!path.empty() && path != folder_ + name_) return State::lost;
@@ -57,11 +57,11 @@ Fence::State Fence::hold() {
     if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) lock_.reset();
   }
   const bool is_written = write(lock_.valid() ? boot_ : owner_has_no_lock);
-  if (!is_written && path.empty()) make();  // somebody has deleted it
+  if (!is_written && path.empty()) make();  // somebody has deleted the owner's file
   return State::held;
 }
 
-// A folder replaces only one that is empty.
+// rename() replaces a folder only if it is empty, so of two daemons that try this, only one succeeds.
 Fence::State Fence::make() {
   const auto draft = folder_ + "-" + name_.substr(1);
   lock_.reset();

@@ -57,7 +57,7 @@ std::string recall_configuration(const std::string& runs_folder) {
   return recall_file(runs_folder, known_configuration_file);
 }
 
-// Pools are encoded only as a part of a site's record.
+// The pools are wrapped in a SiteRecord, because they have no encoding of their own.
 void remember_pools(const std::string& runs_folder, const SlurmPools& pools) {
   if (!pools.declared.empty() || pools.pools.empty()) return;
   FieldText out;

@@ -16,7 +16,7 @@ class MeasuredCards {
  public:
   explicit MeasuredCards(std::string runs_folder);
 
-  // Returns whether that is news.
+  // Records the cards in a wrapper's report. Returns whether the node's facts have changed.
   bool learn(const UseReport& report, const SlurmPools& pools);
   // Each pool gets the facts of its weakest node. A size that the operator has declared stays.
   SlurmPools added_to(SlurmPools pools, const BackendSettings& settings) const;

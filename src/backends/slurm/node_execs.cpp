@@ -122,7 +122,7 @@ Result<int> NodeExecs::open(int control_folder, const std::function<void()>& wak
     return carry(std::move(*waiting), port);
   if (!port->listener.valid()) port->listener = listen();
   if (!port->listener.valid()) {
-    close_idle_ports({});  // the operator's range may be narrow
+    close_idle_ports({});  // free a port, since the operator's range may be narrow
     port->listener = listen();
   }
   if (!port->listener.valid()) return node_not_entered("slurm.reach_address");

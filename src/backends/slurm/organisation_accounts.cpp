@@ -73,7 +73,7 @@ bool OrganisationAccounts::has_runs(Slot& slot) const {
   return !slot.runs.empty();
 }
 
-// An account changes hands only when all have a holder.
+// Prefers an account that never had a holder, so that accounts change hands as rarely as possible.
 OrganisationAccounts::Slot* OrganisationAccounts::find_free() {
   auto found = std::ranges::find(slots_, std::string(), &Slot::holder);
   if (found == slots_.end()) found = std::ranges::find_if(slots_, &Slot::is_free);
@@ -96,7 +96,7 @@ void OrganisationAccounts::hear_of_batch_jobs(const std::vector<std::string>& as
   }
 }
 
-// A run's folder belongs to root, so its mode closes all that lies in it.
+// Closes the last holder's files to the account. A run's folder belongs to root, so mode 0700 closes all inside it.
 bool OrganisationAccounts::clear(const Slot& slot) const {
   for (const auto& run : site_.folders.all()) {
     if (user_of(run) != slot.account.uid) continue;

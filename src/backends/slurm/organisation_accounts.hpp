@@ -5,7 +5,7 @@
 // account changes hands, the folders and cached volumes of its runs are closed to it. The daemon can still read them.
 //
 // Each account has a record in the folder .accounts among the runs, so that the next daemon knows its holder.
-// Threading: one thread, of the daemon that is in charge of the runs.
+// Threading: one thread, and only in the daemon that is in charge of the runs.
 #pragma once
 
 #include <functional>
@@ -34,9 +34,9 @@ class OrganisationAccounts {
 
   OrganisationAccounts(const std::vector<Account>& accounts, Site site);
 
-  // The name of the run's account. An error while other organisations need all of them.
+  // Returns the name of the account for the run's organisation. Fails while other organisations need all accounts.
   Result<std::string> take(const StartRun& command);
-  // As PoolAccess::account_holders.
+  // The organisations that hold the accounts, or nothing while one is free. This becomes PoolAccess::account_holders.
   std::optional<std::set<std::string>> holders_if_all_taken();
 
   // A job without a sandbox can submit further jobs to Slurm, which would outlast it. So Slurm is asked about these
@@ -48,8 +48,8 @@ class OrganisationAccounts {
   struct Slot {
     Account account;
     std::string holder = {};
-    std::set<std::string> volumes = {};  // the folders of the cache that were opened to it
-    std::set<RunKey> runs = {};          // whose files may still be needed
+    std::set<std::string> volumes = {};  // the cached volumes that the account may read
+    std::set<RunKey> runs = {};          // the runs whose files may still be needed
     int empty_answers = 0;
 
     bool is_free() const { return holder.empty() || empty_answers >= 2; }

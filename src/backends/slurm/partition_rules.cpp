@@ -17,13 +17,13 @@ NameSet names_in(std::string_view list) {
   return {names.begin(), names.end()};
 }
 
-// Accounts and QOS have no case.
+// Slurm ignores case in the names of accounts and QOS.
 NameRule rule_in(std::string_view line, const std::string& kind) {
   const auto list = [&](const char* verb) { return names_in(in_lower_case(value_in(line, verb + kind + "="))); };
   return {list("Allow"), list("Deny")};
 }
 
-// A directory's groups may have blanks in their names, so the list goes on to the next key.
+// Groups from a directory service may have blanks in their names, so the list extends to the next key.
 NameSet groups_in(std::string_view line) {
   constexpr std::string_view key = " AllowGroups=";
   const auto at = line.find(key);
@@ -33,7 +33,6 @@ NameSet groups_in(std::string_view line) {
   return names_in(next == std::string_view::npos ? line : line.substr(0, line.rfind(' ', next)));
 }
 
-// "ana" of "ana(1000)".
 std::string name_in(std::string_view line, std::string_view key) {
   const auto value = value_in(line, key);
   return in_lower_case(value.substr(0, value.find('(')));
@@ -45,7 +44,7 @@ std::string broken_rule(const NameRule& rule, const NameSet& names, const std::s
   return is_in(rule.denied) ? "Deny" + kind : "";
 }
 
-// Since 23.02 a rule on an account holds for those below it.
+// Since Slurm 23.02, a rule for an account also applies to the accounts below it.
 NameSet with_parents(const AccessRules& rules, std::string account) {
   NameSet names;
   while (names.insert(account).second && rules.year >= 23 && rules.parents.contains(account))
@@ -61,7 +60,6 @@ std::string account_of(const AccessRules& rules, const Applicant& job) {
   return account;
 }
 
-// One for this very partition comes first. An empty account means any.
 const Association* association_of(const AccessRules& rules, const std::string& user, const std::string& account,
                                   const std::string& partition) {
   for (const auto& place : {in_lower_case(partition), std::string()}) {
@@ -173,10 +171,10 @@ bool AccessRules::reserves_for_root(const std::string& user, const std::vector<s
 
 std::string AccessRules::rule_against(const Applicant& job, const std::string& partition) const {
   const auto found = partitions.find(partition);
-  if (found == partitions.end()) return {};  // sbatch says so
+  if (found == partitions.end()) return {};  // sbatch itself reports an unknown partition
   if (found->second.root_only) return "RootOnly";
   if (auto rule = broken_rule(found->second.groups, job.groups, "Groups"); !rule.empty()) return rule;
-  // What is not certain is left to Slurm, if it sees the user.
+  // If the user submits, Slurm applies its own rules. So cases that can't be decided here are left to Slurm.
   if (job.submits_itself && (job.chooses_account || rewrites_jobs || !knows(job.user))) return {};
   if (found->second.needs_reservation && option_among(job.options, "--reservation").empty()) return "ReqResv";
   return accounting_rule_against(*this, job, partition);

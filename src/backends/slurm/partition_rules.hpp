@@ -14,11 +14,11 @@
 
 namespace hansa::slurm {
 
-// The last of "--qos=low", "--qos low", "-qlow" and "-q low", in lower case.
+// The last value of an option, in lower case. It may be written "--qos=low", "--qos low", "-qlow" or "-q low".
 std::string option_among(const std::vector<std::string>& words, const std::string& name,
                          const std::string& letter = {});
 
-// Names without an `allowed` list are allowed unless denied.
+// If `allowed` is empty, every name is allowed that is not in `denied`.
 struct NameRule {
   std::set<std::string> allowed, denied;
 
@@ -36,27 +36,26 @@ struct PartitionRules {
 
 struct Association {
   std::string user, account;
-  std::string partition;  // empty: all
+  std::string partition;  // empty: all partitions
   bool is_default = false;
-  std::string qos = {};  // of jobs that name none; empty: not known
+  std::string qos = {};  // the default for jobs that name no QOS; empty: not known
 };
 
-// A job, as far as the rules ask.
 struct Applicant {
   std::string user;
   std::set<std::string> groups = {};
-  std::vector<std::string> options = {};  // of sbatch
-  bool submits_itself = true;             // else root submits, and Slurm does not see the user
-  bool chooses_account = false;           // and QOS, job by job
+  std::vector<std::string> options = {};  // the options of sbatch
+  bool submits_itself = true;             // false: root submits, so Slurm does not check the user
+  bool chooses_account = false;           // the user may choose the account and QOS of each job
 };
 
 struct AccessRules {
   std::map<std::string, PartitionRules> partitions;
   std::vector<Association> associations;
-  std::map<std::string, std::string> parents;  // of accounts
+  std::map<std::string, std::string> parents;  // the parent of each account
   std::map<std::string, std::set<std::string>> users_of_reservations;
   std::string cluster;
-  int year = 0;  // of Slurm's version
+  int year = 0;  // the first part of Slurm's version: 23 for 23.02
   bool needs_association = false;
   bool rewrites_jobs = false;  // a plugin may change the account and the QOS
   std::optional<Preemption> preemption;
@@ -72,7 +71,7 @@ struct AccessRules {
   bool knows(const std::string& user) const;
   // Whether the options name a reservation that was made for root, and not for the user.
   bool reserves_for_root(const std::string& user, const std::vector<std::string>& options) const;
-  // The key of slurm.conf that keeps the job out; empty: none does.
+  // The key of slurm.conf that keeps the job out of the partition; empty if none does.
   std::string rule_against(const Applicant& job, const std::string& partition) const;
 };
 

@@ -8,15 +8,15 @@
 
 namespace hansa::slurm {
 
-// What depends on fresh news of the cluster's own jobs.
+// What depends on fresh data about the cluster's own jobs, from the least urgent to the most.
 enum class Interest : std::uint8_t { bids, waiting_runs, lent_runs };
 
-// An operator who has shortened poll_max_ms wants to see all changes that soon.
+// An operator who sets poll_max_ms below its default wants to see every change that soon, even at an idle site.
 inline bool polls_eagerly(const SlurmSettings& settings) {
   return settings.poll_max < SlurmSettings().poll_max;
 }
 
-// The least time between two readings, where the last one had so many nodes and jobs.
+// The least time between two readings of the cluster. `lines` is the number of nodes and jobs in the last one.
 inline Duration pause_between_readings(const SlurmSettings& settings, std::size_t lines, Interest interest) {
   const Duration by_size =
       std::min<Duration>(static_cast<std::int64_t>(lines) * std::chrono::milliseconds(2), std::chrono::minutes(5));

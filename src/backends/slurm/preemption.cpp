@@ -12,7 +12,6 @@
 namespace hansa::slurm {
 namespace {
 
-// What Slurm grants a job that it preempts.
 struct Grant {
   std::int64_t grace_s = 0, exempt_s = 0;
 };
@@ -32,7 +31,7 @@ std::string_view line_of_partition(const LendingCluster& cluster, const std::str
   return {};
 }
 
-// Nothing: no job preempts those of this partition.
+// Returns nothing if no job can preempt the jobs of this partition.
 std::optional<Grant> grant_of_partition(const LendingCluster& cluster, std::string_view line) {
   const auto is_above = [&](std::string_view other) {
     return number_in(other, "PriorityTier=") > number_in(line, "PriorityTier=");

@@ -11,7 +11,7 @@
 
 namespace hansa::slurm {
 
-// By default as it must be assumed of a cluster that has not answered yet.
+// Slurm's preemption settings. The defaults are the safe assumption for a cluster that has not answered yet.
 struct Preemption {
   bool is_on = true;
   bool suspends = false;
@@ -21,13 +21,12 @@ struct Preemption {
 
   bool operator==(const Preemption&) const = default;
 };
-// Of "scontrol show config".
 Preemption parse_preemption(std::string_view configuration);
 
 // What slurm.lend_arguments adds to sbatch for this pool.
 std::vector<std::string> lend_options(const std::vector<std::string>& lend_arguments, const std::string& pool,
                                       const std::vector<std::string>& derived_from = {});
-// Whether it names this partition. Firm jobs must stay out of it.
+// Whether slurm.lend_arguments names this partition. Jobs that are not lent must stay out of such a partition.
 bool is_for_lent_jobs(const std::vector<std::string>& lend_arguments, const std::string& partition);
 
 struct LendingCluster {
@@ -36,7 +35,8 @@ struct LendingCluster {
   std::string qos = {};         // sacctmgr: name|gracetime|preemptexempttime|preempt
   Duration poll_max{0};
 };
-// `options`: of sbatch, for a lent job of this pool. `leaves_it_to_slurm`: slurm.lend_arguments has some for it.
+// Warns where Slurm's settings break the loan's terms. `options` are sbatch's for a lent job of this pool.
+// `leaves_it_to_slurm` says that slurm.lend_arguments has options for the pool, so that Slurm must preempt.
 std::vector<Reason> lending_warnings(const LendingCluster& cluster, const std::string& pool, const Loan& loan,
                                      const std::vector<std::string>& options, bool leaves_it_to_slurm);
 

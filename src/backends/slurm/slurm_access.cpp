@@ -21,12 +21,12 @@ Instant access_clock() {
 
 // --- What is known --------------------------------------------------------------------------------------------------
 
-// Slurm then knows the daemon by its token or its login.
+// Over ssh or with a JWT, Slurm identifies the daemon by its login or token, and not by the local uid.
 bool SlurmAccess::is_remote() const {
   return !settings_.ssh.empty() || std::getenv("SLURM_JWT") != nullptr;
 }
 
-// Root never stands in for a person whom the cluster refuses on this very machine.
+// If Slurm runs on this machine and refuses one of its own users, root must not bypass that by submitting for them.
 bool SlurmAccess::never_needs_root(const SlurmUser& user) const {
   return !user.account.switch_user || (user.is_person && user.reaches_runs && !is_remote());
 }
@@ -45,7 +45,7 @@ const SlurmAccess::Known* SlurmAccess::find(const SlurmUser& user) const {
 }
 
 bool SlurmAccess::submits_itself(const SlurmUser& user, const SiteName& origin) const {
-  constexpr uid_t slurms_nobody = 99;  // newer versions take it for a failed authentication
+  constexpr uid_t slurms_nobody = 99;  // since version 23, Slurm takes this uid for a failed authentication
   if (never_needs_root(user)) return true;
   const auto* known = find(user);
   return known != nullptr && known->reaches_slurm && user.reaches_runs && rules_.knows(user.account.name) &&
@@ -98,7 +98,7 @@ void SlurmAccess::begin() {
   ask(commands_.partitions(), &slurm::AccessRules::read_partitions);
 }
 
-// The probes stand between two commands of the daemon, so a Slurm that is away is not taken for a refusal.
+// The daemon's own commands run before and after the probes, so that an outage of Slurm is not taken for a refusal.
 void SlurmAccess::plan_accounts() {
   const auto now = access_clock();
   if (now < due_ && draft_.partitions == rules_.partitions) return next();
@@ -125,7 +125,7 @@ void SlurmAccess::probe(Known& known, bool is_second_try) {
   const auto& account = known.user.account;
   runner_.run(commands_.partitions(ExecUser{account.uid, account.gid, account.groups}),
               [this, &known, is_second_try](const CommandResult& result) {
-                // An account that has reached Slurm before keeps its jobs while Slurm is only slow or away.
+                // An account that has reached Slurm before still submits its jobs while Slurm is slow or down.
                 const bool is_away = result.timed_out || result.code == ssh_failed ||
                                      result.problem().find("Unable to contact") != std::string::npos;
                 if (!is_away) known.reaches_slurm = result.ok();

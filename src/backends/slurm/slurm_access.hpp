@@ -1,9 +1,9 @@
 // SlurmAccess: which accounts can submit their own jobs, and which partitions are closed to them.
 //
-// Slurm judges a job by who submits it, and lets root into any partition. So a job's account runs sbatch. Root does
-// only if the account can't reach Slurm, or its accounting or the site's reservation does not know it. Then these rules
-// alone keep the job out, so they are read anew for it. For other jobs they spare the site a bid that Slurm would not
-// honour.
+// Slurm checks the user who submits a job, and lets root into any partition. So a job's own account runs sbatch. Root
+// does only if the account can't reach Slurm, or is unknown to Slurm's accounting or the site's reservation. Then only
+// these rules keep the job out of a partition, so they are read anew for it. For other jobs they just keep the site
+// from making a bid that Slurm would not honour.
 #pragma once
 
 #include <deque>
@@ -20,24 +20,24 @@ namespace hansa {
 struct SlurmUser {
   std::string key;  // the account as PoolAccess names it
   Account account;
-  bool is_person = false;    // see Submitter
-  bool reaches_runs = true;  // else no wrapper can run under the account
+  bool is_person = false;    // one of the cluster's own users, as in Submitter
+  bool reaches_runs = true;  // the account can enter the folder of the runs, as its wrapper must
 };
 
 class SlurmAccess {
  public:
-  // All that is referred to outlives it.
+  // All arguments must outlive this object.
   SlurmAccess(const SlurmSettings& settings, const SlurmCommands& commands, CommandRunner& runner)
       : settings_(settings), commands_(commands), runner_(runner) {}
 
   void add(const SlurmUser& user);
-  // Reads the partitions, and the rest if it is old. `done` gets the first failure, or a success.
+  // Reads the partitions, and the other rules if they are stale. `done` gets the first failure, or a success.
   void refresh(CommandRunner::Done done);
   void doubt() { due_ = {}; }  // the next refresh reads the accounts too
 
-  // False until a refresh has found that it can.
+  // Whether the account runs sbatch itself. If root could stand in, this is false until a refresh has tested it.
   bool submits_itself(const SlurmUser& user, const SiteName& origin) const;
-  // Empty when the partition is open.
+  // Why the user's jobs from `origin` may not use the partition; empty if they may.
   Reason why_closed(const SlurmUser& user, const SiteName& origin, const std::string& partition) const;
   PoolAccess of_pools(const SlurmPools& pools, const SiteName& site) const;
   const std::optional<slurm::Preemption>& preemption() const { return rules_.preemption; }
@@ -46,7 +46,7 @@ class SlurmAccess {
   struct Known {
     SlurmUser user;
     std::set<std::string> groups;
-    bool is_asked = false;  // the refresh under way is about it too
+    bool is_asked = false;  // the refresh under way includes this user
     bool is_read = false;
     bool reaches_slurm = false;
     Instant probe_due{}, last_job{};
@@ -71,7 +71,7 @@ class SlurmAccess {
   slurm::AccessRules rules_, draft_;
   Instant due_{};
   std::deque<Step> steps_;
-  std::vector<CommandRunner::Done> served_, waiting_;  // by the refresh under way, and for the next
+  std::vector<CommandRunner::Done> served_, waiting_;  // callers of the refresh under way, and of the next one
 };
 
 }  // namespace hansa

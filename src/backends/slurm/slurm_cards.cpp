@@ -1,4 +1,3 @@
-// What the daemon makes of its wrappers' reports on the cards of Slurm's nodes.
 #include <numeric>
 
 #include "src/backends/slurm/slurm_supervisor.hpp"
@@ -9,7 +8,7 @@ void SlurmSupervisor::learn_cards(const UseReport& report) {
   if (measured_cards_.learn(report, pools_)) offer_pools(pools_);
 }
 
-// As rarely as the wrapper writes: the file lies on a shared file system.
+// Reads the report no more often than the wrapper writes it, because the file lies on a shared file system.
 void SlurmSupervisor::look_at_cards(const RunKey& key, SlurmRun& run) {
   if (now() < run.look_at_cards_at) return;
   const auto report = UseReport::read(control_of(key).get());
@@ -25,7 +24,7 @@ void SlurmSupervisor::hear_of_cards(const RunKey& run, const UseReport& report) 
   if (!report.cards.empty()) poll_soon();
 }
 
-// Slurm chooses the cards of a node itself, so all of them are avoided.
+// Slurm chooses among a node's cards itself, so one faulty card takes all cards of its node out of the offer.
 void SlurmSupervisor::add_avoided_nodes(LoadReported& report) const {
   const auto avoided = node_cards_.avoided_nodes();
   for (std::size_t i = 0; i < pools_.pools.size() && !avoided.empty(); ++i) {
@@ -44,7 +43,7 @@ void SlurmSupervisor::add_avoided_nodes(LoadReported& report) const {
   }
 }
 
-// While all nodes of the pool are avoided, Slurm would refuse the job. It then meets its wrapper's check.
+// Adds the faulty nodes to --exclude, unless Slurm would refuse the job for lack of nodes. The wrapper still checks.
 PassedOptions SlurmSupervisor::avoiding_faulty_nodes(PassedOptions options, const Allocation& allocation) const {
   const auto avoided = node_cards_.avoided_nodes();
   if (avoided.empty() || allocation.per_node.accelerators == 0) return options;

@@ -1,4 +1,4 @@
-// Looks at the runs' own folders. They show starts and ends, and cost Slurm nothing.
+// A glance reads the runs' own folders. They show starts and ends without any query to Slurm.
 #include <fcntl.h>
 #include <sys/stat.h>
 
@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// A slow file system makes every look slow. A busy machine or a run that starts only some, and then wrappers wait.
+// The median times the count. A slow file system slows every look, but outliers from a busy machine must not count.
 static Duration usual_sum(std::vector<Duration>& looks) {
   if (looks.empty()) return Duration{0};
   const auto count = std::ssize(looks);
@@ -17,7 +17,7 @@ static Duration usual_sum(std::vector<Duration>& looks) {
   return count * looks[looks.size() / 2];
 }
 
-// From the run's folder, so that they are known after a restart too. They are final once Slurm has the run.
+// Reads the facts from the run's folder, so that they are known after a restart too. They are final once it is queued.
 const SlurmRun::Facts& SlurmSupervisor::facts_of(const RunKey& key, SlurmRun& run) const {
   if (run.facts.are_final) return run.facts;
   const auto control = control_of(key);
@@ -62,17 +62,17 @@ void SlurmSupervisor::glance() {
       run.unsettled_since = now();
       poll_soon();
     } else if (sight.standing == SlurmStanding::unsettled && own_.poll_min > SlurmSettings().poll_max) {
-      awaits_use_of_steps(key, run);  // else that question would take a second of these rare rounds
+      awaits_use_of_steps(key, run);  // asks sacct now, so that the end need not wait for another slow round
     }
   }
-  // Of a few looks all may be slow by chance, but not again and again.
+  // The estimate at most doubles each time, because all of a few looks may be slow by chance.
   glance_took_ = std::min(usual_sum(looks), 2 * glance_took_ + std::chrono::milliseconds(1));
   next_glance_ = end_of_time;
   glance_soon();
 }
 
-// Often while runs start and end, so that the next ones reach Slurm before it schedules again. Many runs or a slow file
-// system make it rarer: then it takes a twentieth of the time.
+// Glances often while runs start and end, so that the next runs reach Slurm before it schedules again. With many runs
+// or a slow file system it glances less often, and spends about a twentieth of the time on it.
 void SlurmSupervisor::glance_soon() {
   constexpr Duration soonest = std::chrono::milliseconds(50), lively_for = std::chrono::seconds(3);
   const auto latest = std::min<Duration>(own_.poll_min, std::chrono::seconds(1));

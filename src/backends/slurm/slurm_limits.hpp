@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-// From the text of `scontrol show config`: names, as --propagate takes them.
+// Returns the limits' names as --propagate takes them. `configuration` is the output of `scontrol show config`.
 std::string propagated_limits(const std::string& configuration);
 
 }  // namespace hansa

@@ -1,4 +1,4 @@
-// Notices under Slurm. Slurm's own reach only a job's steps, and a wrapper reaches all but those.
+// Notices under Slurm. Slurm's signals reach only a job's steps, and the wrapper's reach everything except the steps.
 #include <unistd.h>
 
 #include <csignal>
@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// In the control folder, so that the steps get no second signal from the next daemon.
+// This file in the control folder keeps a restarted daemon from signalling the steps a second time.
 static constexpr const char* steps_have_notice = "notice.sent";
 
 void SlurmSupervisor::pass_notice_on(const RunKey& run) {
@@ -17,14 +17,14 @@ void SlurmSupervisor::pass_notice_on(const RunKey& run) {
   poll_soon();
 }
 
-// Slurm's times are whole seconds of its own clock. It has moved the job's end to that of the GraceTime.
+// Slurm has moved a preempted job's end to the end of its GraceTime. Both times are whole seconds of Slurm's clock.
 void SlurmSupervisor::hear_preemption(const RunKey& key, SlurmRun& run, const slurm::Job& job) {
   if (job.preempted_s == 0 || run.notice != SlurmRun::Notice::none) return;
   const auto given_ms = std::max(wall_ms(), job.preempted_s * 1'000);
   if (leave_notice(key, {given_ms, job.end_s * 1'000, ReasonCode::slurm_preempted})) pass_notice_on(key);
 }
 
-// The wrapper first, so that the steps find $HANSA_NOTICE.
+// Wakes the wrapper before signalling the steps, so that the file $HANSA_NOTICE exists when they get the signal.
 void SlurmSupervisor::say_notice(const RunKey& key, SlurmRun& run) {
   const auto id = run.notice == SlurmRun::Notice::due ? running_job_of(key) : std::nullopt;
   if (!id) return;
@@ -50,14 +50,14 @@ void SlurmSupervisor::give_steps_notice(const RunKey& key, std::uint64_t id) {
   });
 }
 
-// Of a job that squeue has forgotten: accounting keeps no PreemptTime. A lent job had better run once more than pass
-// half a result for a whole one.
+// For a job that squeue no longer lists, Slurm's accounting keeps no PreemptTime. A lent job then counts as preempted,
+// because running it again is better than taking a partial result for a complete one.
 bool SlurmSupervisor::may_have_missed_notice(const RunKey& key) const {
   const auto spec = RunSpec::from_text(read_file_at(control_of(key).get(), "spec").value_or(""));
   return spec && spec->is_lent && spec->may_be_preempted && !spec->isolation.own_steps && !kept_steps(key).empty();
 }
 
-// As of the daemon's start, or since.
+// Slurm's preemption settings as last read, or else as of the daemon's start.
 slurm::Preemption SlurmSupervisor::preemption() const {
   return access_.preemption().value_or(own_.preemption);
 }

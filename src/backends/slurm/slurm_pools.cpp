@@ -14,7 +14,6 @@ Kind kind_of(const slurm::Node& node) {
   return {node.gres, node.accelerators, node.cpus, node.memory_mib};
 }
 
-// "gpu:a100" → "a100".
 std::string model_of(const slurm::Node& node) {
   const auto colon = node.gres.find(':');
   if (colon == std::string::npos) return node.gres;
@@ -69,7 +68,6 @@ void add_pool(SlurmPools& out, Pool pool, const std::string& partition, const No
   out.partitions.push_back(std::move(known));
 }
 
-// Of a partition's kinds of nodes, the one that has what was declared; among several, that with most nodes.
 const Nodes* nodes_for(const Pool& pool, const std::map<Kind, Nodes>& kinds) {
   const Nodes* best = nullptr;
   bool best_named = false;
@@ -97,7 +95,7 @@ void discover(SlurmPools& out, const std::vector<slurm::Node>& nodes, const Slur
     if (std::find(partitions.begin(), partitions.end(), node.partition) == partitions.end())
       partitions.insert(node.partition_is_default ? partitions.begin() : partitions.end(), node.partition);
   }
-  std::set<std::string> taken;  // a partition may be called "a100-2"
+  std::set<std::string> taken;  // numbered names must avoid real partitions, which may be called "a100-2"
   for (const auto& partition : partitions) taken.insert(pool_for(partition, settings));
   for (const auto& partition : partitions) {
     if (slurm::is_for_lent_jobs(settings.lend_arguments, partition)) continue;
@@ -122,7 +120,7 @@ void note_features(SlurmPools& out) {
   for (std::size_t i = 0; i < out.pools.size(); ++i) {
     const auto& own = out.partitions[i].features;
     out.pools[i].lacks.clear();
-    if (out.partitions[i].nodes.empty()) continue;  // not known yet
+    if (out.partitions[i].nodes.empty()) continue;  // the pool's nodes are not known yet
     std::set_difference(all.begin(), all.end(), own.begin(), own.end(), std::back_inserter(out.pools[i].lacks));
   }
 }
@@ -134,13 +132,12 @@ std::size_t common_nodes(const SlurmPool& one, const SlurmPool& other) {
       std::ranges::count_if(other.nodes, [&](const auto& name) { return names.contains(name); }));
 }
 
-// A fresh pool and a former one that have nodes in common, by their positions.
+// The indices of a fresh pool and a former pool that have nodes in common.
 struct Kinship {
   std::size_t fresh = 0, former = 0;
-  std::tuple<bool, std::size_t, bool> closeness;  // the same kind of node; common nodes; the former has the plain name
+  std::tuple<bool, std::size_t, bool> closeness;  // same kind of node; common nodes; the former pool is not derived
 };
 
-// The closest first.
 std::vector<Kinship> kinships_of(const SlurmPools& fresh, const SlurmPools& former) {
   std::vector<Kinship> all;
   for (std::size_t i = 0; i < fresh.pools.size(); ++i) {
@@ -163,7 +160,7 @@ void name_pool(SlurmPools& pools, std::size_t i, const std::string& name, std::v
   pools.pools[i].partition = known.partition == name ? "" : known.partition;
 }
 
-// That of its partition, while the pool has the name that see_pools() gave it.
+// The name that the pool has from its partition, without the number that a second kind of node gets.
 std::string plain_name(const Pool& pool) {
   return pool.derived_from.empty() ? pool.name : pool.derived_from.back();
 }
@@ -192,7 +189,7 @@ void keep_names(SlurmPools& fresh, const SlurmPools& former) {
     }
     auto in_use = taken;
     std::ranges::copy_if(plain_names, std::inserter(in_use, in_use.end()), [&](auto& name) { return name != plain; });
-    if (derived_from.size() > 1) in_use.insert(plain);  // the plain name would bring the price of other nodes
+    if (derived_from.size() > 1) in_use.insert(plain);  // under the plain name, it would get other nodes' price
     name_pool(fresh, i, numbered_name(plain, in_use), std::move(derived_from));
     taken.insert(fresh.pools[i].name);
   }
@@ -223,7 +220,7 @@ SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm:
 }
 
 std::size_t layout_of(const std::vector<slurm::Node>& nodes) {
-  std::size_t sum = 0;  // in whatever order
+  std::size_t sum = 0;  // a sum, so that the order of the nodes does not matter
   for (const auto& node : nodes) {
     std::ostringstream facts;
     facts << node.name << ' ' << node.partition << ' ' << node.partition_is_default << ' ' << node.time_limit_usual_s

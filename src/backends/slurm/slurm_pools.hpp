@@ -1,4 +1,3 @@
-// Which pools Slurm's partitions and nodes make.
 #pragma once
 
 #include <string>
@@ -10,13 +9,13 @@
 
 namespace hansa {
 
-// Pool by pool: as the planner sees it, and as Slurm does.
+// `pools` is the planner's view and `partitions` is Slurm's. Entries with the same index describe the same pool.
 struct SlurmPools {
   std::vector<Pool> pools;
   std::vector<SlurmPool> partitions;
-  std::vector<std::string> labels;  // the nodes' features; what a pool lacks of them is kept with it
+  std::vector<std::string> labels;  // all features of the nodes; Pool::lacks lists those that a pool lacks
   std::vector<Pool> declared = {};
-  std::size_t layout = 0;  // of the nodes that they were made from
+  std::size_t layout = 0;  // layout_of() the nodes that the pools were made from
   slurm::WaivedLimits waived = {};
 
   const SlurmPool* find(const std::string& pool) const;
@@ -28,13 +27,13 @@ struct SlurmPools {
 SlurmPools see_pools(const std::vector<Pool>& declared, const std::vector<slurm::Node>& nodes,
                      const SlurmSettings& settings, slurm::WaivedLimits waived = {});
 
-// A hash of all that pools are made from. Jobs and the states of nodes leave it as it is.
+// A hash of the nodes' facts that pools are made from. It does not change with jobs or with the states of nodes.
 std::size_t layout_of(const std::vector<slurm::Node>& nodes);
 
 // Runs and prices name pools, so a pool keeps its name when nodes of another kind join its partition. Nodes that change
 // their kind form a pool that is derived from the one that they were in.
 SlurmPools named_as_before(SlurmPools fresh, const SlurmPools& former);
-// Likewise, while the daemon runs. A pool whose nodes have all gone stays as it was, and counts as closed.
+// Like named_as_before(), for a running daemon. A pool whose nodes have all gone stays, and counts as closed.
 SlurmPools continued(SlurmPools fresh, const SlurmPools& former);
 
 }  // namespace hansa

@@ -49,7 +49,6 @@ class ResourceOptions {
     if (most_ > nodes_) words_.back() += "-" + std::to_string(most_);
   }
 
-  // Repeats the user's option if `times` as much is within `room`.
   bool repeat(const std::string& option, std::uint64_t times, std::uint64_t room, const char* unit = "") {
     const auto count = passed_.count(option);
     if (count == 0 || times == 0 || count * times > room) return false;
@@ -57,7 +56,7 @@ class ResourceOptions {
     return true;
   }
 
-  // A job that asked for tasks rather than nodes, and needs several: Slurm shares them out as for its own users.
+  // If a job asked for tasks rather than nodes and needs several nodes, Slurm distributes them as for its own users.
   bool leaves_nodes_open() const {
     return request_.spread.parts > 0 && nodes_ > request_.nodes && request_.per_node.accelerators == 0 &&
            !request_.exclusive;
@@ -76,7 +75,7 @@ class ResourceOptions {
     add("mem", memory_mib, "M");
   }
 
-  // Returns for how many tasks Slurm takes cores on one node.
+  // Adds the options for tasks. Returns the number of tasks on one node for which Slurm allocates cores.
   std::uint64_t add_tasks() {
     const bool shares_cores = passed_.overcommit;
     if (shares_cores) words_.emplace_back("--overcommit");
@@ -90,7 +89,7 @@ class ResourceOptions {
     return std::max(rounded_up(tasks_, nodes_), is_named ? passed_.count("ntasks-per-node") : 0);
   }
 
-  // Whole nodes need no figures, except in a mixed partition: there only the figures lead to the right nodes.
+  // An exclusive job needs no --mincpus, except in a mixed partition: there only its size selects the right nodes.
   void add_cores(std::uint64_t tasks_on_node) {
     auto asked = tasks_on_node;
     if (!passed_.cores_implied && repeat("cpus-per-task", tasks_on_node, cores_)) {
@@ -113,16 +112,15 @@ class ResourceOptions {
     if (share_.memory_mib > 0) add("mem", share_.memory_mib, "M");
   }
 
-  // Slurm's options for GPUs mean no other kind of accelerator.
+  // Slurm's --gpus options apply only to the GRES "gpu", so other accelerators count as 0 here.
   std::uint64_t gpus_on_node() const { return pool_.gres.starts_with("gpu") ? share_.accelerators : 0; }
 
-  // "--gpus=a100" asks for one.
+  // A model without a count, as in "--gpus=a100", asks for one GPU.
   bool names_model_alone(const std::string& option) const {
     const auto value = passed_.text(option);
     return value.find(':') == std::string::npos && value.find_first_not_of("0123456789") != std::string::npos;
   }
 
-  // For the whole job.
   std::uint64_t gpus_asked_by(const std::string& option) const {
     const auto count = names_model_alone(option) ? 1 : passed_.count(option);
     if (option == "gpus-per-task") return count * tasks_;
@@ -130,14 +128,14 @@ class ResourceOptions {
     return option == "gpus" ? count : count * nodes_;
   }
 
-  // Slurm would read a model alone that begins with a digit ("910b") as a count.
+  // A model that begins with a digit, such as "910b", always gets a count, because Slurm would read it as one.
   std::string gpu_value(const std::string& option, const std::string& model) const {
     const bool is_alone = names_model_alone(option);
     if (is_alone && !model.empty() && std::isalpha(static_cast<unsigned char>(model.front())) != 0) return model;
     return (model.empty() ? "" : model + ":") + std::to_string(is_alone ? 1 : passed_.count(option));
   }
 
-  // Whether the user's own options ask for the run's accelerators. The model is spelled as this Slurm has it.
+  // Adds the user's own GPU options that match the allocation, with this Slurm's name for the model. True if any did.
   bool add_gpus() {
     const auto colon = pool_.gres.find(':');
     const bool needs_model = colon != std::string::npos && (pool_.mixed || !request_.models.empty());
@@ -152,13 +150,13 @@ class ResourceOptions {
     return words_.size() > before;
   }
 
-  // Whole nodes come with all of theirs, and steps see those that were asked for.
+  // An exclusive job gets all accelerators of its nodes anyway, but its steps see only as many as it asked for.
   std::uint32_t accelerators_to_ask() const {
     const bool as_asked = request_.exclusive && !pool_.mixed && request_.per_node.accelerators > 0;
     return as_asked ? std::min(request_.per_node.accelerators, share_.accelerators) : share_.accelerators;
   }
 
-  // One option for the accelerators and for what the user asked for besides: of two, sbatch heeds the last.
+  // Joins the accelerators and the user's other GRES into one --gres, because sbatch heeds only the last one.
   void add_gres(bool with_accelerators) {
     auto list = with_accelerators && accelerators_to_ask() > 0 ? gres_of(pool_, accelerators_to_ask()) : "";
     std::istringstream items(passed_.text("gres"));

@@ -14,7 +14,6 @@ namespace hansa {
 
 std::vector<std::string> resource_options(const StartRun& run, const SlurmPool& pool, const PassedOptions& passed);
 
-// "gpu:a100:2"
 std::string gres_of(const SlurmPool& pool, std::uint32_t accelerators);
 
 }  // namespace hansa

@@ -6,10 +6,10 @@
 
 namespace hansa {
 
-// A Slurm that is busy or has a long list of jobs spends about a tenth of the time on our questions.
+// Rounds are ten times their own duration apart, so that a slow Slurm spends about a tenth of its time on our queries.
 static constexpr int rounds_apart = 10;
 
-// Runs' folders show their starts and ends, so nothing waits for this answer.
+// This poll is not urgent, because the runs' folders already show their starts and ends.
 void SlurmSupervisor::poll_after_change() {
   poll_within(std::max(own_.poll_min, rounds_apart * round_took_));
 }
@@ -33,7 +33,7 @@ void SlurmSupervisor::read_cluster_soon() {
   poll_soon();
 }
 
-// The site may have kept a new run back because the last reading showed a full cluster.
+// Polls when a run begins to wait: the site may hold it back only because a stale reading shows a full cluster.
 void SlurmSupervisor::notice_waiting_runs() {
   const bool some_wait = settings_.has_waiting_runs();
   if (!std::exchange(had_waiting_runs_, some_wait) && some_wait) poll_soon();
@@ -69,7 +69,7 @@ void SlurmSupervisor::poll() {
 
 // --- This site's own jobs -------------------------------------------------------------------------------------------
 
-// Slurm's controller selects jobs itself only if it is asked about a single user.
+// Asks once for each submitting account, because slurmctld filters jobs itself only for a single user.
 void SlurmSupervisor::ask_own_jobs() {
   for (auto& [key, run] : runs_) {
     submitters_.insert(facts_of(key, run).submitter);
@@ -91,7 +91,7 @@ void SlurmSupervisor::ask_next_submitter(Submitters left) {
   });
 }
 
-// A plugin or a token may have given a job to another user. So only the list of all jobs shows that one is gone.
+// A plugin or a token may have given a job to another user. So only the list of all jobs proves that a job is gone.
 void SlurmSupervisor::hear_own_jobs() {
   auto unlisted = round_.runs;
   for (const auto& job : round_.own_jobs) unlisted.erase(*run_of_slurm_job(job.name));
@@ -129,7 +129,7 @@ void SlurmSupervisor::ask_rules() {
   if (now() < reservations_due_) return;
   if (!round_.is_idle || reservations_due_ == Instant{} || now() >= access_read_at_ + idle_pause) {
     access_read_at_ = now();
-    // The round does not wait for it: an account's probe, or Slurm's database, may be slow.
+    // The round does not wait for this refresh, because an account's probe or Slurm's database may be slow.
     access_.refresh([this](const CommandResult& result) {
       if (!result.ok()) access_read_at_ = Instant::min();
       if (result.ok() && load_.access.closed != access_.of_pools(pools_, settings_.site).closed) poll_soon();
@@ -138,7 +138,7 @@ void SlurmSupervisor::ask_rules() {
   reservations_due_ = now() + own_.poll_max / 2;
   ++round_.open;
   runner_.run(commands_.reservations(), [this](const CommandResult& result) {
-    if (result.ok()) state_.reservations = slurm::parse_reservations(result.out);  // a site may forbid the question
+    if (result.ok()) state_.reservations = slurm::parse_reservations(result.out);  // a cluster may forbid the query
     if (--round_.open == 0) polled();
   });
 }

@@ -1,4 +1,4 @@
-// The steps of a run under Slurm, and signals to it. Slurm reaches the steps; the script is its wrapper's child.
+// A run's steps under Slurm, and signals to it. Slurm signals the steps; the wrapper signals the script, its child.
 #include <csignal>
 #include <future>
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// Slurm knows nothing of the steps in a sandbox.
+// In a sandbox Hansa starts the job's steps itself, and Slurm knows nothing of them.
 static bool starts_own_steps(const Fd& control) {
   const auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or(""));
   return spec && spec->isolation.own_steps;
@@ -21,7 +21,7 @@ Result<RunSteps> SlurmSupervisor::steps_of(const RunKey& run) {
   return with_ended_steps(slurm::parse_steps(*answer), step_log_of(run));
 }
 
-// Only Slurm's accounting knows what steps used. Its database hears of their ends a moment late.
+// Holds a run's end back while sacct is asked what its steps used. Slurm's database learns of their ends a moment late.
 bool SlurmSupervisor::awaits_use_of_steps(const RunKey& key, SlurmRun& run) {
   if (run.asking) return true;
   if (run.id == 0 || run.step_questions_left == 0) return false;
@@ -47,14 +47,14 @@ Status SlurmSupervisor::signal(const RunKey& run, const RunSignal& signal) {
   const bool is_for_wrapper = signal.target == SignalTarget::script || starts_own_steps(control_of(run));
   if (is_for_wrapper || signal.target == SignalTarget::all) {
     if (auto left = leave_signal(run, signal); !left) return left;
-    // The wrapper finds the signal at its next beat; waking it only saves that time.
+    // A failure is ignored: the wrapper finds the signal at its next heartbeat, and waking it only saves that time.
     static_cast<void>(signal_in_slurm(run, {.number = wake_signal, .target = SignalTarget::script, .step = {}}));
   }
   const bool ends_all = signal.target == SignalTarget::all && signal.number == SIGKILL;
   if (is_for_wrapper || ends_all) return success();
   if (signal.step || signal.number != SIGKILL)
     return signal_in_slurm(run, {.number = signal.number, .target = SignalTarget::steps, .step = signal.step});
-  // KILL to the job's number would cancel the job.
+  // Kill the steps one by one, because sending KILL to the job's number would cancel the whole job.
   const auto steps = steps_of(run);
   if (!steps) return steps.error();
   for (const auto& step : *steps) {
@@ -77,7 +77,7 @@ Status SlurmSupervisor::signal_in_slurm(const RunKey& run, const RunSignal& sign
 }
 
 Result<std::string> SlurmSupervisor::ask_about(const RunKey& run, std::function<Command(std::uint64_t id)> command) {
-  constexpr std::chrono::seconds patience(8);  // the run's origin waits for ten
+  constexpr std::chrono::seconds patience(8);  // the run's origin waits for ten seconds
   const auto promise = std::make_shared<std::promise<Result<std::string>>>();
   auto answer = promise->get_future();
   loop_.post([this, run, promise, command = std::move(command)] {

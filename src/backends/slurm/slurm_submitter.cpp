@@ -12,8 +12,8 @@
 
 namespace hansa {
 
-// Without select/cons_tres Slurm refuses the options for GPUs other than --gres. The layout of another cluster's
-// sockets may not fit these nodes.
+// The options for a second try after sbatch has refused. Without select/cons_tres, Slurm takes no GPU option except
+// --gres. And a layout that was meant for another cluster's sockets may not fit these nodes.
 static PassedOptions plainer(PassedOptions options) {
   std::erase_if(options.words, [](const auto& option) {
     const auto& name = option.first;
@@ -57,7 +57,7 @@ void SlurmSupervisor::word_submission(SlurmRun& run, const SlurmStart& start,
   if (const auto fewer = plainer(start.options); fewer != start.options) run.plainer_submission = with(fewer);
 }
 
-// Root submits, and a job is refused, only by rules that were read after the job came.
+// Before root submits a job, or the job is refused, the access rules are read again, so that stale ones never decide.
 void SlurmSupervisor::choose_submitter(const RunKey& key, const SlurmStart& start) {
   access_.add(start.user);
   const bool is_open = access_.why_closed(start.user, start.command.origin, start.partition).empty();
@@ -77,7 +77,7 @@ void SlurmSupervisor::submit_if_admitted(const RunKey& key) {
     return fail_start(key, why);
   if (const auto& pool = start.command.allocation.pool; pools_.find(pool) == nullptr)
     return fail_start(key, {ReasonCode::no_partition, {{"pool", pool}}});
-  // Once handed over, the run's folders are the user's to change, and root must not prepare them again.
+  // Once the run's folders are handed to the user, the user can change them, and root must not prepare them again.
   const bool is_handed = ::faccessat(control_of(key).get(), user_spec_file, F_OK, 0) == 0;
   if (start.spec.switch_user && (is_handed || access_.submits_itself(start.user, start.command.origin))) {
     if (const auto why = is_handed ? Reason() : hand_to_user(start); !why.empty()) return fail_start(key, why);
@@ -92,7 +92,7 @@ Reason SlurmSupervisor::hand_to_user(const SlurmStart& start) const {
   JobFiles files;
   if (auto problem = prepare_folder(control.get(), start.spec, files); !problem.empty()) return problem;
   auto spec = start.spec;
-  // With a private view, root's wrapper would do this after its mounts.
+  // With a private view, root's wrapper would chown tmp after its mounts. This wrapper runs as the user, and can't.
   if (::lchown(spec.tmp_folder.c_str(), spec.uid, spec.gid) != 0)
     return {ReasonCode::folder_not_given, {{"error", std::strerror(errno)}}};
   spec.isolation.gains_no_rights = !start.user.is_person || spec.isolation.own_root;

@@ -11,7 +11,7 @@ void SlurmSupervisor::declare_pools(const std::vector<Pool>& declared) {
   });
 }
 
-// With the questions of the start: a round's sinfo lists hidden partitions too, and cores that are kept for the system.
+// Repeats the queries of the daemon's start, because a round's sinfo includes hidden partitions and reserved cores.
 void SlurmSupervisor::survey_if_changed() {
   const auto layout = layout_of(state_.nodes);
   ask_waived_limits();
@@ -21,7 +21,7 @@ void SlurmSupervisor::survey_if_changed() {
                  ++round_.open;
                  runner_.run(commands_.node_details(), [this, layout, declared, listed](const CommandResult& details) {
                    auto nodes = slurm::parse_nodes(listed);
-                   slurm::subtract_specialized(details.out, nodes);  // a site may forbid the question
+                   slurm::subtract_specialized(details.out, nodes);  // a cluster may forbid the query
                    if (!details.timed_out) {
                      offer_pools(continued(see_pools(declared, nodes, own_, waived_), pools_));
                      pools_.layout = layout;
@@ -31,7 +31,7 @@ void SlurmSupervisor::survey_if_changed() {
                });
 }
 
-// The round does not wait for Slurm's database, which may be slow. A cluster without one has no QOS.
+// The round does not wait for this query, because Slurm's database may be slow. A cluster without one has no QOS.
 void SlurmSupervisor::ask_waived_limits() {
   constexpr int polls_apart = 30;
   if (now() < waived_due_ || std::ranges::none_of(state_.nodes, &slurm::Node::has_job_limits)) return;
@@ -51,7 +51,7 @@ void SlurmSupervisor::offer_pools(SlurmPools pools) {
   labels.insert(labels.begin(), pools_.labels.begin(), pools_.labels.end());
   offer_ = LoadReported::Offer{.pools = pools_.pools, .labels = std::move(labels)};
   outlooks_.clear();
-  reservations_due_ = {};  // with the rules of new partitions
+  reservations_due_ = {};  // makes the next round read the access rules of new partitions
   cluster_read_at_.reset();
 }
 

@@ -17,7 +17,7 @@ bool SlurmSupervisor::in_charge() {
   return state == Fence::State::held || state == Fence::State::unmade;
 }
 
-// The site hears no event before its first command.
+// Runs every beat. A refusal is reported only once a command waits, because the site hears no event before that.
 void SlurmSupervisor::watch_fence() {
   alarms_.after(Fence::beat, [this] { watch_fence(); });
   notice_waiting_runs();
@@ -27,7 +27,7 @@ void SlurmSupervisor::watch_fence() {
   if (std::exchange(fence_told_, state) != state) settings_.handler->on_event(FencedOut{state == Fence::State::lost});
 }
 
-// A run without a note works all the same, but is not spared.
+// A failed write is ignored: the run still works, but a daemon that takes over will stop it as a stray.
 void SlurmSupervisor::note_run(const StartRun& command, JobPayload payload) const {
   if (settings_.signatures == nullptr) return;
   payload.environment.clear();

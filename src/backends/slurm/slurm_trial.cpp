@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// Guests may have an account that the site's own jobs lack.
+// Tries each origin of slurm.origin_arguments too, because guests may have a Slurm account that local jobs lack.
 std::vector<SiteName> origins_to_try(const BackendSettings& settings) {
   std::vector<SiteName> origins{settings.site};
   for (const auto& line : settings.own.of<SlurmSettings>().origin_arguments)
@@ -16,7 +16,7 @@ std::vector<SiteName> origins_to_try(const BackendSettings& settings) {
   return origins;
 }
 
-// Nodes that are down and partitions that are closed are "not available". The load tells of those, pool by pool.
+// Slurm says "not available" for down nodes and closed partitions. That fails no trial: the load report shows it.
 Reason verdict_on(const CommandResult& failure, bool over_ssh) {
   const bool is_missing = failure.code < 0 && !failure.timed_out;
   const auto says = [&](const char* words) { return failure.err.find(words) != std::string::npos; };
@@ -25,7 +25,7 @@ Reason verdict_on(const CommandResult& failure, bool over_ssh) {
   return is_transient && !is_missing ? incomplete_trial(why) : failed_trial(why);
 }
 
-// The site has failed only if every question is refused for good.
+// The trial fails only if Slurm refuses every test job permanently.
 void ask_until_taken(std::deque<Command> questions, const Reason& so_far, bool over_ssh, const SlurmTrial& trial) {
   if (questions.empty()) return trial.ended(so_far);
   auto question = std::move(questions.front());

@@ -15,8 +15,8 @@ bool is_owners(const slurm::Job& job) {
   return !job.has_reservation && !run_of_slurm_job(job.name);
 }
 
-// The first job of a partition waits for Resources, and those behind it for Priority; squeue lists them in that order.
-// An array stands in the line once for each task.
+// The line of waiting jobs that begins at `jobs.front()`. Its first job waits for Resources, and those behind it for
+// Priority; squeue lists them in that order. An array stands in the line once for each task.
 std::vector<const slurm::Job*> line_from(std::span<const slurm::Job> jobs) {
   const auto& first = jobs.front();
   if (first.state != "PENDING" || first.reason != "Resources") return {};
@@ -31,7 +31,7 @@ std::vector<const slurm::Job*> line_from(std::span<const slurm::Job> jobs) {
   return line;
 }
 
-// An expression other than "a&b" is taken to hold everywhere.
+// Only constraints of the form "a&b" are evaluated. Any other expression is taken to match every node.
 bool has_features(const slurm::Node& node, const std::string& wanted) {
   if (wanted.empty() || wanted.find_first_of("[(*,") != std::string::npos) return true;
   return std::ranges::all_of(trimmed_cells(wanted, '&'),
@@ -54,7 +54,6 @@ std::set<std::string_view> nodes_open_to(const slurm::Job& job, const SlurmState
   return names;
 }
 
-// Nothing if the pool's nodes are too small.
 std::optional<Shape> shape_in(const Pool& pool, const slurm::Job& job) {
   const auto nodes = std::max(1u, job.node_count);
   const NodeResources each{.accelerators = (job.accelerators + nodes - 1) / nodes,
@@ -73,7 +72,7 @@ bool slurm_makes_room_on(const std::set<std::string_view>& nodes, const SlurmSta
   });
 }
 
-// Where Hansa decides; those with its runs first, since a job is reported for one pool only.
+// The pools in which Hansa reclaims, not Slurm. Pools with Hansa's runs come first, as a job is reported for one only.
 std::vector<std::size_t> pools_to_vacate(const SlurmPools& pools, const SlurmSettings& settings, bool slurm_preempts,
                                          const LoadReported& report) {
   std::vector<std::size_t> numbers;
@@ -89,7 +88,7 @@ std::vector<std::size_t> pools_to_vacate(const SlurmPools& pools, const SlurmSet
   return numbers;
 }
 
-// In the first of these pools that could run it; without a key.
+// What the job needs in the first of these pools that could run it. The caller sets the key.
 std::optional<LoadReported::OwnerWaits> need_of(const slurm::Job& job, const SlurmPools& pools,
                                                 const std::vector<std::size_t>& numbers, const SlurmState& state) {
   const auto open = nodes_open_to(job, state);
@@ -132,7 +131,7 @@ void read_excluded_nodes(std::string_view text, SlurmState& state) {
   });
 }
 
-// The keys of a line share a job, which changes whenever its first one starts. Their epochs are the places in it.
+// The keys of one line share a job id, which changes whenever its first job starts. The epoch is the place in the line.
 void add_waiting_owners(const SlurmPools& pools, const SlurmState& state, const SlurmSettings& settings,
                         bool slurm_preempts, LoadReported& report) {
   const auto numbers = pools_to_vacate(pools, settings, slurm_preempts, report);

@@ -5,9 +5,9 @@
 
 namespace hansa {
 
-// Whether such a job is new since `excluded_nodes` was read, or has some, which its user may have changed.
+// Whether the excluded nodes must be read: a waiting job is new, or has excluded nodes that its user may have changed.
 bool needs_excluded_nodes(const SlurmState& state);
-// A waiting job that the text lacks has left the queue since the jobs were read, and is forgotten.
+// Parses squeue's excluded nodes. A waiting job that `text` lacks has left the queue, and is removed from `state`.
 void read_excluded_nodes(std::string_view text, SlurmState& state);
 
 // Fills `owners_wait` of a report that load_of() has made of the same state.
