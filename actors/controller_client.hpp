@@ -1,4 +1,4 @@
-// ControllerClient: calls from threads that are no actors, on their way to the controller.
+// ControllerClient: passes API calls to the controller actor from threads that are not actors.
 #pragma once
 
 #include <functional>
@@ -13,8 +13,8 @@ class ControllerClient {
  public:
   explicit ControllerClient(std::shared_ptr<Addresses> addresses) : addresses_(std::move(addresses)) {}
 
-  // As AskController (src/site/requests/ask_controller.hpp) promises. A caller that waits for one job alone has it
-  // served on its own thread.
+  // Keeps the contract of AskController (src/site/requests/ask_controller.hpp). The submission of a single job is
+  // served on the caller's own thread if no other caller is waiting.
   void operator()(const Caller& caller, ApiCall call, std::function<void(ApiReply)> answer) const;
 
  private:

@@ -1,4 +1,3 @@
-// Why an actor failed, said in the log before it ends.
 #pragma once
 
 #include <exception>
@@ -8,7 +7,7 @@
 
 namespace hansa {
 
-// For set_exception_handler() of the actor that is called `actor` in the log.
+// Call this from an actor's exception handler. `actor` is its name in the log. Returns the actor's exit reason.
 caf::error end_with(std::string_view actor, const std::exception_ptr& thrown);
 
 }  // namespace hansa

@@ -53,7 +53,7 @@ void log_one(const Host::Run& run, const RunEnded& event) {
   if (is_under_way(run)) log_end(run, event.outcome, event.by_lease);
 }
 
-// It ended while no daemon looked.
+// Logs the end of a run that ended while no daemon was running.
 void log_one(const Host::Run& run, const RunFound& event) {
   if (event.state == FoundState::ended && !run.looked && is_under_way(run)) log_end(run, event.outcome, event.by_lease);
 }

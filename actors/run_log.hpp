@@ -6,16 +6,16 @@
 
 namespace hansa {
 
-// Before the host hears the event: what it tells again gets no second line.
+// Call this before `host` handles the event. The run's state then shows a repeated event, which is not logged again.
 void log_run(const Host& host, const BackendEvent& event);
 
-// A trouble gets one line when it begins, however often the backend reports it.
+// Logs each problem or warning of the cluster once when it begins, however often the backend reports it.
 class ClusterLog {
  public:
   void hear(const BackendEvent& event);
 
  private:
-  std::string problem_;  // without its figures, which change from try to try
+  std::string problem_;  // the last problem without its digits, which change from try to try
   std::vector<Reason> warnings_;
 };
 

@@ -13,7 +13,7 @@
 namespace hansa {
 namespace {
 
-// Each actor of an adapter holds it until it ends. The stop waits for the last copy to go.
+// Each adapter actor holds a copy until it ends. stop_adapters() waits until the last copy is destroyed.
 using StopGuard = std::shared_ptr<std::promise<void>>;
 using AdapterKey = std::shared_ptr<const AdapterOptions>;
 
@@ -36,7 +36,7 @@ class AdapterShell : public Actor {
   StopGuard guard_;
 };
 
-// Detached: its calls may block.
+// The actor of an adapter that keeps state. It has its own thread, because its calls may block.
 class StatefulAdapter final : public AdapterShell {
  public:
   using AdapterShell::AdapterShell;
@@ -56,7 +56,7 @@ class StatefulAdapter final : public AdapterShell {
             }};
   }
   void on_exit() override {
-    kept_.reset();  // with the replies that it kept: their callers get an error
+    kept_.reset();  // this drops the unsent replies, so their callers get an error
     AdapterShell::on_exit();
   }
 
@@ -65,7 +65,7 @@ class StatefulAdapter final : public AdapterShell {
   bool is_ticking_ = false;
 };
 
-// Detached, for one call.
+// Runs one call on a thread of its own, and then ends.
 class AdapterWorker final : public AdapterShell {
  public:
   using AdapterShell::AdapterShell;
@@ -122,7 +122,8 @@ class ParallelAdapter final : public AdapterShell {
   FairQueue queue_{adapter_->sharing};
 };
 
-// It also makes the requests, since callers are no actors. Detached: their answers must not delay the controller.
+// Starts the adapters' actors, and sends them requests for callers that are not actors. It has its own thread, so that
+// the callers' callbacks can't delay the controller.
 class AdapterSupervisor final : public Actor {
  public:
   AdapterSupervisor(caf::actor_config& config, StopGuard guard) : Actor(config), guard_(std::move(guard)) {}
@@ -158,7 +159,7 @@ class AdapterSupervisor final : public Actor {
                          adapter = call.adapter](const Result<AdapterCall::Value>& value) {
       try {
         (*to)(value);
-      } catch (...) {  // one caller's fault must not end all adapters
+      } catch (...) {  // an exception in one caller's callback must not end all adapters
         end_with(adapter->name, std::current_exception());
       }
     };

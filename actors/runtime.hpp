@@ -21,7 +21,7 @@ class ActorRuntime final : public AdapterHost {
 
   void call(AdapterCall call) override;
   const std::atomic<bool>& stopping() const override { return stopping_; }
-  // Waits for the calls that run, and drops the others.
+  // Waits for the adapter calls that are running, and drops those that have not started.
   void stop_adapters();
   caf::actor_system& system();
 

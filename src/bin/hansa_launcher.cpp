@@ -14,7 +14,7 @@
 
 namespace {
 
-// From the loader's text for --version. Empty before glibc 2.33, which had none.
+// Searches the dynamic loader's file for its --version text. Empty before glibc 2.33, which had no such text.
 std::string system_glibc_version() {
   constexpr std::string_view label = " release version ";
   for (const char* path : {"/lib64/" LD_SO, "/lib/" LD_SO}) {
@@ -42,7 +42,7 @@ int main(int argc, char** argv) {
   std::vector<std::string> words(argv, argv + argc);
   if (::strverscmp(system_glibc_version().c_str(), ::gnu_get_libc_version()) >= 0)
     return start(folder + "/with-system-glibc/" + name, words);
-  // The folder's own name could hold a colon, at which the loader would split it.
+  // Use $ORIGIN, because the folder's real path could contain a colon, at which the loader would split it.
   words.insert(words.begin() + 1, {"--library-path", "$ORIGIN/glibc", "--argv0", argv[0], folder + "/dynamic-" + name});
   return start(folder + "/with-own-glibc/" + name, words);
 }

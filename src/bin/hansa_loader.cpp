@@ -57,7 +57,7 @@ bool fetch(const char* hash) {
   return std::strcmp(::sodium_bin2hex(digits, sizeof digits, piece, hash_digits / 2), hash) == 0;
 }
 
-// Kubernetes shows the last lines of a container that failed.
+// The error goes to stderr, because Kubernetes shows the last lines of a container that failed.
 bool fetch_patiently(const char* program) {
   const char* hash = std::strchr(program, '=');
   if (hash == nullptr || std::strlen(hash + 1) != hash_digits) return false;
@@ -82,14 +82,14 @@ int become_pod_program(char* part) {
 
 int main(int argc, char** argv) {
   const std::string_view part = argc > 1 ? argv[1] : "";
-  ::signal(SIGTERM, [](int) { ::_exit(0); });  // process 1 has no default action
+  ::signal(SIGTERM, [](int) { ::_exit(0); });  // process 1 ignores TERM unless it has a handler
   if (part == "--job") {
     const auto until = ::time(nullptr) + 4 * patience_s;
     for (useconds_t pause = 10'000; ::access(in_pod::pod_program, X_OK) != 0 && ::time(nullptr) < until; pause += 1'000)
       ::usleep(pause);
     return become_pod_program(argv[1]);
   }
-  if (part == "--await-files") {  // it ends with the agent
+  if (part == "--await-files") {  // no timeout: this hook is killed when the agent's container ends
     while (::access(in_pod::files_are_there, F_OK) != 0) ::usleep(10'000);
     return 0;
   }

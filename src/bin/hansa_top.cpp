@@ -1,5 +1,4 @@
-// hansa-top: draws `hansa top` with ncurses. The daemon is asked on another thread, so that keys work while it is
-// silent.
+// hansa-top: draws `hansa top` with ncurses. Another thread asks the daemon, so that keys work while it is silent.
 #include <unistd.h>
 
 #include <algorithm>
@@ -25,7 +24,7 @@ using namespace hansa::client;
 using namespace std::chrono_literals;
 
 void open_terminal() {
-  // ssh often brings a locale that this machine lacks, and old distributions lack C.UTF-8.
+  // Fall back to other UTF-8 locales: ssh often brings one that this machine lacks, and old distributions lack C.UTF-8.
   for (const char* locale : {"", "C.UTF-8", "en_US.UTF-8"}) {
     if (std::setlocale(LC_CTYPE, locale) != nullptr && MB_CUR_MAX > 1) break;
   }
@@ -92,7 +91,7 @@ void follow_key(int key, const TopScreen& screen, TopView& view) {
     draw_line(LINES - 1, {top_footer(std::chrono::duration<double>(now - heard).count())});
   }
   endwin();
-  std::_Exit(0);  // without waiting for an answer
+  std::_Exit(0);  // exit without waiting for the reader thread
 }
 
 }  // namespace

@@ -1,4 +1,3 @@
-// hansa backup and hansa restore.
 #include <chrono>
 
 #include "hansa/types/translation.hpp"

@@ -26,7 +26,7 @@ static uid_t user_of_daemon(const SiteConfig& config) {
   return ::stat((config.state + "/journal.db").c_str(), &journal) == 0 ? journal.st_uid : ::geteuid();
 }
 
-// Sets `whose` to the end of a sentence that says how far the policy was held against a site.
+// Sets `whose` to a clause for the verdict, which says whether the policy was checked against a site's pools.
 static Result<JudgedPolicy> judge_policy_file(const std::string& path, std::string& whose) {
   auto text = read_policy_text(path);
   auto rules = text ? parse_policy(*text, path) : text.error();
@@ -65,7 +65,7 @@ struct AuditFolder {
   IdentityKey key;
 };
 
-// `words` is a site's folder, whose configuration names the site and its key, or an audit log's folder with both.
+// `words` is either a site's folder, or an audit log's folder followed by the site's name and its public key.
 static Result<AuditFolder> find_audit_folder(const std::vector<std::string>& words) {
   if (words.size() == 3) {
     const auto key = parse_key<IdentityKey>(words[2]);

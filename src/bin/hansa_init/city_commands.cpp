@@ -150,7 +150,7 @@ Status verify_claims(const Args& args) {
   const auto city = public_key_in("city", given(args, "city"));
   const auto hosts = host_keys(args);
   if (!city || !hosts) return city ? hosts.error() : city.error();
-  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  const SodiumSignatures crypto(generate_keys());  // throwaway keys: this object only verifies
   billing::ClaimCheck check(*city, *hosts, crypto);
   if (auto valid = check_files(args, crypto, check); !valid) return valid;
   for (const auto& line : check.verdict()) client::print(client::harmless(line) + "\n");
@@ -161,7 +161,7 @@ Status verify_claims(const Args& args) {
 
 }  // namespace
 
-// hansa has checked the form of the command.
+// The hansa client has already checked the number of words and the subcommand.
 Status run_city_command(std::span<const std::string> arguments) {
   const auto args = client::parse_args(client::voucher_options, arguments, client::Words::anywhere);
   if (!args) return args.error();

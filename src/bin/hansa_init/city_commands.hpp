@@ -1,4 +1,4 @@
-// What a city does without a daemon: hansa voucher key, sign and verify.
+// The commands of a city that funds vouchers. They need no daemon: hansa voucher key, sign and verify.
 #pragma once
 
 #include <span>

@@ -39,7 +39,7 @@ std::map<std::string, std::string> kubernetes_keys_from(const client::Args& args
     if (const auto value = args.last(name)) keys["kubernetes." + name] = *value;
   }
   if (const auto image = args.last("default-image")) keys["kubernetes.default_images"] = "*=" + *image;
-  for (const auto& file : split(args.last("kubeconfig").value_or(""), ':')) {  // as in KUBECONFIG
+  for (const auto& file : split(args.last("kubeconfig").value_or(""), ':')) {  // a list with colons, as in KUBECONFIG
     auto& list = keys["kubernetes.kubeconfig"];
     list += (list.empty() ? "" : ":") + std::filesystem::absolute(file).lexically_normal().string();
   }
@@ -91,7 +91,7 @@ bool clocks_change_within_a_year(std::time_t now, long offset_s) {
   return false;
 }
 
-// Months keep one offset, so that no month's end moves. Returns what to tell the operator.
+// Billing months use one fixed UTC offset, so that summer time moves no month's end. Returns a text for the operator.
 std::string take_time_zone(InitOptions& options) {
   const auto now = std::time(nullptr);
   std::tm local{};
@@ -115,7 +115,6 @@ std::string take_time_zone(InitOptions& options) {
   return told;
 }
 
-// Returns the number of modules found.
 std::size_t find_modules_of_shell(InitOptions& options) {
   for (const auto& folder : split_at_any(from_environment("MODULEPATH"), ":")) {
     if (folder.starts_with('/') && is_utf8(folder) && !client::list_modules({folder}).empty())
@@ -135,7 +134,7 @@ int create_site(const std::vector<std::string>& arguments) {
   if (args->has("json")) client::begin_json_report();
   const std::size_t folders = args->has("system") ? 0 : 1;
   if (args->words.size() != folders) return fail(usage_error(tr("name one folder; see hansa init --help")));
-  for (const auto& [name, value] : args->given) {  // the configuration is TOML, and so UTF-8
+  for (const auto& [name, value] : args->given) {  // the values go into TOML, which must be UTF-8
     if (auto sound = client::check_text(value, &*args); !sound) return fail(sound.error());
   }
   auto options = options_from(*args);

@@ -1,4 +1,3 @@
-// The parts of the public platform, made from [platform] and handed to the gateway.
 #include "actors/controller_client.hpp"
 #include "src/base/keys/key_text.hpp"
 #include "src/base/keys/sodium.hpp"
@@ -13,7 +12,7 @@
 
 namespace hansa {
 
-// Each rests on those above it.
+// The order matters: each member may use those above it, and is destroyed before them.
 struct PlatformParts {
   std::unique_ptr<platform::PlatformStore> store;
   std::unique_ptr<platform::Directory> directory;
@@ -42,7 +41,7 @@ platform::DirectoryOptions directory_options(const PlatformConfig& config, const
           .members_max = config.members_max};
 }
 
-// It is not asked now: a site starts while its provider is down.
+// This does not contact the identity provider, so that a site can start while its provider is down.
 Result<std::unique_ptr<platform::Provider>> provider_of(const OidcConfig& oidc, AdapterHost& adapters) {
   if (oidc.issuer.empty()) return std::unique_ptr<platform::Provider>();
   const auto secret = read_client_secret(oidc.client_secret_file);
@@ -123,7 +122,7 @@ Status Daemon::Parts::open_platform_mail(PlatformAccess& access) {
   return keep_part(platform_mail, PlatformMail::open(options, *platform_parts->store, *mail, *runtime));
 }
 
-// Null at a site that is no platform. From now on, each change of its records wakes the sealed changes.
+// Returns the platform's change log, or null without a platform. Each later change of its records is sent to peers.
 platform::ChangeLog* Daemon::Parts::watch_platform_changes() {
   if (!platform_parts) return nullptr;
   platform_parts->store->on_change([this] { sealed_changes->send(); });

@@ -1,4 +1,4 @@
-// A reload, and what `hansa status` says of the site's files.
+// Reloads the configuration, and finds the problems with the site's files that `hansa status` shows.
 #include "messages/config.hpp"
 #include "messages/health.hpp"
 #include "messages/policy.hpp"
@@ -61,7 +61,7 @@ Reloaded Daemon::Parts::take_up(DaemonVerdict verdict) {
   return done;
 }
 
-// Where nodes come and go with the load, a pool may be away for good reasons.
+// Warns of policy rules for pools that don't exist, unless pools come and go with the load, as under an autoscaler.
 std::vector<Reason> Daemon::Parts::rules_without_pool() const {
   const auto source = config.backend.traits().pools_from;
   const auto abilities = backend->abilities();

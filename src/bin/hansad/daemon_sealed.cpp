@@ -1,4 +1,4 @@
-// Connects what takes rights away with src/site/backup/peer_copies, so that it returns from peers after a restore.
+// Copies revocations and bans to peers (src/site/backup/peer_copies), so that a restore from a backup can't undo them.
 #include "actors/controller_client.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/billing/charges/awaited_changes.hpp"
@@ -37,7 +37,7 @@ Status Daemon::Parts::open_sealed_changes(const StoredState& stored, GatewayOpti
   return success();
 }
 
-// If the disk fails, the change is still sent unless the daemon stops first.
+// A change that can't be saved is still sent to peers, unless the daemon stops first.
 void Daemon::Parts::note_revocation(const sealed::Change& change) {
   if (const auto noted = revocations->note(change); !noted)
     log_event(LogSeverity::warn, "revocation_not_saved", {{"text", noted.error().text}});

@@ -1,4 +1,3 @@
-// Connects services with the rest of the daemon.
 #include "actors/controller_client.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"

@@ -1,4 +1,4 @@
-// The verdict on all files of a site: those of src/site, and those that only the platform and the gateway can read.
+// The result of checking all files of a site: those that src/site reads, and those of the platform and the gateway.
 #pragma once
 
 #include "src/platform/templates/catalogue_file.hpp"
