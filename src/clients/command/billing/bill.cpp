@@ -1,4 +1,3 @@
-// bill close, list, show, sign, object, correct, paid, export, import, print, verify.
 #include <cmath>
 #include <ctime>
 #include <filesystem>
@@ -36,7 +35,8 @@ Outcome post_bill(Context& context, const Args& args, const char* act, const nlo
   return 0;
 }
 
-// The daemon takes a time to come as now, by its own clock. A time of day alone could mean either day.
+// "now" is sent as a future time, which the daemon replaces by its own clock. A time of day alone is refused, because
+// it could mean today or yesterday.
 Result<std::int64_t> parse_until_ms(std::string text) {
   const auto now_s = std::time(nullptr);
   const auto wrong = usage_error(tr("--until '{}' is not a time: write now, 2026-12-20 or '2026-12-20 18:00'", text));
@@ -92,7 +92,7 @@ Status write_bill(Context& context, const Args& args, const nlohmann::json& bill
   if (args.words[0] == "print")
     return paper ? print_bill_page(context.daemon, charges + "signed=1", bill, *paper) : paper.error();
   auto facts = bill_facts(bill);
-  if (paper) add_paper_facts(facts, *paper);  // an older daemon has none
+  if (paper) add_paper_facts(facts, *paper);  // an older daemon does not send the paper's fields
   print(facts.text(context.coloured));
   if (paper && !args.has("noheader")) print_section(paper_pools_table(*paper), context.coloured);
   print("\n");
@@ -120,7 +120,7 @@ Outcome import_bill(Context& context, const Args& args) {
   return 0;
 }
 
-// The name of a bill has neither a dot nor a slash.
+// The argument is a file if it has a dot or a slash, since no bill's name has either.
 Outcome sign_bill(Context& context, const Args& args) {
   auto named = args;
   std::error_code unknown;
@@ -152,7 +152,7 @@ Outcome record_payment(Context& context, const Args& args) {
   return post_bill(context, args, "/payments", body);
 }
 
-// The helper knows keys and signatures.
+// The helper program hansa-init does the work, because it has the code for keys and signatures.
 Outcome verify_bill(Context&, const Args& args) {
   std::vector<std::string> words{"--verify-bill", args.words[1]};
   for (const auto& [name, value] : args.given) {

@@ -1,4 +1,3 @@
-// A bill for paper.
 #include "src/clients/command/billing/charge_export.hpp"
 #include "src/clients/command/billing/export_text.hpp"
 #include "src/clients/command/billing/paper_page.hpp"
@@ -86,7 +85,7 @@ class BillPage {
 
   const nlohmann::json& bill_;
   const nlohmann::json& paper_;
-  int offset_;  // minutes from UTC
+  int offset_;
 };
 
 }  // namespace

@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// Of an answer of /v1/bills.
+// These three take the answer to GET /v1/bills.
 Table bills_table(const nlohmann::json& answer);
 Table lists_table(const nlohmann::json& answer);
 Table credits_table(const nlohmann::json& answer);

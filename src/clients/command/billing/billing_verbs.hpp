@@ -1,4 +1,3 @@
-// The verbs about money, as entries for the table in verbs/verbs.cpp.
 #pragma once
 
 #include "hansa/types/translation.hpp"
@@ -12,7 +11,7 @@ Outcome run_budget(Context&, const Args&);
 Outcome run_charges(Context&, const Args&);
 Outcome run_usage(Context&, const Args&);
 Outcome run_bill(Context&, const Args&);
-// Open charges and bills in both directions; nothing if there are none.
+// Prints the open charges and bills between this site and others, in both directions. Prints nothing without any.
 void print_open_accounts(Daemon& daemon);
 
 inline constexpr Option budget_options[] = {
@@ -31,7 +30,7 @@ inline constexpr Option budget_options[] = {
     {"help", 0, "", N_("print this help")},
 };
 
-// `hansa charges` has all but the first, and `hansa usage` all but the last two.
+// The order matters: `hansa charges` takes all options but the first, and `hansa usage` all but the last two.
 inline constexpr Option usage_options[] = {
     {"by", 0, "WORD[,WORD…]", N_("sum by user, budget, site (or host, origin), pool, month (default: by all)")},
     {"user", 'u', "USER", N_("only jobs of this user")},

@@ -1,4 +1,4 @@
-// What the verbs about money share: their second words, and amounts as people type and read them.
+// What the verbs about money share: choosing a subcommand, and reading and printing amounts and lists.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -11,36 +11,36 @@
 namespace hansa::client {
 
 struct Subcommand {
-  // "add NAME AMOUNT --reference": its word, its arguments, its options. Brackets mark what may be left out.
+  // The usage, such as "add NAME AMOUNT --reference". Brackets mark what may be left out.
   std::string_view form;
   Outcome (*run)(Context& context, const Args& args);
 };
 
-// Refuses what the form lacks: an option that is read over could move the wrong money. `args` has a word.
+// Runs the subcommand that the first word names; `args` must have one. An option that its form lacks is refused,
+// because ignoring it could move the wrong money.
 Outcome run_subcommand(Context& context, const Args& args, std::string_view verb, std::span<const Subcommand> known);
 
 using IsInPeriod = bool (*)(const ListedPeriod& period, const nlohmann::json& row);
-// Reads an answer that comes whole, and keeps those rows of its `lists` that lie between --since and --until.
+// Reads an answer that has no pages, and keeps only the rows of its `lists` that lie between --since and --until.
 Result<nlohmann::json> read_in_period(Daemon& daemon, const Args& args, const std::string& target,
                                       std::initializer_list<const char*> lists, IsInPeriod is_in_period);
-// For the rows that last "from" one time "until" another.
+// Whether the time between the row's fields "from" and "until" overlaps the period.
 bool lasts_into(const ListedPeriod& period, const nlohmann::json& row);
 
 Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, const nlohmann::ordered_json& body);
 
-// Sets the field to the amount that a person typed.
 Status put_amount(nlohmann::ordered_json& body, const char* field, const std::string& text);
-// Also "ana, mei", and with the commas of a Chinese keyboard.
+// Splits a list at commas, also those of a Chinese keyboard, and at line ends. A space may follow a comma.
 std::vector<std::string> typed_list(std::string text);
-// Spaces separate too, but "ana (token)" is one name.
+// Like typed_list(), but spaces separate too. "ana (token)" stays one name.
 std::vector<std::string> typed_names(std::string text);
 std::string names_in(const nlohmann::json& budget, const char* field);
 Cell budget_state(const nlohmann::json& budget);
 Amount amount_in(const nlohmann::json& object, const char* field);
 Cell number_cell(const nlohmann::json& object, const char* field);
-// Without a line for an empty text.
+// Adds a row with the label and the text, unless the text is empty.
 void add_fact(Table& table, const char* label, const std::string& text);
-// After an empty line; nothing without rows.
+// Prints an empty line and then the table. Prints nothing if the table has no rows.
 void print_section(const Table& table, bool coloured);
 
 }  // namespace hansa::client

@@ -1,4 +1,3 @@
-// budget show, create, add, change, close, reopen, write-off.
 #include <algorithm>
 
 #include "src/api/job_options/formats.hpp"

@@ -1,4 +1,4 @@
-// Charges in each format. All read them page by page and print as they go: a site may have millions.
+// Prints charges in each format. Every format is printed page by page, because a site may have millions of charges.
 #pragma once
 
 #include <functional>
@@ -8,17 +8,17 @@
 
 namespace hansa::client {
 
-// `target` has a query already: "/v1/charges?user=ana". `take` gets each page, and at least one.
+// Calls `take` with each page, and at least once. `target` must have a query already: "/v1/charges?user=ana".
 Status read_charges(Daemon& daemon, const std::string& target,
                     const std::function<Status(const nlohmann::json&)>& take);
 
 Status print_charges_table(Context& context, const std::string& target, bool with_header);
-// One JSON object, of which `head` has the fields before "charges".
+// Prints one JSON object. `head` is its text up to the field "charges".
 Status print_charges_json(Daemon& daemon, const std::string& target, std::string head = "{");
-// With a bill, its rounding is a last row.
+// Prints FOCUS, the FinOps Foundation's CSV format. If `bill` names a bill, a last row holds that bill's rounding.
 Status print_focus(Daemon& daemon, const std::string& target, const std::string& bill);
 Status print_usage_records(Daemon& daemon, const std::string& target);
-// One HTML page, in the language of this process.
+// Prints the bill as one HTML page, in the command's language.
 Status print_bill_page(Daemon& daemon, const std::string& target, const nlohmann::json& bill,
                        const nlohmann::json& paper);
 

@@ -36,7 +36,7 @@ Result<std::string> export_format(const Args& args) {
   return usage_error("--format: " + tr("'{}' is unknown: choose one of {}", format, "table, json, csv, focus, ogf"));
 }
 
-// An empty filter, as of a variable that is not set, would mean everything.
+// An empty filter is refused: it may come from an unset shell variable, and would select all charges.
 Result<std::string> charge_filters(const Args& args) {
   const std::set<std::string> passed{"by",   "user", "budget", "host",  "origin",      "pool",
                                      "from", "to",   "job",    "month", "organisation"};
@@ -51,7 +51,7 @@ Result<std::string> charge_filters(const Args& args) {
   return query + period->query();
 }
 
-// A daemon before release 0.6.0 passes over a period, and answers with all charges.
+// A daemon before release 0.6.0 ignores a period, and answers with all charges.
 Status check_period_known(const std::string& target, const nlohmann::json& answer) {
   const bool has_period =
       target.find("&from_ms=") != std::string::npos || target.find("&until_ms=") != std::string::npos;
@@ -106,7 +106,7 @@ std::vector<Cell> charge_row(const nlohmann::json& charge) {
           text_of(charge, "host"),
           number_cell(charge, "number"),
           text_of(charge, "pool"),
-          text_of(charge, "epoch") == "0"  // a stored or rented day: its own last second
+          text_of(charge, "epoch") == "0"  // a day of storage or rent: show its last second, not midnight
               ? show_time(parse_utc(text_of(charge, "ended")).value_or(1) - 1)
               : show_time(text_of(charge, "ended")),
           Cell::number(format_elapsed(number_of(charge, "billed_s"))),
@@ -116,7 +116,7 @@ std::vector<Cell> charge_row(const nlohmann::json& charge) {
           charge_cause(charge)};
 }
 
-// Only the platform gets it. The amount and the margin add up to what the voucher and the organisation pay.
+// Only a platform's operator gets margins. Amount and margin add up to what the voucher and the organisation pay.
 void add_margin_column(Table& table, const nlohmann::json& charges) {
   const auto is_sold = [](const nlohmann::json& charge) { return charge.contains("margin"); };
   if (std::none_of(charges.begin(), charges.end(), is_sold)) return;
@@ -125,7 +125,7 @@ void add_margin_column(Table& table, const nlohmann::json& charges) {
     table.rows[i].insert(table.rows[i].end() - 1, Cell::number(format_amount(amount_in(charges[i], "margin"))));
 }
 
-// Before the reason, where a voucher paid for one of the charges.
+// If a voucher paid for one of the charges, inserts the two payers' parts before the last column.
 void add_payer_columns(Table& table, const nlohmann::json& charges) {
   const auto has_voucher = [](const nlohmann::json& charge) { return !text_of(charge, "voucher").empty(); };
   if (std::none_of(charges.begin(), charges.end(), has_voucher)) return;

@@ -1,4 +1,4 @@
-// Which organisation or member a person means by an id or a name.
+// Finds the organisation or the member that a person names by id or by name.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// Without a word: the caller's own.
+// An empty `id_or_name` means the caller's own organisation.
 Result<nlohmann::json> chosen_organisation(Daemon& daemon, const std::string& id_or_name);
 Result<nlohmann::json> chosen_member(Daemon& daemon, const std::string& organisation_id, const std::string& id_or_name);
 

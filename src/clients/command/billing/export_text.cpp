@@ -18,7 +18,7 @@ std::string markup_text(const std::string& text) {
   for (const char c : harmless(text)) {
     const auto mark = marks.find(c);
     out += mark == std::string_view::npos ? std::string(1, c) : entities[mark];
-    if (out.ends_with("\xEF\xBF\xBE") || out.ends_with("\xEF\xBF\xBF")) out.back() = '\xBD';  // XML forbids these two
+    if (out.ends_with("\xEF\xBF\xBE") || out.ends_with("\xEF\xBF\xBF")) out.back() = '\xBD';  // XML forbids U+FFFE/FFFF
   }
   return out;
 }

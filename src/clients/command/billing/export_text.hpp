@@ -1,4 +1,4 @@
-// Texts and numbers for files that other programs open. Users and other sites wrote these texts.
+// Formats texts and numbers for exported files. The texts are untrusted, because users and other sites wrote them.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -10,11 +10,11 @@ namespace hansa::client {
 
 // A field of CSV that is also safe on a terminal.
 std::string csv_text(const std::string& text);
-// For HTML and XML, in an element or in quotes.
+// Escapes a text for HTML and XML, both inside an element and inside a quoted attribute.
 std::string markup_text(const std::string& text);
-// Never with an exponent, and without zeros at its end.
+// Writes the number without an exponent and without trailing zeros.
 std::string plain_decimal(double number, int decimals = 6);
-// The API's time without its milliseconds.
+// Removes the milliseconds from a timestamp of the API.
 std::string whole_seconds(const std::string& utc);
 double billed_unit_hours(const nlohmann::json& charge);
 

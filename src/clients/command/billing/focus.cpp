@@ -16,7 +16,7 @@ namespace {
 
 using FocusRow = std::map<std::string, std::string>;  // by column; the values are fields of CSV
 
-// What a charge does not say itself.
+// The facts that FOCUS needs and that a charge does not hold.
 struct FocusFacts {
   std::map<std::string, std::string> owners;  // legal names by site
   nlohmann::json bills = nlohmann::json::array();
@@ -37,7 +37,7 @@ struct FocusFacts {
   }
 };
 
-// Only operators see bills. For others a site's name stands for its owner.
+// Only operators may read bills, which name the sites' owners. Other users get a site's name in place of its owner's.
 Result<FocusFacts> read_focus_facts(Daemon& daemon) {
   const auto site = read_json(daemon, "/v1/usage?by=month");
   const auto bills = read_json(daemon, "/v1/bills");
@@ -55,7 +55,7 @@ Result<FocusFacts> read_focus_facts(Daemon& daemon) {
   return facts;
 }
 
-// Ends are exclusive, so a period is at least a second long.
+// FOCUS excludes a period's end, so a second is added to the end, and no period is empty.
 FocusRow focus_periods(const nlohmann::json& charge, std::int32_t offset) {
   const auto second = [](double unix_s) { return WallTime{std::llround(std::floor(unix_s)) * 1000}; };
   const auto written = parse_utc(text_of(charge, "written")).value_or(0);
@@ -146,7 +146,7 @@ nlohmann::json rounding_of(const nlohmann::json& bill) {
           {"amount", bill.at("rounding")}, {"written", bill.at("from")},  {"text", "Rounding to cents"}};
 }
 
-// Free runs without a currency are left out.
+// Leaves out free runs that have no currency, because FOCUS requires one.
 Result<std::string> focus_lines(const nlohmann::json& charges, const FocusFacts& facts) {
   std::string lines;
   for (const auto& charge : charges) {

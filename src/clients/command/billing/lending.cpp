@@ -1,4 +1,3 @@
-// lending: use by own people and by guests, earnings beside the cost of power, and lost bids.
 #include "src/clients/command/billing/export_text.hpp"
 #include "src/clients/command/billing/lending_verb.hpp"
 #include "src/clients/command/billing/paper_page.hpp"
@@ -65,7 +64,7 @@ Outcome run_lending(Context& context, const Args& args) {
   if (!period) return period.error();
   if (names_period(args) && (args.has("from") || args.has("to")))
     return usage_error(tr("give either --from and --to, or --since and --until"));
-  if (names_period(args)) target += "&from=" + period->first_month();  // the daemon would begin a year before the end
+  if (names_period(args)) target += "&from=" + period->first_month();  // the default is a year before the end
   if (args.has("until")) target += "&to=" + period->last_month();
   const auto reply = context.daemon.ask({.target = target});
   if (!reply) return reply.error();

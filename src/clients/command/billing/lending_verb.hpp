@@ -1,4 +1,3 @@
-// hansa lending, as an entry for the table in verbs/verbs.cpp.
 #pragma once
 
 #include "hansa/types/translation.hpp"

@@ -1,4 +1,3 @@
-// What a site that leaves still owes, and is owed.
 #include "src/clients/command/billing/billing_verbs.hpp"
 #include "src/clients/command/billing/billing_words.hpp"
 #include "src/clients/command/jobs/job_list.hpp"

@@ -120,7 +120,7 @@ Table statement_charges(const nlohmann::json& statement) {
               .rows = {}};
   for (const auto& each : list_of(statement, "charges"))
     table.rows.push_back({text_of(each, "job"), text_of(each, "member"), text_of(each, "budget"), text_of(each, "host"),
-                          text_of(each, "epoch") == "0"  // a stored or rented day: its own last second
+                          text_of(each, "epoch") == "0"  // a day of storage or rent: show its last second, not midnight
                               ? show_time(parse_utc(text_of(each, "ended")).value_or(1) - 1)
                               : show_time(text_of(each, "ended")),
                           number_cell(each, "booked"), number_cell(each, "voucher_part"), number_cell(each, "own_part"),
@@ -174,7 +174,7 @@ Outcome org_budget(Context& context, const Args& args) {
   return change_balance(context, args, "/budgets", body);
 }
 
-// Without --reference each command is a move of its own.
+// The daemon counts a reference only once. Without --reference a random one is sent, so each command moves money.
 Outcome org_move(Context& context, const Args& args) {
   std::random_device random;
   const auto fresh = std::to_string(std::uniform_int_distribution<std::uint64_t>()(random));
@@ -200,7 +200,7 @@ Outcome org_statement(Context& context, const Args& args) {
   if (names_period(args)) return org_usage_in_period(context, args);
   if (auto chosen = choose_paper_language(args); !chosen) return chosen.error();
   if (auto closed = args.has("close") ? close_the_statement(context, args) : success(); !closed) return closed.error();
-  const bool as_csv = args.has("csv") || args.has("excel");  // it always has the mark that Excel needs
+  const bool as_csv = args.has("csv") || args.has("excel");  // the CSV always has Excel's byte-order mark
   std::string below = as_csv ? "/statement?format=csv" : "/statement?format=json";
   if (const auto month = args.last("month")) below += "&month=" + escape(*month);
   const auto target = money_target(context, args, below);

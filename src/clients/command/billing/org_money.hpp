@@ -9,10 +9,9 @@ Outcome org_balance(Context&, const Args&);
 Outcome org_top_up(Context&, const Args&);
 Outcome org_budget(Context&, const Args&);
 Outcome org_move(Context&, const Args&);
-// Also for usage, which is its sums alone.
+// Also runs `hansa org usage`, which prints only the sums of the statement.
 Outcome org_statement(Context&, const Args&);
 
-// org_pay.cpp
 Outcome org_pay(Context&, const Args&);
 Outcome org_requests(Context&, const Args&);
 Outcome org_dismiss(Context&, const Args&);

@@ -1,4 +1,3 @@
-// org pay, requests and dismiss: how an organisation tops up, and the transfers that it has announced.
 #include "src/clients/command/billing/chosen_organisation.hpp"
 #include "src/clients/command/billing/org_money.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
@@ -52,7 +51,7 @@ Outcome org_pay(Context& context, const Args& args) {
   if (announces) answer = post_json(context.daemon, *target, body);
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
-  // Beside an open request the next reference would be taken for its own.
+  // Hide the next reference while a request is open, because the user would mistake it for that request's reference.
   print_how_to_pay(*answer, announces || list_of(*answer, "requests").empty() ? reference : "", context.coloured);
   complain(announces ? tr("transfer the amount with this reference: the operator books it when it has arrived")
                      : tr("to tell the operator of your transfer, run hansa org pay AMOUNT"));

@@ -34,7 +34,7 @@ tr > * + * { padding-left: .8em }
 tr > :last-child, .pools tr > * + *, .charges tr > :nth-child(n+5) { text-align: right; white-space: nowrap }
 )";
 
-// The API has this word in place of a job and a pool.
+// A charge for storage has the word "storage" in place of its job and pool, and that word must be translated.
 std::string or_storage(const std::string& name) {
   return name == "storage" ? tr("storage") : name;
 }
@@ -79,7 +79,7 @@ std::string cents_of(const nlohmann::json& object, const char* field) {
 std::string paper_moment(const nlohmann::json& object, const char* field, int offset_minutes) {
   auto unix_s = parse_utc(text_of(object, field));
   if (!unix_s) return "";
-  // A stored or rented day has epoch 0, and shows its own last second.
+  // A day of storage or rent has epoch 0. Show its last second, because its end is midnight of the next day.
   if (std::string_view(field) == "ended" && text_of(object, "epoch") == "0") *unix_s -= 1;
   return format_utc_seconds({std::llround((*unix_s + 60.0 * offset_minutes) * 1000)}).substr(0, 16).replace(10, 1, " ");
 }
@@ -95,7 +95,7 @@ std::string paper_job(const nlohmann::json& charge, const char* user_field) {
   auto text = or_storage(text_of(charge, "job"));
   const auto add = [&](const std::string& part) { text += part.empty() ? "" : " · " + part; };
   const auto corrected = text_of(charge, "corrects");
-  if (!corrected.empty() && charge.contains("member")) {  // a statement numbers its lines anew
+  if (!corrected.empty() && charge.contains("member")) {  // a statement renumbers lines, so name no number
     add(tr("a correction"));
     add(text_of(charge, "text"));
   } else if (!corrected.empty()) {

@@ -1,4 +1,3 @@
-// rental list, offer, accept, end.
 #include <cmath>
 #include <thread>
 
@@ -52,7 +51,7 @@ std::string why_withdrawn(const nlohmann::json& rental) {
   return {};
 }
 
-// Empty when nobody has to do anything.
+// Says who must act next on the rental. Empty when nobody has to do anything.
 std::string next_step_of_rental(const nlohmann::json& rental) {
   const auto id = text_of(rental, "id"), state = text_of(rental, "state"), command = text_of(rental, "command");
   const auto host = text_of(rental, "host"), renter = text_of(rental, "renter");
@@ -86,7 +85,7 @@ Outcome show_rental(const Context& context, const Args& args, const Result<nlohm
   return 0;
 }
 
-// The other site, or Slurm, answers within moments or not for long.
+// Polls while `waits` holds for the state. The wait is short: the other site or Slurm answers at once, or much later.
 template <class Waits>
 Result<nlohmann::json> await_rental(Daemon& daemon, const std::string& name, int wait_s, Waits waits) {
   for (int tries = 10 * wait_s;; --tries) {

@@ -1,4 +1,3 @@
-// selling: a platform's prices for its organisations, and its earnings.
 #include "src/clients/command/billing/billing_words.hpp"
 #include "src/clients/command/billing/chosen_organisation.hpp"
 #include "src/clients/command/billing/selling_verb.hpp"
@@ -22,7 +21,7 @@ Table selling_facts(const nlohmann::json& prices) {
   return facts;
 }
 
-// By id. Without an answer, the ids are shown.
+// The organisations' names by id. Empty if the daemon does not answer, and the ids are then shown instead.
 nlohmann::json names_of_customers(Daemon& daemon) {
   auto names = nlohmann::json::object();
   if (const auto answer = read_json(daemon, "/v1/organisations")) {
@@ -39,7 +38,7 @@ Table with_selling_entries(Table table, const nlohmann::json& entries, const std
   return table;
 }
 
-// Settings that keep jobs from running.
+// Warns of price settings that would keep jobs from running.
 void warn_of_unsold(const nlohmann::json& prices, const nlohmann::json& names) {
   const bool has_margin = text_of(prices, "margin") != "none";
   if (!has_margin && !object_of(prices, "prices").empty())
@@ -106,7 +105,7 @@ Outcome decide_on_loss(Context& context, const Args& args) {
   return print_selling(context, args, post_json(context.daemon, "/v1/selling", body));
 }
 
-// In cents, the margin is what the two rounded sums leave: the three then add up.
+// The margin is the difference of the rounded sales and purchases, so that the three printed figures add up.
 Outcome show_earnings(Context& context, const Args& args) {
   const auto month = args.last("month");
   const auto is_month_of = [](const ListedPeriod& period, const nlohmann::json& row) {

@@ -1,4 +1,3 @@
-// The verb selling, as an entry for the table in verbs/verbs.cpp.
 #pragma once
 
 #include "hansa/types/translation.hpp"

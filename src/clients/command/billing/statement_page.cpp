@@ -1,11 +1,10 @@
-// An organisation's statement for paper.
 #include "src/clients/command/billing/paper_page.hpp"
 #include "src/clients/command/text/json_read.hpp"
 
 namespace hansa::client {
 namespace {
 
-// In cents they add up, with a line for the rounding where that is needed.
+// Each figure is rounded to cents. A line for the rounding is added if they would otherwise not add up.
 std::string statement_balances(const nlohmann::json& statement) {
   const auto cents = [&](const char* field) { return rounded_to_cents(amount_in(statement, field)); };
   const auto row = [](const std::string& label, Amount amount, const char* tag = "td") {

@@ -1,4 +1,4 @@
-// voucher list, add, withdraw, trust, distrust and claim. The helper has key, sign and verify.
+// The actions key, sign and verify run in hansa-init. This file has the other actions of `hansa voucher`.
 #include "src/clients/command/billing/org_money.hpp"
 #include "src/clients/command/billing/voucher_verb.hpp"
 #include "src/clients/command/jobs/job_list.hpp"

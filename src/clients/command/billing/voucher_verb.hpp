@@ -1,4 +1,4 @@
-// The verb voucher. hansa-init runs the city's part of it, with the same options.
+// `hansa voucher`. The program hansa-init runs the city's actions (key, sign, verify), with the same options.
 #pragma once
 
 #include "hansa/types/translation.hpp"

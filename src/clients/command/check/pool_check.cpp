@@ -23,7 +23,7 @@ bool has_fault_code(const nlohmann::json& card, ReasonId code) {
   return text_of(object_of(card, "fault_reason"), "code") == to_word(code);
 }
 
-// A cluster still gives out a card on which jobs keep failing, and a probe that passes on it ends the warning.
+// Slurm or Kubernetes still gives out a card on which jobs keep failing. A probe that passes on it ends the warning.
 bool takes_no_jobs(const nlohmann::json& card) {
   return !text_of(card, "fault").empty() && !has_fault_code(card, ReasonCode::card_fails_jobs_in_cluster);
 }
@@ -43,7 +43,7 @@ PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles
       runtime_(text_of(pool, "model").empty() ? "none" : probe_runtime_of(vendor_of(text_of(pool, "model")))),
       cards_(settings.cards) {}
 
-// As a model, a pool's name means that pool alone.
+// The pool's name is also given as --gpu, where it selects that pool alone and no other pool of the same model.
 ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& image) const {
   ProbeOptions options{{"sites", settings_.site}, {"pool", name_}, {"gpu", name_}};
   if (cards > 0) options.emplace_back("gpus", std::to_string(cards));
@@ -51,7 +51,7 @@ ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& imag
   return options;
 }
 
-// Such a job would only wait.
+// Returns a failure if the pool has fewer than `cards` healthy cards, because the probe's job would only wait.
 std::optional<ProbeResult> PoolCheck::lack_of_healthy(std::uint32_t cards) const {
   std::vector<std::string> faults;
   for (const auto& card : cards_) {
@@ -102,8 +102,8 @@ ProbeResult PoolCheck::on_withdrawn_cards() {
   return {.verdict = ProbeResult::passed};
 }
 
-// On the daemon's own machine the probe runs without Hansa, on a card that has no job. If all are faulty, the driver's
-// error may say why. Elsewhere it is an own user's job.
+// On the daemon's own machine the probe runs without Hansa, on a card that has no job. If all cards are faulty it uses
+// one anyway, as the driver's error may say why. Elsewhere the probe runs as a job of a local user.
 ProbeResult PoolCheck::outside_the_sandbox() {
   for (const auto& card : cards_) {
     if (text_of(card, "pool") != name_ || text_of(card, "node") != machine_name() || flag_of(card, "has_job") ||
@@ -116,7 +116,7 @@ ProbeResult PoolCheck::outside_the_sandbox() {
 
 ProbeResult PoolCheck::in_an_image() {
   if (!settings_.image.empty()) return run_guest(one_, settings_.image);
-  // The pool alone says no when it lacks the driver, and that must show as a failure.
+  // Ask for the whole site too: a pool that lacks its driver also refuses images, and that must fail, not be skipped.
   if (!runs_images(context_.daemon, settings_.site) && !runs_images(context_.daemon, settings_.site, name_))
     return skipped(tr("this site runs no images"));
   if (runtime_ != "cuda" && runtime_ != "none")
@@ -147,7 +147,7 @@ ProbeResult PoolCheck::with_all_cards(const std::string& image) {
   return run_guest(cards_per_node_, image);
 }
 
-// A site may keep the toolkit in images alone. NVIDIA's driver needs none.
+// With --image, a toolkit that can't be loaded is no fault: a site may keep it only in images. CUDA needs no toolkit.
 bool PoolCheck::lacks_toolkit(const ProbeResult& result) const {
   return result.call == "dlopen" && runtime_ != "cuda" && !settings_.image.empty();
 }
@@ -156,7 +156,7 @@ void PoolCheck::run(const std::function<void(const CheckStep&)>& tell) {
   bool works_outside = false;
   const auto step = [&](const char* name, const char* title, ProbeResult result, bool is_in_image) {
     if (!is_in_image && lacks_toolkit(result)) result = skipped(tr("the vendor's toolkit is only in the image"));
-    // A pool of Kubernetes may take no job without an image.
+    // A Kubernetes pool may refuse every job that has no image.
     if (!is_in_image && result.call == "submit" && !settings_.image.empty()) result = skipped(result.text);
     auto remedy = result.verdict == ProbeResult::passed ? "" : remedy_for(result, runtime_, is_in_image);
     if (works_outside && one_ > 0 && result.verdict == ProbeResult::failed && !result.job.empty() &&

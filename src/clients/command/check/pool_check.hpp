@@ -13,14 +13,14 @@ namespace hansa::client {
 
 struct CheckSettings {
   std::string site;
-  std::string image;  // empty: a small one, where that is enough
+  std::string image;  // from --image; if empty, a minimal image is built where that is enough
   std::chrono::seconds patience{};
-  nlohmann::json cards;  // of /v1/accelerators
+  nlohmann::json cards;  // the site's accelerators, as GET /v1/accelerators lists them
 };
 
 struct CheckStep {
-  const char* name;   // in the report
-  const char* title;  // for people
+  const char* name;   // the step's key in the JSON report
+  const char* title;  // the step's label at the terminal
   ProbeResult result;
   std::string remedy;
 };
@@ -30,7 +30,7 @@ class PoolCheck {
   PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles& files, const Interruptions& interruptions,
             const nlohmann::json& pool);
 
-  // Tells each step as it ends.
+  // Runs all steps, and calls `tell` as each one ends.
   void run(const std::function<void(const CheckStep&)>& tell);
 
  private:
@@ -53,9 +53,9 @@ class PoolCheck {
   const nlohmann::json& pool_;
   const std::string name_;
   const std::uint32_t cards_per_node_;
-  const std::uint32_t one_;  // 0 in a pool without cards
-  std::string runtime_;      // the probe's first argument
-  nlohmann::json cards_;     // those of the settings, read anew when a card returns
+  const std::uint32_t one_;  // the cards that a one-card test asks for: 1, or 0 in a pool without cards
+  std::string runtime_;      // the probe's first argument, such as "cuda" or "none"
+  nlohmann::json cards_;     // a copy of settings_.cards, read again while a withdrawn card is awaited
 };
 
 }  // namespace hansa::client

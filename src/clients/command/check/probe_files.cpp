@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The driver's libraries need these parts of the C library too. Each keeps its path, where the loader looks for it.
+// Copies the probe's libraries, and the parts of the C library that drivers need, to the same paths below `root`.
 bool copy_c_library(const fs::path& root) {
   const auto needed = find_matches(
       "(/[^ ]+) \\(0x", printed_by({"ldd", helper_path(probe_name)}, std::chrono::seconds(30)).value_or(""), 1);

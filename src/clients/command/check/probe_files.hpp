@@ -17,9 +17,9 @@ class ProbeFiles {
   ProbeFiles& operator=(const ProbeFiles&) = delete;
   ~ProbeFiles();
 
-  // Makes it this process's current folder, so that no project's file or other file of the user goes with the jobs.
+  // Makes the folder the current one, so that neither a hansa.toml nor any file of the user goes with the jobs.
   Status enter();
-  // For --image: this machine's C library and nothing else. It is built when it is first needed.
+  // Returns an image that holds only this machine's C library. The first call builds it.
   Result<std::string> small_image();
 
  private:

@@ -35,7 +35,7 @@ Result<std::string> submit_probe(Context& context, const ProbeOptions& options, 
   return answer ? Result<std::string>(text_of(*answer, "id")) : answer.error();
 }
 
-// A vendor's library may print lines of its own.
+// Searches the output for the probe's JSON line, because a vendor's library may print lines of its own.
 std::optional<ProbeResult> result_in(const std::string& printed) {
   const auto begin = printed.rfind("{\"passed\":"), end = printed.find('\n', begin);
   if (end == std::string::npos) return std::nullopt;
@@ -56,7 +56,7 @@ std::string last_line_of(std::string text) {
   return text.substr(text.rfind('\n') + 1, 300);
 }
 
-// The job waits again after a host could not start it.
+// A job that its host could not start is pending again, so only its reason shows the failure.
 bool was_not_started(const nlohmann::json& job) {
   return object_of(job, "reason_values").dump().find("start_failed") != std::string::npos;
 }

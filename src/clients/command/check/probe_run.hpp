@@ -1,4 +1,4 @@
-// One run of the probe, as a job or on this machine, and what it showed.
+// Runs the probe, the test program of `hansa check`, once: as a job or directly on this machine.
 #pragma once
 
 #include <chrono>
@@ -15,14 +15,14 @@ struct ProbeResult {
   enum Verdict : std::uint8_t { passed, failed, skipped };
   Verdict verdict = failed;
   std::string text = {};  // what happened
-  std::string call = {};  // that failed; also "dlopen", "count", "identity" or "result"
+  std::string call = {};  // the driver call that failed, or a stage such as "dlopen", "count", "identity" or "result"
   int code = 0;
   std::string job = {};
   std::string where = {};
-  std::string ids = {};  // of the cards that it has used
+  std::string ids = {};  // the ids of the cards that the probe used
 };
 
-using ProbeOptions = std::vector<std::pair<std::string, std::string>>;  // of hansa submit
+using ProbeOptions = std::vector<std::pair<std::string, std::string>>;  // options of hansa submit, with their values
 
 class ProbeJob {
  public:
@@ -33,17 +33,17 @@ class ProbeJob {
   // Cancels a job that has not ended.
   ~ProbeJob();
 
-  // Waits until the probe has spoken or the job has ended. A job that has not started within `patience` is skipped.
+  // Waits until the probe prints its result or the job ends. A job that does not start within `patience` is skipped.
   ProbeResult result(std::chrono::seconds patience, const Interruptions& interruptions);
 
  private:
   Daemon& daemon_;
   Result<std::string> id_;
-  bool holds_ = false;  // its probe keeps the cards after it has spoken
+  bool holds_ = false;  // the probe keeps its cards after printing its result, so the job must be cancelled
   bool must_be_cancelled_ = false;
 };
 
-// Without Hansa in between.
+// Runs the probe as a child process, without a job or a sandbox.
 ProbeResult run_probe_here(const std::string& runtime, std::vector<std::string> environment);
 
 }  // namespace hansa::client

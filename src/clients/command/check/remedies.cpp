@@ -16,7 +16,7 @@ constexpr const char* open_devices =
 constexpr const char* free_memory = N_("The card has no free memory. Look for other processes with the vendor's tool.");
 constexpr const char* reset_card = N_("The card has memory errors. Reset it, and replace it if they return.");
 
-// The numbers are those of cuda.h, hip_runtime_api.h and rt_error_codes.h.
+// The error codes are those of cuda.h, hip_runtime_api.h and rt_error_codes.h.
 constexpr Remedy remedies[] = {
     {"cuda", 2, free_memory},
     {"cuda", 34,

@@ -1,4 +1,3 @@
-// What an operator can do about a failure of the probe.
 #pragma once
 
 #include <string>
@@ -7,7 +6,7 @@
 
 namespace hansa::client {
 
-// `runtime` is the probe's first argument. Empty if nothing is known.
+// What an operator can do about a failed probe; empty if unknown. `runtime` is the probe's first argument, like "cuda".
 std::string remedy_for(const ProbeResult& failure, const std::string& runtime, bool is_in_image);
 
 }  // namespace hansa::client
