@@ -53,7 +53,7 @@ struct FoundKeys {
   }
 };
 
-// The line's cells if they name the columns of a key; else nothing.
+// Returns the line's cells if it is a CSV header with columns for a key's id and secret, and otherwise nothing.
 std::vector<std::string> key_header_in(std::string_view line, char separator) {
   auto cells = take_csv_record(line, separator).cells;
   const auto has = [&](KeyPart part) { return std::ranges::count(cells, part, key_part_called) > 0; };

@@ -1,4 +1,3 @@
-// Reads the key of an object store from the file in which a user has it.
 #pragma once
 
 #include <string>
@@ -8,8 +7,8 @@
 
 namespace hansa::client {
 
-// Lines such as `access_key_id = …` and `export AWS_SECRET_ACCESS_KEY=…`, or the CSV file of a cloud's console. The
-// file must hold one key, so that no other is given away by mistake. An error never shows its text.
+// Reads an object store's key from lines such as `access_key_id = …` or `export AWS_SECRET_ACCESS_KEY=…`, or from a
+// cloud console's CSV. Only one key is allowed, so that no other is given away by mistake. Errors never quote the file.
 Result<BucketKey> parse_bucket_key(const std::string& bytes);
 
 }  // namespace hansa::client

@@ -24,7 +24,7 @@ namespace {
 
 struct BucketListing {
   std::map<std::string, std::string> lines;  // by path, so that the same objects make the same version
-  // A store's times are whole seconds. Without a checksum, a change within that second would go unnoticed.
+  // Whether an object without a checksum is so new that a second change could have the same time in whole seconds.
   bool has_unsettled_object = false;
 };
 
@@ -101,7 +101,7 @@ Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access, bool
   std::ofstream file(path);
   for (const auto& each : listing->lines) file << each.second << '\n';
   if (!file.flush()) return staging::file_error(ReasonCode::path_not_written, path, errno);
-  return send_volume(daemon, {.kind = VolumeKind::image, .folder = folder.local()});  // that kind keeps no times
+  return send_volume(daemon, {.kind = VolumeKind::image, .folder = folder.local()});  // kind image stores no times
 }
 
 }  // namespace hansa::client

@@ -1,4 +1,3 @@
-// Uploads a folder of this machine as the files of a data set.
 #pragma once
 
 #include <string>
@@ -8,7 +7,7 @@
 
 namespace hansa::client {
 
-// Obeys .hansaignore, and leaves out files with keys where the site asks for that. It says what it has left out.
+// Uploads a folder as a data set. It names what it omits: files in .hansaignore, and files with keys if the site asks.
 Result<Volume> send_dataset_folder(Daemon& daemon, const std::string& folder);
 
 }  // namespace hansa::client

@@ -10,10 +10,10 @@
 
 namespace hansa::client {
 
-std::string count_of(std::size_t count, const char* what);      // "3 files"
+std::string count_of(std::size_t count, const char* what);
 std::string some_paths(const std::vector<std::string>& paths);  // "'a', 'b' and 7 more"
 
-// On standard error, a line each; of many the first.
+// Prints the first ten sentences on standard error, one a line, and then the number of the others.
 void say_some(const std::vector<std::string>& sentences, const std::string& before = "");
 
 struct FetchTotal {
@@ -23,20 +23,20 @@ struct FetchTotal {
   std::vector<std::string> remarks;
   std::vector<std::string> left_out;
 
-  // `task`: before each sentence; empty for a job that is no array.
+  // `task` is put before each remark. It is empty for a job that is not an array.
   void add(const std::string& task, const ResultFiles& files, const Fetched& fetched);
   std::string summary(const std::string& folder) const;
   void say() const;
 };
 
-// The tasks that were left, by reason.
+// The tasks of an array whose results were not fetched, grouped by the reason.
 class LeftTasks {
  public:
   void add(const std::string& task, const std::string& reason) { by_reason_[reason].push_back(task); }
   void add_within_array(std::size_t count) { within_array_ = count; }
   bool empty() const { return by_reason_.empty() && within_array_ == 0; }
 
-  // One line a reason, which names a few of them.
+  // Prints one line for each reason, with a few of its tasks.
   void say(const std::string& before) const;
 
  private:
@@ -44,10 +44,10 @@ class LeftTasks {
   std::size_t within_array_ = 0;
 };
 
-// Results before they are fetched.
+// Lists result files without fetching them.
 class ResultTable {
  public:
-  // `folder`: that of a task, "7/", or empty.
+  // `folder` is the subfolder of an array's task, such as "7/". It is empty for other jobs.
   void add(const std::string& job, const std::string& folder, const ResultFiles& files);
   std::string text(bool header, bool coloured) const;
   std::string json() const;

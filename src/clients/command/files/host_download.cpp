@@ -1,8 +1,8 @@
-// Files of a run, brought from its host slice by slice: at most 4 MiB are in memory, whatever their size.
+// Downloads a run's files from its host in slices, so that at most 4 MiB are in memory whatever their size.
 //
-// Small files come many at a time. A large one is written beside its place and takes it when it is whole: it may change
-// while it is read, as the job may run. Then it is read again; one that only grew, as a log does, is kept as far as it
-// was at first.
+// Small files come many at a time. A large file is written under a temporary name and renamed when it is complete. The
+// job may still run, so a file that changes meanwhile is read again. A file that only grew, as a log does, is kept up
+// to the size that it had at first.
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -29,7 +29,7 @@ namespace {
 
 using staging::in_quotes;
 
-constexpr std::size_t target_bytes_max = 12'000;  // of a request: the daemon reads 16 KiB of headers
+constexpr std::size_t target_bytes_max = 12'000;  // the longest URL, as the daemon reads only 16 KiB of headers
 
 staging::UnpackOptions unpack_options() {
   staging::UnpackOptions options;
@@ -64,7 +64,7 @@ class HostReader {
   const std::string target_;
 };
 
-// What has been read already, file by file.
+// Hands small files that are already in memory to unpack(), in the order in which they were added.
 class ReadFiles final : public staging::ChunkSource {
  public:
   void add(std::string bytes) { files_.push_back(std::move(bytes)); }
@@ -78,7 +78,7 @@ class ReadFiles final : public staging::ChunkSource {
   std::deque<std::string> files_;
 };
 
-// One file in the order of its chunks, and whether all of them are of one content.
+// Reads one large file from the host chunk by chunk, and notices if it changes meanwhile.
 class LargeFile final : public staging::ChunkSource {
  public:
   LargeFile(HostReader& reader, std::string path, const SliceFacts& first)
@@ -94,7 +94,7 @@ class LargeFile final : public staging::ChunkSource {
 
   bool has_changed() const { return has_changed_; }
   bool has_grown() const { return last_.changed_ns != first_.changed_ns; }
-  // To be asked when all was read. A file that grew still begins as it did.
+  // Call this after the last chunk. The copy is consistent if the file is unchanged, or grew with the same first chunk.
   Result<bool> is_one_content() {
     if (!has_grown()) return true;
     if (last_.file_bytes <= first_.file_bytes) return false;
@@ -137,7 +137,7 @@ class HostDownload {
       : reader_(daemon, job), files_(files), folder_(folder) {}
 
   Result<Fetched> run() {
-    Manifest rest;  // folders last: one may be read-only; and links, which no file is written through
+    Manifest rest;  // written last, as a folder may be read-only and no file may be written through a link
     for (const auto& entry : files_.manifest.entries) {
       auto taken = success();
       if (entry.kind != EntryKind::file) {
@@ -175,7 +175,7 @@ class HostDownload {
     return success();
   }
 
-  // What is not as it was listed is looked at again alone.
+  // A file that has changed its size since the listing, or can't be read, is fetched again on its own.
   Status bring_batch() {
     if (batch_.empty()) return success();
     auto read = reader_.read(slices_);
@@ -221,7 +221,7 @@ class HostDownload {
     return leave_out(tr("{} changed each time while it was being read", in_quotes(entry.path)));
   }
 
-  // False when it changed meanwhile.
+  // Returns false if the file changed while it was being read.
   Result<bool> try_large(const ManifestEntry& entry, const SliceFacts& facts) {
     auto part = entry;
     const auto parent = staging::parent_of(entry.path);
@@ -281,7 +281,7 @@ class HostDownload {
   const std::string folder_;
   Fetched fetched_;
   std::vector<ManifestEntry> batch_;
-  std::vector<FileSlice> slices_;  // of the batch
+  std::vector<FileSlice> slices_;
   std::uint64_t batch_bytes_ = 0;
   std::size_t batch_target_bytes_ = 0;
 };

@@ -14,7 +14,7 @@
 namespace hansa::client {
 namespace {
 
-constexpr std::size_t pages_max = 20'000;  // a host that never ends has no such folder
+constexpr std::size_t pages_max = 20'000;  // stops a faulty host from listing for ever
 
 struct HostListing {
   ResultFiles files;
@@ -28,7 +28,6 @@ std::string query_of(const FetchWish& wish) {
   return query;
 }
 
-// Laid out before the run started, and not touched since.
 bool is_untouched_input(const nlohmann::json& file, double started_s) {
   return flag_of(file, "is_input") && number_of(file, "changed_ns") < started_s * 1e9;
 }
@@ -56,7 +55,7 @@ void add_file(const nlohmann::json& file, ResultFiles& files) {
   files.manifest.entries.push_back(std::move(entry));
 }
 
-// Gives where the next page begins; empty behind the last.
+// Returns the cursor of the next page, or an empty text after the last page.
 std::string add_page(const nlohmann::json& page, bool all_inputs, double started_s, HostListing& listing) {
   for (const auto& file : list_of(page, "files")) {
     if (!all_inputs && is_untouched_input(file, started_s)) {
@@ -92,7 +91,7 @@ Result<HostListing> read_listing(Daemon& daemon, const nlohmann::json& job, cons
   return refusal(tr("the run's folder has too many files to list: select some with --only"));
 }
 
-// What is home with the same size was collected. A disk error at home may have left no list of it.
+// A file that the origin has with the same size counts as collected. After a disk error the origin may have no list.
 Status leave_out_what_is_home(Daemon& daemon, const nlohmann::json& job, Manifest& manifest) {
   const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs"});
   if (!reply && reply.error().kind == ErrorKind::not_found) return success();
@@ -117,7 +116,7 @@ void leave_out_empty_streams(Manifest& manifest, const StreamNames& patterns) {
   });
 }
 
-// The host has selected the files, and does not know what the streams are called here.
+// Applies --only to a log here, because the host filters only the other files and does not know the log's local name.
 Status select_stream(ResultFiles& files, const std::string& name, std::string_view path, const FetchWish& wish) {
   if (name.empty()) return success();
   files.host_paths[name] = path;

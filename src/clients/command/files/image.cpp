@@ -24,7 +24,7 @@
 namespace hansa::client {
 namespace {
 
-// skopeo can't name a folder with a colon.
+// A path with a colon is rejected, because skopeo can't name such a folder.
 bool make_private_folder(const std::string& path) {
   struct stat folder {};
   return path.find(':') == std::string::npos && staging::make_folder(path) && ::lstat(path.c_str(), &folder) == 0 &&
@@ -40,7 +40,7 @@ Result<std::string> image_cache_folder() {
   return refusal(tr("there is no folder to fetch the image into: set XDG_CACHE_HOME to one that you can write"));
 }
 
-// skopeo gives up where it may not look for a login, as after su, or when root has made /run/containers.
+// skopeo fails if it can't enter the folder where it looks for logins, as after su, or if root made /run/containers.
 std::vector<std::string> environment_for_skopeo(const std::string& cache) {
   const auto runtime = from_environment("XDG_RUNTIME_DIR");
   const bool is_closed = ::access(runtime.empty() ? "/run/containers" : runtime.c_str(), X_OK) != 0;
@@ -62,7 +62,7 @@ std::set<std::string> architectures_of_sites(const nlohmann::json& sites) {
   return architectures;
 }
 
-// A line every five seconds, for a person.
+// Prints the progress of a download every five seconds, if standard error is a terminal.
 struct DownloadReport {
   static constexpr std::chrono::seconds period{5};
   std::string image;
@@ -92,7 +92,8 @@ Result<images::FetchOptions> fetch_options(Daemon& daemon, const images::Referen
   return options;
 }
 
-// A job that submits its successor has neither skopeo nor a login. Empty outside a job, and for another image.
+// A job that submits another job has neither skopeo nor a registry login, so it reuses the volumes of its own image.
+// The result is empty outside a job, and for any other image.
 std::vector<Volume> image_of_this_job(Daemon& daemon, const images::Reference& image) {
   if (from_environment("HANSA_IMAGE").empty()) return {};
   const auto job = read_json(daemon, "/v1/jobs/" + escape(from_environment("SLURM_JOB_ID")));
@@ -134,7 +135,7 @@ Result<std::vector<Volume>> send_image(Daemon& daemon, const std::string& refere
   if (is_older_than_images(daemon))
     return refusal(tr("this site's daemon is too old for images: ask the operator to upgrade"));
   if (auto own = image_of_this_job(daemon, *image); !own.empty()) return own;
-  if (image->path.starts_with("~/")) image->path.replace(0, 1, from_environment("HOME"));  // no shell does it there
+  if (image->path.starts_with("~/")) image->path.replace(0, 1, from_environment("HOME"));  // no shell expands this ~
   const auto options = fetch_options(daemon, *image);
   if (!options) return options.error();
   if (for_quote) return images::describe_image(*image, *options);
@@ -150,7 +151,7 @@ Result<std::vector<Volume>> send_image(Daemon& daemon, const std::string& refere
 
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote) {
   const auto image = job.value("image", "");
-  const bool is_listed = image.starts_with(images::listed_prefix);  // the daemon fetches it
+  const bool is_listed = image.starts_with(images::listed_prefix);  // the daemon fetches a listed image itself
   if (is_listed) job.erase("image");
   auto sent =
       gateway::replace_images(job, [&](const std::string& name) { return send_image(daemon, name, for_quote); });
@@ -163,7 +164,7 @@ static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, cons
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(label);
-  if (!pool.empty()) job["resources"]["pools"].push_back(pool);  // one with cards takes this job only by its name
+  if (!pool.empty()) job["resources"]["pools"].push_back(pool);  // a pool with cards must be named
   const auto quote = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
   if (!quote) return quote.error().kind != ErrorKind::refused;
   const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");

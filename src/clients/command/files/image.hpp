@@ -8,14 +8,14 @@
 
 namespace hansa::client {
 
-// Replaces the fields "image" of a job by volumes. For a quote no layer is fetched.
+// Uploads each image that the job names, and replaces its field "image" by volumes. For a quote no layer is fetched.
 Status send_images(Daemon& daemon, nlohmann::ordered_json& job, bool for_quote);
 
-// Whether that site runs jobs in images. Without a site, whether any of the federation does.
+// Whether `site` runs jobs in images. If `site` is empty: whether any site of the federation does.
 bool runs_images(Daemon& daemon, const std::string& site = {}, const std::string& pool = {});
 
-// Steps share their job's container, so what the script's srun lines ask of it holds for the job, if a site can do it.
-// An #SBATCH line that no site can honour is left out, like any other.
+// Steps share their job's container, so container flags on the script's srun lines are applied to the whole job. A flag
+// that no site supports is dropped with a remark, also if it is on an #SBATCH line.
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch);
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// The files with keys among those that --workdir and --input select, or in the folder of a data set.
+// Finds the files that may hold keys or passwords among the inputs of a job, or in the folder of a data set.
 #pragma once
 
 #include <map>
@@ -15,15 +15,15 @@ class InputCredentials {
  public:
   // `base` is the folder at which the bundle's paths begin. Unless the site `withholds` them, the files are only noted.
   InputCredentials(const SubmitForm& form, const std::string& base, bool withholds);
-  // For a data set, in which no file can be named.
+  // Checks the folder of a data set. There the user can't name single files to send them anyway.
   InputCredentials(const std::string& folder, bool withholds);
 
-  // Takes a file's path in the bundle and its real path. A file that the user has named on the command line goes.
+  // Whether to leave out the file with this path in the bundle. A file named on the command line is always sent.
   bool withholds(const std::string& path, const std::string& real);
   // The same for a path in a data set's folder.
   bool withholds_below(const std::string& path, bool is_folder);
 
-  // Says which files were left out, or which go although they may hold keys. With --strict the first is a refusal.
+  // Says which files were left out, and which are sent although they may hold keys. --strict refuses to leave any out.
   Status tell() const;
 
  private:
@@ -35,8 +35,8 @@ class InputCredentials {
   bool can_name_files_ = false;
   std::string chosen_;  // the folder that the user chose, whose own name is no sign of keys
   std::vector<staging::Glob> typed_;
-  std::map<std::string, bool> in_site_;  // by folder
-  std::set<std::string> found_;          // as --input would name them
+  std::map<std::string, bool> in_site_;  // caches lies_in_site() by folder
+  std::set<std::string> found_;          // the files that may hold keys, as --input would name them
   std::string base_from_here_;
 };
 

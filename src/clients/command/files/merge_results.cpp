@@ -28,7 +28,7 @@ namespace {
 constexpr const char* merged_whole = "merged";
 constexpr const char* merged_with_losses = "merged with conflicts or missing results";
 
-// A merge that lost its connection is repeated.
+// Remembers a lost connection, so that the merge is not recorded as finished and can be repeated.
 struct WatchedChunks final : staging::ChunkSource {
   explicit WatchedChunks(DaemonChunks of_job) : chunks(std::move(of_job)) {}
   Result<std::string> read(const ContentHash& hash) override {
@@ -40,7 +40,7 @@ struct WatchedChunks final : staging::ChunkSource {
   Status link = success();
 };
 
-// A merge follows no link on the way to a relative path, so a link that the job has made can't lead its log outside.
+// Makes the log's path relative. A merge follows no link in a relative path, so the job can't redirect its log.
 std::string place_inside(const std::string& folder, const std::filesystem::path& file) {
   std::error_code error;
   const auto place = (std::filesystem::weakly_canonical(file.parent_path(), error) / file.filename())
@@ -48,7 +48,7 @@ std::string place_inside(const std::string& folder, const std::filesystem::path&
   return place.empty() || staging::leads_out(place.native()) ? file.filename() : place;
 }
 
-// What the site says of the job must not lead a stream to another folder.
+// Expands a log's pattern. The values come from the site, so they must not lead the file into another folder.
 std::string file_of_stream(const std::string& pattern, const SentJob& sent, nlohmann::json job) {
   if (pattern.empty() || pattern == "/dev/null" || !sent.home.has_folder()) return {};
   job["name"] = sent.name;
@@ -98,7 +98,7 @@ bool tell_merged(const std::string& id, const staging::WrittenBack& written) {
   return written.conflicts.empty() && written.missing.empty();
 }
 
-// False with conflicts or missing results. The merges of one user take turns.
+// Returns false if there are conflicts or missing results. A lock lets only one merge of this user run at a time.
 Result<bool> merge_run(Daemon& daemon, const SentJob& sent, const nlohmann::json& job) {
   const auto id = text_of(job, "id");
   const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(id) + "/outputs"});
@@ -131,7 +131,7 @@ Result<int> merge_job(Daemon& daemon, const std::string& name, bool with_earlier
   if (!sent) return sent.error();
   if (const auto& home = sent->home; home.has_folder() && folder_is_gone(home.folder, home.folder_id))
     return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(home.folder)}}});
-  // One of them may have left the site's history, or may still run.
+  // Errors of earlier jobs are ignored: such a job may have left the site's history, or may still run.
   for (std::size_t i = 0; with_earlier && i < sent->earlier.size(); ++i)
     (void)merge_job(daemon, sent->earlier[i], false);
   auto runs = has_run(*job) ? std::map<int, nlohmann::json>() : tasks_of(daemon, *job);

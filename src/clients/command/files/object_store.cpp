@@ -18,7 +18,7 @@
 namespace hansa::client {
 namespace {
 
-// It has a session of its own, so Ctrl-C does not reach it, and it can't ask for a password.
+// rclone runs in its own session, so it gets no Ctrl-C and can't ask for a password. It dies with this process.
 Subprocess rclone_with(std::vector<std::string> words) {
   words.insert(words.begin(), {"rclone", "--ask-password=false"});
   return {.words = std::move(words), .before_exec = [] { ::prctl(PR_SET_PDEATHSIG, SIGKILL); }};
@@ -36,7 +36,7 @@ Result<std::string> ask_rclone(std::vector<std::string> words, const std::string
   return rclone_failed(place);
 }
 
-// The variables of AWS's tools, of which an older rclone reads only the keys. rclone's own variables win.
+// Copies AWS's variables to rclone's, since an older rclone reads only AWS's keys. rclone's own variables win.
 void adopt_aws_variables() {
   constexpr std::pair<const char*, const char*> names[] = {{"AWS_ENDPOINT_URL_S3", "RCLONE_S3_ENDPOINT"},
                                                            {"AWS_ENDPOINT_URL", "RCLONE_S3_ENDPOINT"},
@@ -49,7 +49,7 @@ void adopt_aws_variables() {
   ::setenv("RCLONE_S3_ENV_AUTH", "true", 0);
 }
 
-// Empty for a local folder, whose name may have a colon too.
+// Returns `word` as rclone spells it, or an empty text for a local folder, whose name may have a colon too.
 Result<std::string> rclone_path_of(const std::string& word, const std::string& shown) {
   const auto colon = word.find(':');
   if (colon == std::string::npos || word.find('/') < colon) return std::string();
@@ -89,12 +89,12 @@ Result<std::unique_ptr<RemoteFolder>> RemoteFolder::named(const std::string& wor
   if (!path) return path.error();
   if (path->empty()) return std::unique_ptr<RemoteFolder>();
   folder->remote_ = *path;
-  ::setenv("RCLONE_LOW_LEVEL_RETRIES", "4", 0);  // with its own ten, a wrong address means minutes of silence
+  ::setenv("RCLONE_LOW_LEVEL_RETRIES", "4", 0);  // with the default of 10, a wrong address hangs for minutes
   if (auto made = folder->make_local_folder(); !made) return made.error();
   return folder;
 }
 
-// Not in /tmp, which may be memory.
+// The default is /var/tmp, because /tmp may be held in memory.
 Status RemoteFolder::make_local_folder() {
   const auto chosen = from_environment("TMPDIR");
   const auto base = chosen.starts_with('/') ? chosen : "/var/tmp";

@@ -14,14 +14,13 @@ namespace hansa::client {
 
 Error rclone_not_started(int error);
 
-// A remote place, and a local folder through which its files pass. The folder goes when this object or process ends.
+// A remote location, and a temporary folder for its files. The folder is removed when this object or process ends.
 class RemoteFolder {
  public:
   // Null if `word` names a local folder.
   static Result<std::unique_ptr<RemoteFolder>> named(const std::string& word);
 
   ~RemoteFolder();
-  // named() calls it.
   Status make_local_folder();
 
   const std::string& name() const { return name_; }  // without the keys that a connection string may hold

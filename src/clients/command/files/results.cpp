@@ -1,4 +1,3 @@
-// Results that are home.
 #include "src/clients/command/files/results.hpp"
 
 #include <algorithm>
@@ -30,12 +29,12 @@ bool is_free(const Manifest& manifest, const std::string& place) {
 
 struct NamedStream {
   std::string_view entry;
-  std::string pattern;  // as the job's user wished
+  std::string pattern;  // from --output or --error; may be empty
   std::string otherwise;
 };
 
-// What the job itself left stays under its name. A stream whose place is taken, or that can't have the name which a job
-// was once submitted with, gets the default one, or stays where it was.
+// A log never replaces a file that the job left. If its name is taken, or an older job's pattern is no longer valid,
+// the log gets the default name, or keeps its present one.
 std::string name_stream(Manifest& manifest, const NamedStream& stream, const nlohmann::json& job,
                         const std::string& folder) {
   const auto entry = std::find_if(manifest.entries.begin(), manifest.entries.end(),

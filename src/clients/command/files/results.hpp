@@ -1,7 +1,7 @@
-// The results of a job as `hansa fetch` sees them: which there are, where they are, and how they come into a folder.
+// Lists and downloads the results of a job for `hansa fetch`.
 //
-// They are home once the job has ended, as a manifest and chunks. Before that, and for what was not collected, they are
-// files in the run's folder at its host (host_files.cpp).
+// Once the job has ended, its results are at its origin, as a manifest and chunks. Before that, and for what was not
+// collected, they are files in the run's folder at its host (host_files.cpp).
 #pragma once
 
 #include <map>
@@ -27,52 +27,52 @@ class DaemonChunks final : public staging::ChunkSource {
 };
 
 struct ResultFiles {
-  Manifest manifest;     // paths as they are written below the folder; of files at the host without chunks
-  bool at_host = false;  // else home
-  std::map<std::string, std::string> host_paths;  // at the host: of those that have another path there
+  Manifest manifest;     // paths below the target folder; files that are at the host have no chunks
+  bool at_host = false;  // false: the files are at the job's origin
+  std::map<std::string, std::string> host_paths;  // maps a path here to that at the host, where they differ
   std::vector<std::string> remarks;               // what is not listed, and why
-  bool is_latest = false;                         // the job has not ended, and its earlier runs left these
+  bool is_latest = false;                         // the job has not ended; these are results of its earlier runs
 };
 
 struct Fetched {
   std::size_t files = 0;
   std::uint64_t bytes = 0;
-  std::vector<std::string> left_out;  // sentences
-  std::vector<std::string> remarks;   // likewise, of files that are there
+  std::vector<std::string> left_out;  // a sentence for each file that was not fetched
+  std::vector<std::string> remarks;   // sentences about files that were fetched
 };
 
-// Which files are wanted. Patterns are those of --output; none select everything.
+// Which files to fetch. `only` has patterns in the syntax of --output; without any, all files are fetched.
 struct FetchWish {
   std::vector<std::string> only;
-  std::string folder;  // where they go: a stream whose name is taken there gets another. Empty: nowhere
+  std::string folder;  // the target; a log whose name is taken there is renamed. Empty: nothing is written
   bool from_host = false;
   bool deleted = false;  // what the job deleted in its submission folder, in place of its results
 };
 
-// Of a job, given as the API shows it. Streams are called as the job's user wished (sbatch's --output and --error); a
-// path that leads out of the folder gives its last part.
+// Lists the results at the job's origin. `job` is the API's view. Standard output and error get the names from sbatch's
+// --output and --error; of a path that leads out of the folder only the file name is kept.
 Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish);
-// Without from_host: the results so far of a job that runs. With it: what is neither home nor an input as it was, or
-// whatever `only` selects.
+// Without `from_host`, lists the results so far of a running job. With it, lists the files that are neither at the
+// origin nor unchanged inputs, or else whatever `only` selects.
 Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish);
 
-// An error ends the whole; a single file that can't be had is left out, which only files at the host are.
+// Downloads the files, and stops at an error. Only a file at the host that can't be read is left out instead.
 Result<Fetched> bring(Daemon& daemon, const nlohmann::json& job, const ResultFiles& files, const std::string& folder);
 Result<Fetched> bring_from_host(Daemon& daemon, const std::string& job, const ResultFiles& files,
                                 const std::string& folder);
 
-// What the job's user calls its streams.
+// The file names of a job's standard output and error.
 struct StreamNames {
   std::string out;
   std::string err;
 };
-// Gives the streams in a manifest their names. Returns these; empty for one that is not in it any more.
+// Renames standard output and error in the manifest, and returns the new names. A stream that is absent has none.
 StreamNames name_streams(Manifest& manifest, const StreamNames& patterns, const nlohmann::json& job,
                          const std::string& folder);
 
-// Drops what none of the patterns selects.
+// Removes the entries that match no pattern. Without patterns it keeps all.
 Status keep_only(Manifest& manifest, const std::vector<std::string>& patterns);
-// Patterns that select nothing of it.
+// Returns the patterns that match no entry of the manifest.
 std::vector<std::string> unmatched(const Manifest& manifest, const std::vector<std::string>& patterns);
 
 }  // namespace hansa::client

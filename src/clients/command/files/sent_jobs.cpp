@@ -70,7 +70,7 @@ Result<SentJob> find_sent_job(const std::string& id) {
     if (!gateway::read_mounts(record.at("mounts"), request).empty()) return unknown;
     SentJob job{.home = *request.home};
     visit_sent_job(job, [&](const char* name, auto& field) { record.at(name).get_to(field); });
-    job.logs_inside = record.value("logs_inside", job.logs_inside);  // release 0.4.0 wrote none
+    job.logs_inside = record.value("logs_inside", job.logs_inside);  // records of release 0.4.0 lack it
     job.home.users_home = from_environment("HOME");
     return job;
   } catch (const nlohmann::json::exception&) {

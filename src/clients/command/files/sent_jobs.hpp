@@ -1,6 +1,6 @@
-// The jobs whose folders and mounts this command has sent, in ~/.local/state/hansa/sent-jobs.
+// Records the jobs whose folders and mounts this command has sent, in ~/.local/state/hansa/sent-jobs.
 //
-// A merge writes only where this record says. Else a site could name any folder of its user's machine.
+// A merge writes only to the folders in this record. Otherwise a site could name any folder of its user's machine.
 #pragma once
 
 #include <string>
@@ -17,17 +17,17 @@ struct SentJob {
   std::string name{};
   std::int64_t submitted_ns = 0;
   bool appends_streams = false;
-  std::vector<std::string> appended_names{};  // as in WriteBack
-  std::vector<std::string> earlier{};         // the jobs that it waits for
+  std::vector<std::string> appended_names{};  // the files to which the job only appends; sorted
+  std::vector<std::string> earlier{};         // the ids of the jobs that this job depends on
   std::vector<std::string> logs_inside{};     // the patterns of the logs that must not leave the folder
 };
 
-// Of a job or an array, by its id: "wujiang-1042". It also holds the notes of its merges.
+// The folder with the record and the merge notes of a job or a whole array. `id` is like "wujiang-1042".
 std::string folder_of_sent_job(const std::string& id);
 Status keep_sent_job(const std::string& id, const SentJob& job);
 Result<SentJob> find_sent_job(const std::string& id);
 
-// Those that were sent from here, also the jobs that these wait for; the oldest first.
+// The ids of the direct and indirect dependencies that were sent from this machine, the oldest first.
 std::vector<std::string> jobs_waited_for(const std::string& site, const std::vector<DependencyWord>& dependencies);
 std::vector<std::string> sources_written_by(const std::vector<std::string>& ids);
 

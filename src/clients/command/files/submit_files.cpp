@@ -29,7 +29,7 @@ std::string current_folder() {
   return fs::current_path(error).string();
 }
 
-// Where `workdir` is below `base`: "" for base itself. A link in `base` counts as a folder of it.
+// The path of `workdir` relative to `base`; empty for `base` itself. A link in `base` counts as one of its folders.
 std::string below(const std::string& base, const std::string& workdir) {
   std::error_code error;
   auto path = (fs::path(base) / workdir).lexically_normal().lexically_relative(base);
@@ -39,7 +39,6 @@ std::string below(const std::string& base, const std::string& workdir) {
   return text == "." ? "" : text;
 }
 
-// What --workdir and --input select.
 struct InputChoice {
   std::string base;
   std::vector<std::string> inputs;  // empty: all of the base
@@ -61,7 +60,7 @@ Result<InputChoice> choose_inputs(const SubmitForm& form) {
   return choice;
 }
 
-// What the daemon takes. One of release 0.1.0 doesn't say: then what it takes by default, and no shared chunks.
+// The daemon's limits for inputs. Release 0.1.0 reports none, so it gets the defaults and no shared chunks.
 staging::InputOptions limits_in(const nlohmann::json& answer) {
   staging::BundleLimits limits;
   const auto told = answer.is_object() && answer.contains("limits") ? answer["limits"] : nlohmann::json();
@@ -78,7 +77,7 @@ staging::LinkPolicy link_policy(const std::string& word) {
   return word == "skip" ? staging::LinkPolicy::skip : staging::LinkPolicy::follow;
 }
 
-// One line, however many they are.
+// Reports the files that were left out and the links that were followed, in one line however many there are.
 void tell(const staging::PackedInputs& packed) {
   const auto& links = packed.links_followed;
   const auto& left = packed.left_out;
@@ -94,7 +93,7 @@ void tell(const staging::PackedInputs& packed) {
   if (!text.empty()) remark(shown_as_utf8(text));
 }
 
-// A directive must not get past the current folder's .hansaignore, by a --workdir below it or by a link.
+// Keeps a script's directives from bypassing the current folder's .hansaignore by a --workdir below it or by a link.
 class IgnoredInputs {
  public:
   explicit IgnoredInputs(const SubmitForm& form)
@@ -156,7 +155,7 @@ Status fit_into_message(Bundle& bundle, std::size_t text_bytes) {
   const auto room = all_bytes - std::min(all_bytes, text_bytes);
   auto& manifest = bundle.manifest;
   if (manifest.empty() || staging::encoded_bytes(manifest) <= room) return success();
-  staging::unshare(manifest);  // slower, and loses nothing
+  staging::unshare(manifest);  // shortens the list and loses nothing, but slows the transfer
   if (staging::encoded_bytes(manifest) <= room) return success();
   staging::drop_times(manifest);
   const auto bytes = staging::encoded_bytes(manifest);

@@ -9,13 +9,13 @@
 
 namespace hansa::client {
 
-// --workdir DIR alone: all of DIR, in which the job starts. --input PATH…: these of the current folder (and all of
-// DIR, if given as well, in which the job then starts). Names on standard error what is left out, which files may hold
-// keys, and which links are followed.
+// Packs the inputs. --workdir DIR sends all of DIR, and the job starts in it. --input PATH… sends these paths of the
+// current folder, also in addition to DIR. Says on standard error what is left out, which files may hold keys, and
+// which links are followed.
 Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form);
 
-// The list of files travels in one message with the job's script, arguments and environment, which have `text_bytes`.
-// A list that is too long goes without the files' times, which is said; if that is not enough, it is refused.
+// The list of files shares one message with the job's script, arguments and environment, which take `text_bytes`. A
+// list that is too long loses the files' times, with a remark. If it is still too long, the job is refused.
 Status fit_into_message(Bundle& bundle, std::size_t text_bytes);
 
 }  // namespace hansa::client

@@ -13,7 +13,7 @@
 namespace hansa::client {
 namespace {
 
-// Empty: nothing is remembered.
+// The file that caches a folder's chunk hashes. Empty if they are not cached, as for an image.
 std::filesystem::path known_chunks_file(const staging::VolumeSource& source) {
   const char* cache = std::getenv("XDG_CACHE_HOME");
   const char* home = std::getenv("HOME");
@@ -45,7 +45,7 @@ class VolumeUpload final : public staging::ChunkSink {
   }
 
  private:
-  using Batch = std::map<std::string, std::string>;  // by hash
+  using Batch = std::map<std::string, std::string>;  // each chunk's bytes by its hash
 
   Status wait() { return sending_.valid() ? sending_.get() : success(); }
 
@@ -72,7 +72,7 @@ class VolumeUpload final : public staging::ChunkSink {
   Batch batch_;
   std::size_t bytes_ = 0;
   Batch in_flight_;
-  std::future<Status> sending_;  // last: its end waits for the thread
+  std::future<Status> sending_;  // declared last, so that its destructor joins the thread before the batches go
 };
 
 Result<Volume> ask_for_volume(Daemon& daemon, std::string_view method, const ContentHash& hash) {
@@ -100,7 +100,7 @@ Result<Volume> send_volume(Daemon& daemon, const staging::VolumeSource& source) 
   const auto file = known_chunks_file(source);
   auto known = staging::load_known_chunks(file);
   auto volume = pack_and_send(daemon, source, known);
-  if (!volume && volume.error().kind == ErrorKind::not_found) {  // this daemon lacks chunks of the last upload
+  if (!volume && volume.error().kind == ErrorKind::not_found) {  // the daemon has lost chunks of the last upload
     known.clear();
     volume = pack_and_send(daemon, source, known);
   }

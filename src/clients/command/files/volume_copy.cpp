@@ -14,7 +14,7 @@
 namespace hansa::client {
 namespace {
 
-// A host may have made the link, and a later upload would follow it. A ".." behind a name could follow another link.
+// A host may have made the link, and a later upload would follow it. In "a/../b", "a" could be another link.
 bool is_link_to_outside(const staging::VolumeEntry& entry) {
   if (entry.kind != EntryKind::link) return false;
   const std::filesystem::path target = entry.target;

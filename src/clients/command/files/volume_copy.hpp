@@ -1,4 +1,3 @@
-// Downloads a volume of the caller.
 #pragma once
 
 #include <string>
@@ -8,7 +7,7 @@
 
 namespace hansa::client {
 
-// Into a folder that is empty or not there.
+// Downloads one of the caller's volumes into `folder`, which must be empty or absent.
 Status copy_volume(Daemon& daemon, const ContentHash& volume, const std::string& folder);
 
 }  // namespace hansa::client

@@ -31,8 +31,8 @@ int open_unix_now(const std::string& path) {
   return unix_socket_at(path, ::connect).release();
 }
 
-// A daemon that was started a moment ago has no socket yet, or is only about to listen at it. Where neither a socket
-// nor a site's configuration lies, none will come.
+// A daemon that was just started may not have its socket yet, or may not listen yet. But if the folder has neither a
+// socket nor a hansad.toml, no daemon will come.
 bool may_come_soon(const std::string& path, int error) {
   if (error == ECONNREFUSED) return other_machine_of(path).empty();
   std::error_code ignored;
@@ -40,7 +40,7 @@ bool may_come_soon(const std::string& path, int error) {
          std::filesystem::exists(std::filesystem::path(path).replace_filename("hansad.toml"), ignored);
 }
 
-// The inherited one that HANSA_CA_FILE names, as a shell's <(…) does; else -1.
+// The inherited descriptor if HANSA_CA_FILE is like /dev/fd/63, as a shell's <(…) makes it; otherwise -1.
 int descriptor_of_authorities() {
   const char* file = std::getenv("HANSA_CA_FILE");
   const std::filesystem::path path = file ? file : "";
@@ -56,7 +56,7 @@ int open_unix(const std::string& path, Patience patience) {
   const auto begun = std::chrono::steady_clock::now();
   int fd = open_unix_now(path);
   if (patience == Patience::none) return fd;
-  // The last try comes after the mark is gone, since the daemon drops it when it has opened its socket.
+  // Try once more after the daemon's "starting" mark is gone, since it removes the mark once its socket is open.
   for (bool is_expected = true; fd < 0 && is_expected; fd = open_unix_now(path)) {
     const int error = errno;
     const auto waited = std::chrono::steady_clock::now() - begun;

@@ -1,4 +1,4 @@
-// Opening a connection to the daemon: each gives a descriptor, or -1 with errno set.
+// Opens connections to the daemon. Each open_…() returns a descriptor, or -1 with errno set.
 #pragma once
 
 #include <sys/types.h>
@@ -15,13 +15,13 @@ namespace hansa::client {
 enum class Patience { none, for_a_start };
 int open_unix(const std::string& path, Patience patience);
 
-// A numeric host.
+// `host` must be a numeric address.
 int open_tcp(const std::string& host, std::uint16_t port);
 
-// By way of a helper that speaks TLS, whose process is told.
+// Connects through a child process that speaks TLS, and sets `helper` to its process id.
 int open_tls(const std::string& host, std::uint16_t port, pid_t& helper);
 
-// For a relay to the daemon. Port 0 becomes the one that was free. Accepted connections inherit the options.
+// Listens for a relay to the daemon. A `port` of 0 is replaced by a free one. Accepted sockets inherit the options.
 Result<Fd> listen_on_loopback(std::uint16_t& port);
 
 }  // namespace hansa::client

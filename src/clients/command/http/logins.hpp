@@ -13,14 +13,14 @@ using Logins = std::vector<DaemonAddress>;
 
 std::string logins_path();
 
-// Whether a header and this file can hold it.
+// Whether the text can be a token: it must fit into an HTTP header and into a line of the logins file.
 bool is_token_text(std::string_view text);
 
 // Refuses a file that is open to others, and ignores one of another user.
 Result<Logins> read_logins();
 Status write_logins(const Logins& logins);
 
-// Where this command goes: as its environment says, with the stored logins for what that leaves open.
+// Chooses the daemon by HANSA_SOCKET, HANSA_URL and HANSA_TOKEN. The stored logins supply what those leave open.
 Result<DaemonAddress> chosen_daemon();
 
 }  // namespace hansa::client

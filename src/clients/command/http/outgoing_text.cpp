@@ -35,7 +35,7 @@ std::optional<BadText> find_bad(const Json& json, const std::string& field = "")
   return std::nullopt;
 }
 
-// A value may be a part of what was given, as of a list, or hold it, as a script holds --wrap.
+// Whether `text` came from the argument `given`. It may be a part of it (a list's item), or contain it (--wrap).
 bool is_of(const std::string& text, std::string_view given) {
   if (is_utf8(given)) return false;
   return text.find(given) != std::string::npos || given.find(text) != std::string_view::npos;
@@ -49,7 +49,7 @@ bool takes_next_word(const std::string& word) {
                  : word.size() == 2 && option && option->value == SbatchValue::needed;
 }
 
-// What is no option by itself; hansa-sbatch has its options among these.
+// Names a word for an error message. hansa-sbatch leaves its options among the words, so the word may be an option.
 std::string name_of_word(const std::vector<std::string>& words, std::size_t index) {
   const auto& word = words[index];
   if (word.starts_with("--") && word.find('=') != std::string::npos) return word.substr(0, word.find('='));
@@ -76,7 +76,7 @@ std::string source_of(const std::string& text, const Args* command_line) {
   return {};
 }
 
-// The line with the first wrong byte, and of a long one what is around that.
+// Returns the line with the first invalid byte, cut to about 30 bytes on each side of that byte.
 std::string shown_around(const std::string& text, std::size_t wrong) {
   constexpr std::size_t around = 30;
   const auto line = wrong == 0 ? std::string::npos : text.rfind('\n', wrong - 1);
@@ -118,7 +118,7 @@ Status check_text(const std::string& text, const Args* command_line) {
 
 Status check_target(const std::string& target, const Args* command_line) {
   if (target.find('%') == std::string::npos) return success();
-  std::string part;  // between two marks of the path or query
+  std::string part;  // the decoded text since the last of the separators / ? & =
   for (std::size_t i = 0; i <= target.size(); ++i) {
     if (i == target.size() || std::string_view("/?&=").find(target[i]) != std::string_view::npos) {
       if (auto sound = check_text(part, command_line); !sound) return sound;

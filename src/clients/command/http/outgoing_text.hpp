@@ -1,7 +1,7 @@
-// Text on its way to the daemon is UTF-8, since JSON has no other. A script alone may be any bytes.
+// Checks that text for the daemon is UTF-8, as JSON requires. Only a job's script may hold any bytes.
 //
 // Daemon::ask sends everything through here, so verbs need no check of their own. An error names the option, argument
-// or variable that the text came from: it is found by its bytes.
+// or variable that the text came from, which is found by searching for the same bytes.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -12,10 +12,10 @@
 
 namespace hansa::client {
 
-// `command_line` may be null.
+// `command_line` only serves to name the source of a bad text, and may be null.
 Result<std::string> write_json(const nlohmann::ordered_json& json, const Args* command_line);
 
-// What a request holds beside JSON; a target is percent-encoded as escape() does it.
+// These check the parts of a request that are not JSON. `target` is percent-encoded, as by escape().
 Status check_text(const std::string& text, const Args* command_line);
 Status check_target(const std::string& target, const Args* command_line);
 

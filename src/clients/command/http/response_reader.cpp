@@ -22,7 +22,6 @@ bool parse(std::string_view text, Number& into, int base) {
   return !text.empty() && error == std::errc{} && stopped == end;
 }
 
-// "HTTP/1.1 200 OK" and its headers.
 bool parse_head(std::string_view head, Reply& reply) {
   reply = {};
   if (!head.starts_with("HTTP/1.") || head.size() < 12 || !parse(head.substr(9, 3), reply.status, 10)) return false;
@@ -89,7 +88,7 @@ bool ResponseReader::read_sized(std::size_t length, std::string& body) {
   return true;
 }
 
-// Each piece has its size in hex before it, and an end of line behind it. The last one is empty; headers may follow.
+// Reads HTTP's chunked encoding: a size in hex, the bytes, and a line end. Trailers may follow the empty last chunk.
 bool ResponseReader::read_chunks(std::string& body) {
   std::string line;
   while (true) {

@@ -1,5 +1,4 @@
-// One HTTP response after another, read from a connection: with a length, in chunks as proxies send them, or up to the
-// connection's end.
+// Reads HTTP responses from a connection. A body may have a length, come in chunks, or last until the connection ends.
 #pragma once
 
 #include <functional>
@@ -11,15 +10,14 @@ namespace hansa::client {
 
 class ResponseReader {
  public:
-  // `receive` appends what comes next; false when the connection is over.
+  // Appends the next bytes from the connection. Returns false when the connection has ended.
   using Receive = std::function<bool(std::string& bytes)>;
   explicit ResponseReader(Receive receive) : receive_(std::move(receive)) {}
 
   // False when the connection ended before the response did, or what came is no HTTP.
   bool read(Reply& reply);
-  // Whether the connection can serve no further request after the last response.
   bool connection_is_over() const { return over_; }
-  // For a new connection.
+  // Call this before reading from a new connection.
   void reset();
 
  private:
@@ -28,7 +26,6 @@ class ResponseReader {
   bool read_sized(std::size_t length, std::string& body);
   bool read_chunks(std::string& body);
   bool read_rest(std::string& body);
-  // Without its end of line.
   bool read_line(std::string& line);
 
   const Receive receive_;
