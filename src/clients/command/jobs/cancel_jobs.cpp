@@ -51,7 +51,7 @@ Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& jo
   }
   std::vector<Cancellation> found;
   for (const auto* each : chosen) {
-    // What waits within an array is listed as the array. Its other tasks are listed too, and chosen on their own.
+    // An array's waiting tasks are listed as one row. Its other tasks have their own rows, and are chosen singly.
     if ((!filter.pool.empty() || filter.admits) && number_of(*each, "array_tasks_waiting") > 0) {
       add_rest_of_array(*each, partly_spared.contains(text_of(*each, "number")), found);
     } else {

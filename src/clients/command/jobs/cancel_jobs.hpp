@@ -1,7 +1,7 @@
-// What a cancellation by filters goes to, for `hansa cancel` and hansa-scancel.
+// Finds the jobs that the filters of `hansa cancel` and hansa-scancel select, and cancels them.
 //
-// Jobs change their state between the list and the cancellation, and an array splits off tasks. So each cancellation
-// says in which states it is meant, and the daemon compares them as it carries it out.
+// A job may change its state between the listing and the cancellation, and an array may start tasks. So each
+// cancellation names the states that it applies to, and the daemon checks them when it cancels.
 #pragma once
 
 #include <functional>
@@ -15,27 +15,27 @@
 
 namespace hansa::client {
 
-// All but those that have ended: cancelling such a job is no error.
+// The states of a job that has not ended. Naming them keeps the cancellation of an ended job from being an error.
 inline constexpr const char* live_states = "PENDING,CONFIGURING,RUNNING,COMPLETING,UNKNOWN";
 
 struct JobFilter {
   std::string user, name, pool;                                // empty: any
   std::string states;                                          // "PENDING,RUNNING"; empty: any
-  std::function<bool(const nlohmann::json& job)> admits = {};  // of those that meet the rest; none: all
+  std::function<bool(const nlohmann::json& job)> admits = {};  // a further test; null: all jobs pass
 
   bool empty() const { return user.empty() && name.empty() && pool.empty() && states.empty() && !admits; }
 };
 
-// --user, --name and --partition, of each the last one, and all of --state.
+// Reads the last --user, --name and --partition, and every --state.
 Result<JobFilter> job_filter(const Args& args);
 
 struct Cancellation {
   std::string job;
-  std::string states;    // only if it is in one of these; empty: in any
-  std::string reason{};  // an operator's, for the job's user
+  std::string states;    // cancel only if the job is in one of these states; empty: in any
+  std::string reason{};  // the operator's reason, which is shown to the job's user
 };
 
-// What of this job, or of all jobs when `job` is empty, meets the filter.
+// Returns a cancellation for each job or task that matches. It looks only within `job`, unless that is empty.
 Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& job, const JobFilter& filter);
 
 Status cancel(Daemon& daemon, const Cancellation& what);

@@ -14,7 +14,6 @@ nlohmann::json member(const nlohmann::json& object, const char* name) {
   return object.is_object() && object.contains(name) ? object[name] : nlohmann::json();
 }
 
-// "run 1 at taihu (1.2 GiB, written 2026-03-01 16:34:56)"
 std::string source_text(const nlohmann::json& source) {
   const auto written = show_time(text_of(source, "written"), "");
   return tr("run {} at {} ({}{})", text_of(source, "epoch"), text_of(source, "site"),

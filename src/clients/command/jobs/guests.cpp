@@ -13,7 +13,7 @@
 namespace hansa::client {
 namespace {
 
-// Those in the list at `target` that have `flag`.
+// The names of the sites in the answer to GET `target` whose field `flag` is true.
 std::set<std::string> sites_with(Daemon& daemon, const char* target, const char* flag) {
   std::set<std::string> names;
   const auto answer = read_json(daemon, target);
@@ -32,7 +32,7 @@ bool is_banned(Daemon& daemon, const std::string& site) {
   return sites_with(daemon, "/v1/federation", "banned").contains(site);
 }
 
-// How long a site is waited for. One whose ban was just lifted needs a moment to connect.
+// Limits the wait for an origin to a minute. An origin whose ban was just lifted gets 15 seconds to connect.
 struct WaitForOrigin {
   const std::chrono::steady_clock::time_point start = std::chrono::steady_clock::now();
 
@@ -52,7 +52,7 @@ bool lacks_charges(Daemon& daemon, const std::string& origin) {
 
 }  // namespace
 
-// A daemon of an older release lists its own jobs too. Only a guest's user is named with its origin.
+// An older daemon ignores only_guests and lists its own jobs too. A guest is recognised by "@origin" in its user.
 Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters) {
   constexpr std::size_t guests_per_page = 10'000;
   const auto target = "/v1/jobs?only_guests=1&limit=" + std::to_string(guests_per_page) + filters + "&offset=";
@@ -69,7 +69,7 @@ Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, co
   }
 }
 
-// Those that wait go first, or they would start on the units of the others.
+// Waiting guests are cancelled first, or they would start on the units that the running ones free.
 Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how) {
   for (const bool holds_units : {false, true}) {
     for (const auto& guest : guests) {

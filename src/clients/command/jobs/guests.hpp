@@ -16,19 +16,18 @@ Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, co
 
 Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how);
 
-// Waits a minute at most until these have ended, and connected origins have their results. False if any is not home.
+// Waits up to a minute until the guests have ended and connected origins have their results. False if any has not.
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);
 
-// Waits until `origin` has all the charges of this site, as long as it is connected or may still connect. False if it
-// lacks some.
+// Waits until `origin` has all charges of this site, while it is connected or may still connect. False if it lacks any.
 bool wait_until_charged(Daemon& daemon, const std::string& origin);
 
 std::set<std::string> origins_of(const nlohmann::json& guests);
 
-// After a cancel: says which of these sites can't learn of it now. False if all can.
+// Warns of each origin that is banned or disconnected, and so can't learn of a cancellation. True if it has warned.
 bool warn_of_absent(Daemon& daemon, const std::set<std::string>& origins);
 
-// A table of the first ones.
+// A table of the first ten guests.
 std::string guests_text(const nlohmann::json& guests);
 
 }  // namespace hansa::client

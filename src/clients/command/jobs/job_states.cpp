@@ -23,7 +23,7 @@ constexpr StateWords state_words[] = {
     {"OUT_OF_MEMORY", "OOM"},
     {"NODE_FAIL", "NF"},
     {"PREEMPTED", "PR"},
-    // Slurm's others, in which no job is here.
+    // Slurm's other states. No job of Hansa has them, but filters may name them.
     {"BOOT_FAIL", "BF"},
     {"DEADLINE", "DL"},
     {"REQUEUED", "RQ"},

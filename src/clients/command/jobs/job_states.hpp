@@ -1,4 +1,4 @@
-// The states of a job by Slurm's words for them, long and short.
+// Converts between Slurm's long and short names of job states.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace hansa::client {
 
-// "PENDING" as "PD"; a word of either kind, in capitals or not, as "PENDING", or empty.
+// compact_state() turns "PENDING" into "PD". full_state() takes either form in any case; it is empty if unknown.
 std::string_view compact_state(std::string_view state);
 std::string_view full_state(std::string_view word);
-// "pd,RUNNING" as "PENDING,RUNNING".
+// Turns a list such as "pd,RUNNING" into "PENDING,RUNNING".
 Result<std::string> full_states(std::string_view list);
 Error no_state(std::string_view word);
 

@@ -14,7 +14,6 @@ std::string percent_text(double percent) {
   return std::to_string(std::lround(percent)) + " %";
 }
 
-// "87 % now, mean 80 %, peak 95 %"
 std::string figure_text(const nlohmann::json& summary, const nlohmann::json& latest, const char* field,
                         std::string (*text)(double)) {
   const auto figures = object_of(summary, field);

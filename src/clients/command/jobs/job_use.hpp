@@ -9,10 +9,10 @@
 
 namespace hansa::client {
 
-// As /v1/jobs/JOB/use has it. Empty if there are no samples, as from an older host or one that does not answer.
+// The job's use in the form of /v1/jobs/JOB/use. Empty without samples, as when the host is older or does not answer.
 nlohmann::json use_of_job(Daemon& daemon, const nlohmann::json& job);
 
-// For the processor, the memory and each accelerator: a label, and what it has used.
+// Returns a label and a summary of the use for the processor, the memory and each accelerator.
 std::vector<std::pair<std::string, std::string>> use_lines(const nlohmann::json& use);
 
 }  // namespace hansa::client

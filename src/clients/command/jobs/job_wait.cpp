@@ -26,18 +26,18 @@ int exit_code_of_job(const nlohmann::json& job) {
   return code == 0 && !completed ? 1 : code;
 }
 
-// A daemon of an older release tells only of the job's own dependency.
+// The id of the job whose dependency can never be met. An older daemon reports only the job's own dependency.
 std::string blocker_in(const nlohmann::json& job) {
   const bool is_blocked = text_of(job, "reason_code") == "dependency_never_satisfied";
   return is_blocked ? text_of(job, "id") : text_of(job, "blocked_by");
 }
 
-// How the jobs that are waited for end.
+// Waits for jobs, and collects their exit codes, missing results and conflicts.
 class Ends {
  public:
   Ends(Daemon& daemon, std::chrono::steady_clock::time_point deadline) : daemon_(daemon), deadline_(deadline) {}
 
-  // `later` are the jobs that will be waited for next. Their users learn of a blocked one now, not hours later.
+  // `later` are the jobs to be waited for next. They are checked once now, so that a blocked one is reported early.
   Status wait_for(const std::string& job, std::span<const std::string> later = {}) {
     for (auto pause = first_pause; !timed_out_;) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - std::chrono::steady_clock::now());
@@ -55,7 +55,7 @@ class Ends {
     return success();
   }
 
-  // The worst exit code of a job; when all are 0, whether results are missing or in conflict.
+  // Prints the reports and returns the worst exit code. If that is 0, missing or conflicting results decide.
   int tell() const {
     missing_.say();
     conflicts_.say();
@@ -65,7 +65,7 @@ class Ends {
   }
 
  private:
-  // The daemon answers early only for a job's end. So a job with dependencies is asked for more often.
+  // The daemon ends a long poll early only when the job ends. So a job with dependencies is polled more often.
   static constexpr std::chrono::milliseconds first_pause{1'000};
   static constexpr std::chrono::milliseconds dependent_pause_max{8'000};
   static constexpr std::chrono::milliseconds pause_max{60'000};
@@ -93,8 +93,8 @@ class Ends {
                 text_of(job, "state") + (reason.empty() ? "" : " (" + reason + ")")));
   }
 
-  // An array is over when its last task was split off; what was wanted is the end of its tasks, and the worst of them.
-  // What was no array ended without a run.
+  // An array's own record ends when its last task is split off, so wait for the tasks too. A record without tasks is an
+  // ordinary job that ended without a run.
   Status wait_for_tasks(const nlohmann::json& array) {
     const auto tasks = tasks_of(daemon_, array);
     if (!tasks) return tasks.error();
@@ -118,7 +118,7 @@ class Ends {
   std::chrono::steady_clock::time_point deadline_;
   bool timed_out_ = false;
   bool has_looked_ahead_ = false;
-  std::map<std::string, std::string> blockers_;  // by job, as last seen
+  std::map<std::string, std::string> blockers_;  // the last blocker_in() of each job
   int worst_ = 0;
   MissingReport missing_;
   ConflictReport conflicts_;

@@ -1,4 +1,3 @@
-// Waiting for the end of jobs.
 #pragma once
 
 #include <chrono>
@@ -9,14 +8,14 @@
 
 namespace hansa::client {
 
-// Follows jobs to their end, outputs home, and gives the worst exit code: never 0 for a job that did not complete.
-// Names the results that are missing on standard error; they make the code of a completed job 74.
-// It also says there when a dependency can never be met, and waits on, since the job's user can change the dependency.
-// If a job has not ended by `deadline`, it says so and gives exit_timed_out.
+// Waits until the jobs have ended and their outputs are at the origin. Returns the worst exit code, which is never 0
+// for a job that did not complete. Missing results are named on standard error, and give a completed job the code 74. A
+// dependency that can never be met is named there too, but the wait goes on, since the job's user can change it. If a
+// job has not ended by `deadline`, it says so and returns exit_timed_out.
 Result<int> wait_for(Daemon& daemon, const std::vector<std::string>& jobs,
                      std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max());
 
-// Repeats on standard error what the answer to a release says still holds the job.
+// After a held job is released, prints on standard error what still keeps it waiting according to `reply`.
 void tell_what_still_waits(const Reply& reply);
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// forward: a port of a job on this machine's loopback. Each connection is a stream.
+// `hansa forward` makes a job's port available on this machine's loopback. Each connection gets its own stream.
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
@@ -33,7 +33,7 @@ bool is_of_this_user(int connection, std::uint16_t local_port) {
     const bool is_peer =
         each.local.is(peer.sin_addr.s_addr, ntohs(peer.sin_port)) && each.remote.is(htonl(INADDR_LOOPBACK), local_port);
     return is_peer && (each.user == 0 ? each.inode != 0 || ::geteuid() == 0
-                                      : each.user == ::geteuid());  // a closed one seems root's
+                                      : each.user == ::geteuid());  // a closed socket is listed as root's, with inode 0
   });
 }
 
@@ -48,7 +48,7 @@ Status carry_connection(const Forwarding& to, int connection) {
   return code ? success() : Status(code.error());
 }
 
-// A reset keeps a cut answer from passing for a whole one.
+// After a failure the connection is reset, so that the client does not take a truncated answer for a whole one.
 void forward_connection(const Forwarding& to, const Fd& connection) {
   const auto carried = carry_connection(to, connection.get());
   if (carried) return;
@@ -57,7 +57,7 @@ void forward_connection(const Forwarding& to, const Fd& connection) {
   ::setsockopt(connection.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
 }
 
-// Until the job or the token ends. A daemon that restarts is waited for. Each thread holds a copy of `to`.
+// Serves until the job or the token ends, also across a daemon's restart. to.use_count() counts the open connections.
 Error forward_all(Daemon& daemon, const std::shared_ptr<const Forwarding>& to, int listener) {
   constexpr long connections_max = 256;
   while (true) {
@@ -75,7 +75,8 @@ Error forward_all(Daemon& daemon, const std::shared_ptr<const Forwarding>& to, i
   }
 }
 
-// Without a connection to the job's server, which may take only one. It may also be about to start.
+// Checks the port without connecting, as the job's server may accept only one connection. A closed port only causes a
+// warning, since the server may be about to start.
 Status try_forwarding(const Forwarding& to) {
   auto request = to.request;
   request.only_looks = true;

@@ -60,7 +60,7 @@ Status JobStream::open(const std::string& job, const streams::StreamRequest& req
   return success();
 }
 
-// The exec of an older release would start a shell if the request named no command.
+// The command "false" is a placeholder: a host of an older release would start a shell if the request named none.
 Status JobStream::resume(const std::string& job, const std::string& lasting_name) {
   return open(job, {.command = {"false"}, .lasting_name = lasting_name, .resumes_at = offsets_.output});
 }
@@ -106,7 +106,7 @@ bool JobStream::send(FrameKind kind, std::string_view payload) {
   return send_bytes(websocket_message(streams::Sender::client, {kind, payload}));
 }
 
-// Pongs are sent unasked: the daemon's ping may wait behind output that nobody reads.
+// Sends pongs without waiting for a ping, because the daemon's ping may be stuck behind output that nobody reads.
 void JobStream::send_all(int input, int signals) {
   constexpr auto beat_ms = static_cast<int>(std::chrono::milliseconds(streams::websocket_beat).count());
   pollfd waits[] = {{.fd = socket_, .events = POLLRDHUP},

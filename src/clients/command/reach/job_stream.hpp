@@ -11,20 +11,20 @@ namespace hansa::client {
 
 class JobStream {
  public:
-  // Gets each frame from the job but the first and the last. False ends the stream, as SIGPIPE would.
+  // Gets each frame from the job except the first and the last. Returning false ends the stream, as SIGPIPE would.
   using Sink = std::function<bool(streams::Frame)>;
 
   explicit JobStream(const DaemonAddress& address) : address_(address) {}
 
   // Returns once the command runs, or the port is connected.
   Status open(const std::string& job, const streams::StreamRequest& request);
-  // Attaches to the command of a lasting stream, where the stream broke.
+  // Reattaches to a command that has outlived its broken stream, and continues where the stream broke.
   Status resume(const std::string& job, const std::string& lasting_name);
-  // Whether the exec has said that it will wait in a break. Those of older releases don't.
+  // Whether the job's side keeps the command running when the stream breaks. Hosts of older releases don't.
   bool is_lasting() const { return is_lasting_; }
-  // Of the output, in all breaks.
+  // How many bytes of output were lost in all breaks together.
   std::uint64_t lost_bytes() const { return lost_bytes_; }
-  // Until the stream ends, with its exit code. `input` and `signals`, a signalfd, may be -1.
+  // Relays data until the stream ends, and returns the exit code. `input` and `signals` (a signalfd) may be -1.
   Result<int> carry(int input, int signals, const Sink& sink);
 
  private:
@@ -43,12 +43,12 @@ class JobStream {
   bool is_lasting_ = false;
   bool has_input_ended_ = false;
   streams::SentFrames sent_{64U << 20U};
-  streams::StreamOffsets offsets_;  // the input that the exec had at the last opening, and the output that came
+  streams::StreamOffsets offsets_;  // the input that the job had got at the last opening, and the output received
   std::uint64_t lost_bytes_ = 0;
 };
 
 streams::TerminalSize size_of_terminal();
-// Also to a descriptor that does not block, as rsync passes them.
+// Writes all bytes, even to a non-blocking descriptor such as rsync passes.
 bool write_patiently(int descriptor, std::string_view bytes);
 
 }  // namespace hansa::client

@@ -16,7 +16,7 @@ bool is_transient(const Error& error) {
          error.kind == ErrorKind::internal;
 }
 
-// A host that has just restarted may give the same answers as for a job that has ended.
+// A host that has just restarted may answer as if the job had ended, so the job's state at the origin decides.
 bool is_worth_another_try(const DaemonAddress& address, const std::string& job, const Error& error) {
   const auto code = reason_of(error).code;
   if (!is_transient(error) && code != ReasonCode::stream_job_ended && code != ReasonCode::stream_wrapper_unable &&

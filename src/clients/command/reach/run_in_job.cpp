@@ -19,7 +19,7 @@
 namespace hansa::client {
 namespace {
 
-// Keys go to the job as they are, Ctrl-C too. The terminal is restored also when a signal ends this process.
+// Sets the terminal to raw mode, so that all keys reach the job, even Ctrl-C. A fatal signal also restores it.
 class KeysPassed {
  public:
   explicit KeysPassed(bool is_wanted) : is_raw_(is_wanted && ::tcgetattr(0, &before_) == 0) {
@@ -62,7 +62,7 @@ Result<int> carry_own_streams(JobStream& stream, RunInJob how) {
   }
   ::pthread_sigmask(SIG_BLOCK, &passed, &before);
   const Fd signals(::signalfd(-1, &passed, SFD_CLOEXEC | SFD_NONBLOCK));
-  if (how.has_terminal) ::kill(::getpid(), SIGWINCH);  // it may have changed while the stream opened
+  if (how.has_terminal) ::kill(::getpid(), SIGWINCH);  // the size may have changed while the stream opened
   const KeysPassed keys(how.has_terminal && how.reads_input);
   int lost = 0;
   auto code = stream.carry(how.reads_input ? 0 : -1, signals.get(), [&](streams::Frame frame) {
@@ -84,7 +84,7 @@ Result<int> run_in_job(const DaemonAddress& address, const std::string& job, str
     request.terminal = size_of_terminal();
     request.variables.push_back("TERM=" + (type.empty() ? "dumb" : type));
   }
-  if (::fcntl(0, F_GETFD) < 0) how.reads_input = false;  // the connection would get its number
+  if (::fcntl(0, F_GETFD) < 0) how.reads_input = false;  // stdin is closed, and the socket would become descriptor 0
   JobStream stream(address);
   if (how.outlives_breaks) request.lasting_name = std::to_string(std::random_device{}());
   if (auto opened = stream.open(job, request); !opened) {

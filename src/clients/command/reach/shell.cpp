@@ -1,4 +1,3 @@
-// shell: a terminal or a command in a running job.
 #include <unistd.h>
 
 #include "src/clients/command/reach/reach_verbs.hpp"
@@ -6,7 +5,7 @@
 
 namespace hansa::client {
 
-// rsync has quoted its words for a shell already, since ssh joins them.
+// Joins rsync's words ("--server") into one shell line, as ssh would, because rsync has already quoted them.
 static streams::StreamRequest request_to_run(std::vector<std::string> words) {
   if (words.size() > 1 && words[1] != "--server") return {.command = std::move(words)};
   std::string line;

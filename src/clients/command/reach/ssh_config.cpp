@@ -1,7 +1,7 @@
-// ssh-config: OpenSSH through a stream, to an sshd that runs in the job as its user and has no port.
+// `hansa ssh-config` lets OpenSSH connect through a stream to an sshd that runs in the job, without a port.
 //
-// Such an sshd accepts only its own account, whose name differs from host to host. So the lines for all jobs let ssh
-// call `--prepare`, which asks the job and writes its entry, and then include that.
+// That sshd accepts only the job's account, whose name differs from host to host. So the printed configuration makes
+// ssh call `--prepare`, which asks the job for the name and writes a Host entry, and then include that entry.
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -30,7 +30,7 @@ std::string ssh_folder() {
   return std::filesystem::absolute(logins_path()).replace_filename("ssh");
 }
 
-// Made at first use.
+// Creates the key pair if it does not exist yet.
 Result<std::string> public_ssh_key() {
   const auto folder = ssh_folder(), key = folder + "/key";
   std::error_code ignored;
@@ -51,7 +51,7 @@ std::string without_ssh_tokens(const std::string& text) {
   return plain;
 }
 
-// An editor starts ssh without this shell's variables. The token is never written here.
+// Spells out this command's variables, since an editor starts ssh without them. The token is never included.
 std::string own_command_for_ssh(const DaemonAddress& address) {
   std::vector<std::string> words{"HANSA_SOCKET=", "HANSA_URL=" + address.text()};
   if (!address.socket_path.empty()) words = {"HANSA_SOCKET=" + std::filesystem::absolute(address.socket_path).string()};
@@ -68,7 +68,7 @@ std::string own_command_for_ssh(const DaemonAddress& address) {
   return without_ssh_tokens(line) + " ssh-config";
 }
 
-// It goes into ssh's configuration, and the host chose it.
+// The name is checked strictly, because the host chose it and it is written into ssh's configuration.
 Result<std::string> account_in_job(const DaemonAddress& address, const std::string& job) {
   JobStream stream(address);
   if (auto opened = stream.open(job, {.command = {"id", "-un"}, .for_sshd = true}); !opened) return opened.error();
@@ -86,7 +86,7 @@ Result<std::string> account_in_job(const DaemonAddress& address, const std::stri
   return refusal(tr("the job's user has no name that ssh can use: enter it with hansa shell"));
 }
 
-// The stream has proved whose job it is, so the host key has nothing to add.
+// Host keys are not checked, because the stream has already authenticated the job.
 std::string ssh_entry(const DaemonAddress& address, const std::string& job, const std::string& account) {
   return "Host " + job + "\n  User " + account + "\n  ProxyCommand " + own_command_for_ssh(address) + " --connect " +
          job + "\n  IdentityFile \"" + without_ssh_tokens(ssh_folder()) +
@@ -122,7 +122,7 @@ Outcome run_ssh_config(Context& context, const Args& args) {
   if (args.words.size() > 1) return usage_error(tr("unexpected argument '{}'", args.words[1]));
   const auto& address = context.daemon.address();
   const auto job = args.words.empty() ? "" : args.words.front();
-  if (args.has("prepare") && !parse_job_name(job)) return 1;  // a machine whose name begins like the site's
+  if (args.has("prepare") && !parse_job_name(job)) return 1;  // no job, but a machine named like "SITE-…"
   const auto key = public_ssh_key();
   if (!key) return key.error();
   if (args.has("connect")) {
@@ -139,7 +139,7 @@ Outcome run_ssh_config(Context& context, const Args& args) {
     return 0;
   }
   const auto account = account_in_job(address, job);
-  // After an error ssh would look for a machine of that name. This way --connect tells what is wrong.
+  // Write an entry even after an error, or ssh would look for a machine of that name. --connect then shows the error.
   if (args.has("prepare") && (account || account.error().kind != ErrorKind::not_found))
     return keep_ssh_entry(job, ssh_entry(address, job, account ? *account : "hansa"));
   if (!account) return account.error();
