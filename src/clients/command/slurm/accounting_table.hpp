@@ -1,4 +1,4 @@
-// The tables of sacct, sstat and sacctmgr: columns of fixed width, or with -p and -P between bars.
+// The tables of sacct, sstat and sacctmgr. Columns have a fixed width, or with -p and -P are separated by "|".
 #pragma once
 
 #include <string>
@@ -10,10 +10,10 @@ namespace hansa::client {
 
 struct AccountingColumn {
   std::string name;
-  int width = 0;  // below 0: to the left; 0: not given
+  int width = 0;  // negative: aligned left; 0: no width was given
 };
 
-// "JobID,State%20,User%-8".
+// Parses a list such as "JobID,State%20,User%-8".
 std::vector<AccountingColumn> parse_accounting_columns(std::string list);
 
 void print_accounting_header(const std::vector<AccountingColumn>& columns, const Args& args);

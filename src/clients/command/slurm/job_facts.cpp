@@ -89,7 +89,7 @@ std::string stream_of(Job job, const char* field) {
   return name.empty() || name.starts_with('/') ? name : of_submission(job, "folder") + "/" + name;
 }
 
-// Accounting knows no CONFIGURING and no COMPLETING.
+// Slurm's accounting has neither of the states CONFIGURING and COMPLETING.
 std::string accounted_state(Job job) {
   const auto state = slurm_state_of(job);
   return state == "CONFIGURING" ? "PENDING" : state == "COMPLETING" ? "RUNNING" : state;
@@ -99,7 +99,7 @@ std::string of_cost(Job job, const char* field) {
   return text_of(object_of(job, "cost"), field);
 }
 
-// Of two that begin alike the first is meant.
+// The order matters: an abbreviation selects the first field that begins with it.
 constexpr JobFact all_job_facts[] = {
     {"Account", 10,
      [](Job job) { return of_cost(job, "budget").empty() ? of_submission(job, "account") : of_cost(job, "budget"); }},
@@ -229,7 +229,7 @@ constexpr JobFact all_job_facts[] = {
     {"TRESUsageOutMinTask", 19, nullptr},
     {"TRESUsageOutTot", 15, nullptr},
     {"WCKeyID", 10, nullptr},
-    // Not Slurm's, so they come last.
+    // Hansa's own fields come last, so that abbreviations keep the meaning that they have in Slurm.
     {"Cost", 14, [](Job job) { return of_cost(job, "amount"); }},
     {"Currency", 8, [](Job job) { return of_cost(job, "currency"); }},
 };

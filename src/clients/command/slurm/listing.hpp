@@ -20,7 +20,7 @@ struct Column {
   std::string_view name;  // for --Format, in any case
   std::string_view header;
   std::string (*of)(const Row&) = nullptr;
-  std::string_view otherwise = {};  // where `of` is null or gives nothing
+  std::string_view otherwise = {};  // the value if `of` is null or returns an empty text
 
   std::string value(const Row& row) const {
     auto text = of != nullptr ? of(row) : std::string();
@@ -33,7 +33,7 @@ class Listing {
  public:
   using Columns = std::span<const Column<Row>>;
 
-  // A letter that is no column's gives N/A, so that a line keeps its columns. Such a name is refused.
+  // An unknown letter prints N/A, so that a line keeps its columns. An unknown name is refused.
   static Result<Listing> of(Columns columns, const Result<LineFormat>& format) {
     if (!format) return format.error();
     Listing listing(columns);
@@ -50,7 +50,7 @@ class Listing {
     return listing;
   }
 
-  // By its letter, or without one by its name; null when there is none.
+  // Finds a column by `letter`, or by `name` if `letter` is 0. Returns null if there is none.
   static const Column<Row>* find(Columns columns, char letter, std::string_view name = {}) {
     const auto wanted = in_capitals(name);
     const auto found = std::find_if(columns.begin(), columns.end(), [&](const auto& column) {
@@ -73,7 +73,7 @@ class Listing {
     return format_line(format_, [&](std::size_t field) { return chosen_[field]->value(row); });
   }
 
-  // The places of the rows in the order that --sort asks for: "P,-i".
+  // Returns the indices of the rows in the order of `sort`, the value of --sort, such as "P,-i".
   std::vector<std::size_t> order(const std::vector<Row>& rows, std::string_view sort) const {
     std::vector<std::size_t> lines(rows.size());
     std::iota(lines.begin(), lines.end(), 0);
@@ -100,7 +100,7 @@ class Listing {
     chosen_.push_back(column != nullptr ? column : &unknown);
   }
 
-  // All that have a letter, from a to z and from A to Z.
+  // Adds every column that has a letter, separated by "|".
   void add_all(std::string before) {
     for (const char letter : std::string_view("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")) {
       if (const auto* column = find(columns_, letter)) add({.before = std::exchange(before, "|")}, column);
@@ -109,7 +109,7 @@ class Listing {
 
   Columns columns_;
   LineFormat format_;
-  std::vector<const Column<Row>*> chosen_;  // for each field
+  std::vector<const Column<Row>*> chosen_;  // the column of each field in format_
 };
 
 }  // namespace hansa::client

@@ -1,4 +1,3 @@
-// sacct and sstat.
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -20,7 +19,7 @@
 namespace hansa::client {
 namespace {
 
-// As --begin reads it, but in the past: "now-2days", "08:00", "12/24".
+// Parses the formats of --begin, but as a time in the past: "now-2days", "08:00", "12/24".
 Result<std::time_t> parse_past_time(std::string text) {
   const auto now = std::time(nullptr);
   const bool counts_back = text.starts_with("now-");
@@ -36,7 +35,7 @@ Result<std::time_t> parse_past_time(std::string text) {
   return time;
 }
 
-// Repeated options add up.
+// Joins the values of a repeated option with commas.
 std::string all_given(const Args& args, std::string_view name) {
   std::string list;
   for (const auto& [option, value] : args.given) {
@@ -107,7 +106,7 @@ Result<std::vector<AccountingColumn>> sacct_columns(const Args& args, const std:
   return columns;
 }
 
-// "2048K" as "2.00M".
+// Converts a size for --units: "2048K" in the unit "M" is "2.00M".
 std::string in_units(const std::string& size, const std::string& unit) {
   constexpr std::string_view units = "KMGT";
   const auto from = size.empty() ? std::string_view::npos : units.find(size.back());
@@ -118,7 +117,7 @@ std::string in_units(const std::string& size, const std::string& unit) {
   return text.substr(0, text.find('.') + 3) + units[to];
 }
 
-// The job's own line where `step` is null.
+// Prints the line of a step, or the job's own line if `step` is null.
 void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job,
                      const nlohmann::json& step, const Args& args) {
   std::vector<std::string> cells;
@@ -130,7 +129,7 @@ void print_accounted(const std::vector<AccountingColumn>& columns, const nlohman
   print_accounting_line(columns, cells, args);
 }
 
-// "0" and "batch" of -j 7.0,7.batch; none where the job is named as a whole.
+// The job's steps that -j names: "0" and "batch" for -j 7.0,7.batch. Empty if -j names the whole job.
 std::set<std::string> named_steps(const Args& args, const nlohmann::json& job) {
   const auto ids = all_given(args, "jobs");
   if (ids.find('.') == std::string::npos) return {};
@@ -168,7 +167,7 @@ Outcome alias_sacct(Context& context, const Args& args) {
       if (named.empty() || named.contains(text_of(step, "step"))) print_accounted(*columns, job, step, args);
     }
   }
-  // Programs may read both streams as one.
+  // Keep the conflicts out of output for programs, which may read standard output and error as one stream.
   if (!args.has("noheader") && !args.has("parsable") && !args.has("parsable2")) conflicts.say();
   return 0;
 }

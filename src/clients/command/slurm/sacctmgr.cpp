@@ -29,7 +29,7 @@ struct Association {
   std::string default_account = {};
 };
 
-// Of the open budgets that the caller sees. An older daemon, and the socket of a job elsewhere, show none.
+// The members of the open budgets that the caller may see. An older daemon, or a job at another site, shows none.
 static std::vector<Association> budget_associations(Daemon& daemon) {
   const auto answer = read_json(daemon, "/v1/budgets");
   std::multimap<std::pair<bool, std::string>, nlohmann::json> by_precedence;
@@ -47,7 +47,7 @@ static std::vector<Association> budget_associations(Daemon& daemon) {
   return all;
 }
 
-// Without a user: all members of budgets, else the caller.
+// If `user` is empty, returns the members of all budgets, or else the accounts that the caller's jobs have named.
 static Result<std::vector<Association>> associations_of(Daemon& daemon, const std::string& kind, std::string user) {
   auto all = kind == "QOS" ? std::vector<Association>() : budget_associations(daemon);
   std::erase_if(all, [&](const Association& each) { return !user.empty() && each.user != user; });

@@ -20,7 +20,7 @@ Result<Reply> control_job(Daemon& daemon, const std::string& id, const std::stri
                      .idempotency_key = random_key()});
 }
 
-// An ended job never changes: it is submitted again.
+// A job that has ended never changes, so it is submitted again as a new job.
 Result<Reply> requeue_job(Daemon& daemon, const std::string& id) {
   const auto job = read_json(daemon, "/v1/jobs/" + escape(id));
   if (!job) return job.error();
@@ -72,7 +72,7 @@ Status read_change(const std::string& key, const std::string& value, const nlohm
   return read;
 }
 
-// A job that waits at a host is held, which takes it back from there, and released afterwards.
+// A job that waits at a host can't be changed there. So it is held, which takes it back, changed, and released.
 Outcome change_job(Daemon& daemon, const nlohmann::json& job, const nlohmann::ordered_json& change) {
   const auto id = text_of(job, "id");
   auto done = control_job(daemon, id, "update", &change);

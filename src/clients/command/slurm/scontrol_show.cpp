@@ -88,7 +88,7 @@ std::vector<std::string> node_names(const nlohmann::json& pool) {
   return names;
 }
 
-// Sites tell what is free of a pool, not of each node: in a pool that is partly in use all nodes are MIXED.
+// Sites report free units by pool, not by node. So all nodes of a partly used pool show as MIXED.
 Record node_record(const std::string& name, const nlohmann::json& pool) {
   const auto free = number_of(pool, "units_free");
   const auto* state = text_of(pool, "state") != "alive" ? "DOWN"
@@ -106,7 +106,7 @@ Record node_record(const std::string& name, const nlohmann::json& pool) {
           {{"Partitions", text_of(pool, "pool")}, {"Site", text_of(pool, "site")}}};
 }
 
-// In a job, its own nodes are known by the names that it was given.
+// Inside a job, the names in SLURM_JOB_NODELIST are accepted too, as nodes of the job's pool.
 Outcome show_nodes(const nlohmann::json& pools, const std::string& list, bool one_line) {
   auto wanted = expand_host_list(list);
   if (!wanted) return wanted.error();

@@ -34,7 +34,7 @@ struct Shares {
   std::string text() const { return in_use() + "/" + std::to_string(other) + "/" + std::to_string(all()); }
 };
 
-// Of `all` that the mixed nodes of a pool have, as many as of their units.
+// Estimates how many of `all` cores or cards on a pool's mixed nodes are idle, from the share of their free units.
 std::uint64_t idle_in_mixed(const NodeGroup& group, std::uint64_t all) {
   const auto& pool = *group.pool;
   const auto per_node = units_per_node(pool);
@@ -44,7 +44,7 @@ std::uint64_t idle_in_mixed(const NodeGroup& group, std::uint64_t all) {
   return std::min(all, static_cast<std::uint64_t>(share * static_cast<double>(all)));
 }
 
-// Of the line's nodes, or of what each has `per_node`.
+// Counts the line's nodes by state, or their cores or cards if `per_node` names that field of the pool.
 Shares shares_of(const SinfoLine& line, const char* per_node = nullptr) {
   Shares shares;
   for (const auto& group : line.groups) {
@@ -78,7 +78,7 @@ std::string accelerators_named(const nlohmann::json& pool, std::uint64_t count) 
   return "gpu:" + (model.empty() ? "" : model + ":") + std::to_string(count);
 }
 
-// On average, since sites tell only the sum.
+// The accelerators in use per node, as an average rounded up, since sites report only the sum.
 std::string accelerators_used(Line line) {
   const auto nodes = std::max<std::uint64_t>(1, shares_of(line).all());
   return accelerators_named(pool_in(line), (shares_of(line, "accelerators_per_node").taken + nodes - 1) / nodes);

@@ -11,25 +11,25 @@
 
 namespace hansa::client {
 
-// Nodes of one pool that are in one state. Sites tell how many are, not which: the busy ones are counted first.
+// The nodes of a pool that are in one state. Sites report only counts, so the busy nodes get the lowest numbers.
 struct NodeGroup {
   const nlohmann::json* pool = nullptr;
   std::uint64_t first = 0;
   std::uint64_t nodes = 0;
-  std::string_view state;  // in full
+  std::string_view state;  // the long form, such as "allocated"
 
   bool answers() const { return state != "down" && state != "unknown"; }
-  // By a word of --states, in lower case: "mix", "drain", "all".
+  // Whether the group matches a word of --states, given in lower case: "mix", "drain", "all".
   bool is_in(std::string_view word) const;
 };
 std::vector<NodeGroup> groups_of(const nlohmann::json& pool);
 
-// "taihu-a100-3"
+// Makes up a name from site, pool and number, such as "taihu-a100-3".
 std::string node_name(const nlohmann::json& pool, std::uint64_t node);
 
 struct SinfoLine {
-  std::vector<NodeGroup> groups;  // never empty. The line's counts and nodes are those of all, the rest the first's
-  bool is_strict = false;         // names of nodes rather than of pools, and the default partition marked
+  std::vector<NodeGroup> groups;  // never empty; counts and nodes cover all groups, other columns show the first
+  bool is_strict = false;         // as Slurm does: name nodes instead of pools, and mark the default partition
   std::string default_pool = {};
 };
 // The letters of the columns that add up over groups.

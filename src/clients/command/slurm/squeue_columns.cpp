@@ -21,8 +21,6 @@ namespace {
 
 using Shown = const JobRow&;
 
-// --- Times ----------------------------------------------------------------------------------------------------------
-
 const char* relative_time_format(const std::tm& time) {
   const auto now = std::time(nullptr);
   std::tm today{};
@@ -62,7 +60,7 @@ std::string start_time(Shown row) {
   return slurm_time_text(text_of(*row.job, waits(row) ? "expected_start" : "started"));
 }
 
-// Of a job that runs, when its time limit will end it.
+// For a running job, this is when its time limit will end it.
 std::string end_time(Shown row) {
   const auto ended = text_of(*row.job, "ended");
   const auto started = parse_utc(text_of(*row.job, "started"));
@@ -82,13 +80,11 @@ std::string pending_seconds(Shown row) {
   return std::to_string(static_cast<std::int64_t>(std::max(0.0, until - time("submitted").value_or(until))));
 }
 
-// --- State and place ------------------------------------------------------------------------------------------------
-
 std::string job_state(Shown row) {
   return row.is_strict ? slurm_state_of(*row.job) : text_of(*row.job, "state");
 }
 
-// Empty for a job that has not failed.
+// Slurm's reason for a failed job. Empty if the job has not failed, or if the output need not match Slurm's.
 std::string failure_word(Shown row) {
   const auto state = row.is_strict ? text_of(*row.job, "state") : "";
   if (state == "FAILED") return "NonZeroExitCode";
@@ -106,7 +102,7 @@ bool has_no_priority(Shown row) {
   return row.is_strict && text_of(*row.job, "reason") == "Held";
 }
 
-// All jobs have the priority 1 of 2^32.
+// Every job that is not held has the priority 1, which Slurm prints as a fraction of 2^32.
 std::string priority_as_share(Shown row) {
   return !row.is_strict ? "1" : has_no_priority(row) ? "0.00000000000000" : "0.00000000023283";
 }
@@ -129,12 +125,10 @@ std::string batch_host(Shown row) {
   return hosts && !hosts->empty() ? hosts->front() : "n/a";
 }
 
-// "7", or of what waits in an array "8-20%4".
+// A task's index, such as "7", or the waiting tasks of an array, such as "8-20%4".
 std::string tasks_in_line(Shown row) {
   return text_of(*row.job, text_of(*row.job, "task").empty() ? "array_waiting" : "task");
 }
-
-// --- Resources ------------------------------------------------------------------------------------------------------
 
 std::uint64_t requested(Shown row, const char* field) {
   const auto& job = *row.job;
@@ -145,13 +139,13 @@ std::string typed(Shown row, const char* option) {
   return submitted_option(*row.job, option);
 }
 
-// What the job has, once it has nodes: one that asked for tasks alone, or for a range, may have got more.
+// Counts the allocated nodes once they are known: a job that asked only for tasks, or for a range, may have got more.
 std::uint64_t node_count(Shown row) {
   const auto nodes = expand_host_list(waits(row) ? "" : nodes_given(*row.job));
   return nodes && !nodes->empty() ? nodes->size() : requested(row, "nodes");
 }
 
-// Tasks that were named are shared out over any number of nodes.
+// With --ntasks the total is fixed, so the cores do not grow with the number of nodes that the job got.
 std::uint64_t core_count(Shown row) {
   const bool is_shared_out = !typed(row, "ntasks").empty() || requested(row, "nodes_max") <= requested(row, "nodes");
   return (is_shared_out ? requested(row, "nodes") : node_count(row)) * requested(row, "cores_per_node");
@@ -314,7 +308,7 @@ constexpr Column<JobRow> columns_of_jobs[] = {
     {0, "tres-per-task", "TRES_PER_TASK", [](Shown row) { return typed_behind("gres:gpu:", row, "gpus-per-task"); },
      "N/A"},
 
-    // What no job has here, in the words that Slurm has for a job without it.
+    // Columns for features that Hansa lacks. They show what Slurm prints for a job that does not use the feature.
     {0, "admin_comment", "ADMIN_COMMENT", nullptr, null},
     {0, "AllocSID", "ALLOC_SID", nullptr, "0"},
     {0, "AssocID", "ASSOC_ID", nullptr, "0"},

@@ -10,22 +10,22 @@ namespace hansa::client {
 
 struct JobRow {
   const nlohmann::json* job = nullptr;
-  bool is_strict = true;  // host names for nodes, and none but Slurm's words for states and limits
-  bool converts = true;   // memory as "2G", else as "2048M"
+  bool is_strict = true;  // as Slurm does: show host names, and only Slurm's words for states and limits
+  bool converts = true;   // show memory as "2G" instead of "2048M"; --noconvert turns it off
 };
 
 Listing<JobRow>::Columns job_columns();
 
-// One of them, as squeue itself has it.
+// The value of one column, exactly as Slurm's squeue would print it. The column must exist.
 std::string squeue_value(char letter, const nlohmann::json& job);
 std::string squeue_value(const std::string& name, const nlohmann::json& job);
 
 double run_seconds(const nlohmann::json& job);
 
-// An option of sbatch as the job was given it; empty without it.
+// The value with which an sbatch option was submitted. Empty if the job did not have the option.
 std::string submitted_option(const nlohmann::json& job, const char* name);
 
-// One of the API's times as SLURM_TIME_FORMAT wants it, by default "2026-03-01T16:34:56"; empty for none.
+// Formats an API timestamp by SLURM_TIME_FORMAT, by default as "2026-03-01T16:34:56". An empty one stays empty.
 std::string slurm_time_text(const std::string& utc);
 
 }  // namespace hansa::client

@@ -25,7 +25,7 @@ std::string this_machine() {
   return split(machine_name() + ".localhost", '.').front();
 }
 
-// With a slash it is the name of a file that has the list.
+// As in Slurm, a `list` with a slash is the name of a file that holds the list.
 Result<std::set<std::string>> nodes_named_by(std::string list) {
   if (list.find('/') != std::string::npos) {
     std::ifstream file(list);
@@ -98,8 +98,8 @@ bool JobChoice::admits(const nlohmann::json& job) const {
          (has(sites_, site) || (follows_jobs_ && has(sites_, origin))) && (nodes_.empty() || has_node_of(job));
 }
 
-// By every name that the commands show: "taihu-a100-3", "taihu:a100[3]", "taihu:a100". At a site that starts processes,
-// its machine plays all nodes.
+// Accepts every name that the commands show: "taihu-a100-3", "taihu:a100[3]", "taihu:a100". With the process backend,
+// this machine's name matches too, since it stands in for all nodes.
 bool JobChoice::has_node_of(const nlohmann::json& job) const {
   if (node_list_of(job).empty()) return false;
   const auto host = text_of(job, "host");

@@ -11,17 +11,17 @@
 
 namespace hansa::client {
 
-// The last value of an option, in parts. An empty one is a part, which no job meets: a variable that is not set must
-// not mean everybody's jobs.
+// Splits the option's last value at commas. An empty value gives one empty item, which matches no job: an unset shell
+// variable must not select everybody's jobs.
 std::set<std::string> listed(const Args& args, std::string_view option);
 
-// Those of --clusters; none for "all". One that is no site is refused: else its jobs would seem to have ended.
+// The sites in --clusters; empty for "all". An unknown name is refused, or else its jobs would seem to have ended.
 Result<std::set<std::string>> sites_named(Daemon& daemon, const Args& args);
 
-// --account, --qos, --licenses, --reservation, --wckey, --nodelist and --clusters.
+// Filters jobs by --account, --qos, --licenses, --reservation, --wckey, --nodelist and --clusters.
 class JobChoice {
  public:
-  // `follows_jobs`: a tool looks for its jobs in the cluster that it named, wherever they run.
+  // With `follows_jobs`, --clusters also matches a job's origin, since tools look for a job where they submitted it.
   static Result<JobChoice> of(Daemon& daemon, const Args& args, bool follows_jobs);
 
   bool admits(const nlohmann::json& job) const;
@@ -29,7 +29,7 @@ class JobChoice {
  private:
   bool has_node_of(const nlohmann::json& job) const;
 
-  std::set<std::string> accounts_, qualities_;  // of service; both in capitals, since Slurm takes any case
+  std::set<std::string> accounts_, qualities_;  // --account and --qos, in capitals, since Slurm ignores their case
   std::set<std::string> licenses_, reservations_, keys_, nodes_, sites_;
   bool follows_jobs_ = false;
 };

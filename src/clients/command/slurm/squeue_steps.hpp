@@ -18,8 +18,8 @@ struct StepRow {
 
 Listing<StepRow>::Columns step_columns();
 
-// Those of a job that are `wanted`: "1042.0", "1042_7.batch"; empty: all. A host that does not answer is named on
-// standard error, and its job shown with the script alone.
+// The job's steps that are in `wanted`, such as "1042.0" or "1042_7.batch"; all if it is empty. If the host does not
+// answer, that is said on standard error, and only the step "batch" is returned.
 Result<std::vector<StepRow>> steps_of(Daemon& daemon, const JobRow& job, const std::set<std::string>& wanted);
 
 }  // namespace hansa::client

@@ -53,7 +53,7 @@ class HeldAllocation {
 
   Status submit(SubmitForm form, const std::string& site) {
     form.sites = {site};
-    if (!form.image.empty() && ::access(".", W_OK) == 0) {  // an image shows the folder only to a job that runs in it
+    if (!form.image.empty() && ::access(".", W_OK) == 0) {  // in an image, only a job run in the folder can see it
       form.in_folder = true;
       form.stdout_path = log_ = ".hansa-allocation-" + random_key();
     }
@@ -65,7 +65,7 @@ class HeldAllocation {
   }
 
  private:
-  // 0 when none has come that ends a program; -1 for a key of the terminal.
+  // Returns a pending signal's number, or -1 if a key such as Ctrl-C sent it. Returns 0 for none, SIGCHLD or SIGWINCH.
   int take_signal() const {
     for (signalfd_siginfo signal{}; ::read(signals_.get(), &signal, sizeof signal) > 0;) {
       if (signal.ssi_signo != SIGCHLD && signal.ssi_signo != SIGWINCH)
@@ -93,7 +93,7 @@ class HeldAllocation {
     return refusal("Job allocation " + job_ + " has been revoked");
   }
 
-  // What the terminal sends, the command gets by itself.
+  // Signals from the terminal are not passed on, because the command gets them directly.
   Outcome run_command_in(const std::vector<std::string>& command, StepVariables variables) const {
     if (talks_) complain("Granted job allocation " + job_);
     std::error_code ignored;
@@ -117,10 +117,10 @@ class HeldAllocation {
   const Fd signals_ = catch_signals();
   const std::string socket_ = "@hansa-steps-" + random_key();
   std::string job_;
-  std::string log_;  // in the current folder; empty: the site keeps it
+  std::string log_;  // the job's log file in the current folder; empty if the site keeps the log
 };
 
-// Whether one of these sites would let this user enter the smallest job there.
+// Whether one of the sites offers to run a minimal job that this user may open a shell in.
 bool offers_sessions(Daemon& daemon, const std::vector<std::string>& sites, const std::vector<std::string>& pools) {
   const nlohmann::ordered_json job{{"script", "#!/bin/sh\n"},
                                    {"resources", {{"pools", pools}, {"time_limit_s", 60}}},
@@ -131,7 +131,7 @@ bool offers_sessions(Daemon& daemon, const std::vector<std::string>& sites, cons
                                       [](const auto& line) { return flag_of(line, "offers"); });
 }
 
-// Those of -M, or else those that have a partition which this site lacks. Empty: any.
+// The sites that -M names, or else those that have a requested partition which this site lacks. Empty means any site.
 std::vector<std::string> sites_for_allocation(Daemon& daemon, const Args& options, const SubmitForm& form,
                                               const std::string& home) {
   if (const auto named = options.last("clusters"))
@@ -149,7 +149,8 @@ std::vector<std::string> sites_for_allocation(Daemon& daemon, const Args& option
   return leaves ? sites : std::vector<std::string>();
 }
 
-// Without what only chooses the allocation. Another site's Slurm knows none of this site's names.
+// Builds srun's command line without the options that only choose the allocation. If the job may run elsewhere, it also
+// drops accounts, partitions and the like, which another site's Slurm does not know.
 std::vector<std::string> srun_in_allocation(const std::string& srun, Args args, bool may_be_elsewhere) {
   std::erase_if(args.given, [&](const auto& given) {
     return is_among(given.first, " clusters idle travel workspace sites ") ||
@@ -161,7 +162,7 @@ std::vector<std::string> srun_in_allocation(const std::string& srun, Args args, 
   return words;
 }
 
-// On this machine if its site takes the job; `local` is the command for that case.
+// Runs `local` on this machine if its own site takes the job. Otherwise the allocation is reached through streams.
 Outcome run_in_allocation(Context& context, const Args& options, StreamedAllocation wanted,
                           const std::vector<std::string>& local) {
   const auto version = read_json(context.daemon, "/v1/version");
@@ -212,7 +213,7 @@ Outcome alias_srun(Context& context, const Args& given) {
                               .is_session = args->has("pty")},
                              local);
   }
-  // Under hansa prepare --run (watch/watched_run.cpp).
+  // hansa prepare --run sets this variable, so that each task runs under strace (watch/watched_run.cpp).
   if (const auto tracer = from_environment("HANSA_STEP_TRACER"); !tracer.empty() && !args->has("multi-prog")) {
     if (job == "0") become_program(args->words, current_variables());
     args->words.insert(args->words.begin(), tracer);

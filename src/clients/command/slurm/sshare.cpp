@@ -21,7 +21,7 @@
 namespace hansa::client {
 namespace {
 
-// Slurm prints factors as whole numbers: this is the weight of the only one.
+// Slurm prints priorities as whole numbers. This is the weight of fair share, the only factor that Hansa has.
 constexpr double share_points = 10'000;
 
 Result<nlohmann::json> read_shares(Context& context) {
@@ -37,8 +37,6 @@ bool is_selected_by(const Args& args, const char* option, const std::vector<std:
   const auto wanted = split(*list, ',');
   return std::ranges::find_first_of(wanted, names) != wanted.end();
 }
-
-// --- sshare ---------------------------------------------------------------------------------------------------------
 
 struct ShareColumn {
   std::string_view name;
@@ -66,7 +64,7 @@ constexpr ShareColumn share_columns[] = {
     {"TRESRunMins", 30, nullptr, nullptr},
 };
 
-// By its name or the beginning of it, in any case.
+// Finds each column by its name or a prefix of it, ignoring case, and fills in its full name and default width.
 Result<std::vector<const ShareColumn*>> find_share_columns(std::vector<AccountingColumn>& columns) {
   std::vector<const ShareColumn*> found;
   for (auto& column : columns) {
@@ -110,16 +108,14 @@ bool is_share_shown(const Args& args, const nlohmann::json& share) {
   return args.has("users") ? is_selected_user(args, "users", user) : args.has("all") || user == user_name();
 }
 
-// --- sprio ----------------------------------------------------------------------------------------------------------
-
 using ShareFactors = std::map<std::vector<std::string>, double>;  // by origin, budget and user
 
-// Of the job's user, times that of each account above. A guest's budget is not shown here.
+// Multiplies the factors of the job's origin, budget and user. This site does not see the budget of a guest.
 double factor_of(const nlohmann::json& job, const ShareFactors& factors) {
   const auto origin = text_of(job, "origin");
   auto budget = text_of(object_of(job, "cost"), "budget"), user = text_of(job, "user");
   if (const auto colon = budget.find(':'); colon != budget.npos)
-    budget = budget.substr(0, colon) + ":main";  // an organisation's
+    budget = budget.substr(0, colon) + ":main";  // all budgets of an organisation count as its main one
   if (user.ends_with("@" + origin)) user.erase(user.rfind('@'));
   double factor = 1;
   for (const auto& name :

@@ -36,7 +36,7 @@ std::string peak_of_step(Step step) {
   return step.contains("memory_peak_bytes") ? figure_of_step(number_of(step, "memory_peak_bytes") / 1024) + "K" : "";
 }
 
-// Of several tasks only the largest is known.
+// Only the largest task's peak memory is recorded, so this is empty for a step with several tasks.
 std::string peak_of_only_task(Step step) {
   return number_of(step, "tasks") == 1 ? peak_of_step(step) : "";
 }
@@ -51,7 +51,7 @@ std::string mean_cpu_of_step(Step step) {
 }
 
 struct StepFact {
-  std::string_view names;  // each between blanks
+  std::string_view names;  // the field names, each with a space before and after it
   std::string (*of)(Step step);
 };
 
@@ -78,7 +78,7 @@ constexpr StepFact all_step_facts[] = {
     {" TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot ", use_of_only_task},
 };
 
-// A job's use includes that of its steps. A script that the time limit ended counts as cancelled.
+// The steps' CPU time is subtracted, as the job's total includes it. A script that timed out shows as CANCELLED.
 nlohmann::json accounted_script(const nlohmann::json& job, const std::vector<nlohmann::json>& others) {
   auto step = has_run(job) ? object_of(job, "outcome") : nlohmann::json::object();
   step.update(batch_step(job));
@@ -103,7 +103,7 @@ nlohmann::json batch_step(const nlohmann::json& job) {
 }
 
 std::vector<nlohmann::json> accounted_steps(Daemon& daemon, const nlohmann::json& job) {
-  static std::set<std::string> silent_hosts;  // each question would wait for them again
+  static std::set<std::string> silent_hosts;  // not asked again, as each request would wait for a timeout
   std::vector<nlohmann::json> steps;
   if (text_of(job, "started").empty()) return steps;
   const bool runs = text_of(job, "state") == "RUNNING" && !silent_hosts.contains(text_of(job, "host"));

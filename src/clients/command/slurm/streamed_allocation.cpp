@@ -21,12 +21,12 @@
 namespace hansa::client {
 namespace {
 
-// In the job's temporary folder.
+// The socket lies in the job's temporary folder, beside the file that HANSA_STEPS names.
 std::string allocation_socket() {
   return from_environment("HANSA_STEPS") + ".owner";
 }
 
-// Each question waits a minute for a daemon that is away.
+// Retries while the daemon is unreachable. Each try itself waits a minute, so the tries count minutes.
 template <class Ask>
 auto ask_through_break(const Ask& ask) {
   auto answer = ask();
@@ -54,7 +54,7 @@ class AllocationClient {
   }
 
  private:
-  // The job's arguments name the program, so that what it needs is found as for a script.
+  // The program is added to the job's arguments only so that the submission finds its needs, as it does for a script.
   Status submit() {
     auto form = wanted_.form;
     form.in_folder = form.passed_through.reach = form.manner.wait = true;
@@ -80,7 +80,7 @@ class AllocationClient {
     if (const auto job = read_json(context_.daemon, "/v1/jobs/" + job_)) tell_once(text_of(*job, "reason"));
   }
 
-  // Sites may answer long after the wait has begun.
+  // This is called repeatedly, because sites may answer long after the wait has begun. Each reason is printed once.
   void tell_why_it_waits() {
     tell_once("job " + job_ + " queued and waiting for resources");
     const auto why = read_json(context_.daemon, "/v1/jobs/" + job_ + "/why");
@@ -94,7 +94,7 @@ class AllocationClient {
     }
   }
 
-  // Returns the host.
+  // Waits until the job runs, and returns the name of its host.
   Result<std::string> await_start() {
     const Interruptions interruptions;
     auto tell_at = std::chrono::steady_clock::now() + std::chrono::seconds(wanted_.at_once ? 10 : 3);
@@ -116,8 +116,8 @@ class AllocationClient {
     return revoked();
   }
 
-  // A child keeps that stream. Its input ends with this process, and it outlives a kill of this process's group.
-  // So it can tell the job at once that the client is gone, which a broken connection does not prove.
+  // Forks a child that holds the stream for the exit code. The child sees this process end, and survives a kill of its
+  // group. So it can tell the job at once that the client is gone, which a broken connection does not prove.
   Status become_owner(const Interruptions& interruptions) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return revoked();
@@ -134,7 +134,7 @@ class AllocationClient {
     return success();
   }
 
-  // A job that has just started may not take a stream yet. Only the command's stream tells of a break.
+  // Retries, as a job that has just started may refuse streams. Stays silent, as the command's stream reports breaks.
   [[noreturn]] void keep_owning() const {
     const Fd errors(::dup(2));
     ::dup2(Fd(::open("/dev/null", O_WRONLY)).get(), 2);
@@ -169,7 +169,7 @@ class AllocationClient {
                       {.has_terminal = has_terminal, .passes_signals = !has_terminal, .outlives_breaks = true});
   }
 
-  // A job that ends by itself keeps its own state and reason.
+  // Does not cancel a job that has ended by itself, so that the job keeps its own state and reason.
   void cancel_unless_ended(const char* wait) const {
     const auto reply = ask_for_news(context_.daemon, "/v1/jobs/" + job_, wait);
     if (reply && object_of(nlohmann::json::parse(reply->body, nullptr, false), "outcome").empty())
@@ -186,7 +186,7 @@ class AllocationClient {
 
   Context& context_;
   const StreamedAllocation& wanted_;
-  nlohmann::json answer_;  // to the submission
+  nlohmann::json answer_;  // the daemon's answer to the submission
   std::string job_;
   Fd owner_;
   std::set<std::string> told_;
@@ -209,7 +209,7 @@ Outcome hold_allocation() {
   return ::read(owner.get(), &code, 1) == 1 ? Outcome(code) : refusal(tr("the allocation has lost its client"));
 }
 
-// The job's setup may still be running.
+// Retries until hold_allocation() listens, since the job's setup command may still be running.
 Outcome own_allocation() {
   Fd holder;
   for (pollfd input{0, POLLIN}; !(holder = unix_socket_at(allocation_socket(), ::connect)).valid();) {

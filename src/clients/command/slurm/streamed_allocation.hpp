@@ -12,15 +12,15 @@ namespace hansa::client {
 struct StreamedAllocation {
   SubmitForm form;
   std::vector<std::string> program;  // as its user wrote it; empty: a shell
-  std::vector<std::string> starter;  // the words before it
-  bool is_session = false;           // it gets a terminal if its user has one, and stops when it is idle
+  std::vector<std::string> starter;  // the words that are put before `program`, such as srun and its options
+  bool is_session = false;           // interactive: it gets a terminal if its user has one, and stops when idle
   bool at_once = false;
   bool talks = false;
 };
 
 Outcome run_streamed_allocation(Context& context, const StreamedAllocation& wanted);
 
-// As the first word of srun, within the job.
+// Internal first arguments of srun inside the job: "hold" waits for the exit code, and "own" delivers it.
 inline constexpr const char* hold_option = "--allocation=hold";
 inline constexpr const char* own_option = "--allocation=own";
 Outcome hold_allocation();

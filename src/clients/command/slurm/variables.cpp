@@ -11,13 +11,13 @@ namespace {
 struct AliasVariable {
   const char* name;
   std::string_view option;
-  std::string_view yields_to = {};  // further options, with commas between them
+  std::string_view yields_to = {};  // options, separated by commas, of which any overrides the variable
 };
 
 constexpr std::string_view formats_of_squeue = "format,Format,long,start,steps";
 constexpr std::string_view formats_of_sinfo = "Format,list-reasons,long,Node,summarize";
 
-// Those for options without an effect are left out.
+// Variables for options that have no effect here are left out.
 constexpr AliasVariable alias_variables[] = {
     {"SCANCEL_ACCOUNT", "account"},
     {"SCANCEL_BATCH", "batch"},
@@ -67,9 +67,9 @@ bool names_jobs(const Args& args) {
 
 }  // namespace
 
-// The clusters in a login profile are Slurm's and no sites, so only commands under Slurm's own names go by them.
+// SLURM_CLUSTERS in a login profile names Slurm clusters, not sites. So it counts for squeue, but not for hansa-squeue.
 void add_variables(const Verb& alias, bool has_slurms_name, Args& args) {
-  if (alias.name == "scancel" && !has_slurms_name && !names_jobs(args)) return;  // that has always ended nothing
+  if (alias.name == "scancel" && !has_slurms_name && !names_jobs(args)) return;  // variables alone must cancel nothing
   for (const auto& variable : alias_variables) {
     if (std::string_view(variable.name).starts_with(in_capitals(alias.name) + "_")) add_variable(variable, alias, args);
   }

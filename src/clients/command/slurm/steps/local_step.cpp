@@ -31,7 +31,7 @@ class StepStreams {
     return problem_.empty() ? success() : refusal(problem_);
   }
 
-  // A child of its own, which may block: each task gets all that comes through a pipe.
+  // Copies srun's input to each task's pipe. A child process does that, because the writes may block.
   void copy_input() {
     input_.reset();
     if (!copies_.empty() && ::fork() == 0) {
@@ -47,7 +47,7 @@ class StepStreams {
   }
 
  private:
-  // Empty: srun's own stream.
+  // The file for one of a task's streams. Empty if the task uses srun's own stream.
   std::string file_of(const char* option, const TaskStart& task) const {
     const auto pattern = args_.last(option).value_or(args_.has("pty") ? "0" : "all");
     if (pattern == "all" || pattern == task.variables.at("SLURM_PROCID")) return {};
@@ -85,7 +85,7 @@ class StepStreams {
   std::string problem_;
 };
 
-// Lines of --multi-prog: "0-3 ./worker %t %o".
+// Finds the task's command in a --multi-prog file, whose lines are like "0-3 ./worker %t %o".
 Result<std::vector<std::string>> program_of_task(const std::vector<std::string>& words, std::int32_t task) {
   std::ifstream file(words[0]);
   for (std::string ranks, line; file >> ranks && std::getline(file, line);) {
@@ -131,7 +131,7 @@ Status prepare_local_step(const Args& args) {
   return success();
 }
 
-// Nothing without the option, and 0 without a value.
+// Returns nullopt if the option is absent, and 0 if it has no value.
 Result<std::optional<std::chrono::seconds>> seconds_of_option(const Args& args, const std::string& name) {
   if (!args.has(name)) return std::optional<std::chrono::seconds>();
   const auto count = parse_count(args.last(name)->empty() ? "0" : *args.last(name));

@@ -14,13 +14,13 @@
 namespace hansa::client {
 namespace {
 
-// Slurm opens a step's files outside the mounts.
+// Translates a path in the job's folder to its place at the host, as Slurm opens a step's files outside the mounts.
 std::string path_at_host(const std::string& path, const std::string& run_folder) {
   const auto copy = from_environment("HANSA_FOLDER_COPY");
   return path_is_within(path, copy) ? run_folder + "/work" + path.substr(copy.size()) : path;
 }
 
-// Slurm's srun hands on its own limits, but outside an image those are not the script's.
+// Passes the script's umask and limits on. For a job in an image, srun runs outside it and has other limits.
 std::vector<std::string> words_before_task(const Args& args, const std::string& run_folder, const std::string& start) {
   const auto mask = ::umask(0);
   ::umask(mask);
@@ -40,7 +40,7 @@ std::string quoted_for_multi_prog(const std::vector<std::string>& words) {
   return text;
 }
 
-// Each line has ranks, and then a command.
+// Each line of a --multi-prog file has ranks and then a command. Writes a copy with `before` between the two.
 Status rewrite_multi_prog(std::string& path, const std::vector<std::string>& before, const std::string& run_folder) {
   std::ifstream lines(path);
   if (!lines) return not_found("--multi-prog: can't read " + path);

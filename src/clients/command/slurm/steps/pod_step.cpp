@@ -39,7 +39,7 @@ bool PodStep::lend_folder(const std::vector<std::string>& nodes) {
   return std::ranges::all_of(lenders_, is_done);
 }
 
-// One after the other: of two versions of a file, the newer one stays.
+// The pods return their changes one after the other, so that the newer of two versions of a file stays.
 bool PodStep::take_folder_back() const {
   const auto gives_back = [](const Fd& lender) { return ::shutdown(lender.get(), SHUT_WR) == 0 && is_done(lender); };
   return std::ranges::count_if(lenders_, gives_back) == std::ssize(lenders_);

@@ -9,10 +9,10 @@
 
 namespace hansa::client {
 
-// Outside such a job it does nothing.
+// Outside a Kubernetes job on several nodes, all methods do nothing.
 class PodStep {
  public:
-  // These two are false when hansa-pod has said what went wrong.
+  // These two return false on failure. hansa-pod prints the cause itself.
   bool lend_folder(const std::vector<std::string>& nodes);
   bool take_folder_back() const;
 

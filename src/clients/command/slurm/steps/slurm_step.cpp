@@ -1,4 +1,4 @@
-// A step that Slurm's own srun starts. The stand-in stays as its parent, to log the step for sacct at the job's origin.
+// A step that Slurm's own srun starts. Hansa's srun stays as its parent, to log the step for sacct at the job's origin.
 // Its counterpart on the nodes is the task prolog in src/backends/shared/environment/job_commands.cpp.
 #include <fcntl.h>
 #include <poll.h>
@@ -25,8 +25,8 @@ bool create_sign(const std::string& path) {
   return Fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)).valid();
 }
 
-// srun gets Slurm's number of the job; the tasks and their files get the one that the job knows. What the prolog needs
-// begins with SLURM_, so that it passes any --export.
+// Slurm's srun needs Slurm's job id, while the tasks and their file names keep Hansa's. The variables for the task
+// prolog begin with SLURM_, so that they pass any --export.
 void use_slurms_number(Args& args, StepVariables& variables) {
   for (auto& [name, value] : args.given) {
     if (name == "output" || name == "error" || name == "input") value = expand_step_file(value, variables, "tnNs");
@@ -39,7 +39,7 @@ void use_slurms_number(Args& args, StepVariables& variables) {
   variables["SLURM_JOB_ID"] = variables["SLURM_JOBID"] = variables["HANSA_SLURM_JOB_ID"];
 }
 
-// The script's values are those of the first node.
+// The script's device variables describe only the first node, so the task prolog sets them anew on each node.
 void leave_devices_to_prolog(StepVariables& variables) {
   const auto names = from_environment("HANSA_SLURM_DEVICE_VARIABLES"), of_job = from_environment("SLURM_JOB_GPUS");
   if (names.empty() || of_job == "NoDevFiles" || (of_job.empty() && !variables.contains("SLURM_HANSA_NODE_CARDS")))
@@ -48,7 +48,7 @@ void leave_devices_to_prolog(StepVariables& variables) {
   variables["SLURM_HANSA_DEVICE_VARIABLES"] = names;
 }
 
-// A terminal, the run's wrapper and Slurm signal both processes themselves.
+// Signals from a terminal, the run's wrapper or Slurm are not passed on, because Slurm's srun gets them directly.
 void pass_signals_to_srun(int signals, pid_t srun) {
   for (signalfd_siginfo signal{}; ::read(signals, &signal, sizeof signal) > 0;) {
     if (signal.ssi_signo == SIGCHLD || signal.ssi_code == SI_KERNEL) continue;
@@ -59,7 +59,7 @@ void pass_signals_to_srun(int signals, pid_t srun) {
   }
 }
 
-// Once the prolog of the first task has written `file`.
+// Logs the step's start once, as soon as the prolog of the first task has written `file`.
 void note_start_of_step(const std::string& file, RunStep& step) {
   if (step.started.known() || !(std::ifstream(file) >> step.number >> step.tasks >> step.cores >> step.nodes)) return;
   step.started = step_clock();
@@ -109,7 +109,7 @@ Outcome run_slurm_step(Args args) {
   leave_devices_to_prolog(variables);
   auto words = as_words(args);
   words.insert(words.begin(), program);
-  // The job's wrapper looks for what steps left alive only if it finds the shared file.
+  // The job's wrapper searches for processes left over from steps only if the file `shared` exists.
   const auto shared = from_environment("HANSA_STEPS"), own = shared + "." + random_key();
   if (!is_of_hansa || !create_sign(shared) || !create_sign(own)) become_program(words, variables);
   variables["SLURM_HANSA_STEP_FILE"] = own;

@@ -9,7 +9,7 @@
 namespace hansa::client {
 namespace {
 
-// Their letters go before sbatch's.
+// srun's own options. Where sbatch uses the same letter for another option, this table wins.
 constexpr SbatchOption step_options[] = {
     {"accel-bind", 0, SbatchValue::needed},
     {"bcast", 0, SbatchValue::optional},
@@ -46,7 +46,7 @@ constexpr SbatchOption step_options[] = {
     {"x11", 0, SbatchValue::optional},
 };
 
-// Hansa's own, for the allocation.
+// Options that Slurm lacks. They apply to the allocation, not to the step.
 constexpr SbatchOption session_options[] = {
     {"idle", 0, SbatchValue::needed}, {"travel", 0, SbatchValue::needed}, {"workspace", 0, SbatchValue::needed}};
 
@@ -70,12 +70,12 @@ const SbatchOption* srun_option(char letter) {
   return own != nullptr ? own : find_sbatch_option(letter);
 }
 
-// These return the option that takes the next word for its value, if one does.
+// This and read_short_options() return the option whose value is the next word, or null if there is none.
 const SbatchOption* read_long_option(const std::string& word, Args& args) {
   const auto equals = word.find('=');
   const auto typed = word.substr(0, equals).substr(2);
   auto name = typed;
-  std::replace(name.begin(), name.end(), '_', '-');  // --cpu_bind, of older releases
+  std::replace(name.begin(), name.end(), '_', '-');  // older Slurm releases wrote --cpu_bind
   const auto* option = srun_option(name);
   args.given.emplace_back(option != nullptr ? std::string(option->name) : typed,
                           equals == std::string::npos ? "" : word.substr(equals + 1));
@@ -93,7 +93,7 @@ Result<const SbatchOption*> read_short_options(const std::string& word, Args& ar
   return static_cast<const SbatchOption*>(nullptr);
 }
 
-// Slurm before 23.02 lacks the option.
+// Replaces --tres-per-task by the equivalent plain options, because Slurm before 23.02 lacks it.
 void spell_out_tres(Args& args) {
   for (auto& given : std::exchange(args.given, {})) {
     const auto plain = given.first == "tres-per-task" ? options_for_tres(given.second) : std::vector{given};

@@ -9,15 +9,15 @@
 
 namespace hansa::client {
 
-// By their full names; the words are the command. An option that is not known is kept, if it needs no guess.
+// Returns options by their long names, and the command as the words. An unknown long option is kept as it was typed.
 Result<Args> parse_srun(std::span<const std::string> words);
 
 bool is_srun_option(const std::string& name);
 std::vector<std::string> as_words(const Args& args);
 std::string name_of_step(const Args& args);
-// With the options that variables such as SLURM_LABELIO stand for (srun_variables.cpp). The command line goes first.
+// Adds the options that variables such as SLURM_LABELIO stand for (srun_variables.cpp). The command line wins.
 Args with_srun_variables(Args args, bool is_in_job);
-// Those that say what an allocation must have.
+// Keeps only the options that describe the allocation, and drops those of the step.
 Args allocation_options(const Args& args);
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// The variables by which srun takes options. Those for options without an effect are left out.
+// The environment variables that stand for options of srun. Those whose options have no effect here are left out.
 #include <cstdlib>
 
 #include "src/api/job_options/formats.hpp"
@@ -13,7 +13,7 @@ struct SrunVariable {
   bool is_flag = false;
 };
 
-// Of two for one option the first counts.
+// If two variables set the same option, the first in this table wins.
 constexpr SrunVariable variables_of_steps[] = {
     {"SRUN_CPUS_PER_TASK", "cpus-per-task"},
     {"SRUN_ERROR", "error"},
@@ -43,7 +43,7 @@ constexpr SrunVariable variables_of_steps[] = {
     {"SLURM_WORKING_DIR", "chdir"},
 };
 
-// In a job these describe the job, and the plan of a step starts from them.
+// These count as options only outside a job. Inside one they describe the job, and plan_step() reads them as defaults.
 constexpr SrunVariable variables_of_allocations[] = {
     {"SLURM_ACCOUNT", "account"},
     {"SLURM_CONSTRAINT", "constraint"},

@@ -17,7 +17,7 @@ static Status check_step_image(const std::string& wanted, const std::string& own
                  ": submit the job with --container-image=" + wanted);
 }
 
-// Without its mount, a step would run whatever the image has at that path.
+// Refuses a mount that the job lacks, because the step would silently use whatever the image has at that path.
 static Status check_step_mounts(const std::string& list) {
   std::error_code error;
   const auto of_job = "," + from_environment("HANSA_MOUNTS");

@@ -12,7 +12,7 @@
 
 namespace hansa::client {
 
-// Steps within a step wait for each other, but not for the step around them: that would never end.
+// Nested steps lock their own range of bytes. They wait for each other, but waiting for the outer step would deadlock.
 static off_t first_byte_of_ledger() {
   const auto outer = parse_count(from_environment("SLURM_STEP_ID"));
   return outer ? (off_t{*outer} + 1) << 30 : 1;
@@ -26,7 +26,7 @@ std::uint32_t StepLedger::next_step() const {
   return write_all(file_.get(), ".") ? static_cast<std::uint32_t>(::lseek(file_.get(), 0, SEEK_CUR) - 1) : 0;
 }
 
-// Without locks, nobody waits.
+// If the file system does not support locks, this reports success, so that no step waits.
 bool StepLedger::lock(int command, short type, off_t at, off_t bytes) const {
   struct flock range {
     .l_type = type, .l_whence = SEEK_SET, .l_start = at, .l_len = bytes
@@ -52,7 +52,7 @@ bool StepLedger::take_node(const StepPlan& plan, std::uint32_t index, StepNode& 
   return false;
 }
 
-// All or nothing, and one step at a time.
+// Takes all resources of the plan or none. The lock on byte 0 lets only one step try at a time.
 bool StepLedger::take_now(StepPlan& plan) const {
   lock(F_SETLKW, F_WRLCK, 0, 1);
   auto node = plan.nodes.begin();

@@ -1,5 +1,5 @@
-// What the steps of a job share, in one file: its length counts them, and a lock on a byte is a core or an accelerator
-// of a node. The locks end with srun, however it ends.
+// Divides a job's resources among its steps through one file. The file's length counts the steps, and a lock on a byte
+// claims a core or an accelerator of a node. The kernel releases the locks when srun ends, however it ends.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,7 @@ class StepLedger {
   StepLedger();
 
   std::uint32_t next_step() const;
-  // Waits until other steps have left enough, and moves the plan's nodes there. False when `patience` is over.
+  // Waits for enough free cores and accelerators, locks them, and writes them into `plan`. False after `patience`.
   bool take(StepPlan& plan, std::optional<std::chrono::seconds> patience, bool is_quiet) const;
 
  private:
@@ -29,7 +29,7 @@ class StepLedger {
   const off_t first_byte_;
 };
 
-// Into the job's log of steps, if it has one.
+// Appends the step to the job's log of steps, if the job has one.
 void note_step(const RunStep& step);
 WallTime step_clock();
 

@@ -13,7 +13,7 @@
 namespace hansa::client {
 namespace {
 
-// Of "4", "2-4" or "gpu:a100:2"; 0 without one.
+// The first number after the last colon of a text such as "4", "2-4" or "gpu:a100:2"; 0 if there is none.
 std::uint32_t count_of_option(const std::string& text) {
   std::uint32_t number = 0;
   std::from_chars(text.data() + (text.rfind(':') + 1), text.data() + text.size(), number);
@@ -41,7 +41,7 @@ std::vector<StepTask> spread_tasks(std::uint32_t tasks, std::uint32_t nodes, boo
   return spread;
 }
 
-// "3(x2),2".
+// Writes the tasks per node in Slurm's notation: "3(x2),2" for 8 tasks on 3 nodes.
 std::string tasks_on_nodes(std::size_t tasks, std::size_t nodes) {
   const auto group = [](std::size_t each, std::size_t count) {
     return std::to_string(each) + (count > 1 ? "(x" + std::to_string(count) + ")" : "");
@@ -50,7 +50,8 @@ std::string tasks_on_nodes(std::size_t tasks, std::size_t nodes) {
   return (more > 0 ? group(tasks / nodes + 1, more) + "," : "") + group(tasks / nodes, nodes - more);
 }
 
-// Whichever of the vendors' variables lists the job's devices. They come with those of the node that srun runs on.
+// Narrows each vendor's device variable to `kept`. The variables describe srun's own node, so other nodes' devices come
+// from HANSA_STEP_DEVICES.
 void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, std::uint32_t node,
                   StepVariables& variables) {
   const auto by_node = split(variables.contains("HANSA_STEP_DEVICES") ? variables["HANSA_STEP_DEVICES"] : "", ';');
@@ -62,7 +63,7 @@ void keep_devices(const std::vector<std::uint32_t>& kept, std::uint32_t of_job, 
     value.clear();
     for (const auto index : kept) value += (value.empty() ? "" : ",") + devices[index % of_job];
   }
-  // HIP counts within the devices that ROCR leaves.
+  // HIP_VISIBLE_DEVICES counts within the devices that ROCR_VISIBLE_DEVICES leaves visible.
   if (!variables.contains("ROCR_VISIBLE_DEVICES") || variables["ROCR_VISIBLE_DEVICES"].empty()) return;
   auto& of_hip = variables["HIP_VISIBLE_DEVICES"] = "0";
   for (std::size_t index = 1; index < kept.size(); ++index) of_hip += "," + std::to_string(index);
@@ -91,7 +92,7 @@ std::vector<std::uint32_t> places_among(const std::vector<std::string>& all, con
   return places;
 }
 
-// With --exclusive a job has all of a node's, and its steps those that it asked for.
+// With --exclusive a job has all accelerators of a node, but its steps get only as many as the job asked for.
 std::vector<std::uint32_t> gpus_asked_for(std::uint32_t of_job, const StepVariables& job) {
   const auto asked = job.find("SLURM_GPUS_PER_NODE");
   const auto count = asked == job.end() ? 0 : count_of_option(asked->second);

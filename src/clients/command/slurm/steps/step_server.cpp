@@ -37,7 +37,7 @@ std::vector<std::string> receive_words(int socket) {
   return words;
 }
 
-// A terminal for the step. The user's own passes every key on while this lives.
+// A pseudo-terminal for the step. While it exists, the user's terminal is in raw mode and passes every key on.
 class StepTerminal {
  public:
   StepTerminal() : master_(::posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC)) {
@@ -67,7 +67,7 @@ class StepTerminal {
   termios before_{};
 };
 
-// False when nothing was there. A source that has ended is no longer waited for.
+// Returns false if nothing was copied. At the end of the source it sets `from.fd` to -1, so that poll() skips it.
 bool pass_bytes(pollfd& from, int to) {
   if (from.revents == 0) return false;
   char piece[1024];
@@ -95,13 +95,13 @@ Outcome follow_step(int connection, const StepTerminal* terminal) {
   return ::read(connection, &code, 1) == 1 ? Outcome(code) : refusal("the job has ended, and this step with it");
 }
 
-// The client's environment, with what the job has of its own.
+// Runs srun in the client's environment. The job's HANSA_… and device variables replace the client's.
 [[noreturn]] void become_step(std::vector<std::string> words, const std::vector<std::string>& environment) {
   StepVariables variables;
   for (const auto& each : environment)
     variables.emplace(each.substr(0, each.find('=')), each.substr(each.find('=') + 1));
   variables.erase("HANSA_STEP_SOCKET");
-  const bool is_in_image = !from_environment("HANSA_IMAGE").empty();  // whose variables the client lacks
+  const bool is_in_image = !from_environment("HANSA_IMAGE").empty();  // the client lacks the image's variables
   for (const auto& [name, value] : current_variables()) {
     if (name.starts_with("HANSA_") || is_device_variable(name) || (is_in_image && !name.starts_with("SLURM_")))
       variables[name] = value;
@@ -134,20 +134,20 @@ void serve_step(int connection) {
   write_all(connection, std::string(1, static_cast<char>(shell_code(status))));
 }
 
-// No user's, if it is not connected.
+// Returns -1, which is no user's id, if the socket is not connected.
 uid_t peer_uid(int connection) {
   ucred peer{};
   socklen_t size = sizeof peer;
   return ::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 ? peer.uid : static_cast<uid_t>(-1);
 }
 
-// A job that is root inside its image is another user to its clients.
+// The uid that clients see. It differs from geteuid() in a job that is root inside its image.
 std::string uid_outside() {
   const auto told = from_environment("HANSA_STEP_OUTER_UID");
   return told.empty() ? std::to_string(::geteuid()) : told;
 }
 
-// salloc reads them from the job's log.
+// Prints the allocation's variables as one line of JSON, which salloc reads from the job's log.
 void print_allocation() {
   auto variables = current_variables();
   variables["HANSA_STEP_UID"] = uid_outside();
@@ -163,7 +163,7 @@ void print_allocation() {
 
 Outcome run_remote_step(const Args& args, const std::string& socket, const std::string& server_uid) {
   const Fd connection = unix_socket_at(socket, ::connect);
-  // Any user can take the name once the job has ended.
+  // Check who listens: once the job has ended, any user can bind the socket's name.
   if (std::to_string(peer_uid(connection.get())) != server_uid)
     return refusal("the allocation of job " + from_environment("SLURM_JOB_ID") + " has ended");
   std::unique_ptr<StepTerminal> terminal;
@@ -195,7 +195,7 @@ Outcome serve_steps(const std::string& socket, uid_t owner) {
   print_allocation();
   if (std::to_string(owner) == uid_outside()) owner = ::geteuid();
   ::signal(SIGCHLD, SIG_IGN);
-  // Under Slurm its owner may be on another machine, and cancels the job.
+  // Under Slurm, wait without a limit: the owner may be on another machine, never connect, and cancel the job instead.
   const int patience_ms = from_environment("HANSA_SLURM_JOB_ID").empty() ? 60'000 : -1;
   for (Fd first;;) {
     pollfd waits[] = {{listener.get(), POLLIN}, {first.get(), POLLIN}};

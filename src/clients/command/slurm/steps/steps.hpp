@@ -5,22 +5,22 @@
 
 namespace hansa::client {
 
-// By Slurm's own srun (slurm_step.cpp).
+// Has Slurm's own srun start the step (slurm_step.cpp).
 Outcome run_slurm_step(Args args);
 
-// In a job at a process host (local_step.cpp).
+// Starts the tasks itself, inside a job at a site without Slurm (local_step.cpp).
 Outcome run_local_step(const Args& args);
 
-// From outside, in an allocation of salloc at a process host (step_server.cpp). The allocation is a job that serves a
-// socket: it takes the streams, the folder and the command line of each srun, and runs the step in its place.
+// Starts a step from outside its job, as after salloc (step_server.cpp). The job serves `socket`: it receives the
+// standard streams, the folder and the command line of each srun, and runs the step on its behalf.
 Outcome run_remote_step(const Args& args, const std::string& socket, const std::string& server_uid);
-// Ends with its first connection, which sends the exit code. Only `owner` may connect.
+// Serves that socket for `owner` alone. The first connection holds the allocation, and ends it with an exit code.
 Outcome serve_steps(const std::string& socket, uid_t owner);
-// Outside the image of a job under Slurm. Its standard input is the listening socket.
+// Runs outside the image of a job under Slurm, and starts the job's steps. Standard input is the listening socket.
 Outcome serve_image_steps();
 
-// Under Slurm, in a job with mounts (mounted_step.cpp): changes the step so that each task mounts the same, and goes to
-// a folder that Slurm sees.
+// For a job with mounts under Slurm (mounted_step.cpp): rewrites the step so that each task gets the job's mounts, and
+// changes to a folder that Slurm can see.
 Status lead_tasks_into_mounts(Args& args, const std::string& run_folder);
 
 }  // namespace hansa::client

@@ -27,7 +27,7 @@ void become_program(const std::vector<std::string>& words, const StepVariables& 
   const auto list = c_strings(environment);
   ::execvpe(words[0].c_str(), c_strings(words).data(), list.data());
   if (errno == ENOENT)
-    ::execve(words[0].c_str(), c_strings(words).data(), list.data());  // srun looks in the folder too
+    ::execve(words[0].c_str(), c_strings(words).data(), list.data());  // Slurm tries the current folder too
   const int error = errno;
   complain("error: execve(): " + words[0] + ": " + std::strerror(error));
   ::_exit(error);
@@ -72,7 +72,7 @@ bool TaskGroup::start(const TaskStart& task) {
   become_program(task.words, variables);
 }
 
-// False when nothing was there to read.
+// Copies whole lines with their label in front. Returns false if there was nothing to read.
 bool TaskGroup::copy_lines(Labelled& stream) {
   char piece[16'384];
   const auto count = ::read(stream.pipe.get(), piece, sizeof piece);
@@ -90,7 +90,7 @@ void TaskGroup::signal_all(int signal) const {
   for (const auto& [pid, name] : running_) ::kill(pid, signal);
 }
 
-// The run's wrapper, which leads the session, and a terminal signal the tasks themselves.
+// Signals from a terminal or from the run's wrapper, the session leader, reach the tasks directly: don't repeat them.
 void TaskGroup::take_signals() {
   for (signalfd_siginfo signal{}; ::read(signals_.get(), &signal, sizeof signal) > 0;) {
     const bool is_for_all = signal.ssi_code == SI_KERNEL || static_cast<pid_t>(signal.ssi_pid) == ::getsid(0);
@@ -118,7 +118,7 @@ void TaskGroup::reap() {
   }
 }
 
-// What ended tasks had started would go on with their cores and their streams.
+// Kills the processes that ended tasks left behind, which would keep using the step's cores and hold its streams open.
 void TaskGroup::kill_leftovers() const {
   std::error_code error;
   for (std::filesystem::directory_iterator each("/proc", error), last; !error && each != last; each.increment(error)) {

@@ -11,18 +11,18 @@
 
 namespace hansa::client {
 
-// Replaces this process; says why not and exits with 2 or 13 if it can't, as a task of Slurm does.
+// Executes the program. If that fails, it says why and exits with errno, such as 2 or 13, as a task of Slurm does.
 [[noreturn]] void become_program(const std::vector<std::string>& words, const StepVariables& variables);
-// As shells have it: 128 and the signal.
+// The exit code as a shell reports it: 128 plus the signal's number if a signal ended the process.
 int shell_code(int wait_status);
-// Blocks the signals that srun passes on, and SIGCHLD: they are read from the descriptor.
+// Blocks SIGCHLD and the signals that srun passes on, and returns a signalfd from which to read them.
 Fd catch_signals();
 
 struct TaskStart {
   std::vector<std::string> words;
   StepVariables variables;
   int input = 0, output = 1, error = 2;
-  std::string label;  // before each of its lines; empty: it writes by itself
+  std::string label;  // put before each line of output; if empty, the task writes to its streams directly
 };
 
 // What ends the tasks that still run. A time of 0 is no limit.
@@ -34,11 +34,11 @@ struct StepLimits {
 
 class TaskGroup {
  public:
-  // False when there is no process or pipe for it.
+  // Returns false if the task's process or pipes can't be created.
   bool start(const TaskStart& task);
-  // The highest exit code.
+  // Waits for all tasks, and returns their highest exit code.
   int wait(const StepLimits& limits);
-  // As accounting has it, without its time: a task's own failure counts before a signal.
+  // The step's end for accounting, with the time left unset. A task's own failure takes precedence over a signal.
   const StepEnd& end() const { return end_; }
 
  private:
@@ -57,9 +57,9 @@ class TaskGroup {
   void signal_all(int signal) const;
 
   Fd signals_ = catch_signals();
-  std::map<pid_t, std::string> running_;  // with what messages call each
+  std::map<pid_t, std::string> running_;  // each task's name for messages, by process id
   std::vector<Labelled> streams_;
-  std::vector<std::string> marks_;  // in the environment of each process of this step
+  std::vector<std::string> marks_;  // NAME=VALUE pairs by which the processes of this step are recognised
   int worst_ = 0;
   int worst_status_ = 0;
   StepEnd end_;
