@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// By one site of known_sites().
+// Whether a single other site announces all of the modules. `sites` comes from known_sites().
 bool is_announced_elsewhere(const std::vector<std::string>& modules, const nlohmann::json& sites);
 
 struct ModuleFiles {
@@ -15,19 +15,19 @@ struct ModuleFiles {
   std::set<std::string> host_labels;
 };
 
-// Nothing unless the files of all modules of the job are known.
+// Returns nothing unless the files of all the job's modules are known.
 std::optional<ModuleFiles> files_of_modules(const JobNeeds& needs, const JobVariables& variables);
 
-// What the operator of the own site keeps there.
+// The modules that the operator of the job's origin does not allow to leave that site.
 class KeptModules {
  public:
   KeptModules(const nlohmann::json& site, const JobNeeds& needs);
 
-  // The module whose files would go along with this path; empty: none.
+  // The kept module whose files would be sent if this path were; empty if there is none.
   std::string touched_by(const std::string& path) const;
 
  private:
-  std::map<std::string, std::string> modules_;  // by their paths
+  std::map<std::string, std::string> modules_;  // module names by path
 };
 
 }  // namespace hansa::client

@@ -27,7 +27,7 @@ struct PathInUse {
   std::vector<std::string> option;  // the words with which the user can name it
   bool is_typed = false;
   bool is_written = false;
-  bool is_kept_back = false;  // by .hansaignore, or as a credential
+  bool is_kept_back = false;  // excluded by .hansaignore, or because it holds credentials
 };
 
 using PathsInUse = std::vector<PathInUse>;
@@ -55,7 +55,7 @@ PathInUse log_in_use(const char* option, const std::string& pattern, const std::
   return log;
 }
 
-// Only a command on another machine than the site writes logs itself. At a site, the script could write there anyway.
+// Logs need consent only if this command writes them, away from the site. At a site the script can write there anyway.
 void add_logs(const SubmitForm& form, const std::string& folder, PathsInUse& paths) {
   if (!form.is_remote || folder.empty()) return;
   const auto& typed = form.only_typed();
@@ -141,9 +141,9 @@ Error lack_of_consent(const Context& context, const PathsInUse& paths) {
 Result<Bundle> pack_with_consent(Context& context, const Project& project, const Work& work, const SubmitForm& form,
                                  const SubmitFolder& folder) {
   const auto own_folder = project.own_folder(work);
-  // The files of a home folder need their user's word even for a script that lies there.
+  // Files in a home folder need the user's consent even if the script lies in that folder.
   const bool is_private = is_private_folder(own_folder);
-  std::optional<Consent> consent;  // read only for a path outside
+  std::optional<Consent> consent;  // read only when a path lies outside the job's folder
   const auto is_allowed = [&](const PathInUse& path) {
     const bool is_of_job =
         path_is_within(path.real, own_folder) && !path.is_kept_back && (path.is_written || !is_private);

@@ -1,4 +1,4 @@
-// Checks that a job sends or overwrites files outside its folder only with its user's word.
+// Checks that a job sends or overwrites files outside its folder only with its user's consent.
 //
 // A script may come from anybody's repository, and its directives can set every option. So the check looks at the real
 // paths that all options lead to in the end, and compares them with what the user typed (SubmitForm::typed) or has

@@ -51,7 +51,7 @@ nlohmann::json record_of_run(const RunEvidence& run) {
   for (const auto& [whole, path] : run.system_files) record["system_files"].push_back({{"of", whole}, {"path", path}});
   for (const auto& [path, stamp] : run.binary_files)
     record["binary_files"].push_back({{"path", path}, {"stamp", stamp}});
-  // A name that is not UTF-8 can't be stored, and no mount can give it. Without a path it keeps the job at home.
+  // A path that is not UTF-8 can't be stored or mounted. It is stored as empty, which keeps the job at home.
   for (const auto& use : run.findings)
     record["uses"].push_back({{"path", is_utf8(use.path) ? use.path : ""},
                               {"is_written", use.access == PathAccess::written},

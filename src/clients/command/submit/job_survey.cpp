@@ -25,7 +25,7 @@ namespace {
 constexpr const char* empty_job_folder = "/nonexistent/job";
 constexpr std::size_t compiled_files_max = 2'000;
 
-// Empty for one that Hansa does not know.
+// Empty if Hansa does not know this machine's architecture.
 std::set<std::string> architecture_here() {
   utsname machine{};
   ::uname(&machine);
@@ -110,7 +110,7 @@ class JobSurveyor {
     return success();
   }
 
-  // What it installs goes into a folder of the run, or into its temporary home.
+  // Reads the --setup command. What it installs goes into the run's own folders, so new paths in ~ are no findings.
   void read_setup(const Work& work) {
     auto found = form_.image.empty() ? find_needs(work, around_) : needs_in_image(work, around_);
     std::erase_if(found.findings, [&](const Finding& finding) {
@@ -125,7 +125,7 @@ class JobSurveyor {
     if (found.host_labels.contains(apptainer_label)) needs_.host_labels.insert(apptainer_label);
   }
 
-  // Returns the architectures of the programs that it calls.
+  // Adds the needs of one script, and returns the architectures of the programs that it calls.
   std::set<std::string> read_text(const Work& work, const Surroundings& around, const VariantForm& variant) {
     const bool has_image = !form_.image.empty() || !variant.image.empty();
     auto found = has_image ? needs_in_image(work, around) : find_needs(work, around);
@@ -133,7 +133,7 @@ class JobSurveyor {
     for (const auto& name : found.modules) add_module(name, needs_.modules);
     const bool chooses_environment = !environment_chosen_by(work.script).empty();
     if (!has_image && (chooses_environment || !found.makes_environment)) makes_own_environment_ = false;
-    // Without a list, the site judges by the script's text alone.
+    // Send the list even if it is empty. Without one, the site would guess the modules from the script's text alone.
     if (chooses_environment || !found.modules.empty() || !modules_loaded_by(work.script).empty())
       job_["needs"]["modules"] = needs_.modules;
     auto text = work.script + "\n";
@@ -166,7 +166,7 @@ class JobSurveyor {
     return std::ranges::count(split(export_marker(form_.export_words), ','), name) > 0;
   }
 
-  // Programs and modules are the image's. At home, a job that runs in its folder still sees its user's files.
+  // The image supplies programs and modules. But at its own site, a job run in its folder still sees the user's files.
   JobNeeds needs_in_image(const Work& work, Surroundings around) const {
     if (!is_named_by_export("PATH")) around.variables["PATH"] = "/usr/bin:/bin";
     auto found = find_needs(work, around);
@@ -175,7 +175,7 @@ class JobSurveyor {
     if (!has_own_folder()) std::erase_if(found.findings, [](const Finding& f) { return f.kind != NeedKind::site; });
     std::erase_if(found.findings, [&](const Finding& finding) {
       std::error_code no_file;
-      return std::filesystem::equivalent(finding.path, form_.image, no_file);  // it travels as the image
+      return std::filesystem::equivalent(finding.path, form_.image, no_file);  // that file travels as the image
     });
     drop_findings_of_image(context_.daemon, around, found.findings);
     for (const auto& folder : found.environments)
@@ -183,14 +183,16 @@ class JobSurveyor {
     return found;
   }
 
-  // The job wants an environment by its name, or a part of the activated one that stays. Naming files can't help.
+  // Whether the job needs something that no named file can supply: a cache, a path from a watched run, an environment
+  // that it activates by name, or a part of the activated environment that is not sent.
   bool is_left_behind(const Finding& finding) const {
     if (finding.is_cache || finding.is_watched) return !parts_.folder.is_of_parent();
     if (finding.kind != NeedKind::environment) return !activated_.empty() && is_left_out_of(activated_, finding.path);
     return !activated_.empty() || (!makes_own_environment_ && !parts_.folder.is_of_parent());
   }
 
-  // A path that this machine lacks may be the host's. A job without a folder may want just any home folder or cache.
+  // Whether the finding surely ties the job to this site. A path that this machine lacks may exist at the host, and a
+  // job without a folder may be content with any home folder or cache.
   bool is_beyond_doubt(const Finding& finding) const {
     const auto& path = finding.path;
     if (is_left_behind(finding) || (!activated_.empty() && path_is_within(path, activated_))) return true;
@@ -204,7 +206,7 @@ class JobSurveyor {
     return path_exists(path) || path_exists(path.substr(0, path.rfind('/')));
   }
 
-  // A job without a folder brings the activated one only if it calls a program of it.
+  // A job without a folder takes the activated environment along only if it calls one of that environment's programs.
   std::set<std::string> environments_used() {
     if (!runs_without_image_ || parts_.folder.stays()) return {};
     const auto activated = activated_environment(around_.variables);
@@ -219,8 +221,8 @@ class JobSurveyor {
     return folders;
   }
 
-  // A job that starts in an empty folder names paths and programs for whichever site runs it. One that is submitted
-  // from a copy has no home folder anywhere.
+  // A job that starts in an empty folder means the paths and programs of whichever site runs it, so few findings count.
+  // A job that is submitted from another job's copy has no home folder at any site.
   void keep_findings_that_count() {
     auto& findings = needs_.findings;
     if (around_.has_workspace) std::erase_if(findings, [](const Finding& f) { return f.kind == NeedKind::home; });
@@ -238,7 +240,8 @@ class JobSurveyor {
       findings = {{.text = tr("would send {}, which needs your consent", staging::in_quotes(path))}};
   }
 
-  // The job may call them in a way that can't be read. Those for other machines than this one may be mere data.
+  // Takes the architectures from the binaries in the job's folder, which the job may call in ways that its script does
+  // not show. This machine's architecture is always added, since binaries for other ones may be mere data.
   void survey_compiled_files() {
     if (!needs_.architectures.empty()) return;
     std::size_t looked_at = 0;
@@ -264,7 +267,7 @@ class JobSurveyor {
   const Surroundings& around_ = survey_.around;
   JobNeeds& needs_ = survey_.needs;
   bool runs_without_image_ = false;
-  bool makes_own_environment_ = true;  // or has that of an image, in every variant
+  bool makes_own_environment_ = true;  // every variant creates its own environment, or has an image
   std::string activated_;              // the folder of the activated environment, if the job uses it
 };
 

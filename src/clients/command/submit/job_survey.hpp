@@ -8,35 +8,35 @@ namespace hansa::client {
 
 struct JobSurvey {
   Surroundings around;
-  JobNeeds needs = {};                      // of all variants
-  std::vector<Finding> mounted = {};        // findings that a mount has settled
-  std::set<std::string> environments = {};  // that it uses
-  PythonEnvironment environment = {};       // their parts
-  std::string folder_sent = {};             // which those leave out
+  JobNeeds needs = {};                      // for all variants together
+  std::vector<Finding> mounted = {};        // findings that one of the job's mounts satisfies
+  std::set<std::string> environments = {};  // the folders of the Python environments that the job uses
+  PythonEnvironment environment = {};       // the parts of those environments that would be sent
+  std::string folder_sent = {};             // the job's folder, which is left out of those parts
   bool has_own_folder = false;
-  bool keeps_home = false;                      // another site gives it another home folder, unless --export names HOME
-  std::set<std::string> host_programs = {};     // that a host must have
-  std::set<std::string> unknown_programs = {};  // that need evidence, and have none
-  std::set<std::string> unwatched_programs = {};  // of its folder, without evidence: they only cause a warning
-  std::string unwatched_file = {};  // a scene, say, that no watched run read as it is now; that too is only a warning
-  std::string new_file = {};        // that has made a watched run's evidence void
+  bool keeps_home = false;                        // --export names HOME, so another site does not replace it
+  std::set<std::string> host_programs = {};       // programs that a host must have
+  std::set<std::string> unknown_programs = {};    // programs that need a watched run, and have had none
+  std::set<std::string> unwatched_programs = {};  // unwatched programs in the job's folder; they only cause a warning
+  std::string unwatched_file = {};  // a binary input that no watched run read in its present state; only a warning
+  std::string new_file = {};        // a file that has appeared since the watched run, and voids its evidence
   std::set<std::pair<std::string, std::string>> system_files = {};  // as in RunEvidence
-  bool was_watched = false;                                         // with this script and these arguments
+  bool was_watched = false;  // a run with this script and these arguments was watched
 };
 
-// Adds to `job` what it learns of variants, modules and PMI.
+// Also writes into `job` what it learns about variants, modules and PMI.
 Result<JobSurvey> survey_job(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
 
-// A step of that (survey_evidence.cpp).
+// The step of survey_job() that applies what watched runs have shown (survey_evidence.cpp).
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey);
-// The outside files and folders that the job's variables name, except those of the sign-in and of Python.
+// The outside files and folders that the job's variables name, except those of the login session and of Python.
 std::set<std::string> paths_in_variables(const Surroundings& around);
-// Words that follow "the job".
+// Names the unknown programs, in words that complete a sentence beginning with "the job".
 std::string calls_unknown_programs(const JobSurvey& survey);
-// The same, of what only causes a warning. Empty if there is nothing.
+// Likewise for the programs and files that only cause a warning. Empty if there are none.
 std::string uses_unwatched_parts(const JobSurvey& survey);
 
-// Further steps. Each removes the findings that then go along.
+// Further steps of survey_job(). Each removes the findings whose files travel in the environment or in a mount.
 void settle_by_environment(Daemon& daemon, JobSurvey& survey);
 void settle_by_mounts(Daemon& daemon, const std::vector<MountForm>& mounts, JobSurvey& survey);
 

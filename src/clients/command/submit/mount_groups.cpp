@@ -14,7 +14,6 @@ namespace {
 constexpr std::uint64_t small_folder_bytes = 16U << 20, small_folder_files = 1'000;
 constexpr std::size_t many_mounts = 4;
 
-// What is used of a file or a folder.
 struct UsedPart {
   std::uint64_t bytes = 0, files = 0;
   std::set<std::string> mounts = {};
@@ -31,7 +30,7 @@ class MountGrouper {
     }
   }
 
-  // A folder may hold `factor` times what is used of it.
+  // Replaces the used paths below a folder by the folder itself, if it holds at most about `factor` times as much.
   UsedPart group(const std::string& path, std::uint64_t factor) {
     if (used_.whole.contains(path)) {
       const auto size = files_below(path, [](const auto&, bool) { return false; });
@@ -65,7 +64,7 @@ class MountGrouper {
  private:
   using NameCounts = std::map<std::string, std::uint64_t>;
 
-  // Frames differ only in their digits. The tasks of an array may take any file of one kind.
+  // The key under which files count as alike: the name without digits, or for an array of tasks only the extension.
   std::string pattern_of(const std::filesystem::path& path) const {
     std::string name = used_.tasks > 1 && path.has_extension() ? path.extension() : path.filename();
     std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
@@ -86,7 +85,7 @@ class MountGrouper {
 
 }  // namespace
 
-// A job has few mounts, so files that are scattered over a library are worth a larger folder.
+// A job may have only a few mounts. If there would be too many, group again and accept much larger folders.
 std::set<std::string> group_into_mounts(const UsedPaths& used) {
   MountGrouper grouper(used);
   auto mounts = grouper.group("", 4).mounts;

@@ -39,13 +39,13 @@ bool seems_written(const Finding& finding) {
   return suggests_output(path.parent_path().filename().native()) && check_mountable(path.parent_path()).ok();
 }
 
-// After an option such as -o, it may be a file or a folder.
+// A path after an option such as -o may be a file or a folder. A name like that of a log suggests a file.
 bool is_named_like_log(const std::filesystem::path& path) {
   return is_among(path.filename().native(), " log err stdout stderr ") ||
          is_among(path.parent_path().filename().native(), " out log logs ");
 }
 
-// Programs replace a file by renaming another, and software needs the files around it.
+// Chooses a folder to mount, since programs replace a file by renaming another, and software needs the files around it.
 std::string folder_around(const Finding& finding, bool is_written) {
   const auto& path = finding.path;
   auto above = staging::parent_of(path);
@@ -72,7 +72,7 @@ std::set<std::string> companions_of(const std::string& path) {
   auto entry =
       is_new ? std::filesystem::directory_iterator(known->first, error) : std::filesystem::directory_iterator();
   for (int left = 10'000; left > 0 && entry != end(entry); entry.increment(error), --left) paths.insert(entry->path());
-  return {paths.lower_bound(path + "."), paths.lower_bound(path + "/")};  // '/' follows '.'
+  return {paths.lower_bound(path + "."), paths.lower_bound(path + "/")};  // '/' follows '.' in ASCII
 }
 
 bool is_setting_or_library(const std::string& path, const std::string& job_folder) {

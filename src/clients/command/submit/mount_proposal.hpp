@@ -1,4 +1,4 @@
-// The mount that would give a job what a finding names.
+// Proposes the mount that gives a job the path which a finding names.
 #pragma once
 
 #include "src/api/job_needs/python_environment.hpp"
@@ -6,22 +6,22 @@
 
 namespace hansa::client {
 
-// The error says why no mount can, and what to do instead.
+// If no mount can do that, the error says why, and what to do instead.
 Result<MountForm> mount_for(const Finding& finding);
 Status check_mountable(const std::string& path);
 
-// genome.fa has genome.fa.fai, and an index is named by what its files begin with.
+// The files whose names are `path` plus an extension, such as genome.fa.fai for genome.fa, or the parts of an index.
 std::set<std::string> companions_of(const std::string& path);
-// By the names on the way from the job's folder. A host could plant code there, so it is never proposed as writable.
+// Judges by the names between the job's folder and `path`. A host could plant code there, so it is proposed read-only.
 bool is_setting_or_library(const std::string& path, const std::string& job_folder);
-// False for a folder that holds the job's own, or the files of all programs, as ~/.config does.
+// Whether a folder may be mounted in place of files in it. Not if it holds the job's folder, or is like ~/.config.
 bool may_stand_for_its_files(const std::string& folder, const std::string& job_folder);
 
 struct FilesBelow {
   std::uint64_t bytes = 0;
   std::uint64_t files = 0;
   bool is_whole = true;           // false: there are too many to count
-  std::set<std::string> outside;  // where its links lead
+  std::set<std::string> outside;  // the targets of links that lead outside
 };
 
 FilesBelow files_below(const std::string& path, const PartFilter& stays);

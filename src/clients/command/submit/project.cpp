@@ -29,12 +29,12 @@ namespace {
 constexpr std::pair<const char*, std::string ProjectFile::*> project_variables[] = {
     {"HANSA_PROJECT_IMAGE", &ProjectFile::image}, {"HANSA_PROJECT_SETUP", &ProjectFile::setup}};
 
-// Its site gives its children its own mounts, and no others.
+// Whether a job calls this command in a copy of its folder. The site then gives the new job only its parent's mounts.
 bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
 }
 
-// Release 0.4.0 asked for an archive only if hansa.toml named it, and for a .sif or .sqsh file always.
+// `as_released` applies the rule of release 0.4.0: .sif and .sqsh files always, archives only if hansa.toml names them.
 std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std::string& of_project,
                                                bool as_released) {
   std::vector<MountForm> files;
@@ -64,7 +64,7 @@ void let_go_as_released(Daemon& daemon, const std::vector<MountForm>& asked_for,
   std::erase_if(files, went_unasked);
 }
 
-// The allowed ones that declare these files' paths as this site does, and so have them already.
+// The allowed sites that declare the same paths for these files as this site does, and so have the files already.
 std::vector<std::string> sites_that_share(const std::vector<Finding>& files, const nlohmann::json& sites,
                                           const SubmitForm& form) {
   std::vector<std::string> names;
@@ -76,13 +76,13 @@ std::vector<std::string> sites_that_share(const std::vector<Finding>& files, con
   return names;
 }
 
-// Folders of data are too large to read at each submission.
+// Only a small folder is searched for passwords, because a folder of data is too large to read at each submission.
 bool may_be_settings(const std::string& path) {
   constexpr std::uint64_t bytes_max = 16U << 20, files_max = 200;
   return !holds_more_than(path, bytes_max, files_max);
 }
 
-// Advice is stored with the job, so it must show no secret's value.
+// Whether advice may quote this --export. Advice is stored with the job, so it must not show a secret's value.
 bool may_be_repeated(const std::string& export_words) {
   constexpr std::size_t bytes_max = 200;
   const auto sets_secret = [](const std::string& word) {
@@ -161,7 +161,7 @@ std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
     if (!mount->has_consent) lacking.push_back(*mount);
   }
   for (const auto& image : image_files) {
-    // An image in the folder goes although .hansaignore names it, since that only spares the copy of a large file.
+    // An image in the folder is sent even if .hansaignore names it: that entry only avoids copying a large file.
     const bool is_of_folder = path_is_within(image.source, current_) && !is_private_folder(current_);
     const bool may_leave = staging::holds_secrets(image.source) ? covers(consent, image.source, false)
                                                                 : is_of_folder || may_leave_site(image);
@@ -221,7 +221,7 @@ void Project::forget_consent() const {
   ::unlink(evidence_path().c_str());
 }
 
-// A project could bring a record along in a folder of settings that lies within it.
+// XDG_CONFIG_HOME is ignored if it lies inside the project, which could otherwise bring its own record of consent.
 std::string Project::record_path() const {
   auto folder = from_environment("XDG_CONFIG_HOME");
   if (!folder.starts_with('/') || path_is_within(real_path(folder), file_.folder))
@@ -229,7 +229,7 @@ std::string Project::record_path() const {
   return folder + "/hansa/consent/" + to_hex(staging::chunk_hash(file_.folder));
 }
 
-// A damaged record is no consent.
+// A damaged record counts as no consent.
 Consent Project::recorded() const {
   Consent consent;
   const auto paths = object_of(nlohmann::json::parse(small_text_file(record_path()), nullptr, false), "is_writable");

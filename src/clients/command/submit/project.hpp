@@ -1,7 +1,7 @@
-// The project of the current folder: its hansa.toml, and which files outside its user has agreed to send.
+// The project of the current folder: its hansa.toml, and which outside files its user has agreed to send.
 //
 // That file and a script may have come from anybody, so the consent is kept in ~/.config/hansa/consent. It names real
-// paths: a link that is turned to other files needs it anew.
+// paths, so a link that is redirected to other files needs new consent.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ using Consent = std::map<std::string, bool>;  // by real path: whether results m
 
 bool covers(const Consent& consent, const std::string& real, bool is_written);
 
-// A home folder, one that holds a home, one that all users share, or one with keys.
+// Whether the folder is a home folder, holds one, is shared by all users, or holds keys.
 bool is_private_folder(const std::string& folder);
 
 class Project {
@@ -26,23 +26,23 @@ class Project {
 
   const ProjectFile& file() const { return file_; }
 
-  // Adds what no option, directive or variable has said.
+  // Fills in from hansa.toml whatever no option, directive or variable has set.
   Status complete(SubmitForm& form) const;
-  // For the jobs that this one submits from a copy, which lacks a file above the folder.
+  // Passes the project's image and setup to jobs that this job submits: its copy may lack the hansa.toml above it.
   void pass_on(nlohmann::ordered_json& job) const;
-  // Marks the mounts that may leave. Returns the others, and the image files that lack consent, without a path.
+  // Sets has_consent on the mounts that may leave. Returns the others, and image files without consent (empty `path`).
   std::vector<MountForm> check_consent(SubmitForm& form) const;
-  // SubmitMounts keeps a job at home for a mount without that mark, or refuses it. This does the same for the image.
+  // Keeps the job at home, or refuses it, if its image file lacks consent. SubmitMounts does the same for mounts.
   Status enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const;
 
-  // The folder whose files a script may send unasked: the current one, or its own if the current one is a home folder.
+  // The folder whose files a script may send unasked: the current one, or the script's if the current one is private.
   std::string own_folder(const Work& work) const;
 
   Consent recorded() const;
-  // Settings that had no key when their user agreed, and have one now. Their consent has ended.
+  // The files of settings that have gained a password or key since the user agreed. That ends the consent for them.
   std::set<std::string> settings_with_new_keys() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
-  // And the evidence.
+  // Also deletes the evidence from watched runs.
   void forget_consent() const;
   std::string evidence_path() const { return record_path() + ".evidence"; }
 
@@ -58,9 +58,9 @@ Status write_record(const std::string& path, const std::string& text);
 
 std::string as_shell_word(const std::string& word);
 
-// "hansa prepare job.sh"
+// The command to suggest to the user, such as "hansa prepare job.sh".
 std::string prepare_command(const Work& work, const std::string& option = {});
-// "--run", with the typed options without which the job would do something else.
+// The options of hansa prepare that watch this job: "--run", and the typed options that change what the job does.
 std::string options_to_watch(const SubmitForm& form);
 
 }  // namespace hansa::client

@@ -78,7 +78,7 @@ Status read_project_key(const std::string& key, const toml::node& value, Project
   return applied ? success() : wrong(in_users_language(applied.error()));
 }
 
-// So that the file holds for a colleague too.
+// Writes the path relative to the project or to ~ where possible, so that hansa.toml also works for a colleague.
 std::string portable_mount_text(MountForm mount, const std::string& folder) {
   if (mount.path != mount.source || !mount.dataset.empty()) return mount_text(mount);
   const auto home = plain_path(from_environment("HOME"));

@@ -10,19 +10,19 @@ namespace hansa::client {
 
 struct ProjectFile {
   std::string folder;
-  std::string text = {};  // as UTF-8; empty also when there is no file
+  std::string text = {};  // the file's content as UTF-8; empty if there is no file
   std::vector<MountForm> mounts = {};
   std::string image = {};
   std::string setup = {};
   std::string travel = {};
-  std::size_t mounts_line = 0;  // 0: it has no such key
+  std::size_t mounts_line = 0;  // the line of the key "mounts"; 0 if the file lacks it
 
   std::string path() const { return folder + "/hansa.toml"; }
 };
 
 Result<ProjectFile> parse_project_file(const std::string& folder, const std::string& bytes);
 
-// The nearest one of this user's, in the folder or above it. Without one, the project is the folder.
+// Finds the nearest hansa.toml that this user owns, in the folder or above. Without one, the project is the folder.
 Result<ProjectFile> find_project_file(const std::string& folder);
 
 // Keeps the file's comments and its other lines.

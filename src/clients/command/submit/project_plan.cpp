@@ -107,7 +107,7 @@ class ProjectPlanner {
     propose_for(findings, plan_.obstacles);
   }
 
-  // As a submission would, once its user has agreed.
+  // Applies the checks of a real submission, as if the user had agreed to all mounts, and notes failures as obstacles.
   void check_limits() {
     form_.manner.test_only = true;
     for (auto& mount : form_.mounts) mount.has_consent = true;
@@ -142,7 +142,7 @@ class ProjectPlanner {
     return name.empty() ? success() : refusal(tr("the operator keeps the module {} at this site", name));
   }
 
-  // After a watched run, a guess makes nothing writable but a folder of results.
+  // Whether the path may be writable. After a watched run, a path that it did not write must look like one for results.
   bool is_for_results(const std::string& path) const {
     if (!plan_.was_watched || is_within_any(path, seen_written_)) return true;
     const bool was_only_read = seen_read_.contains(path) || has_path_below(seen_read_, path);
@@ -170,7 +170,7 @@ class ProjectPlanner {
         propose(*mount, finding.text);
       } else if (finding.kind != NeedKind::software && mount->path == staging::parent_of(finding.path) &&
                  std::filesystem::path(finding.path).has_extension() && path_exists(finding.path)) {
-        // Its folder was chosen for its companions, and may hold much else.
+        // The folder was chosen only for the file's companions (genome.fa.fai), and may hold much else.
         used.listed.insert(mount->path);
         reasons.emplace(finding.path, finding.text);
         for (const auto& path : companions_of(finding.path)) {
@@ -194,7 +194,7 @@ class ProjectPlanner {
     });
   }
 
-  // Those of the command line go into the project's file.
+  // Also proposes the mounts that were given on the command line, so that they are written into hansa.toml.
   void propose_declared(const std::vector<MountForm>& declared, std::vector<MountForm> mounts) {
     std::ranges::copy_if(declared, std::back_inserter(mounts), &MountForm::has_consent);
     for (const auto& mount : mounts) {
@@ -207,7 +207,7 @@ class ProjectPlanner {
     }
   }
 
-  // All or none.
+  // Proposes mounts for the files of all the job's modules, or for none if one of them can't be sent.
   void propose_modules(const JobSurvey& survey) {
     const auto& modules = survey.needs.modules;
     if (!sends_modules_ && is_announced_elsewhere(modules, sites_)) return;
@@ -224,7 +224,7 @@ class ProjectPlanner {
   }
 
   void propose(MountForm mount, const std::string& why) {
-    if (plan_.mounts.size() > 8 * mounts_per_job_max) return;  // it will be refused
+    if (plan_.mounts.size() > 8 * mounts_per_job_max) return;  // far too many: the plan will be refused anyway
     if (std::ranges::any_of(form_.mounts, [&](const auto& old) { return includes_mount(old, mount); })) return;
     std::erase_if(plan_.mounts, [&](const auto& old) {
       return !old.mount.has_consent && old.is_new && includes_mount(mount, old.mount);
@@ -256,14 +256,14 @@ class ProjectPlanner {
   KeptModules kept_{nlohmann::json::object(), {}};
   std::string folder_;
   Evidence evidence_;
-  std::set<std::string> seen_read_, seen_written_;  // by watched runs
+  std::set<std::string> seen_read_, seen_written_;  // the paths that watched runs read and wrote
   std::set<std::string> lasting_;                   // obstacles that a later round does not find again
   ProjectPlan plan_;
 };
 
 }  // namespace
 
-// Only the site knows which modules must stay.
+// Fails if modules are in use and the daemon does not answer, since only the site knows which modules must stay.
 Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
                                  bool sends_modules) {
   if (!from_environment("MODULEPATH").empty() || !modules_loaded_by(work.script).empty()) {

@@ -9,19 +9,19 @@ namespace hansa::client {
 
 struct ProposedMount {
   MountForm mount;
-  std::string why;     // follows "the job"
-  bool is_new = true;  // else it is declared already, and lacks only consent
+  std::string why;     // completes a sentence that begins with "the job"
+  bool is_new = true;  // false: the mount is declared already, and lacks only consent
   FilesBelow size = {};
 };
 
 struct ProjectPlan {
   std::vector<ProposedMount> mounts;
-  std::vector<EnvironmentPart> environment;  // travels unasked
-  std::set<std::string> obstacles;           // that remain; each follows "the job"
+  std::vector<EnvironmentPart> environment;  // is sent without asking for consent
+  std::set<std::string> obstacles;           // what still keeps the job at home; each completes "the job …"
   bool needs_apptainer = false;
   std::set<std::string> host_programs;
-  std::string unknown_programs;  // follows "the job"; empty: it calls none
-  std::string unwatched_parts;   // the same, of programs and files in its folder
+  std::string unknown_programs;  // completes "the job …"; empty if it calls no unknown program
+  std::string unwatched_parts;   // likewise, for unwatched programs and files in the job's folder
   bool was_watched = false;
 };
 

@@ -1,4 +1,3 @@
-// What the command says about a service.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,13 +9,13 @@
 
 namespace hansa::client {
 
-// A first request. The path is quoted, since its user chose it.
+// A curl command for a first request to a service. The path is quoted for the shell, since the user chose it.
 inline std::string curl_line(const std::string& address, std::string path) {
   for (auto at = path.find('\''); at != std::string::npos; at = path.find('\'', at)) path.replace(at, 1, "%27");
   return "curl -H \"Authorization: Bearer $KEY\" '" + address + (path.empty() ? "/" : path) + "'";
 }
 
-// Of a quote. Empty unless it is for a service that has a price.
+// Says what a day of a service costs. Empty unless the quote is for a service that has a price.
 inline std::string day_cost_text(const nlohmann::json& quote) {
   const auto day = money_of(object_of(quote, "day_cost"), "amount");
   return day.empty() ? "" : tr("at these offers, a day of all replicas costs about {}", day);

@@ -1,4 +1,3 @@
-// Which findings a job's environment and its mounts take care of.
 #include <algorithm>
 
 #include "hansa/types/mount_path.hpp"
@@ -26,7 +25,7 @@ void note_installs(JobSurvey& survey) {
       {.text = tr("{} (install them beforehand, or submit with it activated and move pip's line to --setup)", what)});
 }
 
-// A site that declares the environment's folders gets no copy, and so has no link to them in the job's home folder.
+// A site that declares the environment's folders gets no copy of them, so paths through ~ don't reach them there.
 bool loses_home_paths(Daemon& daemon, const JobSurvey& survey) {
   if (survey.keeps_home || std::ranges::count(survey.needs.findings, NeedKind::home, &Finding::kind) == 0) return false;
   std::vector<Finding> parts;
@@ -86,7 +85,7 @@ void settle_by_mounts(Daemon& daemon, const std::vector<MountForm>& mounts, JobS
   std::ranges::copy_if(needs.findings, std::back_inserter(survey.mounted), is_given);
   std::erase_if(needs.findings, is_given);
   if (std::ranges::count(survey.mounted, NeedKind::parent, &Finding::kind) > 0) needs.same_path = true;
-  if (!survey.around.home.empty()) needs.variables["HOME"] = survey.around.home;  // also under --export=NONE
+  if (!survey.around.home.empty()) needs.variables["HOME"] = survey.around.home;  // sent even with --export=NONE
   settle_modules(daemon, survey);
 }
 

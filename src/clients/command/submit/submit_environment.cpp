@@ -59,7 +59,7 @@ void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vec
   });
 }
 
-// A volume is a folder, so a single file is copied into one. Its name follows the content, for submissions at once.
+// Copies a single file into a folder, as a volume must be one. The name is a hash, so parallel submissions agree.
 static Result<std::string> folder_of_single_file(const EnvironmentPart& part) {
   const auto bytes = part.text ? *part.text : staging::read_file(part.folder, 256u << 20);
   if (!bytes) return bytes.error();

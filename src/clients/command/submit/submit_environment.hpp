@@ -9,7 +9,7 @@
 
 namespace hansa::client {
 
-// The answer to GET /v1/sites, and the own site in it. Empty if the daemon gives none.
+// known_sites() is the answer to GET /v1/sites, and own_site() this site's entry in it. Both are empty on failure.
 nlohmann::json known_sites(Daemon& daemon);
 nlohmann::json own_site(const nlohmann::json& sites);
 bool is_allowed_site(const SubmitForm& form, const std::string& name);
@@ -18,10 +18,10 @@ bool declares_all(const nlohmann::json& site, const std::vector<Finding>& findin
 // False when the job is sure to run at its own site, so that an upload would be in vain.
 bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding>& findings);
 
-// Removes the findings that mean parts of the job's image. The folders that the own site declares are shown in it.
+// Removes the findings whose paths the job's image provides. Paths that this site declares stay: they are mounted.
 void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vector<Finding>& findings);
 
-// Adds a volume to the job for each part: all or none. For a quote nothing is uploaded.
+// Uploads the environment's parts, and adds a volume to the job for each: all or none. A quote uploads nothing.
 Status send_environment(Daemon& daemon, const PythonEnvironment& environment, const std::string& job_folder,
                         bool for_quote, nlohmann::ordered_json& job);
 

@@ -21,17 +21,17 @@ class SubmitFolder {
   bool stays() const { return !why_it_stays_.empty(); }
   std::uint64_t bytes() const { return bytes_; }
   bool is_of_parent() const { return is_of_parent_; }
-  const std::vector<ManifestEntry>& files() const { return files_; }                // that would travel
-  const std::vector<std::string>& links_outside() const { return links_outside_; }  // a copy lacks them
+  const std::vector<ManifestEntry>& files() const { return files_; }                // the files that would travel
+  const std::vector<std::string>& links_outside() const { return links_outside_; }  // a copy lacks these links
   const std::set<std::string>& left_out() const { return left_out_; }  // files and folders that would not travel
   // Whether this absolute path lies in a read-only mount that travels by itself.
   bool leaves_to_mount(const std::string& path) const;
 
-  std::string obstacle() const;  // follows "its folder", should that not travel
+  std::string obstacle() const;  // why the folder would not travel, in words that complete "its folder …"
 
-  // With the remarks for the job to keep. `need` is what ties the job to its home, if anything.
+  // Adds the folder to the job, with remarks to be stored. `need` is what ties the job to its origin, if anything.
   void add_to(nlohmann::ordered_json& job, const std::string& need) const;
-  // What the site made of it, as far as its user may be surprised.
+  // Tells the user what the site decided about the folder, if that may be a surprise.
   void tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const;
 
  private:
@@ -46,13 +46,13 @@ class SubmitFolder {
   std::set<std::string> left_out_;
   std::uint64_t bytes_ = 0;
   std::string why_it_stays_;
-  std::vector<std::string> secrets_;  // that are left out
+  std::vector<std::string> secrets_;  // files with keys, which are left out of the copy
   std::vector<std::string> links_outside_;
-  std::string links_to_mounts_;  // as in links_variable
+  std::string links_to_mounts_;  // a line for each link into a mount: its name, a tab, and its target
   std::vector<std::string> mounted_;
 };
 
-// Where a job from this folder starts, and so where the names of its logs begin.
+// The folder in which the job starts. Relative names of its logs begin there.
 std::string start_folder_of(const SubmitForm& form, const std::string& folder);
 
 }  // namespace hansa::client

@@ -23,7 +23,7 @@
 namespace hansa::client {
 namespace {
 
-// A data set without a path is only brought.
+// Of several mounts at one path, the last wins. A data set without a path is not mounted, only required at the host.
 void keep_last_at_each_path(SubmitForm& form) {
   std::map<std::string, MountForm> by_path;
   for (auto& mount : std::exchange(form.mounts, {})) {
@@ -36,7 +36,7 @@ void keep_last_at_each_path(SubmitForm& form) {
   for (auto& each : by_path) form.mounts.push_back(std::move(each.second));
 }
 
-// Every site that declares such a path shows it in images, so nothing has to travel.
+// Drops Pyxis mounts of paths that this site declares. Every site that declares a path already shows it in images.
 void drop_mounts_of_declared_paths(Daemon& daemon, std::vector<MountForm>& mounts) {
   const auto may_be_declared = [](const MountForm& mount) { return mount.is_of_pyxis && mount.path == mount.source; };
   if (std::ranges::none_of(mounts, may_be_declared)) return;
@@ -53,7 +53,7 @@ void drop_mounts_of_declared_paths(Daemon& daemon, std::vector<MountForm>& mount
   }
 }
 
-// Whether it lies in that folder, and no .hansaignore leaves it out.
+// Whether the mount's source lies in the folder, and no .hansaignore leaves it out.
 bool goes_with_folder(const Mount& mount, const std::string& folder) {
   if (!path_is_within(mount.source, folder)) return false;
   staging::IgnoreFiles ignored(folder);
@@ -66,7 +66,7 @@ bool goes_with_folder(const Mount& mount, const std::string& folder) {
 
 }  // namespace
 
-// Over TCP, only --in-place says that the folder is on the site's machine.
+// Over TCP the folder is taken to be on another machine than the site, unless the user gives --in-place.
 Status SubmitMounts::ask_site() {
   keep_last_at_each_path(form_);
   drop_mounts_of_declared_paths(daemon_, form_.mounts);
@@ -91,7 +91,7 @@ Status SubmitMounts::ask_site() {
   return success();
 }
 
-// A job that this one waits for may still make the source. Pyxis looks for it on the node.
+// A missing source may be fine: a job that this one waits for may create it, and Pyxis looks for it on the node.
 Result<Mount> SubmitMounts::resolve(const MountForm& named) const {
   Mount mount{.source = named.source, .path = named.path, .dataset = named.dataset, .writable = named.writable};
   if (!named.dataset.empty() || are_inherited_) return mount;
@@ -113,7 +113,8 @@ Result<Mount> SubmitMounts::resolve(const MountForm& named) const {
                       {{"error", staging::errno_text(errno)}, {"path", staging::in_quotes(named.source)}}});
 }
 
-// A read-only mount at its own path in the folder travels as a volume all the same: it may be large.
+// Marks the mounts that travel inside the folder or inside another mount. A read-only mount at its own path in the
+// folder travels as a volume all the same, because it may be large.
 void SubmitMounts::find_parts(const SubmitFolder& folder) {
   const auto written_before =
       form_.is_remote ? sources_written_by(jobs_waited_for(site_, form_.dependencies)) : std::vector<std::string>();
@@ -233,7 +234,7 @@ Status SubmitMounts::pack(Bundle& bundle) {
   return success();
 }
 
-// Programs may reach a mount from the folder by "..", in a way that can't be read.
+// Asks for a host that shows the folder at its own path, since programs may reach a mount from there by "..".
 void SubmitMounts::add_to(nlohmann::ordered_json& job, std::string& need) const {
   if (home_.is_remote) job["remote"] = true;
   if (home_.mounts.empty()) return;

@@ -12,7 +12,7 @@
 
 namespace hansa::client {
 
-// Its steps are in the order of their use.
+// Call the methods in the order in which they are declared.
 class SubmitMounts {
  public:
   SubmitMounts(Daemon& daemon, SubmitForm& form) : daemon_(daemon), form_(form) {}
@@ -20,9 +20,9 @@ class SubmitMounts {
   // Settles whether the site reads the user's files, or this command sends them.
   Status ask_site();
   Status look_at_files(const SubmitFolder& folder);
-  // If the site can't read them: adds the folder and the copied mounts to the bundle, and uploads the others.
+  // If the site can't read the user's files: adds the folder and the copied mounts to the bundle, and uploads the rest.
   Status pack(Bundle& bundle);
-  // After the job's needs. What ties a mount to this site takes the place of `need`.
+  // Call this after the job's needs are added. If a mount ties the job to this site, its reason replaces `need`.
   void add_to(nlohmann::ordered_json& job, std::string& need) const;
 
   const JobHome& home() const { return home_; }
@@ -37,13 +37,13 @@ class SubmitMounts {
   Daemon& daemon_;
   SubmitForm& form_;
   std::string site_;
-  bool are_inherited_ = false;  // from the job that submits this one; the site compares them
+  bool are_inherited_ = false;  // the mounts are those of the job that submits this one; the site checks that
   staging::BundleLimits limits_;
   JobHome home_;
   std::vector<Volume> volumes_;
   std::uint64_t copied_bytes_ = 0;
   std::size_t copied_files_ = 0;
-  std::string tie_;  // follows "the job"
+  std::string tie_;  // why a mount keeps the job at this site, in words that complete "the job …"
 };
 
 }  // namespace hansa::client

@@ -42,7 +42,7 @@ class NeedsOfSubmission {
   }
 
  private:
-  // The script of a workflow's step is a temporary file.
+  // A workflow step's script is a temporary file, so the advice is to watch the whole workflow instead.
   std::string command_to_watch() const {
     return needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
                                    : prepare_command(parts_.work, options_to_watch(form_));
@@ -74,7 +74,7 @@ class NeedsOfSubmission {
            (modules && std::ranges::all_of(modules->paths, may_go) && !is_announced_elsewhere(needs_.modules, sites));
   }
 
-  // Conda's base goes along only to activate another one.
+  // Prefers an environment other than Conda's base, which is sent only to activate the other one.
   std::string main_environment() const {
     for (const auto& folder : survey_.environments) {
       if (path_exists(folder + "/conda-meta") && !path_exists(folder + "/bin/conda")) return folder;
@@ -86,7 +86,7 @@ class NeedsOfSubmission {
     const auto& environment = survey_.environment;
     const auto name = staging::in_quotes(main_environment());
     need_ = tr("uses the environment {}", name);
-    // A copy of the folder lacks an environment inside it, also at home.
+    // An environment inside the folder is always uploaded, because a copy of the folder lacks it even at this site.
     const bool is_inside = std::ranges::any_of(survey_.environments,
                                                [&](const auto& f) { return path_is_within(f, survey_.folder_sent); });
     if (is_inside || form_.is_remote ||
@@ -118,7 +118,7 @@ class NeedsOfSubmission {
     }
   }
 
-  // True if the site will keep the job for lack of evidence. Release 0.4.0 knows neither the setting nor these fields.
+  // Adds the job's programs, if the site knows these fields (0.4.0 does not). True if lack of evidence keeps the job.
   bool write_programs() {
     if (is_asked_to_stay(form_) || (survey_.host_programs.empty() && survey_.unknown_programs.empty())) return false;
     const auto version = read_json(context_.daemon, "/v1/version");
@@ -133,7 +133,7 @@ class NeedsOfSubmission {
     return true;
   }
 
-  // What is not printed stays with the job.
+  // Warns a user on another machine than the site. With --quiet or --parsable the warning is stored with the job.
   void warn_laptop(const std::string& unknown) {
     if (unknown.empty()) return;
     const auto warning = tr("warning: the job {}; to see them, run: {}", unknown, command_to_watch());
@@ -141,7 +141,7 @@ class NeedsOfSubmission {
     job_["remarks"]["lines"].push_back(warning);
   }
 
-  // A program of the job's folder is no installed one, so the job may leave.
+  // An unwatched program in the job's own folder travels with it, so it causes a warning but does not keep the job.
   std::string warning_of_unwatched_parts() const {
     const auto unwatched = uses_unwatched_parts(survey_);
     if (unwatched.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};
@@ -150,7 +150,7 @@ class NeedsOfSubmission {
     return tr("warning: the job {}; to see them, run: {}", unwatched, command_to_watch());
   }
 
-  // A host gives USER its own value, and the job would then look for /scratch/$USER in vain.
+  // Exports USER if a mount's path holds the name. A host sets its own USER, and /scratch/$USER would miss the mount.
   void keep_user_for_mounts() {
     const auto user = around_.variables.find("USER");
     const auto has_name = [&](const MountForm& mount) {
@@ -162,7 +162,7 @@ class NeedsOfSubmission {
     named = (named.is_string() ? named.get<std::string>() + "," : "") + "USER,LOGNAME";
   }
 
-  // One file of each font and package goes first, should there be no room for all.
+  // The list has a size limit, so the first pass takes one file of each font and package, and the second pass the rest.
   void write_system_files() {
     constexpr std::size_t bytes_max = 32U << 10;
     std::map<std::string, std::string> lines;

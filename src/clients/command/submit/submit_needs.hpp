@@ -20,14 +20,14 @@ struct SubmitParts {
 };
 
 struct JobTies {
-  std::string need;    // the first thing that ties the job to its home, as words that follow "the job"; empty: nothing
-  std::string advice;  // how to free it; empty: none
+  std::string need;    // the first thing that ties the job to its origin, completing "the job …"; empty: nothing
+  std::string advice;  // how the user can let the job leave; may be empty
 };
 
-// Whether an unknown program would keep such a job at this site. `version` is the site's answer to /v1/version.
+// Whether calling an unwatched program would keep this job at this site. `version` is the answer to /v1/version.
 bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form);
 
-// Adds the needs, the scripts of variants and the environment's volumes, which it uploads.
+// Adds the job's needs and the scripts of its variants to `job`. Also uploads the environment, and adds its volumes.
 Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
 
 }  // namespace hansa::client

@@ -17,7 +17,7 @@
 namespace hansa::client {
 namespace {
 
-// A module that the job loads may put its own program before the system's. One whose files are unknown may hold any.
+// Drops programs that a loaded module may provide in place of the system's. A module with unknown files may hold any.
 void drop_programs_of_modules(JobSurvey& survey) {
   auto& needs = survey.needs;
   const auto& variables = survey.around.variables;
@@ -48,7 +48,7 @@ void add_watched_finding(Finding finding, JobSurvey& survey) {
   if (std::ranges::count(all, finding.text, &Finding::text) == 0) all.push_back(std::move(finding));
 }
 
-// A setting that was edited since the run may name further files.
+// Scans a file that was edited since the watched run, because it may now name further files.
 void read_if_edited(const std::string& path, const RunEvidence& run, JobSurvey& survey) {
   struct stat facts {};
   if (::stat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_mtime < run.ended_s) return;
@@ -70,7 +70,7 @@ void add_watched_run(const RunEvidence& run, JobSurvey& survey) {
     survey.needs.host_labels.insert(mounts_folder_label);
 }
 
-// A program would now read a setting that its watched run looked for in vain, or one that a new variable names.
+// Evidence is outdated if a file that the run looked for in vain now exists, or if a variable names a new path.
 bool is_outdated(const RunEvidence& run, JobSurvey& survey) {
   if (run.ended_s == 0) return false;
   std::vector paths(run.missing_paths.begin(), run.missing_paths.end());
@@ -89,12 +89,12 @@ bool add_evidence_of(const std::string& program, const Evidence& evidence, JobSu
   return !is_outdated(known->second, survey);
 }
 
-// Whether a run of this very job has shown better what a path in its texts stands for.
+// Whether a watched run of this same job knows more exactly what a path in its script is used for.
 bool is_overtaken(const Finding& named, const RunEvidence& run, const std::string& home) {
   if (named.is_watched || named.path.empty() || named.kind == NeedKind::environment ||
       staging::holds_secrets(named.path))
     return false;
-  // Settings and caches that it only writes need no mount, since a host gives it a temporary home.
+  // Dot files in the home folder that the job only writes need no mount, since a host gives it a temporary home.
   if (named.kind == NeedKind::home && !named.is_cache && named.path.starts_with(home + "/.")) return true;
   return std::ranges::any_of(run.findings, [&](const Finding& used) {
     if (named.access != PathAccess::written) return used.path.starts_with(named.path + "/");
@@ -107,7 +107,7 @@ void drop_overtaken_findings(const RunEvidence& run, JobSurvey& survey) {
                 [&](const Finding& named) { return is_overtaken(named, run, survey.around.home); });
 }
 
-// Of the same script with the same arguments, or else of the same file before it was edited. Null: neither was watched.
+// The watched run of this script with these arguments, or else the latest run of the same file. Null if there is none.
 const RunEvidence* own_run_in(const Evidence& evidence, const Work& work) {
   if (evidence.scripts.empty() && evidence.jobs.empty()) return nullptr;
   if (const auto job = evidence.jobs.find(job_hash(work)); job != evidence.jobs.end()) return &job->second;
@@ -125,7 +125,7 @@ void add_own_run(const RunEvidence& run, const Work& work, JobSurvey& survey) {
   if (is_outdated(run, survey) && survey.unknown_programs.empty()) survey.unknown_programs.insert(work.default_name);
 }
 
-// The binary inputs of the run; or, for another job, the files of the same types that it names.
+// The run's binary inputs. If the watched job was a different one, prefers this job's files with the same extensions.
 std::vector<std::string> likely_inputs(const RunEvidence& run, const Work& work, const JobSurvey& survey) {
   std::vector<std::string> of_run, named;
   std::set<std::filesystem::path> types;
@@ -145,7 +145,7 @@ std::vector<std::string> likely_inputs(const RunEvidence& run, const Work& work,
   return named.empty() ? of_run : named;
 }
 
-// A scene that was edited or added since may name textures in another folder.
+// Finds a binary input that changed since it was watched. An edited 3D scene, say, may name textures in another folder.
 void find_unwatched_file(const RunEvidence& run, const Evidence& evidence, const Work& work, JobSurvey& survey) {
   for (const auto& path : likely_inputs(run, work, survey)) {
     const auto stamp = stamp_of_file(path);

@@ -13,7 +13,7 @@
 
 namespace hansa::client {
 
-// Programs that ask for the job's number alone are told only of a variable that the job will miss.
+// With --parsable, only a withheld variable that the job's script names is reported.
 static void tell_withheld(const std::vector<std::string>& names, const std::string& missed,
                           const SubmitManner& manner) {
   if (names.empty() || manner.quiet || manner.json) return;
@@ -27,7 +27,8 @@ static void tell_withheld(const std::vector<std::string>& names, const std::stri
                      gateway::how_to_send_secrets(names.front()))));
 }
 
-// A site's own users keep their secrets for the jobs that run at home, so that site withholds them itself.
+// The command withholds secrets only for a platform's members. Other users' jobs need theirs when they run at their own
+// site, so that site withholds them from hosts.
 static Result<Withholding> level_at_client(Daemon& daemon) {
   const auto ask = [&](const char* target) {
     const auto reply = daemon.ask({.target = target});

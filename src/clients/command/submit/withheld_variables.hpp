@@ -9,7 +9,7 @@
 
 namespace hansa::client {
 
-// Removes from the job those that the user has not named, if the site asks for that, and says which.
+// If the site asks for it, removes the secret variables that the user has not named from the job, and lists them.
 Status withhold_variables(Daemon& daemon, const Work& work, const SubmitForm& form, nlohmann::ordered_json& job);
 
 }  // namespace hansa::client

@@ -13,7 +13,7 @@
 namespace hansa::client {
 namespace {
 
-// A --chdir that leads out of the workspace stays what it is.
+// Makes the start folder relative to the workspace. A --chdir that leads out of the workspace is left unchanged.
 void start_within_copy(const std::filesystem::path& here, SubmitForm& form) {
   const auto start = (here / form.passed_through.chdir.value_or(form.chdir) / "").lexically_normal().parent_path();
   if (!path_is_within(start.string(), workspace_path)) return;
@@ -50,7 +50,7 @@ Status WorkspaceCopy::take_over(Daemon& daemon, SubmitForm& form) {
   return success();
 }
 
-// In the same image and the same home, an activated environment goes on working. So PATH is this one, not the image's.
+// Also exports this PATH instead of the image's, since an activated environment still works in the same image and home.
 void WorkspaceCopy::add_image(nlohmann::ordered_json& job) const {
   if (images_.empty() || job.contains("image")) return;
   for (const auto& image : images_) job["volumes"].push_back(nlohmann::ordered_json::parse(image));

@@ -10,11 +10,11 @@ namespace hansa::client {
 
 class WorkspaceCopy {
  public:
-  // If this command runs in such a folder, the form gets the copy instead of the folder, and this job's data sets.
+  // If the command runs in a workspace, gives the form a copy of it instead of the folder, and this job's data sets.
   Status take_over(Daemon& daemon, SubmitForm& form);
   // Gives the new job the image of this one, unless it names its own.
   void add_image(nlohmann::ordered_json& job) const;
-  // Where the results will be.
+  // Tells the user where the new job's results will be.
   void tell(const Reply& reply, const SubmitForm& form) const;
 
  private:

@@ -15,7 +15,7 @@
 namespace hansa::client {
 namespace {
 
-// Names are compared whole, and numbers are no passwords: a model's files have "eos_token" and {"password": 9205}.
+// Avoids false alarms in a model's files: "eos_token" is not "token", and {"password": 9205} is only a number.
 bool sets_password(const std::string& line, bool is_hidden_file) {
   if (line.find("private key-----") != std::string::npos || has_url_password(line)) return true;
   return std::ranges::any_of(split_at_any(line, ",{"), [&](const std::string& part) {

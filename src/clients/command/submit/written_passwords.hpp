@@ -8,13 +8,13 @@ namespace hansa::client {
 // Whether this is a small file of settings with a password, a token or a private key in it.
 bool holds_password(const std::string& file);
 
-// Of the first thousand files that a mount of the folder would send.
+// Checks only the first thousand files that a mount of the folder would send.
 bool has_file_with_password(const std::string& folder);
 
 // Whether this is a start-up file or a setting in the home folder, with a line such as API_KEY=….
 bool sets_secret_variable(const std::string& file);
 
-// Any of these, of a file or a folder.
+// Whether one of the three checks above finds a secret in this file or folder.
 bool has_written_keys(const std::string& path);
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// The two ways in which hansa prepare comes by evidence. Both record it, and tell their user what it does not cover.
+// hansa prepare gets evidence from a watched run or from the user's word. Both record it, and say what it leaves open.
 #pragma once
 
 #include "src/clients/command/submit/project.hpp"
@@ -10,13 +10,13 @@ struct JobToPrepare {
   Context& context;
   const Project& project;
   const Work& work;
-  const SubmitForm& form;  // with what the project adds
+  const SubmitForm& form;  // completed with the project's settings
 };
 
 // A run that fails is no evidence: it may have stopped before it opened its files.
 Status learn_from_run(const JobToPrepare& job, const SubmitForm& as_given, const WatchOptions& options);
 
-// The user's word takes the place of what earlier runs of this job and its programs have shown.
+// Records that the user vouches for the job's programs. This replaces what earlier runs of them have shown.
 Status vouch_for_programs(const JobToPrepare& job);
 
 }  // namespace hansa::client

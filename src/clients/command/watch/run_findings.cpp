@@ -20,7 +20,7 @@
 namespace hansa::client {
 namespace {
 
-// These belong to the machine or the sign-in, and a job elsewhere is better off without them.
+// These files belong to the machine or the login session, and would only disturb a job at another site.
 bool is_of_this_machine(const std::filesystem::path& path) {
   return path.native().find("/.cache/fontconfig") != std::string::npos ||
          path.native().find("/.config/pulse") != std::string::npos ||
@@ -70,7 +70,7 @@ class RunJudge {
     return is_on_every_machine(path) || (is_system_path(path) && !path_is_within(path, home_));
   }
 
-  // A mount takes the name that the run used. A link of the system or of the job's folder is followed instead.
+  // Keeps the path as the run named it, but resolves links that lie in the system's folders or in the job's folder.
   std::string path_to_mount(const std::string& named) const {
     auto plain = plain_path(named);
     if (plain.starts_with("/proc/") || plain.starts_with("/dev/") || plain.starts_with("/sys/")) return plain;
@@ -100,7 +100,7 @@ class RunJudge {
     return found == uses_.end() ? none : found->second;
   }
 
-  // A job may decide by a file's mere presence. But `ls -l` looks at every file, and a shell at every command.
+  // A job may depend on a file's mere presence. Ignores the stat() calls of `ls -l`, and a shell's search for commands.
   bool counts_by_presence(const std::string& path, const FileUse& use) const {
     return !use.is_written && !use_of(staging::parent_of(path)).is_listed && check_mountable(path).ok() &&
            !is_hansas_own(path.substr(path.rfind('/') + 1));
@@ -135,14 +135,14 @@ class RunJudge {
     if (is_binary_file(path) && !read_elf(path)) files[path] = use.is_written ? "" : stamp_of_file(path);
   }
 
-  // A program may load any part of its installation later.
+  // For a program, proposes its whole installation, since a later run may load any part of it.
   void add_input(const std::string& path, const FileUse& use) {
     if (!check_mountable(path) || holds_password(path)) return add({.path = path});
     const auto whole = use.is_run ? installation_of(path) : path;
     inputs_.whole.insert(may_stand_for_its_files(whole, folder_) ? whole : path);
   }
 
-  // The folder that was there before the run, since other tasks write beside this one. Empty: only temporary files.
+  // Prefers a folder that existed before the run, since other tasks write there too. Empty for temporary files.
   std::string place_of_result(std::string path) {
     while (use_of(staging::parent_of(path)).is_made) path = staging::parent_of(path);
     auto above = staging::parent_of(path);
@@ -180,7 +180,7 @@ class RunJudge {
   }
 
   void propose_inputs() {
-    // A write that can't come home must fail at the host, and not vanish.
+    // Mount the folders of other written files read-only, so that a write fails at the host instead of being lost.
     for (const auto& path : written_) {
       if (!path.starts_with(home_ + "/.") && path_exists(path) &&
           may_stand_for_its_files(staging::parent_of(path), folder_))
@@ -210,7 +210,7 @@ class RunJudge {
     }
   }
 
-  // Caches and temporary files come and go, and change no result.
+  // Records the paths that the run did not find, except caches and temporary files, which change no result.
   void keep_missing_paths() {
     constexpr std::size_t paths_max = 2'000;
     std::set<std::string> covered{folder_, home_ + "/.cache"};
@@ -224,7 +224,7 @@ class RunJudge {
     }
   }
 
-  // Another task, or the rest of a run, may call any of them.
+  // Records unused programs only after a whole run of a single job: another task, or the rest of a run, may call them.
   void keep_unused_programs() {
     if (run_.tasks > 1 || run_.was_cut_short) return;
     for (const auto& [name, path] : survey_.needs.possible_programs) {
@@ -232,7 +232,7 @@ class RunJudge {
     }
   }
 
-  // rename() can't cross a mount.
+  // rename() fails across mounts, so a rename that worked here would fail at a host.
   void find_rename_between_mounts() {
     const auto mount_of = [&](const std::string& named) {
       const auto path = path_to_mount(named);
@@ -245,7 +245,7 @@ class RunJudge {
   }
 
   void add(Finding finding) {
-    constexpr std::size_t findings_kept_max = 256;  // far more than a job has mounts, so it stays at home all the same
+    constexpr std::size_t findings_kept_max = 256;  // far above the limit of mounts, so a job with more stays at home
     finding.is_watched = true;
     if (found_.evidence.findings.size() < findings_kept_max) found_.evidence.findings.push_back(std::move(finding));
   }

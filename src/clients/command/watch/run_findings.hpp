@@ -8,14 +8,14 @@ namespace hansa::client {
 
 struct RunFindings {
   RunEvidence evidence;
-  std::set<std::string> programs;         // that ran, and need evidence
+  std::set<std::string> programs;         // the programs that ran and need evidence
   std::set<std::string> refused_writes;   // proposed mounts that the run changed, and that stay read-only
-  std::set<std::string> partial_folders;  // of which only the files that were used are proposed
+  std::set<std::string> partial_folders;  // folders of which only the used files are proposed
   std::set<std::string> unsent_listings;  // folders that the run listed, and that are too wide for a mount
-  std::pair<std::string, std::string> crossing_rename;  // from one mount to another; empty: the run had none
+  std::pair<std::string, std::string> crossing_rename;  // a rename from one mount to another, if there was one
 };
 
-// `survey` is what the job's texts say, without evidence.
+// `survey` must come from the job's scripts alone, without the evidence of earlier runs.
 RunFindings find_needs_of_run(const WatchedRun& run, const JobSurvey& survey);
 
 }  // namespace hansa::client

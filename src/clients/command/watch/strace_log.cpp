@@ -17,10 +17,10 @@ namespace {
 
 struct TracedCall {
   std::string name;
-  std::vector<std::string> paths;  // each behind the folder of the descriptor before it, if there is one
-  std::string descriptor;          // the path of the last one that no name followed
+  std::vector<std::string> paths;  // a relative path is prefixed with the folder of the descriptor before it
+  std::string descriptor;          // the path of the last descriptor that no file name followed
   std::string flags;               // all other text between the brackets
-  std::string result;              // digits; empty: its path does not exist
+  std::string result;              // the return value's digits; empty if the call failed with ENOENT
 
   bool has(const char* flag) const { return flags.find(flag) != std::string::npos; }
 };
@@ -48,7 +48,7 @@ std::string take_text_until(char end, std::string_view& rest) {
   return text;
 }
 
-// Nothing if it failed for another cause than a missing path.
+// Returns nothing for a line that is no call, and for a call that failed with another error than ENOENT.
 std::optional<TracedCall> parse_traced_call(std::string_view rest) {
   TracedCall call;
   call.name = take_text_until('(', rest);
@@ -101,14 +101,14 @@ class StraceReader {
   }
 
  private:
-  // In a PID namespace, no parent names its child by the number that strace uses.
+  // Limits the wait for a parent's fork(): in a PID namespace, its result never matches the id that strace prints.
   static constexpr std::size_t lines_waiting_max = 1'000;
 
   struct Process {
-    std::shared_ptr<std::string> folder;  // threads share it; null until the parent's fork() has returned
-    std::deque<std::string> waiting;      // its calls until then
+    std::shared_ptr<std::string> folder;  // the current folder, shared by threads; null until fork() has returned
+    std::deque<std::string> waiting;      // the calls that were logged while `folder` was null
     std::string unfinished;
-    std::string program;  // its name
+    std::string program;
   };
 
   void follow(const std::string& first) {

@@ -1,4 +1,4 @@
-// Reads what `strace -f -y` wrote of a run: which paths it used, and how. Any bytes give an answer.
+// Reads from a log of `strace -f -y` which paths a run used, and how. Malformed input never causes an error.
 #pragma once
 
 #include <istream>
@@ -8,22 +8,22 @@
 
 namespace hansa::client {
 
-// A path with none of these was only looked at, as by stat().
+// If no flag is set, the run only looked at the path, as stat() does.
 struct FileUse {
-  bool is_read = false;  // before the run made or emptied it
+  bool is_read = false;  // read before the run created or truncated the file
   bool is_listed = false;
   bool is_run = false;
   bool is_written = false;
-  bool is_made = false;  // or emptied
+  bool is_made = false;  // created or truncated
 };
 
 // By absolute path, as the run named it: with its links and "..".
 using FileUses = std::map<std::string, FileUse>;
 
 struct RunTrace {
-  FileUses uses;                                          // by calls that succeeded
+  FileUses uses;                                          // only from calls that succeeded
   std::set<std::string> missing;                          // paths that it looked for in vain
-  std::set<std::pair<std::string, std::string>> renames;  // except by mv, which copies where it can't rename
+  std::set<std::pair<std::string, std::string>> renames;  // except those of mv, which copies if a rename fails
 };
 
 // The calls that the reader needs, for strace's -e.

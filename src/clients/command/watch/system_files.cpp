@@ -15,7 +15,7 @@ bool is_font_file(const std::filesystem::path& file) {
   return is_among(in_lower_case(file.extension().string()), " .ttf .ttc .otf .otc .pfb .t1 .woff .woff2 ");
 }
 
-// A host's own build of a program has its own libraries, locales and caches, and programs are part of the bid.
+// Files that need not match at a host, which has its own libraries, locales and caches. A bid checks the programs.
 bool differs_between_hosts(const std::filesystem::path& file) {
   const std::string name = file.filename();
   return (name.starts_with("lib") && name.find(".so") != std::string::npos) || name.ends_with(".cache") ||
@@ -31,7 +31,7 @@ std::filesystem::path source_of_compiled(const std::filesystem::path& file) {
   return file.parent_path().parent_path() / file.stem().replace_extension(".py");
 }
 
-// By file. rpm prints one line for each file, and dpkg "package:architecture: file" for those that it knows.
+// Maps each file to its package. rpm prints a line for every file; dpkg prints "package:arch: file" for known ones.
 std::map<std::string, std::string> packages_of(const std::vector<std::string>& files) {
   const auto ask = [&](std::vector<std::string> words) {
     words.insert(words.end(), files.begin(), files.end());
@@ -53,7 +53,7 @@ std::map<std::string, std::string> packages_of(const std::vector<std::string>& f
 }  // namespace
 
 std::set<std::pair<std::string, std::string>> name_system_files(const std::set<std::string>& read) {
-  constexpr std::size_t files_max = 5'000;  // they are the arguments of one command
+  constexpr std::size_t files_max = 5'000;  // the files must fit on one command line
   std::set<std::pair<std::string, std::string>> named;
   std::vector<std::string> files;
   for (const auto& path : read) {

@@ -6,7 +6,7 @@
 
 namespace hansa::client {
 
-// Each font, and one file of each folder, with words for what it belongs to: "the package r-cran-mass".
+// Returns pairs of a description, such as "the package r-cran-mass", and a path: each font, and one file per folder.
 std::set<std::pair<std::string, std::string>> name_system_files(const std::set<std::string>& read);
 
 }  // namespace hansa::client

@@ -38,7 +38,7 @@ printenv | sed -nE 's/^(TMPDIR|HANSA_DATASET_\w+|HANSA_SLURM_COMMANDS)=//p' >>"$
 exec strace -D "${options[@]}" -o "$(mktemp "${0%/*}/log.XXXXXX")" /bin/bash -c 'cd "$PWD"; exec "$@"' hansa "$@"
 )sh";
 
-// The one task learns the size of the whole array, or it might do the work of all.
+// The single watched task is told the size of the whole array, or it might do the work of all tasks.
 JobVariables variables_of_array(const std::vector<std::int32_t>& tasks) {
   if (tasks.empty()) return {};
   const auto first = std::to_string(tasks.front());
@@ -54,7 +54,7 @@ Error watch_interrupted() {
   return refusal(tr("the watched run was cancelled, and nothing was recorded"));
 }
 
-// Its files lie in the job's folder, the one place that the nodes are sure to share with this machine.
+// Keeps its logs in the job's folder, the one place that the nodes are sure to share with this machine.
 class RunWatcher {
  public:
   RunWatcher(Context& context, const Work& work, const SubmitForm& form, const WatchOptions& options)
@@ -100,7 +100,7 @@ class RunWatcher {
     return text + "exec \"$HANSA_STEP_TRACER\" " + script + " \"$@\"\n";
   }
 
-  // By the job number 0, srun knows that there is no job, and runs its command once.
+  // The job id 0 tells Hansa's srun that there is no job, so it runs its command once, directly.
   std::vector<std::string> environment_here() const {
     auto variables = exported(form_.export_words, environ);
     const auto cores = std::to_string(form_.cpus_per_task.value_or(1));
@@ -118,13 +118,13 @@ class RunWatcher {
     return texts;
   }
 
-  // From the start of the program, not from the submission.
+  // Counts from the start of the program, not from the submission.
   bool has_run_for(std::optional<std::uint64_t> seconds) {
     if (!started_ && path_exists(own_ + "/given")) started_ = Clock::now();
     return seconds && started_ && Clock::now() - *started_ >= std::chrono::seconds(*seconds);
   }
 
-  // The script may read its log.
+  // Creates the log under the name that it would have in a real job, because the script may read it.
   Fd open_log(const std::string& pattern) const {
     const JobId job{.task = tasks_.empty() ? JobId::no_task : tasks_.front()};
     const staging::StreamFacts facts{job, form_.name.empty() ? work_.default_name : form_.name,
@@ -248,7 +248,7 @@ class RunWatcher {
   const WatchOptions& options_;
   const Interruptions interruptions_;
   const std::string folder_ = real_path(".");
-  const std::string own_ = folder_ + "/" + std::string(staging::partial_prefix) + random_key();  // it never travels
+  const std::string own_ = folder_ + "/" + std::string(staging::partial_prefix) + random_key();  // never sent to a host
   std::vector<std::int32_t> tasks_;
   std::optional<Clock::time_point> started_;
   WatchedRun run_;

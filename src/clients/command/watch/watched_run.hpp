@@ -13,19 +13,19 @@ namespace hansa::client {
 
 struct WatchOptions {
   bool is_here = false;
-  std::optional<std::uint64_t> seconds;  // else until the job ends or reaches its time limit
+  std::optional<std::uint64_t> seconds;  // when to stop the run; by default at its end or its time limit
 };
 
 struct WatchedRun : RunTrace {
-  std::set<std::string> given_paths;  // that every host gives to a job: its temporary folder and its data sets
-  std::size_t tasks = 1;              // of its array, of which the first has run
+  std::set<std::string> given_paths;  // paths that every host provides: the temporary folder and the data sets
+  std::size_t tasks = 1;              // the size of the array; only its first task has run
   int exit_code = 0;
   bool was_cut_short = false;  // the time ran out
 
   bool has_failed() const { return exit_code != 0 && !was_cut_short; }
 };
 
-// Says first that the job will really run. `form` is as its user gave it, without what the project adds.
+// First warns that the job will really run. `form` is as the user gave it, without the project's settings.
 Result<WatchedRun> watch_run(Context& context, const Work& work, const SubmitForm& form, const WatchOptions& options);
 
 }  // namespace hansa::client
