@@ -1,4 +1,3 @@
-// From a command line to its verb, and from the verb's outcome to a message and an exit code.
 #include "src/clients/command/dispatch.hpp"
 
 #include <unistd.h>
@@ -39,7 +38,7 @@ int fail(const Error& error, const Verb* verb = nullptr) {
   return verb && verb->is_alias ? exit_refused : exit_code_of(error.kind);
 }
 
-// These commands read Slurm's options themselves. A -h after the script or the program is one of its arguments.
+// sbatch, srun and salloc parse their options themselves. A -h after the script or program is one of its arguments.
 bool raw_words_ask_for_help(const Verb& verb, const std::vector<std::string>& arguments) {
   if (!arguments.empty() && (arguments.front() == "--help" || arguments.front() == "-h")) return true;
   if (verb.name != "srun" && verb.name != "salloc") return sbatch_words_ask_for_help(arguments);
@@ -69,7 +68,7 @@ int print_version(bool has_slurms_name) {
   return print(has_slurms_name ? "slurm " + std::string(slurm_version) + "\n" : speaker() + " " HANSA_VERSION "\n"), 0;
 }
 
-// It takes --yes out of `args`, so that no verb has to pass over it. Slurm's commands keep Slurm's habits.
+// Asks before an act that can't be undone, and removes --yes so that no verb sees it. Slurm's commands never ask.
 Status ask_first(const Verb& verb, Daemon& daemon, Args& args) {
   if (verb.is_alias) return success();
   const bool has_agreed = std::erase_if(args.given, [](const auto& option) { return option.first == "yes"; }) > 0;
@@ -110,7 +109,7 @@ int run_verb(const Verb& verb, std::vector<std::string> arguments, bool has_slur
   end_json_report();
   if (outcome) return *outcome;
   const int code = fail(outcome.error(), &verb);
-  forget_output_error();  // one error is enough, and it may be this one
+  forget_output_error();  // report only one error; the verb's error may be the failed write itself
   return code;
 }
 
@@ -134,7 +133,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     set_speaker(has_slurms_name ? std::string(alias->name) : command_of(*alias));
     if (has_slurms_name && isatty(STDERR_FILENO) == 0) withhold_remarks();
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    // MPI launchers choose their options by the version of the srun that will get them. An image lacks that one.
+    // MPI launchers choose their options by srun's version, so Slurm's own srun must answer. In an image it is absent.
     const bool is_slurms = has_slurms_name && alias->name == "srun" && std::getenv("HANSA_SLURM_JOB_ID") != nullptr &&
                            std::getenv("HANSA_IMAGE") == nullptr;
     return asks_version && !is_slurms ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);

@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// Runs the command; writes what there is to say and returns the exit code. `program` is the name it was started by.
+// Runs the command, prints its messages, and returns the exit code. `program` is the name by which it was started.
 int run_command(std::string_view program, const std::vector<std::string>& arguments);
 
 }  // namespace hansa::client

@@ -1,4 +1,3 @@
-// What --help prints, from the table of verbs.
 #include <algorithm>
 #include <sstream>
 
@@ -41,7 +40,7 @@ bool takes_job_options(const Verb& verb) {
   return verb.name == "submit" || verb.name == "quote";
 }
 
-// What is said of an option, in lines that end before the screen does. Chinese may break anywhere.
+// Wraps an option's help text at help_width. Chinese text may break between any two characters.
 std::string wrapped(std::string_view help) {
   auto line = cut_to_width(help, help_width - help_column);
   if (line.size() == help.size()) return line;

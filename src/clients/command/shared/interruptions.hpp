@@ -10,7 +10,7 @@
 
 namespace hansa::client {
 
-// While it lives, the signals that would end this program only cut a wait short.
+// While this object exists, the signals that would end the program are blocked, and only cut a wait short.
 class Interruptions {
  public:
   Interruptions() {
@@ -24,14 +24,14 @@ class Interruptions {
   Interruptions& operator=(const Interruptions&) = delete;
   ~Interruptions() { ::sigprocmask(SIG_SETMASK, &before_, nullptr); }
 
-  // Waits so long, or for something to read. True if one came.
+  // Waits up to `ms`, or until the descriptor `other` is readable. Returns true if a signal came, and consumes it.
   bool came_within(int ms, int other = -1) const {
     pollfd waits[] = {{signals_.get(), POLLIN}, {other, POLLIN}};
     ::poll(waits, 2, ms);
     signalfd_siginfo signal{};
     return ::read(signals_.get(), &signal, sizeof signal) > 0;
   }
-  // Leaves the signal pending, so it ends the program when this object has gone.
+  // Whether a signal has come. It stays pending, and so ends the program once this object is destroyed.
   bool has_come() const {
     pollfd wait{signals_.get(), POLLIN};
     return ::poll(&wait, 1, 0) > 0;

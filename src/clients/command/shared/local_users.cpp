@@ -16,7 +16,7 @@
 namespace hansa::client {
 namespace {
 
-// Name, password, number, and of a user the group.
+// The first four fields of a line of /etc/passwd or /etc/group: name, password, id, and a user's group id.
 using AccountLine = std::array<std::string, 4>;
 
 bool is_account_number(const std::string& text) {
@@ -30,7 +30,7 @@ AccountLine fields_of_account(const std::string& line) {
   return fields;
 }
 
-// The first line that a program of the system prints. A directory that is silent for five seconds is not asked again.
+// Runs getent or id, and returns its first line. After one timeout of five seconds, no further lookup is tried.
 std::string ask_directory(std::vector<std::string> words) {
   static bool is_silent = false;
   words[0] = find_program(words[0], "/usr/bin:/bin:" + from_environment("PATH"));

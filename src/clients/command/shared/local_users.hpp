@@ -12,14 +12,14 @@ struct LocalUser {
   std::string name, uid, gid, group;
 };
 
-// By name or by number. All is empty of one who is not there.
+// All fields are empty if the user does not exist.
 const LocalUser& local_user(const std::string& name_or_uid);
-// As it is, unless it is the number of a user.
+// Turns a known uid into the user's name, and returns any other text unchanged.
 std::string name_of_user(const std::string& name_or_uid);
 
-// In a job its user at the origin; else the name of the account, $USER or $LOGNAME.
+// Inside a job, the job's user at its origin. Elsewhere the account's name, or failing that $USER or $LOGNAME.
 std::string user_name();
-// The same, except for a person of a platform, whose name only the site knows.
+// Like user_name(), but asks the site for the name of a person who is signed in to a platform.
 std::string user_name_at(Daemon& daemon);
 
 }  // namespace hansa::client

@@ -1,4 +1,4 @@
-// The options of `hansa simulate`, which the helper that does it reads as well.
+// The options of `hansa simulate`. The program hansa-simulate, which does the work, reads them too.
 #pragma once
 
 #include "hansa/types/translation.hpp"

@@ -1,4 +1,3 @@
-// Questions to the person at a terminal.
 #pragma once
 
 #include <string>

@@ -15,9 +15,9 @@ namespace hansa::client {
 
 struct Context {
   Daemon& daemon;
-  bool coloured = false;         // standard output is a terminal that wants it
+  bool coloured = false;         // standard output is a terminal that takes colours
   std::vector<std::string> all;  // the verb's arguments as they came
-  bool has_slurms_name = false;  // tools call it so, and parse its answers strictly
+  bool has_slurms_name = false;  // called as "sbatch", not "hansa-sbatch": tools then parse the output strictly
   std::string command = {};      // as it was called: "hansa submit", "sbatch"
 };
 
@@ -27,12 +27,12 @@ using Outcome = Result<int>;
 struct Verb {
   std::string_view name;
   std::string_view summary;
-  std::string_view usage;     // behind "hansa NAME "
-  std::string_view examples;  // lines
+  std::string_view usage;     // what follows "hansa NAME " in the usage line
+  std::string_view examples;  // one example on each line
   std::span<const Option> options;
   Outcome (*run)(Context& context, const Args& args);
   Words words = Words::anywhere;
-  std::string_view further = {};   // more help
+  std::string_view further = {};   // further text for --help
   std::string_view listings = {};  // the actions for which -h means --noheader, such as "list show"
   bool is_alias = false;           // one of Slurm's commands, hansa-NAME
 };

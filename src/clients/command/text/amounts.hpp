@@ -1,4 +1,3 @@
-// Durations and sizes, as people read them.
 #pragma once
 
 #include <string>

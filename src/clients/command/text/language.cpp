@@ -18,7 +18,7 @@ constexpr Translation chinese[] = {
 #include "chinese.inc"
 };
 
-// What the daemon says without a code, and the command looks up.
+// Texts that the daemon sends without a reason code. They are listed here so that chinese.po gets them.
 // NOLINTBEGIN(bugprone-suspicious-missing-comma): one sentence takes two lines
 [[maybe_unused]] constexpr std::string_view daemon_words[] = {
     N_("{} core"),
@@ -81,7 +81,7 @@ constexpr Translation chinese[] = {
     N_("sealed")};
 // NOLINTEND(bugprone-suspicious-missing-comma)
 
-// Output that goes to /dev/null leaves only the errors to read.
+// If standard output goes to /dev/null, a terminal on standard error also shows that a person is reading.
 bool is_read_by_person() {
   struct stat out {};
   return isatty(STDOUT_FILENO) != 0 ||
@@ -107,7 +107,7 @@ bool read_slots(std::string_view pattern, std::string_view text, std::vector<std
   return text == pattern;
 }
 
-// The longest that fits. A single word may be somebody's name, and "{} of {}" would fit nearly anything.
+// Finds the longest matching pattern. It skips single words, which may be names, and loose patterns like "{} of {}".
 KnownSentence known_sentence(std::string_view text) {
   KnownSentence best;
   if (text.find(' ') == text.npos) return best;
@@ -139,7 +139,7 @@ std::string retold_within(std::string_view text, int depth) {
   return tr(whole.pattern, part(values[0]), part(values[1]), part(values[2]), part(values[3]));
 }
 
-// Empty when it has a code of a later release, at any depth.
+// Returns an empty reason if it, or a reason nested in it, has a code from a later release.
 Reason reason_in(const nlohmann::json& object, const std::string& prefix) {
   Reason reason;
   const auto values = object.find(prefix + "values");
@@ -191,7 +191,7 @@ void translate_reasons(nlohmann::json& answer) {
     translate_reasons(item.value());
     if (item.key() == "remarks" ||
         (item.value().is_string() && (item.key() == "resources" || item.key() == "secrets"))) {
-      for (auto& text : item.value()) {  // a single text is a list of one
+      for (auto& text : item.value()) {  // iterating over a JSON string yields that string once
         if (text.is_string()) text = retold(text.get<std::string>());
       }
     }

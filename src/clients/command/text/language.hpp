@@ -10,10 +10,10 @@
 namespace hansa::client {
 
 Language language_of_terminal();
-// Of this process; English until it is set.
+// Sets the language of this process, which is English until then.
 void set_language(Language language);
 
-// For what the daemon keeps or sends as English text alone: finds its sentences in chinese.po. Others stay as they are.
+// Translates text that the daemon sends only in English. Sentences that chinese.po lacks stay as they are.
 std::string retold(std::string_view english);
 
 // Rewrites the sentences in an answer of the daemon from their codes and values.

@@ -28,7 +28,7 @@ std::int64_t local_midnight_ms(int year, int month, int day) {
   return static_cast<std::int64_t>(std::mktime(&fields)) * 1000;
 }
 
-// "2026-12" or "2026-12-05". The next midnight ends a day, because a day has 23 or 25 hours when the clocks change.
+// Parses "2026-12" or "2026-12-05". A day ends at the next midnight, as it has 23 or 25 hours when the clocks change.
 std::optional<NamedTime> read_month_or_day(const std::string& text) {
   if (text.find_first_not_of("0123456789-") != std::string::npos) return std::nullopt;
   int year = 0, month = 0, day = 1, length = 0;
@@ -42,7 +42,6 @@ std::optional<NamedTime> read_month_or_day(const std::string& text) {
                    fields == 2 ? local_midnight_ms(year, month + 1, 1) : local_midnight_ms(year, month, day + 1)};
 }
 
-// "2026-12-05 16:34:56"
 std::string local_text_of_ms(std::int64_t unix_ms) {
   return show_time(static_cast<double>(unix_ms) / 1000);
 }
@@ -51,7 +50,7 @@ std::string local_day_of(std::int64_t unix_ms) {
   return local_text_of_ms(unix_ms).substr(0, 10);
 }
 
-// It also takes the fraction of a second that the API's times have.
+// Like parse_moment(), but also accepts a fraction of a second, which the API's times have.
 std::optional<std::int64_t> read_moment_ms(std::string text) {
   double fraction = 0;
   if (const auto point = text.find('.'); point != std::string::npos && text.find(':') < point) {

@@ -37,7 +37,7 @@ struct ListedPeriod {
   std::string first_month() const;
   std::string last_month() const;
   bool touches_months(const std::string& first, const std::string& last) const;
-  // For the API: "&from_ms=…&until_ms=…", without the ends that it lacks.
+  // The period as a query for the API: "&from_ms=…&until_ms=…". An open end is left out.
   std::string query() const;
 };
 

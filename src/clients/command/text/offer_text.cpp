@@ -8,7 +8,7 @@
 
 namespace hansa::client {
 
-// Three digits of a small number, and no exponent in a large one.
+// Prints three significant digits of a small number, and a large number without an exponent.
 static std::string estimate_text(double number) {
   char text[400];
   std::snprintf(text, sizeof text, number >= 100 ? "%.0f" : number >= 0.001 || number == 0 ? "%.3g" : "%.6f", number);
@@ -31,7 +31,7 @@ void add_energy_columns(Table& table, const nlohmann::json& rows, std::size_t be
   }
 }
 
-// Terms are not rounded.
+// Unlike format_span(), this never rounds, because the times are terms of a contract.
 static std::string agreed_span(double seconds) {
   const auto whole = static_cast<std::int64_t>(std::clamp(seconds, 0.0, 1e15));
   if (whole == 0 || whole % 60 != 0) return std::to_string(whole) + "s";

@@ -1,4 +1,3 @@
-// The figures of an offer or a charge, as the cells of tables.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -14,7 +13,7 @@ bool has_energy(const nlohmann::json& rows);
 void add_energy_columns(Table& table, const nlohmann::json& rows, std::size_t behind);
 // What sets an offer apart beside its figures, or nothing: "a later hour, 2.5 times as fast".
 std::string offer_remark(const nlohmann::json& offer);
-// Of an offer, a cost or a charge: "notice 2m, least run 30m". Empty for firm terms.
+// The terms of a reclaimable offer, cost or charge: "notice 2m, least run 30m". Empty if it is not reclaimable.
 std::string loan_text(const nlohmann::json& terms);
 
 }  // namespace hansa::client

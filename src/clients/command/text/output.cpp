@@ -10,7 +10,7 @@ namespace {
 
 struct Output {
   std::string speaker = "hansa";
-  int error = 0;  // stdio drops what it failed to write, and the next flush succeeds
+  int error = 0;  // the first write error; stdio drops what it failed to write, and the next flush succeeds
   std::string* diverted = nullptr;
   bool withholds = false;
   std::vector<std::string> withheld;

@@ -12,7 +12,7 @@ void print(std::string_view text);
 void divert_output(std::string* text);
 // 0 when all that was printed so far has arrived, else the errno of the first loss.
 int flush_output();
-// The reader has had enough, and that is no error.
+// Clears the write error. Call it when the reader has closed the pipe on purpose, or an error was reported already.
 void forget_output_error();
 
 // What messages begin with: "hansa", or the name of one of Slurm's commands.
@@ -21,8 +21,8 @@ const std::string& speaker();
 
 void complain(std::string_view text);
 
-// Advice of which Slurm's commands give none. Tools that call those may read both streams as one: for them remarks
-// are withheld.
+// Prints advice that Slurm's commands would not give. Tools that call those may read both streams as one, so after
+// withhold_remarks() the advice is only collected.
 void remark(std::string_view text);
 void withhold_remarks();
 bool withholds_remarks();

@@ -1,4 +1,4 @@
-// Text as a terminal shows it: columns, not bytes or characters. A Chinese character takes two, an accent none.
+// Measures and cuts text by terminal columns, not bytes or characters. A Chinese character takes two, an accent none.
 #pragma once
 
 #include <string>
@@ -7,10 +7,8 @@
 namespace hansa::client {
 
 std::size_t shown_width(std::string_view text);
-// As much of `text` as fits, whole characters only.
 std::string cut_to_width(std::string_view text, std::size_t width);
-// What a terminal would obey instead of showing it (control characters, changes of writing direction) and bytes that
-// are no UTF-8 become '?'.
+// Replaces control characters, changes of writing direction and invalid UTF-8 by '?', so that no terminal obeys them.
 std::string harmless(std::string_view text);
 
 }  // namespace hansa::client

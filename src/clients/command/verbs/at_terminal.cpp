@@ -48,7 +48,7 @@ std::string ask_about_versions(Daemon&, const Args& args) {
 }
 
 bool is_only_sponsor(const nlohmann::json& federation) {
-  std::vector<bool> is_self;  // of each sponsor
+  std::vector<bool> is_self;  // for each sponsor, whether it is this site
   for (const auto& site : list_of(federation, "sites")) {
     if (text_of(site, "standing") == "member" && site.value("sponsors_within", nlohmann::json()).is_string())
       is_self.push_back(flag_of(site, "self"));
@@ -58,7 +58,7 @@ bool is_only_sponsor(const nlohmann::json& federation) {
 
 std::string ask_about_leave(Daemon& daemon, const Args& args) {
   const auto federation = read_json(daemon, "/v1/federation");
-  if (!args.words.empty() || (federation && text_of(*federation, "federation").empty())) return {};  // it is refused
+  if (!args.words.empty() || (federation && text_of(*federation, "federation").empty())) return {};  // the verb refuses
   auto text = tr("This site leaves its federation, and closes its last bills. It needs a new invitation to return.");
   if (federation && is_only_sponsor(*federation))
     text += "\n" + tr("This site is the only sponsor: afterwards nobody can invite a site. To avoid that, first let "
@@ -74,7 +74,7 @@ std::string ask_about_eviction(Daemon&, const Args& args) {
 }
 
 std::string ask_about_closing_bills(Daemon&, const Args& args) {
-  if (args.has("since")) return {};  // it lists
+  if (args.has("since")) return {};  // with --since the command only lists bills
   const auto end = args.last("until").value_or(args.last("month").value_or(tr("the end of last month")));
   return (args.words.size() > 1 ? tr("This closes a bill for {}, with its open charges up to {}.", args.words[1], end)
                                 : tr("This closes a bill for each site that has open charges up to {}.", end)) +
@@ -99,7 +99,7 @@ std::string ask_about_reclaim(Daemon&, const Args& args) {
 struct Question {
   std::string_view verb;
   std::string_view action;
-  std::size_t words = 0;  // with the action; the verb refuses fewer, so nothing is asked then
+  std::size_t words = 0;  // the fewest words, with the action; the verb refuses fewer, so nothing is asked then
   // Either a sentence whose slots take the words after the action, or a function.
   const char* sentence = nullptr;
   std::string (*compose)(Daemon&, const Args&) = nullptr;
@@ -142,7 +142,7 @@ const Question* question_for(std::string_view verb, std::string_view action) {
   return found == std::end(questions) ? nullptr : found;
 }
 
-// The other nouns, such as machine and rental, list for scripts too.
+// What a noun alone runs at a terminal. Other nouns, such as machine and rental, list by default even in scripts.
 constexpr std::pair<std::string_view, std::string_view> noun_listings[] = {
     {"job", "queue"},        {"template", "template list"},   {"dataset", "dataset list"},
     {"token", "token list"}, {"workspace", "workspace list"}, {"policy", "policy show"},
@@ -150,7 +150,7 @@ constexpr std::pair<std::string_view, std::string_view> noun_listings[] = {
     {"site", "sites"},
 };
 
-// The sentences hold names as they were typed, or as the daemon sent them.
+// Removes control characters from each line, since the sentences quote names from the user and from the daemon.
 std::string harmless_lines(const std::string& text) {
   std::string lines;
   for (const auto& line : split(text, '\n')) lines += (lines.empty() ? "" : "\n") + harmless(line);

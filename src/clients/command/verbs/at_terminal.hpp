@@ -1,5 +1,5 @@
-// What the verbs do otherwise for a person at a terminal than for a script: they ask before an act that can't be
-// undone, and a noun alone lists its things.
+// What the verbs do only for a person at a terminal, and not for a script: they ask before an act that can't be undone,
+// and a noun alone, as in `hansa token`, prints a list.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace hansa::client {
 // Whether some form of this command asks. `action` is empty for a verb without actions.
 bool may_ask(std::string_view verb, std::string_view action);
 
-// What the command will do for good, in sentences. It is empty if there is nothing to ask.
+// Describes what the command will do that can't be undone. It is empty if there is nothing to ask.
 std::string consequences_of(const Verb& verb, Daemon& daemon, const Args& args);
 
 // The verb and action that list the things of a noun, such as "token list". It is empty if the verb needs none.

@@ -1,4 +1,3 @@
-// audit list: the lines of the audit log, as the daemon finds them.
 #include <algorithm>
 
 #include "hansa/types/translation.hpp"
@@ -14,7 +13,7 @@ namespace {
 
 // The daemon searches a bounded part of the log from its end, and says where to go on. An empty page is not the end.
 Result<nlohmann::json> read_audit_lines(Daemon& daemon, ListedPeriod period) {
-  if (period.until_ms > 1) --period.until_ms;  // this route includes its end
+  if (period.until_ms > 1) --period.until_ms;  // /v1/audit includes the period's end, and ListedPeriod does not
   auto lines = nlohmann::json::array();
   std::string before;
   do {

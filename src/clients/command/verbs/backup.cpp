@@ -1,4 +1,4 @@
-// backup and restore: done by the helper, which reads configuration, keys and the journal.
+// backup and restore run in a helper program, which reads the configuration, the keys and the journal.
 #include <cstdlib>
 #include <filesystem>
 
@@ -8,7 +8,7 @@
 
 namespace hansa::client {
 
-// Empty: that of the hansad service.
+// The named folder, or else that of HANSA_SOCKET. If it is empty, the helper takes the folder of the hansad service.
 static std::string site_folder(const std::string& named) {
   const auto* socket = std::getenv("HANSA_SOCKET");
   if (!named.empty() || socket == nullptr) return named;

@@ -14,7 +14,7 @@
 namespace hansa::client {
 namespace {
 
-// What nobody reported is "?", never 0.
+// A figure that no site reported is shown as "?", never as 0.
 Cell reported_figure(const nlohmann::json& row, const char* field, int decimals = 1, double factor = 1) {
   if (!row.contains(field) || !row[field].is_number()) return Cell::number("?");
   char text[48];
@@ -93,8 +93,7 @@ void print_capacity_report(const nlohmann::json& report, const std::string& by, 
   print_capacity_spending(report, coloured);
 }
 
-// The site's steps begin at its own midnight, so it gets a month, a day or an age as typed. Other times are sent in
-// UTC.
+// A month, a day or an age is sent as typed, because the site's intervals begin at its own midnight. Others go in UTC.
 Result<std::string> capacity_time_parameter(const Args& args, const std::string& option) {
   auto text = args.last(option).value_or("");
   if (text.empty()) return text;

@@ -1,4 +1,3 @@
-// hansa capacity --since: what the federation had, used and lacked in a period.
 #pragma once
 
 #include "src/clients/command/shared/verb.hpp"

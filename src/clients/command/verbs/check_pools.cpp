@@ -27,7 +27,7 @@ Result<nlohmann::json> record_of_this_site(Daemon& daemon) {
   return internal_error(tr("the daemon does not list its own site yet: try again"));
 }
 
-// The check changes its current folder.
+// An image file needs an absolute path, because the check changes its current folder.
 std::string with_absolute_path(const std::string& image) {
   for (const std::string transport : {"oci-archive:", "docker-archive:"}) {
     if (image.starts_with(transport))
@@ -108,7 +108,7 @@ Outcome run_check(Context& context, const Args& args) {
     if (std::none_of(pools.begin(), pools.end(), [&](const auto& pool) { return text_of(pool, "pool") == name; }))
       return usage_error({ReasonCode::check_names_no_pool, {{"pool", name}}});
   }
-  // A mistake in the image's name is no fault of a pool.
+  // Upload the image first, so that a mistake in its name is not reported as a pool's failure.
   if (nlohmann::ordered_json job{{"image", settings->image}}; !settings->image.empty()) {
     if (auto sent = send_images(context.daemon, job, false); !sent) return sent.error();
   }

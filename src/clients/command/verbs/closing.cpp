@@ -27,7 +27,7 @@ Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& g
   return done;
 }
 
-// None if the daemon does not tell. The request that follows then fails with the cause.
+// Returns no guests if the daemon does not answer. The caller's next request then fails with the cause.
 nlohmann::json running_guests(Daemon& daemon) {
   auto running = nlohmann::json::array();
   const auto guests = list_guests(daemon, "", still_here);
@@ -43,7 +43,7 @@ bool is_in_federation(Daemon& daemon) {
   return trust && !text_of(*trust, "federation").empty();
 }
 
-// Those that were cancelled while their origin was cut off.
+// Adds the guests that were cancelled while their origin was disconnected, and whose end it has not yet learnt.
 void add_unreported(Daemon& daemon, const std::string& origin, nlohmann::json& guests) {
   const auto cancelled = list_guests(daemon, origin, "&history=1&state=CANCELLED");
   if (!cancelled) return;
@@ -67,7 +67,7 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
   if (!guests) return guests.error();
   if (auto done = guests->empty() ? success() : cancel_and_name(daemon, args, *guests); !done) return done;
   add_unreported(daemon, origin, *guests);
-  // Guests that ended by themselves during a ban have left only their charges to send.
+  // Also wait for charges: they are all that is left to send of guests that ended by themselves during a ban.
   const bool is_told = wait_until_reported(daemon, *guests) && (origin.empty() || wait_until_charged(daemon, origin));
   if (!is_told && !warn_of_absent(daemon, origins_of(*guests))) complain_of_unreported();
   return success();

@@ -10,13 +10,13 @@
 
 namespace hansa::client {
 
-// `later_or_never`: the verb's option with which it closes nothing now, if it has one.
+// `later_or_never` names the verb's option, if any, that closes nothing now, and so excludes --cancel-guests.
 Status check_guest_options(const Args& args, const char* later_or_never = "");
 
-// Before the connection closes. With --cancel-guests it cancels them, and waits until their users can read why.
+// Call this before disconnecting. With --cancel-guests it cancels the guests, and waits until their origins know.
 Status before_closing(Daemon& daemon, const Args& args, const std::string& origin);
 
-// Once no new guest can come. Cancels what is here with --cancel-guests, and otherwise names it and gives `advice`.
+// Call this once no new guest can come. Cancels the guests with --cancel-guests, or else lists them with `advice`.
 Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice);
 
 // For --json: cancels the guests with --cancel-guests, prints nothing, and returns their ids.
@@ -27,7 +27,7 @@ Outcome print_site_state(Daemon& daemon, const nlohmann::json& cancelled, nlohma
 // The daemon itself cancels the guests for --cancel-guests, so that a refused leave has changed nothing.
 Status leave_federation(Daemon& daemon, const Args& args);
 
-// How to end the guests. `command` is what the operator repeats with the option.
+// These tell the operator how to end the guests. `command` is the one to repeat with --cancel-guests.
 std::string advice_while_connected(const std::string& command);
 std::string advice_after_ban(const std::string& site);
 std::string advice_after_leave();

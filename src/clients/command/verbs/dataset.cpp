@@ -1,4 +1,3 @@
-// dataset add, link, get, list, remove, copy.
 #include <algorithm>
 #include <fstream>
 #include <sstream>
@@ -65,7 +64,7 @@ Result<Volume> send_dataset_files(Daemon& daemon, const std::string& place) {
   return send_dataset_folder(daemon, place);
 }
 
-// The key is never taken from the user's variables or settings: that one may be able to do far more than read.
+// The key is never taken from the user's variables or settings, because a key there may allow far more than reading.
 Result<BucketKey> key_for_link(const Args& args) {
   const auto path = args.last("key-file");
   if (path.has_value() == args.has("no-key"))
@@ -135,7 +134,7 @@ Outcome add_own_dataset(Context& context, const Args& args) {
   return print_dataset_version(args, *added);
 }
 
-// An operator's list has those of all users.
+// Filters by owner, because an operator's list has the data sets of all users.
 Result<nlohmann::json> find_own_dataset(Context& context, const std::string& which) {
   const auto me = ask_about_datasets(context, {.target = "/v1/me"});
   const auto all = me ? ask_about_datasets(context, {.target = "/v1/datasets"}) : me;
@@ -204,7 +203,7 @@ Outcome remove_own_dataset(Context& context, const Args& args) {
   return reply ? Outcome(0) : reply.error();
 }
 
-// The first answer fixes the version.
+// Polls until the copy is done. Later requests name the version of the first answer, in case a newer one is added.
 Outcome copy_own_dataset(Context& context, const Args& args) {
   constexpr std::chrono::milliseconds pause_max(2'000);
   auto which = args.words[1];

@@ -1,4 +1,3 @@
-// drain and resume.
 #include <algorithm>
 #include <chrono>
 #include <ctime>
@@ -42,7 +41,7 @@ Status ask_to_drain(Daemon& daemon, const Args& args, nlohmann::ordered_json ord
   return reply ? success() : Status(reply.error());
 }
 
-// "03:00" is the next after the beginning, and "+2h" counts from there.
+// --until counts from the drain's beginning: "03:00" is the next 03:00 after it, and "+2h" is two hours after it.
 Status order_drain(Daemon& daemon, const Args& args) {
   const auto now_s = static_cast<std::int64_t>(std::time(nullptr));
   const auto at = moment_of(args, "at", now_s);

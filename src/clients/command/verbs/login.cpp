@@ -19,7 +19,7 @@ namespace login {
 using Answer = Result<nlohmann::json>;
 using Body = nlohmann::ordered_json;
 
-// A GET without a body.
+// Sends a GET if `body` is null, and otherwise uses `method`.
 Answer ask(const DaemonAddress& site, const char* target, const Body& body = nullptr, const char* method = "POST") {
   const auto reply = Daemon(site).ask(body.is_null() ? Ask{.target = target} : Ask{method, target, &body});
   if (!reply) return reply.error();
@@ -31,7 +31,7 @@ DaemonAddress with_token(DaemonAddress site, std::string token) {
   return site;
 }
 
-// What the person's list of sign-ins calls this one.
+// The name of this sign-in in the person's list of sign-ins.
 std::string device() {
   return "hansa login, " + harmless(machine_name());
 }
@@ -123,7 +123,7 @@ Outcome set_password(const DaemonAddress& site, const Args& args) {
   return print(harmless(tr("the password of {} is set", *email)) + "\n"), 0;
 }
 
-// After a link, which is used up by now.
+// After a sign-in by link, sets or suggests a password, because the link works only once.
 Outcome offer_password(const DaemonAddress& site, const Args& args) {
   const bool is_wanted = args.has("email") || args.has("set-password");
   auto outcome = is_wanted ? set_password(site, args) : Outcome(0);
@@ -148,7 +148,7 @@ Answer sign_in(const DaemonAddress& site, const Args& args) {
   return flag_of(*ways, "passwords") && (*ways)["provider"].is_null() ? with_password(site, args) : by_provider(site);
 }
 
-// Without a token.
+// Returns the site's address without a token.
 Result<DaemonAddress> site_meant(const Args& args, const Logins& logins) {
   if (args.words.size() > 1) return usage_error(tr("unexpected argument '{}'", args.words.back()));
   auto url = args.words.empty() ? from_environment("HANSA_URL") : args.words.front();
@@ -158,7 +158,7 @@ Result<DaemonAddress> site_meant(const Args& args, const Logins& logins) {
   return usage_error(tr("name the site's page, as in https://compute.example.org, or your link of invitation"));
 }
 
-// Puts the site first. Without a token it leaves the site out.
+// Stores the login first in the file, which makes its site the default. An empty token removes the site's login.
 Status store(const DaemonAddress& site) {
   auto logins = read_logins();
   if (!logins) return logins.error();
@@ -195,7 +195,7 @@ Outcome run_login(Context&, const Args& args) {
     if (stored == logins->end()) return refusal(tr("you are not signed in"));
     return login::set_password(*stored, args);
   }
-  if (auto writable = write_logins(*logins); !writable) return writable.error();  // before a link is used up
+  if (auto writable = write_logins(*logins); !writable) return writable.error();  // fail before a link is used up
   const auto session = login::sign_in(*site, args);
   if (!session) return session.error();
   site->token = text_of(*session, "token");

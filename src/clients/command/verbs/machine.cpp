@@ -1,4 +1,3 @@
-// machine list, images, create, start, stop, extend, remove.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -112,7 +111,7 @@ Outcome show_changed(const Context& context, const Args& args, const Result<nloh
   return print_machines(context, args, nlohmann::json::array({*machine}));
 }
 
-// "none" removes what the machine remembers.
+// The value "none" removes a setting that the development machine remembers.
 nlohmann::ordered_json start_request_of(const Args& args) {
   nlohmann::ordered_json request{{"options", nlohmann::ordered_json::object()}, {"restart", args.has("restart")}};
   if (args.has("dataset")) request["datasets"] = nlohmann::ordered_json::array();
@@ -137,7 +136,7 @@ Outcome quote_machine(Context& context, const Args& args) {
   return shown;
 }
 
-// No dearer site may take the machine. The margin is for prices by hour, which can rise each second.
+// Caps the cost at the quote, so that no dearer site takes the machine. Prices by hour can rise, hence the margin.
 nlohmann::ordered_json held_to(const nlohmann::json& quotes, nlohmann::ordered_json request) {
   constexpr double margin = 1.02;
   request["limit_s"] = static_cast<std::uint64_t>(number_of(quotes, "limit_s"));

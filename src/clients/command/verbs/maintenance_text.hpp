@@ -1,4 +1,3 @@
-// A site's drain and its maintenance windows, as the verbs show them.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -7,7 +6,7 @@
 
 namespace hansa::client {
 
-// "2026-12-20 03:00 +0800 until 2026-12-20 06:00 +0800: new switches"
+// Formats a window as "2026-12-20 03:00 +0800 until 2026-12-20 06:00 +0800: new switches".
 std::string window_text(const nlohmann::json& window);
 
 // What drains a site now, from its status or its row in the list of sites. Empty if the daemon does not tell.

@@ -1,4 +1,3 @@
-// nodes: this site's nodes and cards with their jobs, and where jobs keep failing.
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/table.hpp"
@@ -7,7 +6,7 @@
 namespace hansa::client {
 namespace {
 
-// A node may run a hundred small jobs, and --json names them all.
+// Shows only the first jobs, because a node may run a hundred small ones. --json lists them all.
 std::string first_jobs_of(const nlohmann::json& holder) {
   constexpr std::size_t jobs_named_max = 8;
   const auto jobs = list_of(holder, "jobs");

@@ -1,4 +1,3 @@
-// org: a platform's organisations, their members and links of invitation.
 #include <cctype>
 
 #include "src/clients/command/billing/billing_words.hpp"
@@ -12,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-// A column's field is its head in small letters.
+// Each column shows the JSON field whose name is the column's heading in lower case.
 Outcome print_org_list(Context& context, const Args& args, const Result<std::string>& target,
                        const std::vector<std::string>& heads) {
   const auto answer = target ? read_json(context.daemon, *target) : target.error();
@@ -60,7 +59,7 @@ Result<std::string> member_target(Context& context, const Args& args, const std:
   return "/v1/organisations/" + escape(text_of(*found, "id")) + "/members/" + escape(text_of(*member, "id")) + below;
 }
 
-// An operator who names no organisation means newcomers.
+// If an operator names no organisation and no role, the links are those that invite new people to the platform.
 Result<std::string> links_target(Context& context, const Args& args, const std::string& below = {}) {
   const auto me = read_json(context.daemon, "/v1/me");
   if (!me) return me.error();

@@ -21,7 +21,7 @@
 namespace hansa::client {
 namespace {
 
-// Also behind the script's name, but not behind "--".
+// Removes a flag from `words`, and says whether it was there. It may follow the script's name, but not "--".
 bool take_own_flag(std::string_view spellings, std::vector<std::string>& words) {
   const auto dashes = std::ranges::find(words, "--");
   const auto flag = std::find_if(words.begin(), dashes, [&](const auto& word) { return is_among(word, spellings); });
@@ -35,7 +35,7 @@ struct PrepareOptions {
   std::optional<WatchOptions> watch = {};
 };
 
-// --yes and --modules have always counted behind the script's name too. The later ones may be the script's own there.
+// --yes and --modules count after the script's name too. Other options there are left as the script's own arguments.
 Result<PrepareOptions> take_prepare_options(std::vector<std::string>& words) {
   PrepareOptions options{.agrees = take_own_flag(" --yes ", words),
                          .sends_modules = take_own_flag(" --modules ", words)};
@@ -102,7 +102,7 @@ void print_plan(const ProjectPlan& plan, const std::string& folder, bool coloure
   if (!programs.empty()) print(tr("a host must have these programs: {}\n", programs));
 }
 
-// For the Python client, whose job gets no mount and no environment.
+// For the Python client. Its jobs get no mounts and no environment, so those are listed as unmet needs too.
 void print_needs_as_json(const ProjectPlan& plan) {
   std::vector needs(plan.obstacles.begin(), plan.obstacles.end());
   for (const auto& each : plan.mounts) needs.push_back(each.why);
@@ -130,7 +130,7 @@ Status write_plan(const Project& project, const ProjectPlan& plan) {
   return written ? project.record_consent(agreed) : written;
 }
 
-// False if its user does not agree.
+// Returns false if the user does not agree to the plan.
 Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool agrees) {
   if (!plan.mounts.empty()) {
     if (!agrees && !agrees_at_terminal()) return false;

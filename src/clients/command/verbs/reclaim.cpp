@@ -1,4 +1,3 @@
-// hansa reclaim: the operator takes a pool back from reclaimable jobs.
 #include "hansa/types/lending/loan.hpp"
 #include "hansa/types/translation.hpp"
 #include "src/clients/command/text/json_read.hpp"

@@ -1,4 +1,3 @@
-// services list, show, resize, stop.
 #include <fmt/format.h>
 
 #include "src/api/job_options/formats.hpp"

@@ -1,4 +1,3 @@
-// status: whether this site is well, what is wrong, since when, and what to do, on one screen.
 #include <nlohmann/json.hpp>
 #include <thread>
 
@@ -17,7 +16,6 @@ std::string figure(const nlohmann::json& status, const char* field) {
   return std::to_string(static_cast<long long>(number_of(status, field)));
 }
 
-// "taihu is well", "taihu is not well: 2 problems"
 Table verdict(const nlohmann::json& status) {
   const bool well = flag_of(status, "well");
   std::size_t errors = 0;
@@ -84,7 +82,7 @@ int tries_max_for(const nlohmann::json& status) {
   return flag_of(status, "ready") ? 1 : 20;
 }
 
-// A daemon answers a moment before it is ready. That is no news to somebody who has just started it.
+// Retries while the daemon answers but is not ready yet, so that a status right after its start reports no problem.
 auto ask_once_ready(Context& context) {
   for (int tries = 1;; ++tries) {
     auto reply = context.daemon.ask({.target = "/v1/status"});

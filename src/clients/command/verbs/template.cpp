@@ -1,4 +1,3 @@
-// template list, show, submit.
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/submit/submit_job.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -57,7 +56,7 @@ Result<nlohmann::ordered_json> template_request(const Args& args) {
     request["values"][word.substr(0, equals)] = word.substr(equals + 1);
   }
   for (const auto& [name, value] : args.given) {
-    if (!value.empty()) request["options"][name] = value;  // the flags are for this command alone
+    if (!value.empty()) request["options"][name] = value;  // options without a value are not for the job
   }
   return request;
 }

@@ -20,13 +20,13 @@ Result<nlohmann::json> ask_for_top(Daemon& daemon, const std::string& target) {
   return reply ? parse_answer(reply->body) : reply.error();
 }
 
-// A site that reaches nobody accuses nobody.
+// An isolated site marks no peer as failed, so a peer that is "alive" but not connected is shown as "no link".
 std::string state_in_top(const nlohmann::json& site) {
   const auto state = text_of(site, "state");
   return state == "alive" && !flag_of(site, "self") && !flag_of(site, "connected") ? "no link" : state;
 }
 
-// Free and all units by model.
+// The free and the total number of units, by model.
 struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> {
   void add(const nlohmann::json& site) {
     if (state_in_top(site) != "alive") return;
@@ -44,7 +44,7 @@ struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> 
   }
 };
 
-// This site first, then those in trouble.
+// Lists this site first, and then the sites that are not alive or not connected.
 Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
   const auto rank = [](const auto& site) { return std::pair(!flag_of(site, "self"), state_in_top(site) == "alive"); };
   std::stable_sort(sites.begin(), sites.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });

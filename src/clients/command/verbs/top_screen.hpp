@@ -25,7 +25,7 @@ struct TopScreen {
 };
 
 Result<TopScreen> read_top_screen(Daemon& daemon, const TopView& view);
-// The last line: the keys, or since when the daemon is silent.
+// The last line shows the key bindings, or the age of the data once the daemon has been silent for three seconds.
 Cell top_footer(double age_s);
 
 }  // namespace hansa::client

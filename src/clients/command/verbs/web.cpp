@@ -70,7 +70,7 @@ void relay_browser(int browser, const std::string& socket_path) {
   }
 }
 
-// Other users can read a command line, so the browser gets the code from a private file.
+// Other users can read a command line, so the browser gets the address with its sign-in code from a private file.
 void open_in_browser(const std::string& address) {
   auto program = from_environment("BROWSER");
   if (program.empty() && from_environment("DISPLAY").empty() && from_environment("WAYLAND_DISPLAY").empty()) return;

@@ -1,4 +1,3 @@
-// workspace list, get, remove.
 #include <sys/stat.h>
 
 #include "hansa/types/dataset_choice.hpp"
@@ -38,7 +37,7 @@ Outcome list_own_workspaces(Context& context, const Args& args) {
   return 0;
 }
 
-// An operator's list has those of all users.
+// Filters by owner, because an operator's list has the workspaces of all users.
 Outcome get_own_workspace(Context& context, const Args& args) {
   const auto me = read_json(context.daemon, "/v1/me");
   const auto all = me ? read_json(context.daemon, "/v1/workspaces") : me;
@@ -55,7 +54,7 @@ Outcome get_own_workspace(Context& context, const Args& args) {
   if (!chosen.is_null()) hash = parse_hash(text_of(chosen, "hash"));
   if (!hash) return hash.error();
   if (flag_of(chosen, "restored")) remark(restored_workspace_text(choice.name, chosen));
-  ::umask(077);  // it may hold keys
+  ::umask(077);  // a workspace may hold keys
   const auto copied = copy_volume(context.daemon, *hash, args.words.size() > 2 ? args.words[2] : choice.name);
   return copied ? Outcome(0) : copied.error();
 }
