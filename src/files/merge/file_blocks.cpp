@@ -9,7 +9,6 @@
 namespace hansa::staging {
 namespace {
 
-// Until `take` returns false, which counts as an error with errno.
 Status for_each_block(const Blocks& blocks, std::uint64_t from, const std::function<bool(std::string_view)>& take) {
   auto skipped = from % chunk_bytes_max;
   for (auto index = from / chunk_bytes_max;; ++index) {

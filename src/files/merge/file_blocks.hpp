@@ -11,12 +11,12 @@
 
 namespace hansa::staging {
 
-// Gives the bytes of chunk `index`, and none behind the last. They are valid until the next call.
+// Returns the bytes of chunk `index`, or no bytes after the last chunk. They are valid until the next call.
 using Blocks = std::function<Result<std::string_view>(std::size_t index)>;
 
 Blocks blocks_of(int file);
 
-// Reads the entries of manifests, which outlive it.
+// Reads the content of manifest entries from their chunks. An entry must outlive the Blocks that were made for it.
 class EntryReader {
  public:
   explicit EntryReader(ChunkSource& source) : source_(source) {}
@@ -24,7 +24,7 @@ class EntryReader {
   void add(const Manifest& manifest);
   Blocks blocks(const ManifestEntry& entry);
   Result<std::string> whole(const ManifestEntry& entry);
-  // The entry with further lines, which only this reader knows. They begin on a line of their own.
+  // Returns `entry` with `lines` appended, starting on a new line. The new chunks exist only in this reader's memory.
   Result<ManifestEntry> with_lines(ManifestEntry entry, std::string_view lines);
 
  private:
@@ -45,10 +45,10 @@ Error errno_error();
 
 // Whether the blocks are text that consists of `sent` and any number of further whole lines.
 bool only_adds_lines(const ManifestEntry& sent, const Blocks& blocks);
-// How many bytes of the blocks, from `from` on, the file has at `offset`.
+// Compares the blocks from byte `from` on with the file from `offset` on, and returns how many bytes agree.
 std::uint64_t matching_bytes(int file, std::uint64_t offset, const Blocks& blocks, std::uint64_t from);
 
-// Into an empty file.
+// `file` must be empty.
 Status write_blocks(int file, const Blocks& blocks, bool with_holes);
 // Each write ends with a line, so that the lines of another writer land between whole ones.
 Status append_blocks(int file, const Blocks& blocks, std::uint64_t from);

@@ -40,13 +40,13 @@ std::optional<std::uint64_t> FileEdits::appended(int file, const std::string& ke
 Status FileEdits::append(int file, const std::string& key, const ManifestEntry& entry, std::uint64_t from) {
   const auto edit = "append " + key;
   const auto before = appended(file, key, entry, from);
-  // Others may append while the note goes to the disk.
+  // Note the offset again if another process appended to the file while the note was being synced.
   for (int tries = 0; !before && tries < 5 && (tries == 0 || offsets_[edit] != current_size(file)); ++tries) {
     if (auto noted = note(edit, current_size(file)); !noted) return noted;
   }
   auto written = append_blocks(file, reader_.blocks(entry), from + before.value_or(0));
   if (written && ::fsync(file) != 0) written = errno_error();
-  if (written) return (void)note("appended " + key, 0), success();  // holds also if the user edits the file next
+  if (written) return (void)note("appended " + key, 0), success();  // stays valid if the user then edits the file
   const auto start = offsets_[edit];
   const bool ends_with_our_part = start + appended(file, key, entry, from).value_or(0) == current_size(file);
   return ends_with_our_part && ::ftruncate(file, static_cast<off_t>(start)) != 0 ? errno_error() : written;

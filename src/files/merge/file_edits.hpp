@@ -1,4 +1,4 @@
-// FileEdits: changes within a file, which keep its owner and its other names.
+// FileEdits: changes files in place, so that they keep their owner and their hard links.
 //
 // Unlike a rename, such a change can stop halfway, and lines must not be appended twice. So each is noted before it
 // begins, under a key for its file. After a crash, the note and the file's bytes tell how far it came.
@@ -20,17 +20,17 @@ class FileEdits {
 
   // Appends the entry's bytes behind `from`, unless an earlier attempt did. `file` is open with O_APPEND.
   Status append(int file, const std::string& key, const ManifestEntry& entry, std::uint64_t from);
-  // How many of those bytes an earlier attempt left there. Nothing when there is none to go on from.
+  // How many of the bytes after `from` an earlier attempt has appended; nullopt if there is no attempt to continue.
   std::optional<std::uint64_t> appended(int file, const std::string& key, const ManifestEntry& entry,
                                         std::uint64_t from);
 
   Status rewrite(int file, const std::string& key, const ManifestEntry& entry);
-  // For a file that is replaced, and whose bytes would not tell who did that.
+  // Also for a file that is replaced by rename, if a later attempt could not tell by its bytes who wrote it.
   Status note_rewrite(const std::string& key) { return note("rewrite " + key, 0); }
   // Whether the file holds nothing but what an earlier attempt wrote of the entry.
   bool is_partly_rewritten(int file, const std::string& key, const ManifestEntry& entry);
 
-  // For a read-only folder that is made writable for a while.
+  // Records that a read-only folder is made writable, so that an attempt after a crash makes it read-only again.
   Status note_unlock(const std::string& folder) { return note("unlock " + folder, 0); }
   bool was_unlocked(const std::string& folder) const { return offsets_.contains("unlock " + folder); }
 

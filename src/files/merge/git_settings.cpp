@@ -31,7 +31,7 @@ bool is_literal(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; });
 }
 
-// Of `[name]` or `[name "subsection"]`. None for any other line.
+// The harmless keys of the section that `[name]` or `[name "subsection"]` opens. Empty for any other header.
 std::string_view keys_below(std::string_view header) {
   const auto name = header.substr(1, header.find_first_of(" ]") - 1);
   const auto rest = header.substr(1 + name.size());

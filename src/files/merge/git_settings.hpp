@@ -14,8 +14,8 @@ struct GitSettings {
   std::size_t lines_left_out = 0;
 };
 
-// Keeps known settings in their plainest spelling, without quotes or escapes. So git can't read the result otherwise
-// than this function did.
+// Keeps only known harmless settings, and only if they are written without quotes or escapes. So git can't parse the
+// result differently than this function did.
 GitSettings harmless_git_settings(std::string_view config);
 
 }  // namespace hansa::staging

@@ -16,18 +16,18 @@ namespace hansa::staging {
 
 enum class MergeAction : std::uint8_t { none, remove, make_folder, put, append, rewrite };
 
-// What the job did at one path, and what follows from it at home.
+// What the job did at one path, and what the merge does about it at home (in the submission folder).
 struct PathChange {
   std::string path;
   const ManifestEntry* sent = nullptr;
-  std::optional<ManifestEntry> result{};  // nothing: deleted
+  std::optional<ManifestEntry> result{};  // nullopt: the job deleted the path
   const ManifestEntry* source = nullptr;  // the same file as it was sent, perhaps under another name
 
   MergeAction action = MergeAction::none;
-  std::string draft{};    // what takes the path waits here
-  std::string old{};      // what had the path waits here
+  std::string draft{};    // temporary name of the new file, until the commit
+  std::string old{};      // temporary name of the replaced file, kept for an undo
   bool is_final = false;  // mode and time need no further step
-  std::string lost{};     // a sent file or folder that this change builds on, and that is not there any more
+  std::string lost{};     // a sent file or folder that this change builds on, and that is gone or changed at home
 
   const ManifestEntry* left() const { return result ? &*result : nullptr; }
   bool changes_content() const { return sent == nullptr || !result || !same_content(*sent, *result); }
@@ -48,14 +48,14 @@ struct MergeGroup {
   std::string root;
   GroupKind kind = GroupKind::single;
   std::vector<PathChange*> changes{};
-  Status status = success();  // why nothing of it changes
+  Status status = success();  // an error: none of the changes is made
 };
 
 struct Merge {
   Merge(const WriteBack& order, Fd root, ChunkSource& source);
 
   const ManifestEntry* sent_at(const std::string& path) const;
-  // As the job left it.
+  // The entry at `path` when the job ended, changed or not. Null if the job deleted it or never had it.
   const ManifestEntry* left_at(const std::string& path) const;
   void miss(const std::string& path, const Error& why);
   void miss_deletion(const std::string& path, const Error& why);
@@ -68,18 +68,18 @@ struct Merge {
   SelfRunningFiles self_running{plan.folder, plan.is_strict};
   std::map<std::string, const ManifestEntry*> sent;
   std::map<std::string, PathChange> changes;
-  std::set<std::string> undeletable;              // the job renamed them, and the new name is refused
-  std::optional<std::set<FileId>> guarded_files;  // those with several names
+  std::set<std::string> undeletable;              // files that the job renamed to a refused name
+  std::optional<std::set<FileId>> guarded_files;  // hard-linked files that check_harmless() refuses
   WrittenBack written;
 };
 
 // --- merge_changes.cpp ---
 
-// Fills Merge::changes with what the host may change.
+// Fills Merge::changes with the job's changes, except those that a host is not allowed to make.
 void list_changes(Merge& merge);
-// Refuses keys, and what runs by itself.
+// Refuses a path that holds credentials, or a file that a shell, an editor or git would run unasked.
 Status check_harmless(Merge& merge, const std::string& path, EntryKind kind);
-// The same for the other names of a file at home.
+// Refuses a file at home if check_harmless() refuses one of its hard links.
 Status check_other_names(Merge& merge, const FoundFile& file);
 
 // --- merge_groups.cpp ---
@@ -88,22 +88,22 @@ std::vector<MergeGroup> form_groups(Merge& merge);
 bool is_in_group(const MergeGroup& group, const std::string& path);
 // The group's paths that exist at home now.
 std::set<std::string> paths_at_home(Merge& merge, const MergeGroup& group);
-// Those that were sent, or that the job made.
+// The group's paths that were sent or that the job made.
 std::set<std::string> paths_of_job(const Merge& merge, const MergeGroup& group);
-// Whether the folder holds something that would have been sent, had it been there.
+// Whether the folder has gained entries at home since it was sent. Entries that are never sent do not count.
 bool has_new_names(const Merge& merge, const std::string& folder);
 
 // --- merge_decision.cpp ---
 
 // Sets the actions, and changes nothing at home.
 Status decide(Merge& merge, MergeGroup& group);
-// Two equal transactions or additions give equal bytes, and one of them would be lost. `file` holds the result.
+// Whether equal content can hide two changes, as in SQLite databases and appended files. `file` holds the result.
 bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file);
 Status check_writers(Merge& merge, const std::string& path, Writing allowed = Writing::none);
 
 // --- merge_drafts.cpp ---
 
-// Writes all new content under other names.
+// Decides each group's actions, and writes all new content under temporary names.
 void write_drafts(Merge& merge, std::vector<MergeGroup>& groups);
 // The mode at home with the bits that the job changed.
 mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const ManifestEntry& result, mode_t at_home);
@@ -115,9 +115,9 @@ void set_modes_and_times(Merge& merge, const std::vector<MergeGroup>& groups);
 
 // --- merge_conflicts.cpp ---
 
-// Of a group that did not change: puts the job's version beside it, and tells of it.
+// For a group that was not merged: writes the job's version beside the one at home, and reports that.
 void report_unmerged(Merge& merge, const MergeGroup& group);
-// Of one that did change: tells where the outcome is one that the job could not have had at home.
+// For a merged group: reports the outcomes that differ from what the job would have left had it run at home.
 void report_merged(Merge& merge, const MergeGroup& group);
 
 }  // namespace hansa::staging

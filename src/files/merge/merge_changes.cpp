@@ -1,4 +1,4 @@
-// What the job changed, by the word of its host, without what no host may change.
+// Lists the changes that the host reports for the job, and filters out those that no host is allowed to make.
 #include <strings.h>
 
 #include <filesystem>
@@ -12,7 +12,7 @@
 namespace hansa::staging {
 namespace {
 
-// A mount may begin within a guarded name: .config, .git, site-packages.
+// Files of a mount are checked by their full path, because the mount itself may lie in .config, .git or site-packages.
 std::string name_to_judge(const WriteBack& plan, const std::string& path) {
   return plan.is_mount ? (std::filesystem::path(plan.folder) / path).string() : path;
 }
@@ -21,22 +21,22 @@ bool is_secret_name(const std::string& path) {
   return holds_secrets(path) || path.find(partial_prefix) != path.npos;
 }
 
-// By these a host could make the next run bring it what the user keeps at home. A folder that the job made holds
-// nothing of that.
+// By changing .hansaignore or .hansa-travel, a host could make the next run send it files that the user keeps at home.
+// Such a file is harmless in a folder that the job created, which holds none of the user's files.
 bool rules_what_is_sent(const Merge& merge, const std::string& path) {
   const auto* name = path.c_str() + (path.rfind('/') + 1);
   if (::strcasecmp(name, ignore_file_name) != 0 && ::strcasecmp(name, travel_file_name) != 0) return false;
   return merge.plan.is_strict && (name == path.c_str() || merge.sent.contains(parent_of(path)));
 }
 
-// Any account of this machine could put a hook there.
+// Whether the result would make something in .git world-writable. Any local account could then plant a hook there.
 bool opens_repository(const Merge& merge, const PathChange& change, const ManifestEntry& result) {
   const auto allowed = ~merge.plan.umask | (change.sent != nullptr && !change.changes_kind() ? change.sent->mode : 0);
   return result.kind != EntryKind::link && (result.mode & ~allowed & S_IWOTH) != 0 &&
          ("/" + name_to_judge(merge.plan, change.path) + "/").find("/.git/") != std::string::npos;
 }
 
-// What may be written of a new file with a guarded name. It is never linked to another.
+// For a result that check_harmless() refuses: the part that is safe to write, if any. It never becomes a hard link.
 Result<ManifestEntry> harmless_part(Merge& merge, ManifestEntry entry) {
   if (is_secret_name(name_to_judge(merge.plan, entry.path))) return refusal(ReasonCode::file_is_secret);
   const auto risk = merge.self_running.risk_of(name_to_judge(merge.plan, entry.path), entry.kind);
@@ -58,7 +58,7 @@ Result<ManifestEntry> harmless_part(Merge& merge, ManifestEntry entry) {
   return merge.reader.with_lines(std::move(entry), settings.text);
 }
 
-// An older host does not say whether the job made the file anew.
+// The sent file that this result derives from, or null. An older host does not say, so the same path is assumed.
 const ManifestEntry* sent_source(Merge& merge, const ManifestEntry& entry) {
   const auto& listed = merge.plan.results.changes;
   const auto named = listed.sent_as.find(entry.path);
@@ -76,7 +76,7 @@ void add_result(Merge& merge, const ManifestEntry& entry) {
     if (source != nullptr && check_harmless(merge, source->path, source->kind)) change.source = source;
   } else if (!change.changes_content() &&
              merged_mode(merge, *change.sent, entry, change.sent->mode) == change.sent->mode) {
-    return;  // only touched
+    return;  // the job only touched the file
   } else if (auto part = harmless_part(merge, entry)) {
     change.result = std::move(*part);
   } else {
@@ -87,7 +87,7 @@ void add_result(Merge& merge, const ManifestEntry& entry) {
   merge.changes.emplace(entry.path, std::move(change));
 }
 
-// Hooks and settings go only with their whole repository.
+// A job may delete git's hooks and settings only if it deletes the whole repository.
 bool goes_with_repository(const Merge& merge, const std::string& path, const std::set<std::string>& deleted) {
   const auto at = ("/" + path).find("/.git/");
   if (at == path.npos) return false;

@@ -1,7 +1,7 @@
-// Changing the paths, one group after the other.
+// Applies the changes to the submission folder, one group after the other.
 //
-// What had a path is kept under another name until its whole group is through. If a step fails, or somebody wrote to an
-// old file in the last moment, the group's steps are undone.
+// A replaced file is kept under a temporary name until its whole group is done. If a step fails, or a process wrote to
+// an old file at the last moment, the group's steps are undone.
 #include <fcntl.h>
 
 #include <algorithm>
@@ -14,8 +14,8 @@
 namespace hansa::staging {
 namespace {
 
-// New files come before those that may name them, as git's objects before its branches. Edits come last, since they
-// also change the file's other names.
+// New files come before the files that may refer to them, as git's objects come before its branches. Edits in place
+// come last, because they also show through the file's other hard links.
 enum class CommitPhase : std::uint8_t { clearing, adding, replacing, removing, editing };
 
 CommitPhase phase_of(const Merge& merge, const PathChange& change) {
@@ -29,7 +29,7 @@ CommitPhase phase_of(const Merge& merge, const PathChange& change) {
   return CommitPhase::removing;
 }
 
-// By phase. Folders are made from the top, and removed from the bottom.
+// Sorts by phase. Within a phase, parents are created before their children, and removed after them.
 template <class Item, class ChangeOf>
 void sort_for_commit(const Merge& merge, std::vector<Item>& items, ChangeOf change_of) {
   std::sort(items.begin(), items.end(), [&](const Item& a, const Item& b) {
@@ -61,7 +61,7 @@ class GroupCommit {
   }
 
  private:
-  // Writing the drafts took time.
+  // Checks again that nobody has changed the group's files at home, because writing the drafts took time.
   Status check_members() const {
     if (group_.kind == GroupKind::single) return success();
     const auto known = paths_of_job(merge_, group_);
@@ -89,7 +89,7 @@ class GroupCommit {
     return add(change);
   }
 
-  // A folder stays for the files that the job never had.
+  // Frees the path. A folder that is not empty stays: it holds files that the job never had.
   Status clear(const PathChange& change, const FoundFile& found) {
     if (!found.exists()) return success();
     if (found.is_folder()) {
@@ -141,7 +141,7 @@ class GroupCommit {
   std::vector<std::function<void()>> undo_;
 };
 
-// As at home, only a file's owner can set these.
+// Errors are ignored: only a file's owner can set its mode and time, and the job would have failed here too.
 void set_mode_and_time(Merge& merge, const PathChange& change) {
   const auto& result = *change.result;
   const Fd file = merge.home.open_to_read(change.path);
@@ -178,7 +178,8 @@ void commit(Merge& merge, std::vector<MergeGroup>& groups) {
 }
 
 void set_modes_and_times(Merge& merge, const std::vector<MergeGroup>& groups) {
-  std::map<std::string_view, const PathChange*, std::greater<>> unfinished;  // a folder may become read-only
+  // Children come before their parents, because a folder may become read-only.
+  std::map<std::string_view, const PathChange*, std::greater<>> unfinished;
   for (const auto& group : groups) {
     for (const auto* change : group.changes) {
       if (group.status && change->result && change->result->kind != EntryKind::link && !change->is_final)

@@ -9,7 +9,7 @@
 namespace hansa::staging {
 namespace {
 
-// By what follows the group's root in their paths.
+// The job's entries of a group. The key is the rest of the path after the group's root.
 using JobsVersion = std::map<std::string, const ManifestEntry*>;
 
 JobsVersion version_of_job(const Merge& merge, const MergeGroup& group) {
@@ -20,7 +20,7 @@ JobsVersion version_of_job(const Merge& merge, const MergeGroup& group) {
   return version;
 }
 
-// Also when an earlier attempt has begun the same copy there.
+// Whether the job's version may take the name `copy.root`: it is unused, or holds a copy begun by an earlier attempt.
 bool is_free_for(Merge& merge, const MergeGroup& copy, const JobsVersion& version) {
   const auto result = merge.changes.lower_bound(copy.root);
   if (merge.sent.contains(copy.root) || (result != merge.changes.end() && is_in_group(copy, result->first)))
@@ -31,7 +31,7 @@ bool is_free_for(Merge& merge, const MergeGroup& copy, const JobsVersion& versio
   });
 }
 
-// It is no more open to others than the file at home.
+// The copy takes the group and ACL of the file at home, so that it is not open to more users than that file.
 Status write_copy(Merge& merge, const std::string& path, const ManifestEntry& entry) {
   auto& home = merge.home;
   if (entry.kind == EntryKind::folder) return home.make_folder(path, entry.mode);

@@ -1,4 +1,4 @@
-// What is to happen at each path, from its three states. A state that a crash left leads to the same end.
+// Chooses each path's action from its states as sent, as left by the job, and now. A rerun after a crash ends alike.
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace {
 
 using Decision = Result<MergeAction>;
 
-// The index as it was sent, if `other` could be the same after `git status`.
+// The content of the git index that was sent at `path`. Empty unless `path` is an index and `other` has its size.
 std::string sent_index(Merge& merge, const std::string& path, const ManifestEntry& other) {
   const auto* sent = merge.sent_at(path);
   if (!path.ends_with("/index") || ("/" + path).find("/.git/") == path.npos || sent == nullptr ||
@@ -42,21 +42,21 @@ bool was_written_by_us(Merge& merge, const PathChange& change) {
   return merge.edits.is_partly_rewritten(merge.home.open_to_read(change.path).get(), change.edit_key(), *change.result);
 }
 
-// As it was sent, or on its way from there to the job's version.
+// Whether the path at home is still as it was sent, or an earlier attempt has changed it halfway to the job's version.
 bool is_ours_to_change(Merge& merge, const PathChange& change) {
   const auto& found = merge.home.look(change.path);
   if (is_as_sent(merge, change.path) || (!found.exists() && change.changes_kind())) return true;
   return found.is_file() && change.keeps_file() && was_written_by_us(merge, change);
 }
 
-// The job's copy of the user's own read-only file was read-only too, so the job has overcome that by itself.
+// The user's own read-only file may be changed: its copy was read-only too, so the job overrode that on purpose.
 Status check_may_write(Merge& merge, const PathChange& change, const FoundFile& found) {
   const bool was_read_only = change.sent != nullptr && (change.sent->mode & S_IWUSR) == 0;
   return (was_read_only && found.facts.st_uid == ::geteuid()) || merge.home.may_write(change.path) ? success()
                                                                                                    : errno_error();
 }
 
-// `action`, if the file at home allows it.
+// Returns `action`, or an error if the file at home is open for writing, not writable, or a link of a guarded file.
 Decision if_allowed(Merge& merge, const PathChange& change, MergeAction action) {
   const auto& found = merge.home.look(change.path);
   if (!found.is_file()) return action;
@@ -73,20 +73,20 @@ bool both_only_added_lines(Merge& merge, const PathChange& change, const FoundFi
     return false;
   const Fd file = merge.home.open_to_read(change.path);
   if (merge.edits.appended(file.get(), change.edit_key(), *change.result, change.sent->size_bytes)) return true;
-  // A file that the job made anew replaces the old one where it can, and shares no lines with that one's other names.
+  // If the job recreated the file, prefer replacing to appending, which would also change the file's hard links.
   const bool has_other_names = found.facts.st_nlink > 1 || change.result->link_group != 0;
   if (!change.keeps_file() && (has_other_names || found.holds(change.sent) || found.holds(change.left()))) return false;
   return only_adds_lines(*change.sent, merge.reader.blocks(*change.result)) &&
          only_adds_lines(*change.sent, blocks_of(file.get()));
 }
 
-// Whether a new file in its place would lack something of this one.
+// Whether the file must be rewritten in place: a new one would lose links, owner or group, or the folder is read-only.
 bool must_stay_itself(const Merge& merge, const std::string& path, const struct stat& facts) {
   return facts.st_nlink > 1 || facts.st_uid != ::geteuid() || !merge.home.may_write(parent_of(path)) ||
          (facts.st_gid != ::getegid() && ::group_member(facts.st_gid) == 0);
 }
 
-// The job touched it, changed its mode or its other names, or wrote the same bytes again.
+// The action for a file whose content is as sent. The job only touched it, changed its mode or links, or rewrote it.
 Decision for_same_content(Merge& merge, const PathChange& change, GroupKind kind) {
   const auto& found = merge.home.look(change.path);
   if (change.result->kind != EntryKind::file) return MergeAction::none;
@@ -98,7 +98,7 @@ Decision for_same_content(Merge& merge, const PathChange& change, GroupKind kind
   return if_allowed(merge, change, MergeAction::put);
 }
 
-// An earlier attempt gave this new name to a file whose edit is still to come.
+// Whether an earlier attempt has already made this new hard link, to a file whose edit is still to come.
 bool is_linked_already(Merge& merge, const PathChange& change, const FoundFile& found) {
   if (!change.result || change.result->link_group == 0 || change.keeps_file() || found.facts.st_nlink < 2) return false;
   return std::ranges::any_of(merge.changes, [&](const auto& other) {
@@ -133,7 +133,7 @@ Status check_complete(const Merge& merge, const MergeGroup& group) {
                                                                                : success();
 }
 
-// Those that the job left alone must be as they were sent, too.
+// Checks that the group's paths which the job did not change are unchanged at home too, and not open for writing.
 Status check_other_members(Merge& merge, const MergeGroup& group) {
   auto paths = paths_at_home(merge, group);
   paths.merge(paths_of_job(merge, group));
@@ -142,7 +142,7 @@ Status check_other_members(Merge& merge, const MergeGroup& group) {
     const auto change = merge.changes.find(path);
     if (change != merge.changes.end() && change->second.changes_content()) continue;
     if (auto closed = found.is_file() ? check_writers(merge, path) : success(); !closed) return closed;
-    if (found.entry.kind == EntryKind::link && !merge.sent.contains(path)) continue;  // not every link travels
+    if (found.entry.kind == EntryKind::link && !merge.sent.contains(path)) continue;  // some links are never sent
     if (!is_as_sent(merge, path)) return refusal(ReasonCode::file_conflict);
   }
   return success();

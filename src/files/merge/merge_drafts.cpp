@@ -1,4 +1,4 @@
-// All new content is on the disk before the first path changes. So a full disk leaves no group half changed.
+// Writes drafts: all new content is on disk before the first path changes, so a full disk leaves no group half changed.
 #include <algorithm>
 
 #include "src/files/folder_changes.hpp"
@@ -15,7 +15,7 @@ class Drafts {
  public:
   explicit Drafts(Merge& merge) : merge_(merge), home_(merge.home) {}
 
-  // What an earlier attempt left. Its folders may differ from ours.
+  // Removes the drafts of an earlier attempt. That attempt may have put them into any parent folder.
   void sweep(const PathChange& change) const {
     for (auto folder = change.path; !folder.empty();) {
       folder = parent_of(folder);
@@ -24,7 +24,7 @@ class Drafts {
     }
   }
 
-  // A file that stays at home is edited once, and its new names are linked to it.
+  // For a file that keeps its inode: edits it through only one of its names, and records it as the target of new links.
   void note_staying(PathChange& change) {
     const auto& found = home_.look(change.path);
     if (change.is_edit() && !edited_.insert(found.id()).second) {
@@ -55,7 +55,7 @@ class Drafts {
   }
 
  private:
-  // A file made there gets the same group and ACL as in the new folders below it.
+  // The nearest parent that exists and stays. A draft there inherits the same group and ACL as in new folders below it.
   std::string lasting_folder_above(std::string path) const {
     do {
       path = parent_of(path);
@@ -79,14 +79,14 @@ class Drafts {
            link_beneath(home_.root(), other->second, change.draft);
   }
 
-  // A file that was only renamed stays the same file.
+  // If the job only renamed or linked a file, the draft is a hard link to it, so that the file keeps its inode.
   bool link_source(const PathChange& change) const {
     const auto* source = change.source;
     return source != nullptr && same_content(*source, *change.result) && home_.look(source->path).holds(source) &&
            check_writers(merge_, source->path) && link_beneath(home_.root(), source->path, change.draft);
   }
 
-  // A folder that was removed at home is made again for the job's files.
+  // Whether this sent folder was deleted at home, and so is recreated for the job's files. True only once per folder.
   bool is_newly_lost(const std::string& folder) {
     const auto* sent = merge_.sent_at(folder);
     return sent != nullptr && sent->kind == EntryKind::folder && !home_.look(folder).exists() &&
@@ -118,7 +118,7 @@ class Drafts {
   std::map<std::pair<std::uint32_t, std::vector<ContentHash>>, std::string> names_;  // one of each link group
 };
 
-// A missing result may be what became of a deleted file: an archive, or the file under a new name.
+// Cancels deletions if results are missing: a missing result may be the deleted file, archived or under a new name.
 void withhold_deletions(const Merge& merge, std::vector<MergeGroup>& groups, bool lacks_results) {
   const auto is_withheld = [&](const PathChange* change) {
     return change->action == MergeAction::remove && (lacks_results || merge.undeletable.contains(change->path));
@@ -136,7 +136,7 @@ mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const Manifest
   if (result.mode == at_host) return at_home & 0777;
   const auto changed = result.mode ^ sent.mode;
   const mode_t merged = ((at_home & ~changed) | (result.mode & changed)) & 0777;
-  // A mix of two changes of access could let a group write what one side made private.
+  // If both sides changed read or write bits, keep only those that both allow: a mix could open up a private file.
   constexpr mode_t read_write = 0666;
   const bool both_changed_access = (changed & read_write) != 0 && ((at_home ^ sent.mode) & read_write) != 0;
   return both_changed_access ? merged & (~read_write | (at_home & result.mode)) : merged;

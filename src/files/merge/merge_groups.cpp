@@ -1,5 +1,5 @@
-// Which paths belong together: a .git folder, a database with its side files, and a folder with all that is in it where
-// a file has its name in another of the three states.
+// Groups the paths that must change together: a .git folder, a database with its side files, and a whole folder whose
+// path is a file in one of the three states (as sent, as the job left it, and at home now).
 #include <algorithm>
 
 #include "src/files/inputs/ignore_files.hpp"
@@ -38,7 +38,7 @@ class Grouping {
   }
 
  private:
-  // What a path is in any of the three states.
+  // Whether a path is a folder or a file in any of the three states. Both can be true.
   struct Kinds {
     bool folder = false;
     bool file = false;
@@ -62,7 +62,7 @@ class Grouping {
   std::map<std::string, Kinds> kinds_;
 };
 
-// Without what is never sent: that says nothing about changes at home.
+// Lists a folder at home, except entries that are never sent: their presence does not show that the user changed it.
 std::vector<std::string> paths_within(const TargetFolder& home, const std::string& folder, IgnoreFiles& ignore) {
   auto paths = names_in(home.open_to_read(folder).get());
   for (auto& path : paths) path.insert(0, folder + "/");

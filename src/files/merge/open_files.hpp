@@ -9,16 +9,16 @@
 
 namespace hansa::staging {
 
-// Of the processes that this one may look into: as root, all.
+// Lists the files that are open for writing, in all processes that this one may inspect in /proc (as root: all).
 OpenFiles list_open_files();
 
-// The kernel refuses a lease on such a file, which is quick to try and misses no process. But only its owner may try,
-// and NFS refuses for other reasons too. Then the list of open files decides.
+// Detects writers by asking for a read lease (F_SETLEASE), which is quick and misses no process. But only a file's
+// owner may ask, and NFS refuses leases for other reasons too. In those cases the list of open files decides.
 class Writers {
  public:
   explicit Writers(const std::function<OpenFiles()>& list) : list_(list ? list : list_open_files) {}
 
-  // `file` is open for reading. A writer gets a moment to finish.
+  // `file` must be open for reading. Waits up to 50 ms for a writer to close it.
   Writing of(int file);
 
  private:

@@ -26,7 +26,7 @@ bool is_there(const fs::path& path) {
   return type != fs::file_type::not_found && type != fs::file_type::none;
 }
 
-// One byte more than git's settings may have.
+// Reads one byte more than git_settings_bytes_max, so that the caller can tell a file that is too long.
 std::string beginning_of(const fs::path& file) {
   std::string text(git_settings_bytes_max + 1, '\0');
   text.resize(static_cast<std::size_t>(std::ifstream(file).read(text.data(), std::ssize(text)).gcount()));
@@ -93,7 +93,7 @@ ResultRisk SelfRunningFiles::risk_of(const fs::path& path, EntryKind kind) {
   for (std::size_t at = 0; at < lower.size(); at += name.size() + 1) {
     const auto rest = std::string_view(lower).substr(at);
     name = rest.substr(0, rest.find('/'));
-    // These name the folder of the hooks, and the commands that a rebase goes on with.
+    // `commondir` tells git where to find hooks, and `rebase-merge` holds commands that a continued rebase runs.
     const bool leads_on = is_strict_ && (name == "commondir" || name == "rebase-merge");
     const auto risk = leads_on ? ResultRisk::runs : risk_in_repository(name, rest, kind);
     if (risk == ResultRisk::none && !makes_repository(name)) continue;
@@ -122,7 +122,7 @@ bool points_inside(const fs::path& path, std::string_view text) {
   constexpr std::string_view key = "gitdir: ";
   if (!text.starts_with(key) || text.find('\0') != text.npos) return false;
   const fs::path target = text.substr(key.size(), text.find_last_not_of("\r\n") + 1 - key.size());
-  // A ".." behind a name could follow a link.
+  // The target must be in normal form: a ".." after a name could leave the folder if that name is a link.
   return !target.empty() && target.is_relative() && target == target.lexically_normal() &&
          *(path.parent_path() / target).lexically_normal().begin() != "..";
 }

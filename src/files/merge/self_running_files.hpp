@@ -23,10 +23,10 @@ enum class ResultRisk : std::uint8_t {
 
 class SelfRunningFiles {
  public:
-  // Unless it is strict, only hansa.toml, and the hooks and settings below a .git count.
+  // Without `is_strict`, only hansa.toml and the hooks and settings below a .git folder count as risks.
   SelfRunningFiles(std::filesystem::path folder, bool is_strict) : folder_(std::move(folder)), is_strict_(is_strict) {}
 
-  // For every result, before the first risk_of().
+  // Call this for every result before the first call of risk_of().
   void expect(const std::filesystem::path& path);
   ResultRisk risk_of(const std::filesystem::path& path, EntryKind kind);
 
@@ -41,7 +41,7 @@ class SelfRunningFiles {
   std::map<std::string, Repository> known_;
 };
 
-// The paths of those among results that have been written into `folder` as they are.
+// Lists the self-running files among `results`, which have already been written into `folder` unfiltered.
 std::vector<std::string> self_running_among(const std::filesystem::path& folder, const Manifest& results);
 
 // Whether the text of the file .git at `path` names a place within the folder, as that of a submodule does.

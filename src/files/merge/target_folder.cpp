@@ -20,7 +20,7 @@ namespace {
 
 constexpr auto same_user = static_cast<uid_t>(-1);
 
-// As far as the user may. Capabilities stay behind, like a setuid bit.
+// Copies group, ACL and extended attributes as far as permitted. File capabilities are dropped, like a setuid bit.
 void copy_attributes(int from, int to) {
   struct stat facts {};
   if (::fstat(from, &facts) != 0) return;
@@ -64,7 +64,7 @@ const FoundFile& TargetFolder::look(const std::string& path) {
     found.entry.kind = EntryKind::link;
     found.is_read = size > 0;
     if (found.is_read) found.entry.target.assign(target, static_cast<std::size_t>(size));
-    // As it would be sent.
+    // Make an absolute target relative, as at submission, so that it compares equal to the sent link.
     found.entry.target = relative_target(plan_.folder, path, found.entry.target).value_or(found.entry.target);
   } else if (found.is_folder()) {
     found.entry.kind = EntryKind::folder;
@@ -93,7 +93,7 @@ Fd TargetFolder::open_to_edit(const std::string& path, int flags) const {
   const Fd file = open_to_read(path);
   struct stat facts {};
   if (!file.valid() || ::fstat(file.get(), &facts) != 0) return {};
-  // A write by root would keep a setuid bit.
+  // Clear setuid and setgid bits here, because the kernel does not clear them when root writes.
   const bool is_plain = (facts.st_mode & (S_IWUSR | S_ISUID | S_ISGID)) == S_IWUSR;
   if (!is_plain) ::fchmod(file.get(), (facts.st_mode & 0777) | S_IWUSR);
   Fd opened = open_beneath(root(), path, O_RDWR | O_NOCTTY | flags);
@@ -107,7 +107,7 @@ bool TargetFolder::inherits_acl(const std::string& folder, mode_t mode, mode_t w
          ::fgetxattr(open_to_read(folder).get(), "system.posix_acl_default", nullptr, 0) > 0;
 }
 
-// The kernel refuses a group that is not the user's.
+// Failure is ignored: the kernel refuses a group of which the user is not a member.
 void TargetFolder::give_group(const std::string& path) const {
   if (plan_.group < 0 || plan_.group == ::getegid() || (facts_of(parent_of(path)).st_mode & S_ISGID) != 0) return;
   const NameBeneath name(root(), path);
@@ -158,7 +158,7 @@ std::string TargetFolder::draft_name(const std::string& folder, const std::strin
 Status TargetFolder::rename(const std::string& from, const std::string& to, bool replaces) {
   unsynced_.insert({parent_of(from), parent_of(to)});
   if (rename_beneath(root(), from, to, replaces ? 0 : RENAME_NOREPLACE)) return success();
-  // NFS has no rename that spares a name, but links.
+  // NFS lacks RENAME_NOREPLACE. link() also fails if the name is taken, so link and unlink instead.
   if (!replaces && errno != EEXIST && link_beneath(root(), from, to)) return unlink_beneath(root(), from), success();
   return errno == EEXIST ? refusal(ReasonCode::file_conflict) : errno_error();
 }

@@ -17,17 +17,16 @@ namespace hansa::staging {
 
 bool same_content(const ManifestEntry& a, const ManifestEntry& b);
 
-// What is at a path.
 struct FoundFile {
   struct stat facts {};
   ManifestEntry entry;
-  bool is_read = false;  // not a pipe, a file that is being written, or one that is closed to us
+  bool is_read = false;  // `entry` is valid; false for a pipe, an unreadable file, or one that changed meanwhile
 
   bool exists() const { return facts.st_mode != 0; }
   bool is_file() const { return S_ISREG(facts.st_mode); }
   bool is_folder() const { return S_ISDIR(facts.st_mode); }
   FileId id() const { return {facts.st_dev, facts.st_ino}; }
-  // Null stands for nothing.
+  // Whether the path has the content of `other`. A null `other` asks whether the path is absent.
   bool holds(const ManifestEntry* other) const {
     return other == nullptr ? !exists() : is_read && same_content(entry, *other);
   }
@@ -38,27 +37,26 @@ class TargetFolder {
   TargetFolder(Fd root, const WriteBack& plan) : root_(std::move(root)), plan_(plan) {}
 
   int root() const { return root_.get(); }
-  // All zero when nothing is there.
+  // Like lstat(). All fields are zero if the path does not exist.
   struct stat facts_of(const std::string& path) const;
-  // As it was at the first look.
+  // Reads and hashes the path at the first call. Later calls return that first result, even if the path has changed.
   const FoundFile& look(const std::string& path);
   bool is_unchanged(const std::string& path, const FoundFile& before) const;
   bool may_write(const std::string& path) const;
   Fd open_to_read(const std::string& path) const;
-  // Also a file of our own that is read-only.
+  // Opens a file for writing, even if it is read-only, as long as this user owns it.
   Fd open_to_edit(const std::string& path, int flags) const;
 
-  // With those that it lies in. It stays writable for its owner.
+  // Also creates missing parents. The new folder is writable for its owner, whatever `mode` says.
   Status make_folder(const std::string& path, mode_t mode);
   Status make_folder(const std::string& path) { return make_folder(path, 0777 & ~plan_.umask); }
-  // A synced file or link at a free path. With a `model`, it gets that file's group, ACL and extended attributes.
+  // Creates and syncs a new file or link. With a `model` path, it gets that file's group, ACL and extended attributes.
   Status make_file(const std::string& path, const ManifestEntry& entry, const Blocks& blocks,
                    const std::string& model = "");
   // The name of an unfinished file for `path` in `folder`. It is the same after a crash.
   std::string draft_name(const std::string& folder, const std::string& path) const;
-  // Unless it `replaces`, it fails when the name is taken.
   Status rename(const std::string& from, const std::string& to, bool replaces);
-  // Makes the names durable that were given or taken.
+  // Syncs the folders in which entries were created or renamed, so that those changes survive a crash.
   Status sync();
 
  private:

@@ -9,7 +9,7 @@
 namespace hansa::staging {
 namespace {
 
-// A name, or a folder and a name in it; each may have one *. All below them counts too.
+// Each entry is "name" or "folder/name", with at most one * in each part. Everything below a match counts too.
 constexpr std::string_view settings_of_tools[] = {
     // Shells and sessions.
     ".profile", ".profile.d", ".bashrc*", ".bash_profile", ".bash_login", ".bash_logout", ".bash_aliases",
@@ -52,7 +52,7 @@ bool fits_name(std::string_view pattern, std::string_view name) {
   return name.starts_with(pattern.substr(0, star)) && name.substr(star).ends_with(pattern.substr(star + 1));
 }
 
-// A link may stand for the folder of a listed name.
+// A symbolic link named like the folder of a pattern matches too, because its target may hold the listed name.
 bool begins_with_setting(std::span<const std::string> names, EntryKind kind, std::string_view pattern) {
   const auto slash = pattern.find('/');
   if (!fits_name(pattern.substr(0, slash), names[0])) return false;

@@ -7,9 +7,9 @@
 
 namespace hansa::staging {
 
-// Both take a path within a submission folder.
+// Both functions take a path relative to the submission folder.
 bool is_read_by_tools(const std::string& path, EntryKind kind);
-// hansa.toml, which says what later jobs take along and run first.
+// Whether the path is a hansa.toml. That file says what later jobs send along and run first.
 bool is_project_file(const std::string& path);
 
 }  // namespace hansa::staging

@@ -1,7 +1,7 @@
-// UnlockedFolders: the user's own read-only folders in which a job changed something, writable while this lives.
+// UnlockedFolders: during its lifetime, makes the user's read-only folders writable if the job changed their content.
 //
-// Their copies were read-only too, so the job has overcome that by itself. Each is noted first, and so is locked again
-// after a crash.
+// The job's copies were read-only too, so the job overrode that on purpose. Each folder is noted before it is unlocked,
+// so that an attempt after a crash locks it again.
 #pragma once
 
 #include <string>

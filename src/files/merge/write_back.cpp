@@ -54,7 +54,7 @@ class LogWriter {
     if (plan.results.empty()) return;
     carry_out(plan, place, [&](Merge& merge) {
       list_changes(merge);
-      // Programs leave keys and start files in any home. They are named, but fail no job.
+      // Programs leave keys and start-up files in any home, so refused files are remarks here, and do not fail the job.
       const auto refused = std::exchange(merge.written.missing, {});
       for (const auto& one : refused.named) merge.written.remarks.push_back(about_file(one.path, one.why.why()));
       return merge_listed(merge), success();
@@ -89,7 +89,7 @@ class LogWriter {
     return entries;
   }
 
-  // The user named an absolute path, so its links are followed. The job may have made one of them.
+  // Links in an absolute path are followed, as the user chose it. The job may have made one, so check the real path.
   Result<Fd> open_place(const WriteBack& plan, const std::filesystem::path& file) const {
     std::error_code ignored;
     const auto real =
@@ -99,7 +99,7 @@ class LogWriter {
     return open_folder(plan.folder);
   }
 
-  // A log that lies beside another is no conflict of results.
+  // Runs `write` as a merge of its own. Its conflicts become remarks: a log saved under another name is no failure.
   void carry_out(const WriteBack& plan, const std::string& file, const std::function<Status(Merge&)>& write) {
     auto root = open_place(plan, file);
     if (!root) return folder_.miss(file, root.error());
@@ -111,7 +111,7 @@ class LogWriter {
     all.missing.add_all(merge.written.missing);
   }
 
-  // A start that failed at home leaves an empty one.
+  // Whether the stream may replace this file. An empty file counts as old: a start that failed at home leaves one.
   bool is_old_log(const FoundFile& found) const {
     const auto before = folder_.plan.streams_replace_before_ns;
     return found.is_file() && (modified_ns(found.facts) < before || (before > 0 && found.facts.st_size == 0));
@@ -124,13 +124,13 @@ class LogWriter {
     old.path = stream.path;
     old.mode = stream.mode;
     PathChange change{.path = stream.path, .result = stream};
-    // As if it had been sent, so that it is replaced. It is never read: the job's copy does not count as the same file.
+    // Treat an old log as sent, so that the merge replaces it. `source` stays null, so its chunks are never read.
     if (is_old_log(found)) change.sent = merge.sent[stream.path] = &old;
     merge.changes.emplace(stream.path, std::move(change));
     return merge_listed(merge), success();
   }
 
-  // A new log is appended to an empty file, so that one note covers both cases.
+  // A missing log is first created empty, so that the same crash-safe append serves new and existing logs.
   static bool append_stream(Merge& merge, std::string_view name, const ManifestEntry& stream) {
     auto& home = merge.home;
     const ManifestEntry empty{.mode = stream.mode};
@@ -174,7 +174,7 @@ WrittenBack write_folder_and_logs(const WriteBack& plan, ChunkSource& source, Wr
   return std::move(merge.written);
 }
 
-// A job that saves a copy of its code has lost nothing by these, so they are no missing results.
+// Drops results that are mere copies of a sent hansa.toml. They would be refused and reported, though nothing is lost.
 void leave_out_copied_project_files(WriteBack& plan) {
   std::vector<ManifestEntry> sent;
   std::ranges::copy_if(plan.sent.entries, std::back_inserter(sent), is_project_file, &ManifestEntry::path);

@@ -31,24 +31,24 @@ struct WriteBack {
   std::string job;  // "1042", "1042_7"
   Manifest sent;
   Manifest results;
-  // Absolute, or relative to the folder and then without links. Empty: the stream is not wanted.
+  // The log files: absolute, or relative to the folder (then no link is followed). Empty: the stream is not wanted.
   std::string stdout_file;
   std::string stderr_file;
   // A stream replaces a file that is older than this, as in Slurm.
   std::int64_t streams_replace_before_ns = 0;
   bool is_strict = true;  // else only git's hooks and settings count as running by themselves
   bool appends_streams = false;
-  std::string log_lines{};    // follow the standard output
-  std::string home_folder{};  // takes the results below .hansa/home; a path like stdout_file
+  std::string log_lines{};    // extra lines to append to the standard output
+  std::string home_folder{};  // where results below .hansa/home go; a path like stdout_file
   std::uint32_t umask = 022;
   std::int64_t group = -1;                    // of new files, if their user is a member
-  std::vector<std::string> appended_names{};  // of files to which the job only adds; sorted
+  std::vector<std::string> appended_names{};  // sorted names of files that the job only appends to
   // A step that must not be repeated is noted first. An attempt gets the notes of the earlier ones.
   std::vector<std::string> notes{};
   std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };
   std::function<OpenFiles()> list_open_files{};  // null: those that this process can see
   JobHome layout{};       // of a job with mounts: which of its files belong where (mounts/mount_layout.hpp)
-  bool is_mount = false;  // the folder's own path counts for the names that are guarded
+  bool is_mount = false;  // `folder` is a mount: its own path is checked for guarded names too
 };
 
 struct WrittenBack {

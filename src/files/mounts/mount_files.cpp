@@ -49,7 +49,7 @@ Status check_mount_source(const Mount& mount, const std::string& users_home) {
   return refusal({ReasonCode::mount_source_changed, {{"path", in_quotes(source)}}});
 }
 
-// The name of a key may begin above a mount, as in huggingface/token.
+// Secrets are checked by their full path, since a pattern such as huggingface/token may begin above the mount.
 InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits) {
   auto options = travel_options(root.folder(), limits);
   options.reads_ignore_files = !root.mount.is_file;
@@ -60,7 +60,7 @@ InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits) 
   return options;
 }
 
-// Links stay as they are, as in an environment. An ignore file that can't be used ends the walk.
+// Uses the kind `environment`, because that keeps all links as they are. An unusable .hansaignore ends the walk.
 VolumeSource source_for_volume(const FileRoot& root) {
   const auto ignored = std::make_shared<IgnoreFiles>(root.folder());
   const auto stays = [root, ignored](const std::string& path, bool is_folder) {

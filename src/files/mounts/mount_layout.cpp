@@ -15,7 +15,7 @@ std::optional<std::string> path_in_root(const FileRoot& root, const std::string&
   return within;
 }
 
-// A result that is missing in another root may be a file that was moved there from this one.
+// Results that are missing in other roots are listed too: the job may have moved a file there from this root.
 FolderChanges changes_in_root(const FolderChanges& all, const FileRoot& root) {
   FolderChanges changes{.is_listed = all.is_listed};
   for (const auto& path : all.deleted) {

@@ -15,32 +15,30 @@
 namespace hansa::staging {
 
 inline constexpr const char* mounts_folder = ".hansa-mounts";
-// An empty folder, which a host mounts over the former: the job reaches a mount only by its path.
+// An empty folder that a host mounts over .hansa-mounts, so that the job reaches a mount only by the mount's own path.
 inline constexpr const char* mounts_cover = ".hansa-mounts/cover";
-// With a root's place, the name of a passed option. It holds the path by which the job's links may name that root.
+// The job option "shown-at:PLACE" holds the path at which the job sees that root, which absolute links may use.
 inline constexpr std::string_view shown_at_option = "shown-at:";
-// Passed with a remote job, whose inputs its user may read again.
+// This job option marks a job whose results its user's command merges, and may read the job's inputs again for that.
 inline constexpr const char* merged_by_user_option = "merged-by-user";
 
 struct FileRoot {
   Mount mount;                           // the submission folder counts as a writable one
-  std::string place;                     // among the inputs; empty for the submission folder
+  std::string place;                     // its path among the inputs; empty for the submission folder
   std::vector<std::string> nested = {};  // the sources of other roots in it
 
-  // The paths of its files begin here. A single file keeps its name.
+  // The folder that the root's paths are relative to. For a mount of a single file, that is the file's parent.
   std::string folder() const;
   std::string relative(const std::string& absolute) const;
-  // The folder of a nested root counts as held, since a mount needs it.
+  // Whether `path` belongs to this root and to no nested one. A nested root's top folder does, as its mount point.
   bool holds(const std::string& path, bool is_folder) const;
 };
 
 std::vector<FileRoot> roots_of(const JobHome& home);
-// Null when no root holds this absolute path.
 const FileRoot* root_holding(const std::vector<FileRoot>& roots, const std::string& source);
-// Which path of its user's machine the job means by this one. Nothing outside its folder and its mounts.
+// Maps a path as the job sees it to the path on its user's machine. nullopt outside the job's folder and mounts.
 std::optional<std::string> source_shown_at(const JobHome& home, const std::string& path);
 
-// Either may be empty.
 std::string join_paths(const std::string& folder, const std::string& path);
 bool is_of_mounts(const ManifestEntry& entry);
 // What a manifest of inputs or results says of one root, with paths that begin at the root's folder.

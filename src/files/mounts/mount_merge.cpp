@@ -14,7 +14,7 @@ namespace {
 
 constexpr BundleLimits counted_already{.bytes_max = UINT64_MAX, .entries_max = SIZE_MAX};
 
-// The host made these, and not the job.
+// The mount points, as paths at home. The host created them, so they must not come back as results of the job.
 std::set<std::string> mount_points_of(const JobHome& home) {
   std::set<std::string> points;
   for (const auto& mount : home.mounts) {
@@ -24,7 +24,7 @@ std::set<std::string> mount_points_of(const JobHome& home) {
   return points;
 }
 
-// A link that stays inside the whole copy may still leave its root.
+// Checks the results again for this root alone: a link that stays inside the whole copy may still leave its root.
 Manifest results_of_root(const WriteBack& whole, const FileRoot& root, MissingResults& missing) {
   auto results = part_of(whole.results, root);
   const auto points = mount_points_of(whole.layout);
@@ -36,7 +36,7 @@ Manifest results_of_root(const WriteBack& whole, const FileRoot& root, MissingRe
   return results;
 }
 
-// All roots share one list of notes. Those of a mount begin with its place.
+// All roots share one list of crash-recovery notes, so a mount's notes get the mount's place as a prefix.
 WriteBack plan_for_mount(const WriteBack& whole, const FileRoot& root) {
   const auto mark = root.place + " ";
   WriteBack plan{.folder = root.folder(),

@@ -101,7 +101,7 @@ void LaterInputs::add_own_runs(const Manifest& results) {
 Manifest LaterInputs::manifest() const {
   auto inputs = sound_manifest(entries_, shared_chunks_);
   for (const auto& [path, entry] : entries_) {
-    if (is_reserved(path)) inputs.entries.push_back(entry);  // the list of a checkpoint
+    if (is_reserved(path)) inputs.entries.push_back(entry);  // keeps a checkpoint's list of files
   }
   return inputs;
 }
@@ -114,7 +114,7 @@ std::string LaterInputs::place_of(const FileRoot& root, const std::string& path)
   return is_reserved(place) ? "" : place;
 }
 
-// The results of that root, with the numbers that their shared chunks have here.
+// Returns the results within `root`, after appending their shared chunks to `shared_chunks_` and renumbering them.
 Manifest LaterInputs::adopt(const Manifest& results, const FileRoot& root) {
   const auto part = part_of(results, root);
   Manifest adopted{.shared_chunks = std::move(shared_chunks_), .changes = part.changes};
@@ -144,7 +144,7 @@ Result<bool> LaterInputs::change(const std::string& place, const ManifestEntry* 
   return is_same_version(now, left);
 }
 
-// False unless both only added lines to what was sent.
+// Appends to `file` the lines that `left` added to `sent`. Returns false unless both only added lines to `sent`.
 Result<bool> LaterInputs::add_lines(ManifestEntry& file, const ManifestEntry& sent, const ManifestEntry& left) {
   constexpr std::uint64_t bytes_in_memory_max = 256ull << 20;
   EntryReader reader(source_);

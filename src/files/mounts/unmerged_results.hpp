@@ -1,4 +1,4 @@
-// Results that only their user's command can merge. Until then a site merges their lists, for the runs that follow.
+// Results that only the user's command can write back. Until it does, the site merges their manifests for later runs.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 
 namespace hansa::staging {
 
-// What two runs of a job did, one after the other. The later one may be added twice.
+// Combines the results of two successive runs of a job. Adding the same `later` a second time changes nothing.
 Manifest results_of_both(const Manifest& earlier, const Manifest& later);
 
 struct EarlierJob {
@@ -19,7 +19,7 @@ struct EarlierJob {
   const Manifest& results;
 };
 
-// The inputs of a run, changed as others have changed theirs.
+// Builds a run's inputs: the files as submitted, plus the changes made by earlier jobs and by its own earlier runs.
 class LaterInputs {
  public:
   LaterInputs(const JobHome& home, const Manifest& inputs, ChunkSource& source, ChunkSink& sink);
@@ -30,11 +30,11 @@ class LaterInputs {
   Manifest manifest() const;
 
  private:
-  // Empty when this job has no copy of that file.
+  // The path among this job's inputs for the file `path` of another job's `root`. Empty if this job has no copy of it.
   std::string place_of(const FileRoot& root, const std::string& path) const;
   Manifest adopt(const Manifest& results, const FileRoot& root);
   void put(const std::string& place, const ManifestEntry* entry);
-  // A null entry stands for no file. False for a conflict.
+  // Applies one change of an earlier job. A null entry means that the file is absent. Returns false for a conflict.
   Result<bool> change(const std::string& place, const ManifestEntry* sent, const ManifestEntry* left);
   Result<bool> add_lines(ManifestEntry& file, const ManifestEntry& sent, const ManifestEntry& left);
 
