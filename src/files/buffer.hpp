@@ -1,4 +1,4 @@
-// Memory for a chunk that is about to be read or unpacked into it.
+// Resizes the buffer that a chunk is about to be read or unpacked into.
 #pragma once
 
 #include <cstddef>
@@ -6,8 +6,8 @@
 
 namespace hansa::staging {
 
-// As resize(), but the new bytes may be anything: the caller overwrites them, or cuts them off. Clearing 4 MiB first
-// costs as much as filling them. There is room to spare for the heads that a frame and its envelope put before them.
+// Like resize(), but leaves the new bytes uninitialised: clearing 4 MiB costs as much as filling them. The caller
+// overwrites them or cuts them off. Spare capacity is reserved for the headers of a frame and its envelope.
 void resize_to_fill(std::string& buffer, std::size_t size);
 
 }  // namespace hansa::staging

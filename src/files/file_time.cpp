@@ -9,7 +9,6 @@ namespace {
 
 constexpr std::int64_t ns_per_s = 1'000'000'000;
 
-// For utimensat: the time of access stays as it is.
 std::array<struct timespec, 2> times_of(std::int64_t ns) {
   const auto part = ((ns % ns_per_s) + ns_per_s) % ns_per_s;  // not negative, also before 1970
   return {{{.tv_sec = 0, .tv_nsec = UTIME_OMIT}, {.tv_sec = (ns - part) / ns_per_s, .tv_nsec = part}}};

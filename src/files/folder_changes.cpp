@@ -52,7 +52,7 @@ class CopyComparison {
     }
   }
 
-  // Size and time prove nothing: two files may have both in common, and change places.
+  // Equal size and mtime do not prove a file unchanged: the job may have swapped two files that agree in both.
   bool is_unchanged(const ManifestEntry& now) const {
     const auto known = sent_.find(now.path);
     if (known == sent_.end() || known->second->kind != now.kind) return false;
@@ -66,7 +66,7 @@ class CopyComparison {
     return (stamp != stamps_.end() && stamp->second == stamp_at(folder_, now.path)) || has_content_of(was);
   }
 
-  // Empty when the run made the file. Where files have no identity, one with a single name counts as the same.
+  // The file's path when it was sent; empty for a new file. Without file identities, only equal paths can match.
   std::string sent_as(const ManifestEntry& now) const {
     if (const auto path = paths_.find(stamp_at(folder_, now.path).identity); path != paths_.end()) return path->second;
     const auto was = sent_.find(now.path);
@@ -99,7 +99,7 @@ class CopyComparison {
   std::set<std::uint32_t> intact_groups_;
 };
 
-// That a walk did not find a path is not enough: it may have ended early.
+// Looks up each missing path again, because the walk that made `found` may have ended early.
 std::vector<std::string> deleted_paths(int folder, const Manifest& sent, const std::vector<ManifestEntry>& found) {
   std::set<std::string_view> there;
   for (const auto& entry : found) there.insert(entry.path);

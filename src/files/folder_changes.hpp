@@ -15,15 +15,15 @@ inline std::uint32_t mode_laid_out(const ManifestEntry& entry, bool is_exact) {
   return (mode & 0400) != 0 ? mode : mode | 0600;
 }
 
-// Which file each input became. Taken once all are laid out, and never empty.
+// Records the identity and ctime of each input file, for find_changes(). Call it after unpacking. Never returns "".
 std::string describe_layout(int folder, const Manifest& inputs);
 
-// `found` is all that the folder holds now; what is still as it was sent is taken out of it. Without a `layout` the
-// inputs may never have arrived whole, so a list with deletions counts as incomplete.
+// Pass all that the folder holds now in `found`; the entries that are unchanged since they were sent are erased from
+// it. An empty `layout` means that the inputs may not all have arrived, so a list with deletions is marked incomplete.
 FolderChanges find_changes(int folder, const Manifest& sent, const std::string& layout,
                            std::vector<ManifestEntry>& found);
 
-// The manifest lacks this result. Nothing happens unless it lists changes.
+// Records that the result at `path` is missing from the manifest. Does nothing unless `changes.is_listed`.
 void note_left_out(FolderChanges& changes, const std::string& path);
 
 }  // namespace hansa::staging

@@ -28,7 +28,7 @@ constexpr std::array<std::uint64_t, 8> initial_words{0x6a09e667f3bcc908, 0xbb67a
                                                      0xa54ff53a5f1d36f1, 0x510e527fade682d1, 0x9b05688c2b3e6c1f,
                                                      0x1f83d9abfb41bd6b, 0x5be0cd19137e2179};
 
-// Section 2.7: the order in which a round takes the words of a block.
+// RFC 7693, section 2.7: the order in which a round takes the words of a block.
 constexpr std::array<std::array<std::uint8_t, 16>, 10> schedule{{
     {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15},
     {14, 10, 4, 8, 9, 15, 13, 6, 1, 12, 0, 2, 11, 7, 5, 3},
@@ -42,14 +42,14 @@ constexpr std::array<std::array<std::uint8_t, 16>, 10> schedule{{
     {10, 2, 8, 4, 7, 6, 1, 5, 15, 11, 9, 14, 3, 12, 13, 0},
 }};
 
-// By whole bytes it is one instruction.
+// Rotates each word by whole bytes, which takes a single shuffle instruction.
 template <std::size_t Bytes, std::size_t... Place>
 [[gnu::target("avx2"), gnu::always_inline]] inline Word rotate_bytes(Word word, std::index_sequence<Place...>) {
   const auto bytes = reinterpret_cast<WordBytes>(word);
   return reinterpret_cast<Word>(__builtin_shufflevector(bytes, bytes, (Place / 8 * 8 + (Place + Bytes) % 8)...));
 }
 
-// Section 3.1, G, for the four columns or diagonals: step by step for all, since each step waits for the one before.
+// G of RFC 7693, section 3.1, on four columns or diagonals. They are interleaved, as each step awaits the one before.
 template <std::size_t Slant>
 [[gnu::target("avx2"), gnu::always_inline]] inline void mix(Block& v, const Block& block, const std::uint8_t* order) {
   constexpr std::make_index_sequence<sizeof(Word)> places;
@@ -87,7 +87,7 @@ template <std::size_t Slant>
   }
 }
 
-// Section 3.2, F, for the block at `offset`.
+// The compression function F of RFC 7693, section 3.2, for the block at `offset`.
 [[gnu::target("avx2")]] void compress(HashState& state, const Messages& messages, std::size_t offset) {
   Block block;
   read_block(messages, offset, block);
@@ -123,9 +123,9 @@ template <std::size_t Slant>
   return hashes;
 }
 
-// __builtin_cpu_supports would ask at every start of the command, and a virtual machine takes long to answer.
+// Avoids __builtin_cpu_supports, which runs CPUID at every program start: CPUID is slow in a virtual machine.
 [[gnu::target("xsave")]] bool has_avx2() {
-  constexpr unsigned vector_registers = 0b110;  // those that the kernel must save
+  constexpr unsigned vector_registers = 0b110;  // the bits of XCR0 that say that the kernel saves SSE and AVX state
   unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
   if (__get_cpuid(1, &eax, &ebx, &ecx, &edx) == 0 || (ecx & bit_OSXSAVE) == 0) return false;
   if ((_xgetbv(0) & vector_registers) != vector_registers) return false;

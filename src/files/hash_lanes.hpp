@@ -17,8 +17,7 @@ inline constexpr std::size_t hash_lanes = 4;
 
 bool has_hash_lanes();
 
-// Nothing without has_hash_lanes(), or unless all are the same number of whole blocks of 128 bytes, as whole chunks
-// are.
+// Returns nullopt without has_hash_lanes(), or unless all messages have the same size, a multiple of 128 bytes.
 std::optional<std::array<ContentHash, hash_lanes>> hash_side_by_side(
     const std::array<std::string_view, hash_lanes>& messages);
 

@@ -1,4 +1,4 @@
-// The caches in a job's temporary home. They are no results.
+// The caches in a job's temporary home. They are not sent back with the results.
 #pragma once
 
 #include <fcntl.h>
@@ -12,7 +12,7 @@
 
 namespace hansa::staging {
 
-// Programs make these again when they are gone.
+// Paths relative to the home. Programs recreate these caches when they are missing.
 inline constexpr auto caches_in_home = std::to_array<std::string_view>(
     {".apptainer/cache", ".cache", ".cargo/registry", ".ccache", ".conda/pkgs", ".cupy/kernel_cache", ".fontconfig",
      ".gradle/caches", ".julia/compiled", ".lmod.d/.cache", ".m2/repository", ".npm", ".nv", ".parallel/tmp",

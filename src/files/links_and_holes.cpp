@@ -50,7 +50,7 @@ bool is_chunk_a_hole(int file, std::uint64_t offset) {
   return data < 0 ? errno == ENXIO : data >= end;
 }
 
-// Pages that nobody writes take no memory.
+// The array of zeros is never written, so its pages take no memory.
 const ZeroChunk& zero_chunk() {
   static std::array<char, chunk_bytes_max> zeros;
   static const std::string_view bytes(zeros.data(), zeros.size());

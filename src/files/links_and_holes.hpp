@@ -1,5 +1,5 @@
-// Hard links and holes of a submission folder's files. Each name is listed with all its bytes, so a site that knows
-// neither makes plain copies.
+// Preserves the hard links and holes of a submission folder's files. A manifest lists each name with its full content,
+// so a site that supports neither links nor holes makes plain copies.
 #pragma once
 
 #include <string>
@@ -10,14 +10,12 @@
 
 namespace hansa::staging {
 
-// Sets link_group and has_holes.
 void find_links_and_holes(int folder, std::vector<ManifestEntry>& entries);
 
-// Makes one file of the copies in each link group. Where the file system has no hard links, the copies stay.
+// Replaces the copies in each link group by hard links to one file. Without support for hard links, the copies stay.
 void join_links(int folder, const std::vector<ManifestEntry>& entries);
 
-// Whether the whole chunk at `offset` lies in a hole, so that it need not be read. False where the file system can't
-// tell.
+// Whether the whole chunk at `offset` lies in a hole and need not be read. False if the file system can't tell.
 bool is_chunk_a_hole(int file, std::uint64_t offset);
 
 struct ZeroChunk {
@@ -26,7 +24,7 @@ struct ZeroChunk {
 };
 const ZeroChunk& zero_chunk();
 
-// At the end of the file; pages of zeros become holes. False with errno set.
+// Appends `bytes` to the file, and leaves a hole for each page of zeros. Returns false with errno set on failure.
 bool write_with_holes(int file, std::string_view bytes);
 
 }  // namespace hansa::staging

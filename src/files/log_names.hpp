@@ -1,4 +1,4 @@
-// Files that trainers append to all the time. They may grow while a checkpoint is copied.
+// Recognises logs that training programs append to all the time. A log may grow while a checkpoint is copied.
 #pragma once
 
 #include <string_view>

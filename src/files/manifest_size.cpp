@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t hash_bytes = 2 + sizeof(ContentHash);
 
-// msgpack's lengths.
+// The functions below return how many bytes msgpack takes to encode a value.
 std::size_t of_number(std::uint64_t value) {
   if (value < 0x80) return 1;
   if (value <= 0xff) return 2;
@@ -24,7 +24,7 @@ std::size_t of_list_head(std::size_t items) {
   return items < 16 ? 1 : items <= 0xffff ? 3 : 5;
 }
 
-// Times before 1970 are rare, and no longer than this.
+// A time before 1970 is rare, so it is counted with the upper bound of 9 bytes.
 std::size_t of_time(const std::optional<std::int64_t>& ns) {
   if (!ns) return 1;
   return *ns < 0 ? 9 : of_number(static_cast<std::uint64_t>(*ns));

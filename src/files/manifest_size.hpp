@@ -1,6 +1,5 @@
-// How long the list of a job's files is on its way: it travels whole, within the job's award, in one message.
-//
-// A file takes about 55 bytes and its path: 9 of them are its time.
+// The encoded size of a job's manifest. It matters because the whole manifest must fit into one message, the award. A
+// file takes about 55 bytes plus its path; 9 of those bytes are its modification time.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +8,10 @@
 
 namespace hansa::staging {
 
-// As encode(Manifest) writes it, without the codec.
+// The size that encode(Manifest) would produce, computed without depending on the codec.
 std::size_t encoded_bytes(const Manifest& manifest);
 
-// Makes the list shorter: files then get the time at which they are unpacked.
+// Shortens the manifest by removing modification times. Files then get the time at which they are unpacked.
 void drop_times(Manifest& manifest);
 
 }  // namespace hansa::staging

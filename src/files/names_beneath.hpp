@@ -1,4 +1,4 @@
-// Changing names below a folder, as open_beneath() opens them: no link is followed. All give false with errno set.
+// Links, renames and unlinks below a folder, without following symbolic links. On failure: false with errno set.
 #pragma once
 
 #include <fcntl.h>

@@ -9,7 +9,7 @@
 namespace hansa::staging {
 
 constexpr std::size_t small_file_bytes = 64u << 10;
-constexpr std::size_t shared_chunk_bytes = 1u << 20;  // and the file that crosses this mark
+constexpr std::size_t shared_chunk_bytes = 1u << 20;  // a chunk ends with the file that reaches this size
 
 bool is_worth_sharing(const std::vector<ManifestEntry>& found) {
   constexpr std::size_t small_files_min = 64;
@@ -56,7 +56,7 @@ Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {
   return bytes_.size() >= shared_chunk_bytes || entry.chunks.front().bytes[0] == 0 ? finish() : success();
 }
 
-// A first chunk that is small is the whole file.
+// Intercepts small files for the shared chunk. If a file's first chunk is small, that chunk is the whole file.
 Status FilePacker::put(const ContentHash& hash, std::string_view bytes) {
   const bool is_small_file = std::exchange(at_first_chunk_, false) && bytes.size() <= small_file_bytes;
   if (!shares_ || !is_small_file) return sink_.put(hash, bytes);

@@ -12,13 +12,12 @@
 
 namespace hansa::staging {
 
-// Whether these have many small files, and their list has room to say where each lies.
+// True if there are many small files, and the manifest has room to record where each lies in its shared chunk.
 bool is_worth_sharing(const std::vector<ManifestEntry>& found);
 
-// Every file is stored by its own chunks again.
 void unshare(Manifest& manifest);
 
-// With the shared chunks that they lie in.
+// Appends the entries of `further` and its shared chunks to `manifest`, and renumbers the references to those chunks.
 void append_entries(const Manifest& further, Manifest& manifest);
 
 // The bytes of a file in its shared chunk, checked against the file's own hash.
@@ -30,7 +29,7 @@ class FilePacker final : private ChunkSink {
  public:
   FilePacker(PackedTree& tree, ChunkSink& sink, bool shares) : tree_(tree), sink_(sink), shares_(shares) {}
 
-  // As pack_file(). `entry` is one of the tree's, and they stay in their places until finish().
+  // Like pack_file(). `entry` must belong to the tree's manifest, whose entries must not move until finish().
   Status pack(int file, ManifestEntry& entry, bool may_change = false);
   // Files whose shared chunk the sink refused are named in the tree's `refused`.
   Status finish();

@@ -20,16 +20,16 @@ struct Stream {
   std::string place;
 };
 
-// Stands for the numbers and names that only the run will have.
+// Supplies stand-ins for the values that are unknown at submission, such as the job's number and its node.
 using ValueOf = std::string (*)(char letter);
 
-// Another digit for each letter: %j and %a are two files.
+// Gives each letter a different digit, so that patterns with %j and with %a count as different files.
 std::string short_value(char letter) {
   constexpr std::string_view letters = "jJAabNnts";
   return std::to_string(std::min(letters.find(letter), letters.size()) + 1);
 }
 
-// As long as they get: a host's name, or Slurm's largest number.
+// The longest value that a letter can have: a host name of 63 bytes, or a number of 10 digits.
 std::string long_value(char letter) {
   return letter == 'N' ? std::string(63, 'n') : std::string(10, '9');
 }
@@ -94,7 +94,7 @@ std::string expand_stream_path(const std::string& pattern, const std::function<s
 }
 
 std::string stream_value(char letter, const StreamFacts& facts) {
-  constexpr const char* no_task = "4294967294";  // what Slurm says when there is none
+  constexpr const char* no_task = "4294967294";  // Slurm's task number for a job outside an array
   const auto task = facts.job.task;
   switch (letter) {
     case 'j':

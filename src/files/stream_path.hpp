@@ -12,10 +12,9 @@
 
 namespace hansa::staging {
 
-// "out/%x.%4j" with what each letter stands for. As in Slurm, a backslash anywhere means that nothing is expanded.
+// Expands a pattern such as "out/%x.%4j" by `value_of`. As in Slurm, a backslash anywhere turns expansion off.
 std::string expand_stream_path(const std::string& pattern, const std::function<std::string(char)>& value_of);
 
-// The same with what each letter means for a job's script.
 struct StreamFacts {
   JobId job;
   std::string name;
@@ -25,26 +24,26 @@ struct StreamFacts {
 std::string stream_value(char letter, const StreamFacts& facts);
 std::string expand_stream_path(const std::string& pattern, const StreamFacts& facts);
 
-// A job's or user's name within a path: it makes no folders.
+// Replaces each '/' by '_', so that the name of a job or user creates no folders when it is put into a path.
 std::string without_slashes(std::string name);
 
-// Of an expanded path, the part below the folder of results. A path that leads out of that folder keeps its last part;
-// empty is /dev/null. An error says why nothing can have this name.
+// Turns an expanded path into one relative to the folder of results. A path that leads out of that folder keeps only
+// its file name, and /dev/null becomes "". The error says why no file can have this name.
 Result<std::string> place_of_stream(const std::string& path);
 
-// Whether the file can't be made in `folder`: a folder has its name, or a file that of one of its folders.
+// Whether creating the file `place` in `folder` must fail: it is a folder, or one of its parents is a file.
 bool is_taken(const std::string& folder, const std::string& place);
 
-// Whether both were given the same file, however it is spelled: then they are joined in it.
+// Whether stdout and stderr were given the same file, however it is spelled. Both then go to that file.
 bool is_one_stream(const JobRequest& request, const JobPayload& payload);
 
-// What the two are called where they were given.
+// The names of the two options as the user gave them, for error messages.
 struct StreamOptions {
   const char* out = "stdout_path";
   const char* err = "stderr_path";
 };
 
-// Refuses what names a folder, what cannot be written, and what a named result or the other stream would lie below.
+// Refuses a path that names a folder, can't be written, or would be the parent of a named result or the other stream.
 Status check_stream_paths(const JobRequest& request, const JobPayload& payload, const StreamOptions& options = {});
 
 }  // namespace hansa::staging

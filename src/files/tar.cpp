@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t tar_name_bytes = 100;
 
-// Octal with a NUL; what is too large for that, in base 256.
+// Encodes a header field as octal digits and a NUL, or in GNU's base 256 if the value is too large for that.
 std::string tar_number(std::uint64_t value, std::size_t width) {
   std::string field(width, '\0');
   if (value >> (3 * (width - 1)) == 0) {

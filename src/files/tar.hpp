@@ -10,7 +10,7 @@ namespace hansa::staging {
 
 inline constexpr std::size_t tar_block_bytes = 512;
 
-// What stands before an entry's bytes, and behind so many bytes. Two empty blocks end an archive.
+// An entry is its header, its content, and the padding for the content's size. Two empty blocks end an archive.
 std::string tar_header(const ManifestEntry& entry);
 std::string tar_padding(std::uint64_t bytes);
 

@@ -13,7 +13,7 @@ bool tool_succeeds(std::vector<std::string> words) {
   return ran && ran->succeeded;
 }
 
-// Sealing removes pipes, at which skopeo would wait.
+// seal_tree() removes any named pipes of the archive, because skopeo would block when it opens one.
 bool extract_archive(const std::string& file, const std::string& folder) {
   return staging::make_folder(folder) && tool_succeeds({"tar", "--no-same-owner", "-xf", file, "-C", folder}) &&
          seal_tree(folder);

@@ -10,8 +10,8 @@
 
 namespace hansa::images {
 
-// The same image under the same name, unpacked or uncompressed below `work`. Where that is needless or fails, it is the
-// archive itself, and skopeo says what is wrong with it.
+// Unpacks or uncompresses the archive below `work`, and returns a reference to that copy, with the same image name. If
+// that is needless or fails, returns `archive` itself, so that skopeo reports what is wrong with it.
 Reference opened_archive(const Reference& archive, const std::string& work);
 
 }  // namespace hansa::images

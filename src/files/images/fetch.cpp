@@ -19,7 +19,7 @@ std::string architecture_for(std::string_view platform) {
   return std::string(platform.starts_with("linux/") ? architecture_named(platform.substr(6)) : "");
 }
 
-// Changes whenever the file does. Reading a large archive for its digest takes long.
+// A cache key from inode, size and ctime. It stands in for the digest, which takes long for a large archive.
 Result<std::string> archive_version(const std::string& path) {
   struct stat file {};
   if (::access(path.c_str(), R_OK) != 0 || ::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode)) {
@@ -34,7 +34,6 @@ Result<std::string> archive_version(const std::string& path) {
 
 class ImageFetch {
  public:
-  // Without a sink it only describes.
   ImageFetch(Reference image, const FetchOptions& options, const VolumeSink* sink)
       : image_(std::move(image)), options_(options), sink_(sink), cache_(options) {}
 
@@ -58,7 +57,7 @@ class ImageFetch {
                                        : take_wanted(manifest->manifests);
   }
 
-  // It is named by the digest of its config, which holds that of its files.
+  // A squashfs file has no manifest, so the image gets the digest of its generated config, which covers its files.
   Status take_squash_file() {
     if (sink_ == nullptr) {
       const auto bytes = check_squash_file(image_);
@@ -69,7 +68,7 @@ class ImageFetch {
     return upload(layout);
   }
 
-  // Once: from here on the image is named by its digest.
+  // Fetches the manifest once and pins the image to its digest, so that a tag that moves does not affect this fetch.
   Status resolve(const std::string& work) {
     if (!manifest_text_.empty()) return success();
     auto text = Skopeo{options_, image_, work}.manifest();
@@ -89,7 +88,7 @@ class ImageFetch {
     return cache_.open(*key + " " + image_.source() + (sink_ != nullptr ? "" : " described"));
   }
 
-  // Empty unless the origin holds all of them for this user.
+  // The volumes of an earlier fetch of this image. Empty unless the origin still holds all of them for this user.
   std::vector<Volume> still_held() const {
     if (sink_ == nullptr) return {};
     auto volumes = cache_.remembered();
@@ -113,7 +112,7 @@ class ImageFetch {
     return volumes_.empty() ? Status(no_platform(offered)) : success();
   }
 
-  // skopeo shows no manifest below the index of an archive.
+  // Takes one platform's image from an index. For an archive, skopeo can't show that image's manifest beforehand.
   Status take_entry(const Descriptor& entry) {
     Skopeo skopeo{options_, image_, cache_.work(), entry.platform};
     if (image_.is_archive()) return take(skopeo, {});

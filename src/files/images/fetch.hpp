@@ -1,4 +1,4 @@
-// From the name of an image to volumes at the origin, one for each architecture.
+// Fetches an image by its name, and stores it at the origin as volumes, one for each architecture.
 //
 // The registry is asked once for the digest of a tag; all else is fetched by that digest. Nothing is fetched when the
 // origin still holds what an earlier fetch gave it.
@@ -17,27 +17,27 @@
 namespace hansa::images {
 
 struct FetchOptions {
-  std::string cache;                     // a folder of this user alone
-  std::uint64_t kept_layer_bytes = 0;    // in it, so that the next image fetches only its new layers
-  std::vector<std::string> environment;  // of skopeo, which finds the user's logins by it
-  std::string login_option;              // instead of those: "no-creds" or "authfile=FILE"
+  std::string cache;                     // a folder that only this user uses
+  std::uint64_t kept_layer_bytes = 0;    // limit for cached layers, which later images need not fetch again
+  std::vector<std::string> environment;  // for skopeo, which finds the user's registry logins through it
+  std::string login_option;              // overrides those logins: "no-creds" or "authfile=FILE"
   std::set<std::string> architectures;   // to take from an image that has several
   std::uint64_t bytes_max = std::numeric_limits<std::uint64_t>::max();
-  // For a registry's first answer. A download may pause three times as long.
+  // How long to wait for a registry's first answer. A download may pause three times as long.
   std::chrono::seconds patience{20};
-  // Called while anything is awaited, with zeros outside a download. An error ends the fetch.
+  // Called repeatedly during any wait; both numbers are 0 outside a download. Returning an error ends the fetch.
   std::function<Status(std::uint64_t bytes, std::uint64_t of)> progress = [](auto, auto) { return success(); };
 };
 
-// The origin, as the user sees it.
+// Looks up and uploads volumes at the origin, on behalf of the user.
 struct VolumeSink {
   std::function<Result<Volume>(const ContentHash&)> find;
   std::function<Result<Volume>(const std::string& layout)> add;
 };
 
-// These block.
+// Both functions block.
 Result<std::vector<Volume>> fetch_image(Reference reference, const FetchOptions& options, const VolumeSink& sink);
-// For a quote: the same volumes without their hashes. No layer is fetched.
+// For a quote (--test-only): the volumes that fetch_image() would return, without hashes. Downloads no layer.
 Result<std::vector<Volume>> describe_image(Reference reference, const FetchOptions& options);
 
 }  // namespace hansa::images

@@ -14,7 +14,7 @@
 namespace hansa::images {
 namespace {
 
-// Invalid with EWOULDBLOCK while another holds it.
+// Returns an invalid descriptor with errno EWOULDBLOCK while another fetch holds the lock.
 Fd lock_entry(const std::string& entry) {
   Fd lock(::open((entry + "/lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (lock.valid() && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) lock.reset();
@@ -27,7 +27,7 @@ struct CachedFile {
   bool is_old = false;
 };
 
-// The last used first. Linking a layer and making a work folder both renew the time of change.
+// Lists a folder, most recently used first. ctime tells that: linking a layer or making a work folder updates it.
 std::multimap<std::time_t, CachedFile, std::greater<>> by_last_use(const std::string& folder) {
   constexpr std::chrono::seconds kept = std::chrono::days(14);
   std::multimap<std::time_t, CachedFile, std::greater<>> files;
@@ -43,7 +43,7 @@ std::multimap<std::time_t, CachedFile, std::greater<>> by_last_use(const std::st
   return files;
 }
 
-// A layer that can't be linked is fetched again.
+// Errors are ignored: a layer that can't be linked is simply downloaded again.
 void link_layers(const ImageManifest& manifest, const std::string& from, const std::string& to) {
   if (!staging::make_folder(to + "/blobs/sha256")) return;
   for (const auto& layer : manifest.layers) {
@@ -57,7 +57,7 @@ FetchCache::~FetchCache() {
   if (lock_.valid()) remove_tree(work());
 }
 
-// The other fetch may be suspended in a shell. So after a while this one takes an entry of its own.
+// The fetch that holds the lock may be suspended in a shell, so after a while this fetch uses an entry of its own.
 Status FetchCache::open(const std::string& key) {
   entry_ = options_.cache + "/fetches/" + digest_of(key).substr(7, 32);
   for (const auto until = std::chrono::steady_clock::now() + 6 * options_.patience;;) {

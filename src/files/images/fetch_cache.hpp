@@ -1,6 +1,6 @@
 // What fetches leave for later ones, in a folder that may be deleted at any time:
 //   fetches/KEY/volumes  the volumes that an image became
-//   fetches/KEY/work     of a fetch that runs, which holds fetches/KEY/lock
+//   fetches/KEY/work     temporary files of a running fetch, which holds fetches/KEY/lock
 //   blobs/sha256/        layers from registries
 #pragma once
 
@@ -20,11 +20,11 @@ class FetchCache {
   FetchCache& operator=(const FetchCache&) = delete;
   ~FetchCache();
 
-  // First, and once. Waits for another fetch with the same key, so that submissions side by side fetch once.
+  // Call this first, and once. It waits for another fetch with the same key, so parallel submissions fetch only once.
   Status open(const std::string& key);
   std::string work() const { return entry_ + "/work"; }
 
-  // Their hashes, names and architectures.
+  // The volumes that remember() stored under this key. Only their hashes, names and architectures are filled in.
   std::vector<Volume> remembered() const;
   void remember(const std::vector<Volume>& volumes) const;
 

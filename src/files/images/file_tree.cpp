@@ -14,7 +14,7 @@
 namespace hansa::images {
 namespace {
 
-// False with errno set.
+// What a walk does to each entry. Returns false with errno set on failure.
 using EntryChange = bool (*)(int folder, const char* name, const struct stat& entry);
 
 bool open_to_owner(int folder, const char* name, const struct stat& entry) {
@@ -49,7 +49,7 @@ class TreeWalk {
  private:
   static constexpr int depth_max = 200;  // each level holds a descriptor
 
-  // A tool that still runs may have removed it.
+  // A missing entry is no error: a tool that still runs may have removed it during the walk.
   static Status failed_at(const char* name) {
     return errno == ENOENT ? success() : Status(staging::file_error(ReasonCode::path_not_read, name, errno));
   }

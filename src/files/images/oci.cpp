@@ -16,7 +16,7 @@ json parse_document(std::string_view text) {
   return text.size() <= document_bytes_max ? json::parse(text, nullptr, false) : json();
 }
 
-// Null when there is none. Never a copy: copying a deeply nested value recurses.
+// Returns JSON null for a missing member. Returns a reference, because copying a deeply nested value recurses.
 const json& member(const json& object, const char* name) {
   static const json none;
   const auto found = object.find(name);
@@ -58,7 +58,6 @@ json descriptor_json(const Descriptor& blob) {
   return {{"mediaType", blob.media_type}, {"digest", blob.digest}, {"size", blob.bytes}};
 }
 
-// Empty when it can't be read.
 std::string read_document(const Fd& layout, const std::string& path) {
   const Fd file = staging::open_beneath(layout.get(), path, O_RDONLY | O_NONBLOCK);
   std::string text;

@@ -19,7 +19,6 @@ struct Descriptor {
   std::string media_type;
   std::string platform;  // in an index: "linux/amd64"
 
-  // Its file in an OCI layout.
   std::string path() const { return "blobs/sha256/" + digest.substr(digest.find(':') + 1); }
 };
 

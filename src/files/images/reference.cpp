@@ -17,7 +17,6 @@ namespace {
 constexpr auto nowhere = std::string_view::npos;
 constexpr std::string_view capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-// Lower-case letters and digits are always allowed.
 bool is_allowed(char letter, std::string_view others) {
   return (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9') || others.find(letter) != nowhere;
 }
@@ -31,7 +30,6 @@ bool is_repository_path(const std::string& path) {
   return is_word(path, "._-/") && framed.find("//") == nowhere && framed.find("/.") == nowhere;
 }
 
-// Removes the last `mark` and what follows it, and returns that.
 std::optional<std::string_view> take_suffix(std::string_view& text, char mark) {
   const auto at = text.rfind(mark);
   if (at == nowhere) return std::nullopt;
@@ -46,7 +44,7 @@ std::string take_registry(std::string_view& text) {
   if (end == nowhere) return "docker.io";
   const bool is_marked = text[end] == '#';
   auto first = text.substr(0, end);
-  if (is_marked) first.remove_prefix(first.rfind('@') + 1);  // a user's name; the Docker login has it too
+  if (is_marked) first.remove_prefix(first.rfind('@') + 1);  // drop "USER@": the Docker login names the user
   const bool is_address = first == "localhost" || first.find_first_of(".:") != nowhere;
   if (!is_marked && !is_address) return "docker.io";
   text.remove_prefix(end + 1);
@@ -99,7 +97,8 @@ bool Reference::is_on_loopback() const {
 std::string Reference::repository() const {
   if (!is_archive()) return registry + "/" + path;
   auto file = path.substr(path.rfind('/') + 1, 128);
-  if (is_squash_file() && path.ends_with(".sif") && !file.ends_with(".sif")) file += ".sif";  // hosts go by it
+  // Restore the ending if the name was cut: hosts recognise a SIF image by it.
+  if (is_squash_file() && path.ends_with(".sif") && !file.ends_with(".sif")) file += ".sif";
   const auto others = std::string(capitals) + ".-";
   std::replace_if(
       file.begin(), file.end(), [&](char letter) { return !is_allowed(letter, others); }, '_');

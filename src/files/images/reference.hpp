@@ -24,13 +24,13 @@ struct Reference {
   bool is_archive() const { return registry.empty(); }
   bool is_squash_file() const { return transport == "squashfs"; }
   bool is_on_loopback() const;
-  // What policies match: "docker.io/library/python", or "archive/" and the file's name.
+  // The name that policy rules match: "docker.io/library/python", or "archive/" and the file's name.
   std::string repository() const;
   // For people and policies: the repository, then the tag and digest that it has.
   std::string name() const;
-  // Whether a fetch of this may have given the image of that name().
+  // Whether fetching this reference could have produced the image whose name() is `fetched`.
   bool means(std::string_view fetched) const;
-  // For skopeo.
+  // The reference in skopeo's syntax, such as "docker://docker.io/library/python:3.12".
   std::string source() const;
 
   bool operator==(const Reference&) const = default;

@@ -11,7 +11,7 @@
 namespace hansa::images {
 namespace {
 
-// Syncing a large layer may take minutes.
+// Whether a thread is in disk sleep. Syncing a large layer may take minutes, and must not count as a silent registry.
 bool waits_for_disk(pid_t pid) {
   std::error_code error;
   for (std::filesystem::directory_iterator thread("/proc/" + std::to_string(pid) + "/task", error), end; thread != end;
@@ -47,7 +47,7 @@ struct DownloadWatch {
   }
 };
 
-// `side` begins the names of the options that are about the source.
+// `side` is the prefix of the options for the source image: "--" for inspect, "--src-" for copy.
 std::vector<std::string> skopeo_words(const Skopeo& skopeo, const char* verb, const std::string& side) {
   std::vector<std::string> words{"skopeo", "--tmpdir", skopeo.work};
   if (const auto& platform = skopeo.platform; !platform.empty())

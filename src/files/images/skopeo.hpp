@@ -1,4 +1,4 @@
-// Calls of skopeo, which speaks with registries and reads archives. Errors carry its words, and so the registry's.
+// Runs skopeo, which talks to registries and reads archives. Errors quote skopeo's message, and so the registry's.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ struct Skopeo {
 
   Result<std::string> manifest() const;
   Result<std::string> config() const;
-  // Into an OCI layout. Blobs that are there already are not fetched.
+  // Copies the image into the OCI layout at `layout`. Blobs that are already there are not downloaded.
   Status copy(const ImageManifest& expected, const std::string& layout) const;
 };
 

@@ -24,7 +24,6 @@ constexpr std::string_view squashfs_magic = "hsqs";
 constexpr std::uint64_t squashed_files_max = 10'000'000;
 constexpr std::uint64_t spare_disk_bytes = 256u << 20;
 
-// Little-endian; 0 beyond the end.
 std::uint64_t number_at(std::string_view bytes, std::uint64_t at, std::size_t width) {
   std::uint64_t number = 0;
   if (at > bytes.size() || width > bytes.size() - at) return 0;
@@ -61,7 +60,7 @@ Result<SquashPlace> locate_squashfs(const std::string& path) {
   return SquashPlace{*offset, bytes};
 }
 
-// A squashfs does not say what it is for, but its programs do.
+// A squashfs does not record its architecture, so take it from the ELF header of one of its programs.
 std::string architecture_of_programs(const Fd& root) {
   for (const auto* name : {"bin", "usr/bin"}) {
     const Fd folder = staging::open_beneath(root.get(), name, O_RDONLY | O_DIRECTORY);
@@ -76,7 +75,7 @@ std::string architecture_of_programs(const Fd& root) {
   return platform_of_this_machine().substr(6);
 }
 
-// Both tools turn an ENTRYPOINT into a script. A SIF file's variables are scripts too: they are read in the job.
+// enroot and Apptainer store an ENTRYPOINT as a script. A SIF file's variables are scripts too, which the job sources.
 std::string config_of_root(const Fd& root, const Descriptor& layer) {
   const auto text_of = [&](const char* path) {
     return bytes_at(staging::open_beneath(root.get(), path, O_RDONLY), 0, document_bytes_max / 8);
@@ -127,7 +126,7 @@ class SquashConversion {
   }
 
  private:
-  // An ordinary user can't make its devices, which is no failure.
+  // An ordinary user can't create the image's device files; -no-exit-code keeps unsquashfs from failing for that.
   Status extract(const std::string& path) const {
     const auto place = locate_squashfs(std::filesystem::path(extractor_.folder) / path);
     if (!place) return place.error();
@@ -175,7 +174,7 @@ class SquashConversion {
 
 }  // namespace
 
-// An overlay partition holds changes to the root, without which the job would run other files than its user's.
+// Refuses a SIF file with an overlay partition: the job would run without the user's changes that it holds.
 Result<std::uint64_t> squashfs_offset(std::string_view beginning) {
   constexpr std::size_t magic_at = 32, count_at = 88, table_at = 96;
   constexpr std::size_t entry_bytes = 585, used_at = 4, offset_at = 17, format_at = 201, role_at = 205;

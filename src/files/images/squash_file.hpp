@@ -14,27 +14,27 @@
 
 namespace hansa::images {
 
-// Where the root file system lies in a file with this beginning.
+// The byte offset of the root file system in a .sqsh or .sif file, given the file's first bytes.
 Result<std::uint64_t> squashfs_offset(std::string_view beginning);
 
-// Of enroot's /etc/environment, as NAME=VALUE.
+// Parses the text of an enroot image's /etc/environment into NAME=VALUE strings.
 std::vector<std::string> variables_of_enroot(const std::string& text);
 
-// Reads only its headers. Returns the bytes of the file system.
+// Checks the file by its headers alone, and returns the size of its file system in bytes.
 Result<std::uint64_t> check_squash_file(const Reference& file);
 
-// Where unsquashfs starts and makes the folder "root", and as which user. A relative path starts there too.
+// Where unsquashfs runs and creates the folder "root", and as which user. A relative image path starts at `folder`.
 struct Extractor {
   std::string folder;
   uid_t user = 0;  // 0: as this process
 };
 
-// These block, and make the folder `layout`. Equal files give equal layouts.
+// Both functions block, and write the image as an OCI layout into the folder `layout`. Equal files give equal layouts.
 Status convert_squashfs(const std::string& path, const std::string& layout, const FetchOptions& options,
                         const Extractor& extractor);
 Status convert_squash_file(const Reference& file, const std::string& layout, const FetchOptions& options);
 
-// "linux/amd64"
+// In OCI's spelling: "linux/amd64" or "linux/arm64".
 std::string platform_of_this_machine();
 
 }  // namespace hansa::images

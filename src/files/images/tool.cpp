@@ -20,7 +20,7 @@ Result<std::string> locate_tool(const std::string& name) {
   return path;
 }
 
-// setpriv changes the user, which a child that still shares the daemon's memory must not do.
+// The user is changed by setpriv: the child itself must not do that while it still shares the daemon's memory.
 Result<std::vector<std::string>> command_line(const ToolRun& run) {
   const auto program = locate_tool(run.words.front());
   const auto setpriv = locate_tool("setpriv");
@@ -35,7 +35,7 @@ Result<std::vector<std::string>> command_line(const ToolRun& run) {
 
 }  // namespace
 
-// Not nobody: guests run as that user. Distributions give the numbers just below it to no account.
+// Avoids the user `nobody` (65534), because guests run as that user. The ids just below it are normally unused.
 uid_t user_without_account() {
   uid_t user = 65'533;
   passwd entry{};

@@ -29,7 +29,7 @@ struct ToolResult {
 // Blocks. The program gains no privileges, and ends when the calling thread does.
 Result<ToolResult> run_tool(const ToolRun& run);
 
-// For a tool that reads untrusted files under a root daemon.
+// An unused user id, as which a root daemon runs a tool that reads untrusted files.
 uid_t user_without_account();
 
 // The last message in a program's standard error, without the fields that its logger adds.

@@ -19,7 +19,7 @@ Error not_written(const std::string& path) {
   return staging::file_error(ReasonCode::path_not_written, path, errno);
 }
 
-// Only a plain file below `from` is taken. Returns its first bytes. An image may have the same layer twice.
+// Moves a blob, which must be a regular file, and returns its first two bytes. An image may list a layer twice.
 Result<std::string> move_blob(const Descriptor& blob, int from, int to) {
   const auto path = blob.path();
   const bool is_moved = ::faccessat(to, path.c_str(), F_OK, 0) == 0;
@@ -30,7 +30,7 @@ Result<std::string> move_blob(const Descriptor& blob, int from, int to) {
   return beginning;
 }
 
-// umoci believes the media type of a layer, and skopeo calls the plain layers of a Docker archive compressed.
+// Also corrects the layers' media types: umoci trusts them, but skopeo labels a Docker archive's plain layers as gzip.
 Status move_image(ImageManifest manifest, const std::string& layout, const std::string& moved) {
   if (auto blobs = staging::make_folder(moved + "/blobs/sha256"); !blobs) return blobs.error();
   const auto from = staging::open_folder(layout);
@@ -56,7 +56,7 @@ Status check_size(const Result<TreeSize>& size, const UnpackLimits& limits) {
   return success();
 }
 
-// Ends umoci soon after it has passed a limit. Measuring takes a twentieth of the time.
+// Ends umoci soon after it exceeds a limit. Measurements are spaced so that they take a twentieth of the time.
 class UnpackWatch {
  public:
   UnpackWatch(std::string root, const UnpackLimits& limits, const std::atomic<bool>& stop)
@@ -95,7 +95,7 @@ class UnpackWatch {
   Steady::time_point next_ = begun_;
 };
 
-// Its paths are relative: its user may not pass the folders above `work`.
+// umoci gets relative paths, because its user has no permission to pass through the folders above `work`.
 Status run_umoci(const std::string& work, const UnpackLimits& limits, const std::atomic<bool>& stop) {
   const uid_t user = ::geteuid() == 0 ? user_without_account() : 0;
   if (user != 0 && ::chown(work.c_str(), user, user) != 0) return not_written(work);

@@ -1,4 +1,4 @@
-// From an image's layers to the root folder in which its jobs run.
+// Unpacks an image's layers into the root folder in which its jobs run.
 //
 // umoci applies the layers and checks their digests. Under a root daemon it runs as a user that has no account, in a
 // folder that no other process reaches.

@@ -20,7 +20,6 @@ Error no_image_in_upload() {
   return refusal(ReasonCode::image_upload_unknown);
 }
 
-// Empty for anything but a plain file below the folder.
 std::string beginning_of(const Fd& folder, const std::string& path, std::size_t count) {
   const Fd file = staging::open_beneath(folder.get(), path, O_RDONLY | O_NONBLOCK);
   std::string bytes;
@@ -37,7 +36,7 @@ class UploadedArchive {
     if (!header) return header.error();
     const auto path = opened_ + "/" + name_;
     if (header->ends_with("ustar") && !header->starts_with('\x1f')) return open_tar(path);
-    return open_squashfs(header->starts_with("hsqs") ? path : path + ".sif");  // hosts go by that ending
+    return open_squashfs(header->starts_with("hsqs") ? path : path + ".sif");  // hosts detect SIF by the ending
   }
 
  private:
@@ -72,7 +71,7 @@ class UploadedArchive {
     return ran->succeeded ? options_.progress(0, 0) : no_image_in_upload();
   }
 
-  // As the file "plain". Returns its first bytes.
+  // Puts the upload, uncompressed, into the work folder as the file "plain". Returns its first bytes.
   Result<std::string> take_uncompressed(const std::string& file) const {
     constexpr std::size_t tar_magic_end = 262;
     if (std::error_code unknown; !std::filesystem::is_regular_file(file, unknown)) return no_image_in_upload();

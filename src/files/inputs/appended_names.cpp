@@ -10,7 +10,6 @@ namespace {
 constexpr std::size_t redirections_max = 1'000;
 constexpr std::size_t redirection_bytes_max = 1'024;
 
-// The last part of the path with which the text begins.
 std::string first_file_name(std::string_view text) {
   std::string name;
   bool is_quoted = false;

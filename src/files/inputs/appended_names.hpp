@@ -1,5 +1,5 @@
-// Two tasks that each add the same line to a new file leave equal files, like two that each write it anew. Only their
-// script tells that keeping one of the files would lose a line.
+// Finds the files that a script appends to. Two tasks that each append the same line to a new file leave equal files,
+// as do two that each overwrite it. Only the script tells the merge that keeping one copy would lose a line.
 #pragma once
 
 #include <string>

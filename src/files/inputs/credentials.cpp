@@ -14,7 +14,7 @@ constexpr std::string_view credential_names[] = {
 #include "credential_names.inc"
 };
 
-// Older versions of git also write a clone's URL into the logs.
+// Whether this git file may contain a remote's URL. Older versions of git also write a clone's URL into the reflogs.
 bool may_name_remotes(std::string_view file) {
   const auto repository = file.find("/.git/");
   if (repository == std::string_view::npos) return file.ends_with("/.gitmodules");
@@ -33,7 +33,7 @@ bool holds_secrets(std::string_view path) {
   return std::ranges::any_of(credential_names, [&](auto name) { return framed.find(name) != std::string::npos; });
 }
 
-// Build services put their token into the setting http.extraHeader.
+// Also looks for "authorization:", because CI services store their token in git's setting http.extraHeader.
 bool holds_git_password(const std::string& file) {
   constexpr std::size_t bytes_max = 1u << 20;
   std::error_code error;

@@ -19,7 +19,7 @@
 namespace hansa::staging {
 namespace {
 
-// A folder on disk, all links in its path resolved, whose files are in the bundle below `below`.
+// A folder to walk: `folder` is its real path on disk, and `below` is the path under which the bundle has its files.
 struct Place {
   std::string folder;
   std::string below;
@@ -32,7 +32,7 @@ struct Place {
 struct Link {
   std::size_t place = 0;
   ManifestEntry entry;
-  bool selected = true;  // else only something below it may be
+  bool selected = true;  // false: the globs select at most something below the link
 };
 
 bool is_within(const std::string& path, const std::string& folder) {
@@ -145,7 +145,7 @@ class Finder {
     leave_out(link, {ReasonCode::input_link_leaves, {{"target", in_quotes(link.entry.target)}}});
   }
 
-  // Someone else may make the file that it names, the job for instance.
+  // Keeps a dangling link that points inside the folder, because the job may create its target.
   void settle_dangling(const Link& link, const Place& place, bool in_a_circle) {
     if (!link.selected) return;
     if (stays_inside(link, place) && !in_a_circle) return found_.entries.push_back(link.entry);
@@ -173,7 +173,7 @@ class Finder {
       const auto direct = std::filesystem::path(target).lexically_relative(parent.lexically_normal()).string();
       entry.target = relative_target(place.folder, path, absolute).value_or(direct);
     }
-    for (std::size_t i = 0; i < globs_.size(); ++i) {  // what is named by way of this link travels by its own name
+    for (std::size_t i = 0; i < globs_.size(); ++i) {  // a glob through this link counts as matched
       if (globs_[i].pattern().starts_with(entry.path + '/')) glob_used_[i] = true;
     }
     found_.entries.push_back(std::move(entry));
@@ -259,7 +259,7 @@ class Finder {
   std::deque<Place> places_;  // the first is the folder itself
   std::deque<Link> links_;    // still to be settled
   FoundInputs found_;
-  std::vector<Refused> passed_over_;  // links that only something below was wanted of
+  std::vector<Refused> passed_over_;  // skipped links that were only on the way to selected files
   std::uint64_t bytes_ = 0;
   std::size_t ignored_ = 0;
 };

@@ -25,8 +25,8 @@ namespace hansa::staging {
 
 enum class LinkPolicy : std::uint8_t {
   follow,
-  keep,  // those that stay inside; others are left out
-  skip,  // all are left out
+  keep,  // keep the links that stay inside the folder, and leave out the others
+  skip,  // leave out all links
 };
 
 struct InputOptions {
@@ -34,10 +34,10 @@ struct InputOptions {
   LinkPolicy links = LinkPolicy::follow;
   bool strict = false;     // follow no link, and refuse instead of leaving something out
   bool may_share = false;  // small files may share chunks
-  bool in_use = false;     // others write here: files are taken as they are found, and those that went are left out
-  std::function<bool(const std::string& path, bool is_folder)> stays = {};  // whatever the ignore files say
+  bool in_use = false;     // the folder may change meanwhile: accept changed files, and skip deleted ones
+  std::function<bool(const std::string& path, bool is_folder)> stays = {};  // true: do not send this path
   bool reads_ignore_files = true;
-  // Is asked about each selected file, with its path in the bundle and its real path.
+  // Called for each selected file, with its path in the bundle and its real path. True leaves the file out.
   std::function<bool(const std::string& path, const std::string& real)> withholds = {};
 };
 

@@ -17,12 +17,12 @@ class IgnoreFiles {
  public:
   explicit IgnoreFiles(std::string folder) : folder_(std::move(folder)) {}
 
-  // The file nearest to `path` that has a matching rule decides. Asked about each folder before what is in it.
+  // The nearest .hansaignore with a matching rule decides. Ask about a folder before asking about its contents.
   bool ignores(const std::string& path, bool is_folder);
-  // Of an absolute path: whether it lies within the folder, and is ignored itself or with a folder on the way.
+  // Whether the absolute `path` lies within the folder, and either it or one of its parent folders is ignored.
   bool keeps_back(const std::string& path);
 
-  // The first file that can't be used. It leaves nothing out.
+  // The error of the first .hansaignore that could not be used. An unusable file ignores nothing.
   const Status& problem() const { return problem_; }
 
  private:

@@ -27,7 +27,6 @@ std::string_view without_trailing_blanks(std::string_view line) {
   return line.substr(0, end);
 }
 
-// "a\/b" means "a/b".
 std::string without_escaped_slashes(std::string_view pattern) {
   std::string text;
   for (std::size_t i = 0; i < pattern.size(); ++i) {
@@ -50,7 +49,7 @@ std::size_t end_of_set(std::string_view part, std::size_t at) {
   return std::string_view::npos;
 }
 
-// As git has it, a set that is never closed matches nothing; to fnmatch its '[' is an ordinary character.
+// In git, a pattern with an unclosed '[' matches nothing, whereas fnmatch() would take the '[' literally.
 bool closes_its_sets(std::string_view part) {
   for (std::size_t i = 0; i < part.size(); ++i) {
     if (part[i] == '\\')
@@ -105,7 +104,7 @@ Result<IgnoreRules> IgnoreRules::parse(std::string_view text) {
   return rules;
 }
 
-// Holds every place in the pattern that the names so far can have reached.
+// Matches without backtracking: reached[i] says that the names so far match the first i parts of the pattern.
 bool IgnoreRules::matches(const Rule& rule, const std::vector<std::string>& names) {
   const auto& parts = rule.parts;
   if (rule.any_depth) return parts.front() == any_folders || name_matches(parts.front(), names.back());

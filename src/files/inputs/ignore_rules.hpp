@@ -16,10 +16,10 @@ namespace hansa::staging {
 
 class IgnoreRules {
  public:
-  // Takes a byte order mark and any line breaks. Refuses text that is not UTF-8: its patterns would match nothing.
+  // Accepts a byte order mark and any line ending. Refuses text that is not UTF-8: its patterns would match nothing.
   static Result<IgnoreRules> parse(std::string_view text);
 
-  // True: `path`, relative to the rules' folder, is left out. False: a '!' takes it. Nothing: no rule matches.
+  // `path` is relative to the rules' folder. True: ignored. False: included by a '!' rule. nullopt: no rule matches.
   std::optional<bool> decide(std::string_view path, bool is_folder) const;
 
  private:
@@ -27,7 +27,7 @@ class IgnoreRules {
     std::vector<std::string> parts;  // of the pattern, between its slashes
     bool takes = false;
     bool folders_only = false;
-    bool any_depth = false;  // then there is one part
+    bool any_depth = false;  // the pattern is a single name, which matches at any depth
   };
   static std::optional<Rule> parse_line(std::string_view line);
   static bool matches(const Rule& rule, const std::vector<std::string>& names);

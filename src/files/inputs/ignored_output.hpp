@@ -1,12 +1,11 @@
-// A job that runs in place leaves the files of its output data set in the submission folder.
+// Keeps the output data set that a job left in its submission folder from being sent with the next job.
 #pragma once
 
 #include <string>
 
 namespace hansa::staging {
 
-// Adds `output` to the folder's .hansaignore if that alone has too many files for the folder to travel.
-// False if nothing was added.
+// Adds `output` to the folder's .hansaignore if the folder can be sent only without it. Returns whether it did.
 bool ignore_crowded_output(const std::string& folder, const std::string& output);
 
 }  // namespace hansa::staging

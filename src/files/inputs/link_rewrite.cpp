@@ -12,7 +12,6 @@ namespace {
 
 using Parts = std::vector<std::string>;
 
-// Without the empty parts and those that stay where they are.
 Parts parts_of(const std::string& path) {
   auto parts = split_path(path);
   std::erase_if(parts, [](const std::string& part) { return part.empty() || part == "."; });
@@ -36,7 +35,7 @@ std::optional<std::string> relative_target(const std::string& folder, const std:
   const auto parent = parts_of(parent_of(entry_path));
   const auto root = parts_of(folder);
   const auto way = parts_of(target);
-  // What follows the last step that enters the folder is kept as it was written: a '..' in it may cross a link.
+  // Keep the part of the target after it last enters the folder as it was written: a '..' there may cross a link.
   Parts here;
   bool inside = root.empty();
   std::size_t rest = 0;

@@ -10,13 +10,12 @@
 
 namespace hansa::staging {
 
-// The relative target that leads from the link `entry_path` of `folder` to where the absolute `target` leads. Nothing
-// when that lies outside of the folder, or when `target` is not absolute. `entry_path` passes no link. Only the text
-// counts: nothing is looked up on disk.
+// For the link at `entry_path` in `folder`, returns the relative form of its absolute `target`. Returns nullopt if
+// `target` is relative or outside the folder. Nothing is looked up on disk, so `entry_path` must pass through no link.
 std::optional<std::string> relative_target(const std::string& folder, const std::string& entry_path,
                                            const std::string& target);
 
-// All such links among the entries that were found in `folder`, by its path as given or by its real one.
+// Applies relative_target() to each link in `found`. A target may name `folder` as given or by its real path.
 void make_own_links_relative(const std::string& folder, std::vector<ManifestEntry>& found);
 
 }  // namespace hansa::staging

@@ -39,8 +39,7 @@ Result<Fd> open_input(const std::string& file) {
   return fd;
 }
 
-// "/home/x/data/a" and "./data/a" as "data/a", when the base is /home/x. Links in the way to a folder of the base may
-// be spelled out or not.
+// Turns "/home/x/data/a" and "./data/a" into "data/a" if `base` is /home/x. Either path may lead through links.
 std::string relative_to(const std::string& base, const std::string& input) {
   fs::path path(input);
   if (path.is_absolute()) {

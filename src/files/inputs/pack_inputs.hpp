@@ -25,10 +25,9 @@ struct PackedInputs {
 // The values of `--input` as globs below `base`. The list is empty if one of them names all of that folder.
 Result<std::vector<Glob>> parse_inputs(const std::string& base, const std::vector<std::string>& inputs);
 
-// All of a folder (`--workdir`).
 Result<PackedInputs> pack_folder(const std::string& folder, const InputOptions& options, ChunkSink& sink);
 
-// Some files, folders and globs of `base` (`--input`), absolute or relative to it; each must select something.
+// Packs the files, folders and globs of `--input`, absolute or relative to `base`. Each must select something.
 Result<PackedInputs> pack_inputs(const std::string& base, const std::vector<std::string>& inputs,
                                  const InputOptions& options, ChunkSink& sink);
 

@@ -1,4 +1,4 @@
-// What may travel of a folder that its user did not pack by hand.
+// Decides what may be sent of a submission folder whose files the user did not select by hand.
 #pragma once
 
 #include <string>
@@ -9,22 +9,20 @@
 
 namespace hansa::staging {
 
-// A result has a name that begins so until it is whole.
+// While a result is being written, it has a temporary name with this prefix.
 inline constexpr std::string_view partial_prefix = ".hansa-part-";
 
-// Whether the path on this machine leads to the file of `hansa login`. That stays even where its user names the files.
+// Whether the path leads to the credentials of `hansa login`. That file is never sent, even if the user names it.
 bool is_sign_in_file(const std::string& path);
 
-// It holds the settings or the state of a site of Hansa.
 bool is_folder_of_site(const std::string& folder);
 
-// A venv or a conda environment.
 bool is_python_environment(const std::string& folder);
 
-// Why nothing of this folder travels: "is a home folder". Empty when it may.
+// Why this folder must not be sent at all, such as "is a home folder". Empty if it may be sent.
 std::string why_folder_stays(const std::string& folder, const std::string& users_home);
 
-// No secrets, no files of a site, no links that lead outside, and no Python environment: that travels as a volume.
+// Options that leave out secrets, a site's files, links that lead outside, and Python environments (sent as volumes).
 InputOptions travel_options(const std::string& folder, const BundleLimits& limits);
 
 }  // namespace hansa::staging

@@ -10,10 +10,10 @@ namespace hansa::staging {
 
 struct FileContent {
   std::span<const SizedChunk> chunks;  // none for an entry without bytes
-  std::uint64_t offset = 0;            // in the first
+  std::uint64_t offset = 0;            // where the file begins in the first chunk
 };
 
-// One for each entry of a part that decode_part() has checked. They point into the part.
+// Returns one FileContent for each entry, pointing into `part`. The part must have passed decode_part().
 inline std::vector<FileContent> contents_of(const VolumePart& part) {
   std::vector<FileContent> contents;
   auto chunk = part.chunks.begin();

@@ -1,4 +1,4 @@
-// The hashes of a folder's files in their user's cache, so that unchanged files are read once.
+// Caches the chunk hashes of a folder's files in the user's cache folder, so that unchanged files are not read again.
 #pragma once
 
 #include <filesystem>
@@ -9,7 +9,7 @@
 namespace hansa::staging {
 
 std::string known_chunks_path(const std::string& cache_folder, const std::string& source);
-// A file that can't be read or written only costs time.
+// Both functions ignore errors: without the cache, packing only takes longer.
 KnownChunks load_known_chunks(const std::string& file);
 void save_known_chunks(const std::filesystem::path& file, const KnownChunks& known);
 

@@ -6,7 +6,7 @@
 
 namespace hansa::staging {
 
-// These stores want the bucket in the host's name, and others in the path.
+// rclone's name for the provider. The listed ones want the bucket in the host name; the others want it in the path.
 static std::string provider_at(const std::string& endpoint) {
   constexpr std::pair<const char*, const char*> providers[] = {{".amazonaws.com", "AWS"},
                                                                {".aliyuncs.com", "Alibaba"},
@@ -32,7 +32,7 @@ std::vector<std::string> rclone_variables(const BucketAccess& access) {
           "RCLONE_S3_SECRET_ACCESS_KEY=" + access.key.secret};
 }
 
-// With a slash at its end, the prefix is never taken for one object.
+// The final slash keeps rclone from taking the prefix for a single object.
 std::string rclone_place(const BucketAddress& address) {
   return ":s3:" + address.bucket + "/" + address.prefix + (address.prefix.empty() ? "" : "/");
 }

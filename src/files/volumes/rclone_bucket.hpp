@@ -8,13 +8,13 @@
 
 namespace hansa::staging {
 
-// "NAME=value". They hold the key, which anybody on the machine could read in a command's words. With them, rclone
-// reads no configuration and looks for no other key.
+// Environment variables ("NAME=value") that configure rclone. The key goes here because any local user could read it on
+// a command line. With these variables, rclone reads no configuration file and looks for no other key.
 std::vector<std::string> rclone_variables(const BucketAccess& access);
 std::string rclone_place(const BucketAddress& address);
-// The words that list all objects for an ObjectListReader. The place comes last.
+// The arguments that make rclone list all objects for an ObjectListReader. The caller appends rclone_place().
 std::vector<std::string> rclone_listing();
-// The last complaint in what rclone printed, as one line without the key.
+// The last error message in rclone's output, as one line and with the key masked.
 std::string rclone_complaint(std::string printed, const BucketKey& key);
 
 }  // namespace hansa::staging

@@ -17,13 +17,13 @@ namespace hansa::staging {
 
 class VolumeLayout {
  public:
-  // The daemon itself reads an image's files, and removes them: they have no links, and their folders stay writable.
+  // For an image, links are refused and folders stay writable, because the daemon itself reads and removes its files.
   VolumeLayout(Fd folder, VolumeKind kind, ReadChunk read);
   ~VolumeLayout();
 
-  // Before the first add(): the copy is a user's own, with the usual modes.
+  // Call this before the first add() to make a user's own copy, which is writable and has the modes of `umask`.
   void leave_writable(mode_t umask) { mode_ = 0777 & ~umask; }
-  // Before the first add(). If it returns true, it has made the file as a hard link to an equal one.
+  // Set this before the first add(). The callback returns true if it has made the file as a hard link to an equal one.
   using LinkFile = std::function<bool(const VolumeEntry&, const FileContent&, int folder, const char* name)>;
   void share_files(LinkFile link) { link_ = std::move(link); }
   Status add(const VolumePart& part);

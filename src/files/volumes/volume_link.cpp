@@ -25,8 +25,8 @@ bool is_key_part(std::string_view text) {
   return text.size() <= 255 && std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
 }
 
-// rclone prints a control character as its picture (U+2400 and on), "." and ".." with wide dots, and other odd bytes
-// behind U+201B. The file would then have another name than the list.
+// Refuses names that rclone escapes, because the file would get another name than the list has. rclone prints control
+// characters as symbols from U+2400 on, "." and ".." with full-width dots, and other odd bytes after U+201B.
 bool is_object_path(const std::string& path) {
   const auto has = [parts = "/" + path + "/"](const char* text) { return parts.find(text) != parts.npos; };
   return check_volume_path(path) && shown_as_utf8(path) == path &&

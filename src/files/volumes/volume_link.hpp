@@ -10,11 +10,11 @@
 
 namespace hansa::staging {
 
-// A host asks for the key as for a chunk of this name. The key is no part of the volume, so it can be replaced.
+// A host requests the bucket's key like a chunk with this hash. The key is not in the volume, so it can be replaced.
 inline constexpr ContentHash key_of_link{};
 
 struct VolumeLink {
-  std::string owner;  // makes the hash one that no other user's volume has
+  std::string owner;  // makes the volume's hash differ from that of any other user's volume
   BucketAddress address;
   ContentHash list;  // a volume with one file, which has a line for each object
   std::uint64_t bytes = 0;
@@ -23,10 +23,10 @@ struct VolumeLink {
 
 std::string encode_link(const VolumeLink& link);
 std::string encode_bucket_key(const BucketKey& key);
-// Any bytes give a checked value, or nothing.
+// Both decoders accept untrusted bytes, and return a validated value or nullopt.
 std::optional<VolumeLink> decode_link(std::string_view bytes);
 std::optional<BucketKey> decode_bucket_key(std::string_view bytes);
-// Kind `usage`. The error never shows the key.
+// Validates the syntax of address and key. An error has the kind `usage`, and never shows the key.
 Status check_bucket_access(const BucketAccess& access);
 
 struct ObjectVersion {
@@ -42,11 +42,11 @@ struct ObjectVersion {
 struct ListedObject {
   std::string path;
   ObjectVersion version;
-  std::string_view line;  // valid while it is visited
+  std::string_view line;  // valid only during the call of the visitor
 };
 using VisitObject = std::function<Status(const ListedObject&)>;
 
-// Reads what `rclone lsjson` prints, in pieces of any size. Each line must end.
+// Parses the output of `rclone lsjson`, in pieces of any size. The last line must end with a newline too.
 class ObjectListReader {
  public:
   explicit ObjectListReader(VisitObject visit) : visit_(std::move(visit)) {}

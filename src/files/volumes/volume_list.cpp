@@ -20,7 +20,7 @@ void append_counted(std::string& out, const std::string& text) {
   out += text;
 }
 
-// Reads zeros beyond the end, and remembers that.
+// Reading beyond the end gives zeros and sets `is_short`, so that callers check only once, at the end.
 struct VolumeListReader {
   std::string_view rest;
   bool is_short = false;

@@ -34,7 +34,7 @@ struct SizedChunk {
   std::uint32_t bytes = 0;
 };
 
-// The chunks, one after the other, are the contents of the files, one after the other.
+// The concatenated chunks equal the concatenated contents of the files, so a chunk may hold several files.
 struct VolumePart {
   std::vector<VolumeEntry> entries;
   std::vector<SizedChunk> chunks;
@@ -53,12 +53,12 @@ struct VolumeLimits {
   Status check(std::uint64_t bytes, std::uint64_t files) const;
 };
 
-// Relative and plain, in any encoding. Kind `usage`.
+// Accepts a relative path without empty, "." or ".." parts, in any encoding. An error has the kind `usage`.
 Status check_volume_path(std::string_view path);
 
 std::string encode_part(const VolumePart& part);
 std::string encode_index(const VolumeIndex& index);
-// Any bytes give a checked value, or invalid_volume().
+// Both decoders accept untrusted bytes, and return a validated value or invalid_volume().
 Result<VolumePart> decode_part(std::string_view bytes);
 Result<VolumeIndex> decode_index(std::string_view bytes);
 Error invalid_volume();
@@ -70,7 +70,7 @@ Result<VolumeIndex> read_index(const ContentHash& volume, const ReadChunk& read)
 Status for_each_part(const VolumeIndex& index, const ReadChunk& read,
                      const std::function<Status(const VolumePart&)>& visit);
 
-// As in Volume::samples.
+// The first 8 bytes of the hash as a number, the form that Volume::samples holds.
 std::uint64_t sample_of(const ContentHash& hash);
 
 }  // namespace hansa::staging

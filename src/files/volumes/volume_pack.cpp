@@ -27,7 +27,7 @@ VolumeStamp volume_stamp(const struct stat& facts) {
           facts.st_ctim.tv_nsec};
 }
 
-// A file that changed within this tick of the file system's clock may change again and keep its times.
+// Such a file's hashes must not be cached: it could change again within this clock tick and keep its timestamps.
 bool changed_just_now(const struct stat& facts) {
   struct timespec now {};
   ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
@@ -99,14 +99,13 @@ class VolumePacker {
     return hash;
   }
 
-  // The sink gets the zeros once.
   Result<ContentHash> put_hole() {
     const auto& [bytes, hash] = zero_chunk();
     if (auto taken = std::exchange(has_hole_, true) ? success() : sink_.put(hash, bytes); !taken) return taken.error();
     return hash;
   }
 
-  // A file that has changed is left to read_piece(), which reports that.
+  // Returns false for a file that has changed since the walk, so that read_piece() reports the change.
   bool has_hole_at(const File& file, std::uint64_t offset) const {
     if (file.bytes - offset < chunk_bytes_max) return false;
     const Fd fd = source_.open(file.path, O_RDONLY | O_NONBLOCK);
@@ -143,7 +142,6 @@ class VolumePacker {
     return success();
   }
 
-  // Adds the whole chunks of zeros that follow the `done` bytes of the file.
   Status skip_holes(int file, std::uint64_t size, std::uint64_t& done) {
     for (; size - done >= chunk_bytes_max && is_chunk_a_hole(file, done); done += chunk_bytes_max) {
       const auto hash = put_hole();
@@ -153,7 +151,7 @@ class VolumePacker {
     return success();
   }
 
-  // Corrects its entry. That of a file which has gone loses its path.
+  // Packs the file as it is now, and updates its entry's size and time. A deleted file's entry gets an empty path.
   Status add_as_it_is(const File& file, std::string& chunk) {
     auto& entry = part_.entries[file.entry];
     index_.bytes -= std::exchange(entry.bytes, 0);
@@ -177,7 +175,7 @@ class VolumePacker {
     return success();
   }
 
-  // A file that has changed since the walk never has that stamp again, so its group's key is not met again either.
+  // Caching under `key` is safe even if a file changed after the walk: its old stamp, and so the key, never recurs.
   Status add_group_as_it_is(const Group& group, const ContentHash& key) {
     const auto first = part_.chunks.size();
     std::string chunk;
@@ -233,7 +231,7 @@ class VolumePacker {
   bool has_hole_ = false;
 };
 
-// Before any file is read, so that a folder that is too large costs seconds and not hours.
+// Checks the limits before any file is read, so that an oversized folder fails in seconds and not after hours.
 Status check_sizes(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink) {
   std::uint64_t bytes = 0, files = 0;
   const auto walked = walk_volume(source, [&](const VolumeEntry& entry, const struct stat&) {

@@ -19,7 +19,7 @@ using KnownChunks = std::map<ContentHash, std::vector<ContentHash>>;
 Result<ContentHash> pack_volume(const VolumeSource& source, const VolumeLimits& limits, ChunkSink& sink,
                                 KnownChunks& known);
 
-// The folder `path` within a job's folder, without files that hold keys.
+// Packs the folder `path` within a job's folder as a volume, without the files that hold keys.
 Result<ContentHash> pack_job_output(const std::string& job_folder, const std::string& path, const VolumeLimits& limits,
                                     ChunkSink& sink);
 

@@ -20,7 +20,7 @@
 namespace hansa::staging {
 namespace {
 
-// A larger folder is listed several times, so that memory does not grow with it.
+// A folder with more entries is listed in several passes, so that memory does not grow with the folder.
 constexpr std::size_t names_per_listing = 1u << 17;
 
 void keep_first_names(std::vector<std::string>& names) {
@@ -29,7 +29,7 @@ void keep_first_names(std::vector<std::string>& names) {
   names.resize(names_per_listing);
 }
 
-// Replaces `names` by those that follow them. False with errno set.
+// Replaces `names` by the next batch of the folder's names, in sorted order. Returns false with errno set on failure.
 bool list_next_names(DIR* folder, std::vector<std::string>& names) {
   const auto after = names.empty() ? std::string() : names.back();
   names.clear();
@@ -89,7 +89,7 @@ struct VolumeWalk {
     if (size < 0) return unreadable(entry.path);
     entry.kind = EntryKind::link;
     entry.target.assign(target, static_cast<std::size_t>(size));
-    if (source.is_home && entry.target.starts_with(home_link_mark)) return success();  // to a mount of this run
+    if (source.is_home && entry.target.starts_with(home_link_mark)) return success();  // a link to a run's mount
     if (keeps_link(entry, linked)) return visit(std::move(entry), facts);
     if (source.kind == VolumeKind::dataset && ::fstatat(folder, name.c_str(), &facts, 0) != 0)
       return unreadable(entry.path);

@@ -18,23 +18,21 @@ namespace hansa::staging {
 struct VolumeSource {
   VolumeKind kind = VolumeKind::dataset;
   std::string folder;
-  // Leaves out a relative path, and all that is in it.
+  // Called with a relative path. True leaves out that path and everything below it.
   std::function<bool(const std::string& path, bool is_folder)> ignores = {};
   // For a folder that a job wrote: `folder` lies below this open one, and no link is ever followed.
   int root = -1;
-  std::function<Status()> may_go_on = {};  // asked about each entry that is not left out
-  // A job may be writing: each file is taken as it is when it is read. Sockets and pipes are left out, and nothing
-  // else.
+  std::function<Status()> may_go_on = {};  // called for each entry that is not ignored; an error ends the walk
+  // Set for a home folder, which a job may be writing to: files may change or vanish. Sockets and pipes are skipped.
   bool is_home = false;
 
   Fd open(const std::string& path, int flags) const;
-  // After a call that failed: whether the entry has gone or changed its kind, and may do so.
+  // Call this after a failed system call. True if errno says that the entry is gone or replaced, and `is_home` is set.
   bool has_vanished() const;
 };
 
 using VisitVolumeEntry = std::function<Status(VolumeEntry entry, const struct stat& facts)>;
 
-// Stops at the first error.
 Status walk_volume(const VolumeSource& source, const VisitVolumeEntry& visit);
 
 }  // namespace hansa::staging
