@@ -13,13 +13,13 @@ constexpr std::string_view launcher_option = "--external-launcher";
 
 struct Launcher {
   const char* arguments;
-  const char* bootstrap;  // where it names another way than "slurm", sbatch sets neither; empty: it has none
+  const char* bootstrap;  // if this variable is not "slurm", sbatch sets neither; empty: the launcher has none
 };
 constexpr std::array launchers{Launcher{"OMPI_MCA_plm_slurm_args", ""}, Launcher{"PRTE_MCA_plm_slurm_args", ""},
                                Launcher{"HYDRA_LAUNCHER_EXTRA_ARGS", "HYDRA_BOOTSTRAP"},
                                Launcher{"I_MPI_HYDRA_BOOTSTRAP_EXEC_EXTRA_ARGS", "I_MPI_HYDRA_BOOTSTRAP"}};
 
-// What the daemon gives sbatch, what a shell before the wrapper sets, and the mode of the wrapper's own log.
+// Variables that the job must not inherit from the wrapper: they come from the daemon, a shell, or the wrapper's log.
 constexpr std::array wrappers_own{"HOME",   "USER",  "LOGNAME", "SHELL",  "PATH", "LD_LIBRARY_PATH", "TZ",
                                   "LC_ALL", "SHLVL", "PWD",     "OLDPWD", "_",    "SLURM_JWT",       "SLURM_OPEN_MODE"};
 
@@ -50,7 +50,7 @@ VariableMap set_by_slurm(VariableMap given, const RunSpec& spec) {
   return given;
 }
 
-// As sbatch would, had it seen the user's environment.
+// Drops sbatch's launcher variables where the user has set their own, as sbatch would had it seen the user's values.
 void leave_launchers_to_user(const VariableMap& own, VariableMap& slurms) {
   for (const auto& [arguments, bootstrap] : launchers) {
     const bool starts_otherwise = own.contains(bootstrap) && own.at(bootstrap) != "slurm";
@@ -59,13 +59,13 @@ void leave_launchers_to_user(const VariableMap& own, VariableMap& slurms) {
   }
 }
 
-// The spec's SLURM variables are those that Hansa sets. A prolog that adds to a search path has not seen the user's.
+// The spec wins for SLURM variables, which Hansa sets, and for search paths, which a prolog builds without the user's.
 bool is_kept_from_spec(std::string_view name) {
   return name.starts_with("SLURM") || name.ends_with("PATH");
 }
 
-// Under the names that their vendor reads, by the numbers that Slurm gives to CUDA: where it keeps a job from other
-// devices, it counts from 0 what is left. Slurm leaves out CUDA's own variable only if gres.conf says so.
+// Sets the vendor's device variables to Slurm's CUDA_VISIBLE_DEVICES, which counts from 0 if Slurm hides the other
+// devices. If gres.conf suppresses that variable, the node's own numbers are used.
 void name_accelerators(const RunSpec& spec, const VariableMap& slurms, VariableMap& job) {
   const auto of_node = value_in(slurms, "SLURM_JOB_GPUS");
   if (of_node.empty() || of_node == "NoDevFiles") return job.merge(by_name(spec.without_accelerators));
@@ -81,7 +81,7 @@ std::vector<std::string> batch_environment(const RunSpec& spec, const std::vecto
   auto job = by_name(spec.environment);
   auto slurms = set_by_slurm(by_name(of_wrapper), spec);
   leave_launchers_to_user(job, slurms);
-  // Since 23.11 Slurm sets SLURM_TRES_PER_TASK in its place, and the srun of 24.05 and 24.11 dies if it finds both.
+  // Slurm 23.11 replaced this variable by SLURM_TRES_PER_TASK, and the srun of 24.05 and 24.11 dies if it finds both.
   if (!slurms.contains("SLURM_GPUS_PER_TASK")) job.erase("SLURM_GPUS_PER_TASK");
   for (const auto& [name, value] : slurms) {
     if (!job.contains(name) || !is_kept_from_spec(name)) job[name] = value;

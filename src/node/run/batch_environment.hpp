@@ -14,14 +14,13 @@
 
 namespace hansa {
 
-// Over ssh, sbatch hands on the environment of a login. This variable lists its names, separated by spaces.
+// Over ssh, sbatch passes the login's environment on to the job. This variable lists its names, separated by spaces.
 inline constexpr std::string_view login_variables = "HANSA_LOGIN_VARIABLES";
 
 // `of_wrapper` and the result are lists of "NAME=value".
 std::vector<std::string> batch_environment(const RunSpec& spec, const std::vector<std::string>& of_wrapper);
 
-// A job that was submitted from within a job has what that one's sbatch set for MPI launchers. An older srun refuses
-// it.
+// Removes what sbatch sets for MPI launchers. A job submitted from another job inherits it; an older srun refuses it.
 void drop_launcher_variables_of_sbatch(std::map<std::string, std::string>& environment);
 
 }  // namespace hansa

@@ -10,13 +10,13 @@
 
 namespace hansa {
 
-// Before Linux 3.15 no timer counts the time in which the machine sleeps. It is then late until it is set again.
+// Before Linux 3.15 this falls back to CLOCK_MONOTONIC, so after a suspend the timer is late until it is set again.
 inline Fd make_boot_timer() {
   const int timer = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
   return Fd(timer >= 0 ? timer : ::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK));
 }
 
-// Without an instant it is off.
+// Passing nullopt disarms the timer.
 inline void set_boot_timer(const Fd& timer, std::optional<std::int64_t> at_us) {
   const auto now_us = boottime_us();
   const auto left_us = at_us ? std::max(*at_us, now_us + 1) - now_us : 0;

@@ -23,7 +23,7 @@ std::uint64_t bytes_used(const std::string& folder) {
   const std::unique_ptr<FTS, int (*)(FTS*)> tree(::fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, nullptr), ::fts_close);
   std::uint64_t bytes = 0;
   while (const FTSENT* entry = tree ? ::fts_read(tree.get()) : nullptr) {
-    if (entry->fts_info == FTS_DP || entry->fts_info == FTS_NS) continue;  // a folder once more; gone meanwhile
+    if (entry->fts_info == FTS_DP || entry->fts_info == FTS_NS) continue;  // second visit, or deleted meanwhile
     const auto names = S_ISDIR(entry->fts_statp->st_mode) ? 1 : entry->fts_statp->st_nlink;
     bytes += static_cast<std::uint64_t>(entry->fts_statp->st_blocks) * block_bytes / (names > 0 ? names : 1);
   }

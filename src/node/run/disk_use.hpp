@@ -11,10 +11,10 @@ struct DiskSpace {
   std::uint64_t all_bytes = 0;
   bool lacks_files = false;  // less than a hundredth of its files (inodes) can still be created
 };
-// Of the disk that `path` is on; all free when it can't be asked.
+// The space on the file system of `path`. If statvfs() fails, the free space counts as unlimited.
 DiskSpace space_at(const std::string& path);
 
-// What the files below take on the disk. No link is followed, and a file with several names counts in parts.
+// The disk space that the folder's files take. No link is followed, and a file with n hard links counts 1/n for each.
 std::uint64_t bytes_used(const std::string& folder);
 
 std::string size_text(std::uint64_t bytes);  // "10 GiB"

@@ -10,10 +10,10 @@
 
 namespace hansa {
 
-// Which system calls a job is refused. Numbers are on disk: append only.
+// Which system calls a job is refused. These values are stored on disk: add new ones only at the end.
 enum class CallFilter : std::uint8_t {
   none,
-  lifted,  // only what no namespace keeps apart, such as keyrings
+  lifted,  // refuses only calls that no namespace isolates, such as those for keyrings
   usual,
 };
 
@@ -25,16 +25,16 @@ struct RunIsolation {
   bool own_sockets = false;      // it reaches only those abstract sockets that it made
   bool hides_account = false;    // it has its own /tmp, and sees none of `of_account`
   bool hides_session = false;    // it sees no systemd or session bus in /run/user
-  bool locks_cgroups = false;    // for a job whose user owns its cgroup
-  bool gains_no_rights = false;  // by set-uid programs, though its wrapper is its user already
+  bool locks_cgroups = false;    // hide or protect cgroup files that the job's user owns
+  bool gains_no_rights = false;  // set no_new_privs, even if the wrapper already runs as the job's user
   bool own_root = false;         // it has only the folders and devices that it is given
-  bool own_steps = false;        // under a batch system, which it can't reach
+  bool own_steps = false;        // the job can't reach the batch system, so Hansa runs its steps
   CallFilter call_filter = CallFilter::none;
   GuestNetwork network = GuestNetwork::host;
   std::string network_helper = {};           // the path of slirp4netns
   std::vector<std::string> of_account = {};  // homes and sockets; hidden if they belong to the job's user
   std::vector<std::string> read_only = {};   // shown, also below what is hidden
-  std::vector<std::string> reachable = {};   // as in GuestRights
+  std::vector<std::string> reachable = {};   // private ranges that it may reach: "10.1.2.0/24"
   std::string guest = {};                    // "ana@wujiang", for GuestIds
 
   void add_to(FieldText& out) const;

@@ -12,7 +12,7 @@
 namespace hansa {
 
 inline constexpr const char* notice_file = "notice";
-// In the job's temporary folder: $HANSA_NOTICE.
+// The job's copy of the deadline, relative to its temporary folder. $HANSA_NOTICE names it.
 inline constexpr const char* jobs_notice_file = "/.notice";
 
 struct RunNotice {
@@ -20,7 +20,7 @@ struct RunNotice {
   std::int64_t deadline_ms = 0;
   StatedReason reason = {};
 
-  // For a reader who sees it at most `delay_ms` late. A clock that is wrong changes it by no more than that.
+  // The time left, for a reader that sees the notice at most `delay_ms` late. A wrong clock errs by at most `delay_ms`.
   std::int64_t left_ms(std::int64_t now_ms, std::int64_t delay_ms) const;
 
   std::string to_text() const;
@@ -29,7 +29,7 @@ struct RunNotice {
 
 std::optional<RunNotice> read_notice(int control_folder);
 
-// The run was preempted, whatever its job made of that, unless it was cancelled or lost its lease.
+// Marks the run as preempted, whatever its exit code, unless it was cancelled or lost its lease.
 void end_by_notice(RunStatus& status, std::int64_t given_ms, const StatedReason& reason);
 
 }  // namespace hansa

@@ -29,7 +29,7 @@ std::string read_kernel_file(const std::string& path) {
   return {text, static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
 }
 
-// Its title is "slurmstepd: [1042.0]". Any process can take that title, so only root's counts.
+// Reads the job's number from the title "slurmstepd: [1042.0]". Any process can take that title, so only root's counts.
 std::uint64_t job_of_step_daemon(pid_t pid, const std::string& root = "") {
   constexpr std::string_view title = "slurmstepd: [";
   const auto folder = root + "/proc/" + std::to_string(pid);
@@ -69,7 +69,7 @@ std::string read_process_file(pid_t pid, const char* name) {
   return read_kernel_file("/proc/" + std::to_string(pid) + "/" + name);
 }
 
-// Where an ancestor ends during the walk, the process has new ones.
+// If an ancestor exits during the walk, the process is reparented, so the walk starts again.
 std::optional<std::vector<pid_t>> ancestors_of(pid_t pid) {
   constexpr int steps_max = 1'000;
   std::vector<pid_t> ancestors;
@@ -87,7 +87,7 @@ std::optional<std::vector<pid_t>> ancestors_of(pid_t pid) {
   return std::nullopt;
 }
 
-// Users name the groups below their own systemd as they like.
+// Skips cgroups below user@.service, because a user can give those any name, including one that looks like Slurm's.
 std::uint64_t slurm_job_in_cgroups(std::string_view cgroups, const std::string& root) {
   while (!cgroups.empty()) {
     const auto line = cgroups.substr(0, cgroups.find('\n'));
@@ -107,7 +107,7 @@ std::uint64_t slurm_job_of(pid_t pid, const std::vector<pid_t>& ancestors) {
   return slurm_job_in_cgroups(read_process_file(pid, "cgroup"));
 }
 
-// A Slurm that lost its state gives out numbers again.
+// Replaces the mark of another run, because a Slurm that lost its state reuses job numbers.
 void mark_slurm_guest(const std::string& runs, std::uint64_t job, const std::string& run) {
   const auto mark = guest_mark(runs, job);
   std::error_code error;

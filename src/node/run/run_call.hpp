@@ -12,7 +12,7 @@ namespace hansa {
 inline constexpr std::size_t call_bytes_max = (4u << 20) + (32u << 10);  // a chunk with its headers
 inline constexpr std::chrono::seconds call_patience{330};                // a long poll lasts 300 s
 
-// An HTTP response that says so. The text needs no escapes.
+// Builds an HTTP error response with a problem+json body. `text` is not escaped, so it must be safe in a JSON string.
 inline std::string call_problem(const std::string& status, const std::string& kind, const std::string& text) {
   const auto body = R"({"status":)" + status.substr(0, 3) + R"(,"kind":")" + kind + R"(","detail":")" + text + "\"}";
   return "HTTP/1.1 " + status +

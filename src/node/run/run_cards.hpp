@@ -14,7 +14,7 @@ namespace hansa {
 struct CdiChoice {
   std::vector<std::string> folders = {};
   std::string kind = {};                // "nvidia.com/gpu"; empty: found by `words`
-  std::vector<std::string> words = {};  // of the vendor
+  std::vector<std::string> words = {};  // words of the vendor, one of which the kind contains
 };
 
 struct RunCards {
@@ -26,9 +26,9 @@ struct RunCards {
   std::string scontrol = {};              // the program that tells Slurm's choice, where Slurm's variables don't
   CdiChoice cdi = {};
   CudaVersion cuda = 0;         // by the operator's label; 0: the driver says it
-  bool are_given = false;       // by Kubernetes: the run has all that it sees
-  bool are_checked = false;     // before the start, and after a failure
-  bool must_be_unused = false;  // and in one piece
+  bool are_given = false;       // Kubernetes chose the cards: all visible ones are the run's
+  bool are_checked = false;     // check the cards' health before the start and after a failure
+  bool must_be_unused = false;  // refuse a card whose memory is in use, or that is divided (MIG)
 
   void add_to(FieldText& out) const;
   static RunCards from(const FieldText& in);

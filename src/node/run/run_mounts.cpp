@@ -11,7 +11,6 @@ static constexpr std::pair<const char*, std::string RunMounts::*> mount_texts[] 
     {"mounts.user", &RunMounts::user},
     {"mounts.commands", &RunMounts::commands}};
 
-// Each entry takes three fields of the list's name.
 static constexpr std::pair<const char*, std::vector<Bind> RunMounts::*> mount_lists[] = {
     {"mounts.brought", &RunMounts::brought},
     {"mounts.of_host", &RunMounts::of_host},
@@ -19,7 +18,7 @@ static constexpr std::pair<const char*, std::vector<Bind> RunMounts::*> mount_li
     {"mounts.home_link", &RunMounts::home_links}};
 
 void RunMounts::add_to(FieldText& out) const {
-  if (empty() && image.empty() && entrypoint.empty()) return;  // those of a pod have no start
+  if (empty() && image.empty() && entrypoint.empty()) return;  // a pod's mounts have no `start`
   for (const auto& [name, member] : mount_texts) out.add(name, this->*member);
   for (const auto& [name, member] : mount_lists) {
     for (const auto& each : this->*member) {

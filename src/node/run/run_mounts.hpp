@@ -9,10 +9,10 @@
 namespace hansa {
 
 struct Bind {
-  // Numbers are on disk: append only.
+  // These values are stored on disk: add new ones only at the end.
   enum Kind {
-    writable,   // as far as the source is
-    read_only,  // and without set-uid programs
+    writable,   // writable if the source is
+    read_only,  // also mounted nosuid
     link,       // a symbolic link to `source`
     empty,      // a folder without a source
   };
@@ -36,8 +36,8 @@ struct RunMounts {
   std::vector<std::string> first_libraries;
   std::vector<std::string> last_libraries;
 
-  bool has_layer = false;               // above its image, into which it writes
-  std::vector<std::string> entrypoint;  // of its image, if it asked for that
+  bool has_layer = false;               // the job writes into an overlay above its image
+  std::vector<std::string> entrypoint;  // the image's entrypoint, if the job asked to run it
 
   std::string user;      // the account's name, for an image's /etc/passwd
   std::string commands;  // the folder of Slurm's commands

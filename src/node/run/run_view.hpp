@@ -16,7 +16,7 @@
 
 namespace hansa {
 
-// What a guest's own root has of the host, read-only. Links in /etc and /usr lead to those in /var.
+// The host's folders that a guest's own root shows, read-only. Those in /var are targets of links in /etc and /usr.
 inline constexpr std::array guest_system_folders{"/bin",
                                                  "/etc",
                                                  "/lib",
@@ -42,7 +42,7 @@ struct RunView {
   // Root and mounts. The root is `mounts.image`, else its own (`isolation.own_root`), else the host's.
   RunMounts mounts;
   std::vector<std::string> hidden;  // what the job is not shown, except its own folders
-  std::vector<std::string> shown;   // and these, which may lie below
+  std::vector<std::string> shown;   // further paths that it is shown, even below hidden ones
 
   // Account. Its name is `mounts.user`.
   bool switch_user = false;
@@ -52,16 +52,13 @@ struct RunView {
   std::vector<gid_t> groups;
   std::string account_home;
 
-  // Processes, devices and network.
   RunIsolation isolation;
   RunCards cards;
-  // The wrapper finds these on its node: devices that /dev must lack, and those that the job's user must be able to
-  // open.
+  // The wrapper fills these in on its node: devices to omit from /dev, and devices that the job's user must open.
   std::vector<std::string> absent_devices;
   std::vector<std::string> opened_devices;
   std::string hosts;  // further lines for its /etc/hosts
 
-  // Limits.
   std::vector<CgroupPlan> cgroups;
   std::int64_t disk_bytes_max = 0;  // 0: none
   RunLimits limits;

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// What is relative is looked for in the job's own folder, and an empty part stands for a default.
+// Only absolute paths can be missing: a relative one refers to the job's folder, and an empty one to a default.
 static bool is_missing(const std::string& part) {
   return part.starts_with('/') && ::access(part.c_str(), F_OK) != 0;
 }

@@ -13,7 +13,7 @@ std::string folder_above(const std::string& path) {
   return path.substr(0, path.rfind('/'));
 }
 
-// The link leads to the run's folder, so that TMPDIR itself is a folder to find, du and rm.
+// The link leads to the parent of TMPDIR, so that TMPDIR itself is a real folder for tools such as find, du and rm.
 std::string short_tmp_for(const RunSpec& spec, bool other_machines) {
   constexpr std::size_t roomy_bytes_max = 40, random_bytes = 16;
   if (spec.tmp_folder.size() <= roomy_bytes_max) return {};
@@ -30,7 +30,7 @@ void shorten_tmp(RunSpec& spec, bool other_machines) {
   if (!spec.short_tmp.empty() && given == spec.tmp_folder) spec.set_variable("TMPDIR", spec.short_tmp);
 }
 
-// In /tmp, Linux follows the links of root and of the job's own user.
+// fs.protected_symlinks does not block the link: its owner is root or the job's own user.
 void keep_tmp_link(const RunSpec& spec) {
   if (!spec.short_tmp.starts_with(tmp_link_prefix)) return;
   const auto link = folder_above(spec.short_tmp);

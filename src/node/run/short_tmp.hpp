@@ -13,10 +13,10 @@ namespace hansa {
 // The longest TMPDIR with which PyTorch works.
 inline constexpr std::size_t usable_tmp_bytes_max = 72;
 
-// Call it once the spec has its mounts and its isolation. A link would be missing on `other_machines` of the run.
+// Call this once the spec has its mounts and isolation. With `other_machines` it uses no link, which they would lack.
 void shorten_tmp(RunSpec& spec, bool other_machines);
 
-// Makes the link if the run needs one, or keeps it young for the cleaners of /tmp.
+// Creates the link if the run needs one, or refreshes its time so that cleaners of /tmp do not remove it.
 void keep_tmp_link(const RunSpec& spec);
 void remove_tmp_link(const RunSpec& spec);
 

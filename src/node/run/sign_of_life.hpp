@@ -12,12 +12,12 @@ namespace hansa {
 
 inline constexpr int sign_of_life_every_ms = 1'000;
 
-// Touches the start claim, which needs no room on the disk. Under a batch system the pulse is the sign instead.
+// Touches the file `claim`, which works on a full disk too. Under a batch system the file `pulse` is renewed instead.
 inline void give_sign_of_life(int control_folder) {
   ::utimensat(control_folder, "claim", nullptr, AT_SYMLINK_NOFOLLOW);
 }
 
-// Wall time: after `started_ms`, and if possible no later than `latest_ms`.
+// The wall time of the last sign of life. It is always after `started_ms`, and otherwise capped at `latest_ms`.
 inline std::int64_t last_sign_of_life_ms(int control_folder, std::int64_t started_ms, std::int64_t latest_ms) {
   std::int64_t last = 0;
   for (const char* name : {"claim", "pulse"}) {

@@ -16,12 +16,12 @@ std::string file_name_in(const std::string& path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-// The log of an earlier job waits under this name, so that the write-back sees no change.
+// An earlier job's log is moved to this name during the run and restored afterwards, so the write-back sees no change.
 std::string name_of_old_log(const std::string& name) {
   return ".hansa-part-" + name;
 }
 
-// gzip, bzip2, pigz and xz refuse a file that has two names.
+// If the script may compress its log, the log must not be a hard link: gzip, bzip2, pigz and xz refuse such files.
 bool may_compress_files(const RunSpec& spec) {
   const auto script = read_file_at(AT_FDCWD, spec.script.c_str()).value_or("");
   const auto names = {"gzip ", "bzip2 ", "pigz ", "xz "};
@@ -30,7 +30,7 @@ bool may_compress_files(const RunSpec& spec) {
 
 }  // namespace
 
-// A hard link can't cross a mount, so the work folder of a guest's disk is reached from that disk's logs.
+// With a guest disk, open the work folder through the mount that has the logs, since a hard link can't cross mounts.
 FolderAsAtHome::FolderAsAtHome(const RunSpec& spec, int control_folder, int logs_on_disk, FolderStreams& streams)
     : spec_(spec),
       work_(::openat(logs_on_disk, logs_on_disk >= 0 ? "../work" : spec.work_folder.c_str(), O_PATH | O_CLOEXEC)) {
@@ -77,7 +77,7 @@ void FolderAsAtHome::make_folders_for(const std::string& path) {
   }
 }
 
-// The run's own stream gets a second name, which costs nothing. Where that can't be, returns the file to write to.
+// Hard-links the run's stream to `path`. If it can't use a link, returns a file at `path` for the job to write to.
 Fd FolderAsAtHome::show_log(const std::string& path, int logs, const char* stream) {
   make_folders_for(path);
   const Fd parent = open_parent(path);

@@ -1,4 +1,4 @@
-// What a job has at home, and would miss in a copy of its folder: its own logs, links to its mounts, and system files.
+// Gives a job in a copy of its folder what it would have in the original: its logs, links to mounts, and system files.
 #pragma once
 
 #include <sys/stat.h>
@@ -11,8 +11,8 @@
 
 namespace hansa {
 
-// Shows the job's logs in its folder while it lives. Afterwards it takes logs and links away again, since they are no
-// results. A log that the job has moved or replaced stays, and is a result.
+// Makes the job's logs appear in its folder. The destructor removes those logs and the links to mounts, so that they
+// are not sent back as results. A log that the job has moved or replaced stays, and becomes a result.
 class FolderAsAtHome {
  public:
   // `logs_on_disk` is GuestDisk::logs_folder().
@@ -41,13 +41,13 @@ class FolderAsAtHome {
 
 using TextPairs = std::vector<std::pair<std::string, std::string>>;
 
-// The lines of a variable such as links_variable.
+// Splits lines of two tab-separated texts, the format of links_variable and system_files_variable.
 TextPairs pairs_in(const std::string& text);
 
-// In the job's process, as its user and after all mounts: root must never follow a link that a job has chosen.
+// Call this in the job's process, as its user and after all mounts: root must never follow a link that a job chose.
 void link_to_mounts(const RunSpec& spec);
 
-// In the job's process. Allocates nothing.
+// Warns on stderr of system files that this host lacks. It runs in the job's process, and allocates nothing.
 void tell_missing_system_files(const TextPairs& files);
 
 }  // namespace hansa

@@ -7,7 +7,7 @@
 namespace hansa {
 
 std::optional<std::string> batch_script(const std::string& shim, const std::string& control_folder) {
-  constexpr std::size_t line_max = 127;  // of Linux before 5.1
+  constexpr std::size_t line_max = 127;  // the longest #! line before Linux 5.1
   const auto line = "#!" + shim + " " + std::string(batch_option) + "\n";
   if (line.size() > line_max || (shim + control_folder).find_first_of(" \t\n") != std::string::npos)
     return std::nullopt;

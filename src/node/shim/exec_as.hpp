@@ -1,6 +1,6 @@
-// Becomes another program, with the limits of jobs and as another user: for sbatch, which hands both on to its job.
+// `hansa-shim --exec` sets resource limits and the user, and executes a program. It starts sbatch, whose job gets both.
 //
-// A shell for the limits and setpriv for the user take five times as long as this static program.
+// Doing the same with a shell's ulimit and setpriv takes five times as long as this static program.
 #pragma once
 
 #include <sys/types.h>
@@ -21,7 +21,7 @@ struct ExecUser {
   std::vector<gid_t> groups;
 };
 
-// What comes between the wrapper's name and the other program's. `open_files` 0: the limits stay.
+// The arguments between the wrapper's name and the program to execute. If `open_files` is 0, no limit is changed.
 std::vector<std::string> exec_as_words(std::uint64_t open_files, const std::optional<ExecUser>& user);
 
 // `words`: those after the option, and a null. Returns only when it fails, with a shell's exit code.

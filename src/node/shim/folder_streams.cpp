@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// Only the node knows its name.
+// Replaces each NUL in the path, the placeholder for %N, by the node's name. Only the node itself knows that name.
 std::string with_node(std::string path) {
   const char* in_slurm = std::getenv("SLURMD_NODENAME");
   const std::string node = in_slurm != nullptr ? in_slurm : machine_name();
@@ -19,7 +19,7 @@ std::string with_node(std::string path) {
   return path;
 }
 
-// Allocates nothing.
+// Runs between vfork and exec, so it must not allocate.
 void make_folders_of(std::string& path) {
   for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
     path[slash] = '\0';

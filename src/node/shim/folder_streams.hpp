@@ -15,16 +15,16 @@ class FolderStreams {
   // The descriptors are the run's own streams.
   FolderStreams(const RunSpec& spec, int output, int error);
 
-  // For a job in a copy of its folder: it writes stream 0 or 1 to the end of this file.
+  // For a job in a copy of its folder: makes the job append its stdout (`stream` 0) or stderr (1) to `file`.
   void write_to(std::size_t stream, Fd file);
 
-  // In the job's process, between vfork and exec. A stream whose file can't be opened stays the run's, and says so.
+  // Runs in the job's process, between vfork and exec. Output for a file that can't be opened goes to the run's stream.
   void open();
-  // In the wrapper, after that.
+  // Runs in the wrapper after open(), and receives the files that the job's process has opened.
   void take();
 
   bool empty() const { return !streams_[0].file.valid() && !streams_[1].file.valid(); }
-  // A few MiB at most. False when nothing more can be copied now.
+  // Copies up to 4 MiB of each file to the run's streams. Returns false when nothing more can be copied now.
   bool copy_some();
 
  private:

@@ -19,7 +19,7 @@
 namespace hansa {
 namespace {
 
-// All signals are blocked, as in the wrapper.
+// The signalfd works because this process inherits the wrapper's mask, in which all signals are blocked.
 void reap_until_closed(int line) {
   sigset_t children;
   ::sigemptyset(&children);
@@ -32,8 +32,8 @@ void reap_until_closed(int line) {
   }
 }
 
-// The job can't look into it: it is root, or has capabilities that the job lacks. Its own session keeps the signals for
-// the job away from it. It reports errno, or 0, on the line.
+// The body of the guest's init. The job can't inspect it, as it is root or has capabilities that the job lacks. Its own
+// session keeps the job's signals away from it. It reports the errno of its setup, or 0, on the socket `line`.
 [[noreturn]] void run_init(int line, int flags, uid_t uid, gid_t gid) {
   ::dup2(line, 0);
   ::closefrom(3);
@@ -88,12 +88,12 @@ Reason GuestInit::start(RunSpec& spec, int log) {
   write_all(log, "hansa: this job has no network: its host lacks a working slirp4netns, or access to /dev/net/tun\n");
   isolation.network = GuestNetwork::none;
   if (isolation.network_helper.empty()) return {};
-  end();  // a late helper may still connect these namespaces
+  end();  // start afresh: a slow slirp4netns might still connect the old namespaces
   *this = {};
   return start_process(spec);
 }
 
-// In a child, since the wrapper stays outside.
+// Adds the routes in a child process, because the wrapper itself must stay outside the guest's namespaces.
 Reason GuestInit::close_routes(const std::vector<std::string>& reachable) const {
   const auto routes = routes_for_guest(reachable);
   if (!routes) return not_isolated(errno);

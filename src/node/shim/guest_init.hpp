@@ -13,12 +13,12 @@ namespace hansa {
 
 class GuestInit {
  public:
-  // Starts none for a job that needs neither namespace. Empty when all is well.
-  // Where the helper is missing or fails, the network `internet` becomes `none`, and a line in `log` says so.
+  // Starts the process, unless the job needs neither namespace. Returns an empty reason on success. If slirp4netns is
+  // missing or fails, the network `internet` becomes `none`, and a line in `log` says so.
   Reason start(RunSpec& spec, int log);
   bool exists() const { return pid_ > 0; }
 
-  // The caller's next children are in the namespaces. Allocates nothing; false with errno set.
+  // Joins the namespaces; the PID namespace applies to later children. Allocates nothing. False with errno on failure.
   bool join() const;
 
   // Once the job's leader is reaped: kills and reaps what is left, so that its CPU time is counted.
@@ -30,7 +30,7 @@ class GuestInit {
   Reason close_routes(const std::vector<std::string>& reachable) const;
 
   pid_t pid_ = 0;
-  Fd line_;  // it ends when this is shut down
+  Fd line_;  // a socket to the process, which exits when the socket is shut down
   Fd network_;
   std::vector<Fd> namespaces_;
 };

@@ -16,13 +16,13 @@ Reason not_prepared(ReasonId code) {
   return {code, {{"error", std::strerror(errno)}}};
 }
 
-// nftw() takes no context.
+// The arguments of give_away() are globals, because nftw() passes no context to its callback.
 uid_t new_owner;
 gid_t new_group;
 int first_level;
 std::map<std::pair<dev_t, ino_t>, nlink_t> names_seen;
 
-// A file with another name elsewhere is not the run's alone, and stays whose it is.
+// Changes a file's owner. A file with a hard link outside the tree is not the run's alone, and keeps its owner.
 int give_away(const char* path, const struct stat* facts, int kind, FTW* place) {
   if (place->level < first_level) return 0;
   if (S_ISREG(facts->st_mode) && facts->st_nlink > 1 && ++names_seen[{facts->st_dev, facts->st_ino}] < facts->st_nlink)
@@ -31,7 +31,7 @@ int give_away(const char* path, const struct stat* facts, int kind, FTW* place) 
   return ::lchown(path, new_owner, new_group);
 }
 
-// Folders last, so that nobody can exchange what lies in them on the way.
+// Changes a folder's owner after its content's, so that the user can't swap entries while the walk is inside it.
 bool give_away_tree(const std::string& folder, const RunSpec& spec, bool with_top = true) {
   first_level = with_top ? 0 : 1;
   names_seen.clear();

@@ -16,7 +16,7 @@
 namespace hansa {
 namespace {
 
-// Not so the wrapper's helpers, and the tasks that a batch system starts and signals.
+// False for the wrapper's helpers, and for tasks that a batch system starts and signals itself.
 bool descends_from_group(pid_t pid, pid_t group) {
   for (; pid > 1; pid = process_facts(pid).value_or(ProcessFacts{}).parent) {
     if (::getpgid(pid) == group) return true;
@@ -78,7 +78,7 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
     return !spec.warns_script && would_die_of(each.pid, signal);
   });
   has_cut_a_save_ = !spec.warns_script && would_cut_a_save(processes_, spec);
-  // A signal for the script's programs must not end the script. The leader comes first, or it would start the next one.
+  // Signal the script only if that is intended or it has a handler. It goes first, or it would start its next command.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
     signal_unless_srun(ProcessHandle(leader), leader, signal);
   if (spec.warns_script) {

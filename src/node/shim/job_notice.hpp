@@ -15,13 +15,13 @@ class JobNotice {
   // Writes $HANSA_NOTICE, then sends the signal.
   JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, std::int64_t deadline_ms);
 
-  // Whether a process lives that the leader had started by then.
+  // Whether any process still lives that the job's leader had started before the notice.
   bool has_survivors() const;
-  // Whether one of them lives that has a handler for the signal.
+  // Whether any process still lives that had a handler for the notice's signal, and so may be saving its state.
   bool has_savers() const;
-  // Whether the signal ended all of them, wherever they were in their work.
+  // Whether the signal killed all of the job's processes at once, without a chance to save.
   bool was_fatal() const { return was_fatal_; }
-  // Whether it ended the only writer of a file in the checkpoint folder, as it can beside a script that traps it.
+  // Whether the signal killed the only writer of a checkpoint file. That can happen even if the script traps it.
   bool has_cut_a_save() const { return has_cut_a_save_; }
 
  private:

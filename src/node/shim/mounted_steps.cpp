@@ -18,7 +18,7 @@
 namespace hansa {
 namespace {
 
-// It keeps the wrapper's blocked signals. Its empty variables override those of the steps, which are outside already.
+// The server keeps the wrapper's signal mask. The two empty variables tell its steps that they are outside the image.
 [[noreturn]] void become_step_server(const RunSpec& spec, int listener) {
   const std::vector<std::string> words{spec.mounts.commands + "/hansa-srun", "--serve-image-steps"};
   const std::vector<std::string> environment{"PATH=" + spec.mounts.commands, std::string(run_mark) + "=" + spec.run,

@@ -10,7 +10,7 @@
 
 namespace hansa {
 
-// As the job's user, before it enters its image. The wrapper adopts the server and ends it. False with errno set.
+// Call this as the job's user, before entering the image. The wrapper adopts and ends the server. Sets errno if false.
 bool start_step_server(const RunSpec& spec);
 
 inline constexpr std::string_view task_option = "--task";

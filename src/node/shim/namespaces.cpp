@@ -37,7 +37,7 @@ struct NamespaceTrial {
   int error = EAGAIN;
 };
 
-// A new PID namespace is for the caller's children.
+// With CLONE_NEWPID the steps run in a further child, because unshare() puts only children into the new PID namespace.
 [[noreturn]] void run_trial(int flags, const std::function<std::optional<ReasonId>()>& steps, NamespaceTrial& trial) {
   auto failed = enter_user_namespace();
   if (!failed && flags != 0 && ::unshare(flags) != 0) failed = ReasonCode::isolation_failed;
@@ -71,10 +71,10 @@ std::optional<ReasonId> enter_user_namespace() {
   return std::nullopt;
 }
 
-// Root has no user namespace of its own: there the limit would be the machine's.
+// Does nothing for root, which has no user namespace of its own: the limit would apply to the whole machine.
 bool forbid_cgroup_namespaces() {
   if (::access("/proc/self/ns/cgroup", F_OK) != 0 && ::access("/proc/self/ns/mnt", F_OK) == 0)
-    return true;  // before 4.6
+    return true;  // Linux before 4.6 has no cgroup namespaces
   return ::geteuid() == 0 || write_kernel_file("/proc/sys/user/max_cgroup_namespaces", "0");
 }
 
@@ -115,7 +115,7 @@ Reason try_in_namespaces(int flags, const std::function<std::optional<ReasonId>(
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) continue;
   const auto [failed, error] = *trial;
   if (!failed) return {};
-  // With namespaces, no space left speaks of a limit and of no disk.
+  // Here ENOSPC means that a limit on namespaces is reached; strerror() would suggest a full disk.
   const char* limit = "a limit such as user.max_mnt_namespaces or user.max_user_namespaces (sysctl) is reached";
   return {*failed, {{"error", error == ENOSPC ? limit : std::strerror(error)}}};
 }

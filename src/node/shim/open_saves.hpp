@@ -8,8 +8,8 @@
 
 namespace hansa {
 
-// Those that it has open for writing and has changed in the last seconds, except logs. `folder` is the path that the
-// job sees; without one there are none.
+// Returns the files in `folder` that the process has open for writing and that changed in the last 5 seconds, except
+// logs. `folder` is the path as the job sees it; if it is empty, so is the result.
 std::set<std::string> open_saves_of(pid_t process, const std::string& folder);
 
 }  // namespace hansa

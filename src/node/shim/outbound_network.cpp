@@ -17,7 +17,7 @@
 namespace hansa {
 namespace {
 
-// Its sandbox needs root. With `--netns-type` it looks for no user namespace.
+// slirp4netns's --enable-sandbox needs root. With --netns-type=path it does not try to enter a user namespace.
 std::vector<std::string> helper_words(const std::string& helper, pid_t init, int line) {
   std::vector<std::string> words{helper,
                                  "--configure",
@@ -40,7 +40,7 @@ bool stop_mount_propagation() {
   return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
 }
 
-// It works within the job's limits. Its own session keeps the signals for the job away from it.
+// slirp4netns runs in the job's cgroups. Its own session keeps the signals for the job away from it.
 [[noreturn]] void become_network_helper(const RunSpec& spec, pid_t init, int line) {
   const auto words = helper_words(spec.isolation.network_helper, init, line);
   if (::geteuid() == 0 && !stop_mount_propagation()) ::_exit(127);

@@ -14,7 +14,7 @@ inline constexpr std::string_view outbound_name_server = "10.0.2.3";
 // The path of slirp4netns. Empty if it is missing, or the caller may not open /dev/net/tun.
 std::string find_network_helper(const std::string& known = {});
 
-// For the namespace of the process `init`. The connection lasts while `line` is open. Empty when all is well.
+// Connects the network namespace of the process `init`, for as long as `line` stays open. Empty on success.
 Reason connect_outbound(const RunSpec& spec, pid_t init, Fd& line);
 
 }  // namespace hansa

@@ -16,7 +16,7 @@
 namespace hansa {
 namespace {
 
-// Headers and body; npos while its headers are not whole.
+// The size of the first HTTP request in `bytes`, with headers and body; npos while its headers are incomplete.
 std::size_t request_size(const std::string& bytes) {
   const auto end = bytes.find("\r\n\r\n");
   if (end == std::string::npos) return end;
@@ -58,7 +58,7 @@ std::string pass_on(int connection, const RunSpec& spec, std::string_view reques
   return response;
 }
 
-// All of a run lies below its wrapper, but for the steps that Slurm starts.
+// A process of the run descends from the wrapper, unless Slurm started it as a step of the same Slurm job.
 bool is_from_this_run(int connection) {
   ucred peer{};
   socklen_t size = sizeof peer;
@@ -70,7 +70,7 @@ bool is_from_this_run(int connection) {
   return job != nullptr && std::to_string(slurm_job_of(peer.pid, *ancestors)) == job;
 }
 
-// It waits a moment for the request, or the client could not send it and would miss the answer.
+// Waits up to a second for the request first. Otherwise the client's send could fail, and it would miss the answer.
 void refuse_connection(int connection) {
   pollfd request{.fd = connection, .events = POLLIN};
   ::poll(&request, 1, 1'000);

@@ -15,10 +15,10 @@ void pass_calls_on(int connection, const RunSpec& spec);
 
 class RunSocket {
  public:
-  // Before the run's folder is given to its user. A job runs also without a socket.
+  // Construct it before the run's folder is given to the job's user. If the socket can't be made, the job still runs.
   explicit RunSocket(const RunSpec& spec);
 
-  // To wait at; -1 while there is no room for another connection.
+  // The descriptor to poll for new connections, or -1 while the limit of connections is reached.
   int listener();
   void accept();
 

@@ -11,7 +11,7 @@
 namespace hansa {
 namespace {
 
-// The job's user may have put anything into a variable.
+// Steps are read from environment variables, which the job controls, so their number and their texts are bounded.
 constexpr std::size_t steps_max = 1'000;
 constexpr std::size_t step_text_bytes_max = 256;
 

@@ -17,7 +17,7 @@
 namespace hansa {
 namespace {
 
-// It listens at descriptor 3, and stays while any of the tasks lives.
+// Hands the container's namespaces to each task that connects to descriptor 3. Exits when all those tasks have ended.
 [[noreturn]] void serve_container(pid_t builder) {
   constexpr int listener = 3;
   for (std::vector<pid_t> tasks{builder}; !tasks.empty();) {
@@ -46,7 +46,7 @@ void leave_server(const Fd& listener) {
   serve_container(builder);
 }
 
-// The builder may not listen yet.
+// Retries for two seconds, because the task that builds the container may have bound the socket but not listen yet.
 Fd connect_to_builder(const std::string& socket) {
   for (int tries = 0; tries < 100; ++tries, ::poll(nullptr, 0, 20)) {
     if (Fd line = unix_socket_at(socket, ::connect); line.valid() || errno != ECONNREFUSED) return line;

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// `socket` is a path that only this step's tasks on this node use. Both return what went wrong, or an empty text.
+// Only this step's tasks on this node may use the path `socket`. This function and `build` return an error, or "".
 std::string enter_shared_container(const std::string& socket, const std::function<std::string()>& build);
 
 }  // namespace hansa

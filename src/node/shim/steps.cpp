@@ -13,7 +13,7 @@ bool exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
 }
 
-// Only the user who submitted a job can start steps in it. A job that emptied its $TMPDIR removed the socket too.
+// Only a job's submitter can start steps. A missing socket means that the job emptied $TMPDIR, with $HANSA_STEPS in it.
 bool may_have_steps(const RunSpec& spec) {
   if (spec.switch_user || spec.isolation.own_steps) return false;
   const bool has_stand_in = !spec.variable("HANSA_SLURM_PROLOG").empty();

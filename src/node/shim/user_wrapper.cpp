@@ -13,13 +13,13 @@ namespace {
 
 constexpr const char* user_claim_file = "user.claim";
 
-// Nothing until its last field is written.
+// The user can't rename files here, so a file may be half written. Returns nullopt until `last_field` is there.
 std::optional<FieldText> read_users_file(int control_folder, const char* name, std::string_view last_field) {
   auto fields = FieldText::parse(read_file_at(control_folder, name, small_file_bytes_max).value_or(""));
   return fields && !fields->find(last_field).empty() ? fields : std::nullopt;
 }
 
-// The job may write its status itself, but can't set back the time at which it did.
+// A lower bound for the run time, from the status file's ctime. The job can forge the status, but not that ctime.
 std::int64_t least_elapsed_us(int control_folder) {
   constexpr std::int64_t setup_s_max = 30;
   struct stat claim {};
@@ -41,7 +41,7 @@ bool share_control_folder(int control_folder, RunSpec spec) {
     return file.valid() && write_all(file.get(), bytes) && give(name);
   };
   spec.switch_user = false;
-  // A blank takes the file's room before the run can fill the disk. The spec comes last: it says that all are there.
+  // A blank reserves a disk block before the run can fill the disk. The spec is last: it signals that all files exist.
   return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
          write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
          make(use_file, " ") && write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) &&
@@ -62,7 +62,7 @@ bool accept_status(int control_folder) {
   const auto fields = read_users_file(control_folder, user_status_file, "unsettled");
   auto status = fields ? RunStatus::from_text(fields->text()) : std::nullopt;
   if (!status) return false;
-  // Only Slurm can confirm a suspension, and only the daemon knows of a notice.
+  // Distrust these fields: only Slurm can confirm a suspension, and only the daemon knows of a notice.
   status->suspended_us = std::clamp<std::int64_t>(status->suspended_us, 0, INT64_MAX / 2);
   status->unsettled = status->unsettled || status->suspended_us > 0;
   status->noticed_ms = 0;
@@ -85,7 +85,7 @@ ClaimAttempt ask_for_claim(int control_folder, const Claim& claim, const std::fu
       if (!write_file_at(control_folder, user_claim_file, asked.text(), 0600)) return ClaimAttempt::failed;
       has_asked = true;
     }
-    // Opened anew, so that NFS forgets that there was no claim.
+    // Opening the folder again makes NFS drop its cached answer that the claim does not exist.
     const Fd folder(::openat(control_folder, ".", O_RDONLY | O_CLOEXEC));
     if (const auto made = read_claim(folder.get()))
       return made->wrapper == claim.wrapper ? ClaimAttempt::won : ClaimAttempt::taken;

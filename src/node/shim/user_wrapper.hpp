@@ -21,12 +21,12 @@ inline constexpr const char* user_status_file = "user.status";
 // --- In the daemon.
 // Makes the user's files. False with errno set.
 bool share_control_folder(int control_folder, RunSpec spec);
-// Each says whether it made the file.
+// Turn the wrapper's request into the start claim, and its report into the status. True if the file was made.
 bool grant_claim(int control_folder);
 bool accept_status(int control_folder);
 
 // --- In the wrapper.
-// It asks once `is_ready` says so.
+// Asks the daemon for the start claim once `is_ready` returns true, and waits for the answer or for SIGTERM.
 ClaimAttempt ask_for_claim(int control_folder, const Claim& claim, const std::function<bool()>& is_ready);
 
 }  // namespace hansa

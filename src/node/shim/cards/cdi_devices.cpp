@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// What ldconfig would make: libcuda.so.1 for libcuda.so.550.54, as the host has it.
+// Recreates in the image the links that the host has to a library, such as libcuda.so.1 for libcuda.so.550.54.
 void link_library_names(const Bind& library, std::vector<Bind>& drivers) {
   const std::filesystem::path inside(library.path);
   const std::string name = inside.filename();

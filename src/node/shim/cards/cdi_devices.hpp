@@ -8,10 +8,9 @@
 
 namespace hansa {
 
-// Adds them to the spec's drivers and environment.
 void add_to_image(const CdiEdits& edits, RunSpec& spec);
 
-// For cards that Hansa does not find on the node, and knows by their `numbers` alone: "0,3". Empty, or what is wrong.
+// For cards that Hansa can't find on the node: adds their CDI entries by `numbers` ("0,3"). Returns an error, or "".
 std::string add_cdi_devices(const std::string& numbers, RunSpec& spec);
 
 }  // namespace hansa

@@ -14,7 +14,7 @@
 namespace hansa {
 namespace {
 
-// Of "0,1;4,5;".
+// Parses a list with any one-character separators, such as "0,1;4,5;".
 std::set<std::uint32_t> card_numbers_in(const std::string& list) {
   std::set<std::uint32_t> numbers;
   std::istringstream in(list);
@@ -22,7 +22,7 @@ std::set<std::uint32_t> card_numbers_in(const std::string& list) {
   return numbers;
 }
 
-// Replaces each number of the list that `to` has.
+// Maps each number in the list through `to`. If `to` lacks one of them, the whole list stays unchanged.
 std::string renumbered(const std::string& list, const std::map<std::uint32_t, std::uint32_t>& to) {
   std::string changed;
   std::istringstream in(list);
@@ -45,13 +45,13 @@ bool names_cards(std::string_view name) {
          name == "HANSA_STEP_DEVICES";
 }
 
-// Ray refuses ROCR_VISIBLE_DEVICES without HIP's variable, which counts within it.
+// Ray refuses ROCR_VISIBLE_DEVICES without HIP_VISIBLE_DEVICES. HIP's numbers count within ROCR's list, so from 0.
 void count_within_rocr(RunSpec& spec) {
   const auto count = card_numbers_in(spec.variable("ROCR_VISIBLE_DEVICES")).size();
   if (spec.cards.vendor == "AMD" && count > 0) spec.set_variable("HIP_VISIBLE_DEVICES", first_numbers(count));
 }
 
-// The daemon covers the cards for a job that has none. Ascend's library would still take the covers for cards.
+// Omits hidden cards from /dev for a job without cards. If only covered, Ascend's library would still count them.
 void remove_covered_cards(RunSpec& spec) {
   std::ranges::copy_if(spec.hidden, std::back_inserter(spec.absent_devices), [](const std::string& path) {
     std::error_code error;
@@ -61,7 +61,7 @@ void remove_covered_cards(RunSpec& spec) {
 
 }  // namespace
 
-// A slice of a card that Slurm gives out is left to Slurm's variables.
+// For a MIG slice that Slurm assigns, the cards count as unknown, and Slurm's variables select the slice.
 JobCards::JobCards(RunSpec& spec, bool is_task)
     : spec_(spec), is_task_(is_task), vendor_(find_vendor(spec.cards.vendor)) {
   if (vendor_ == nullptr) return;
@@ -81,7 +81,7 @@ JobCards::JobCards(RunSpec& spec, bool is_task)
   if (spec.variable("CUDA_VISIBLE_DEVICES").starts_with("MIG-")) are_known_ = false;
 }
 
-// The daemon's ids keep a card's number when one before it has gone.
+// Prefers the daemon's list of ids to this node's order, which shifts when a card with a lower number disappears.
 void JobCards::choose_by_number() {
   const auto& ids = spec_.cards.ids;
   for (const auto number : numbers_) {
@@ -119,7 +119,7 @@ Reason JobCards::give() {
   const bool has_image = !spec_.mounts.image.empty();
   std::erase_if(own_, [](const Card& card) { return card.devices.empty(); });
   if (auto closed = why_closed(); !closed.empty()) return closed;
-  // An operator who declares all cards shows them under the machine's numbers.
+  // If the operator shows all cards' devices to jobs, the cards keep the machine's numbers.
   const bool shows_all = !all_.empty() && std::ranges::all_of(all_, [&](const Card& card) {
     return std::ranges::any_of(spec_.shown,
                                [&](const auto& path) { return path_is_within(card.devices.front(), path); });
@@ -137,7 +137,7 @@ Reason JobCards::give() {
   return wrong.empty() ? Reason() : Reason(ReasonCode::image_not_entered, {{"error", wrong}});
 }
 
-// Only root can give a guest a group, or a copy of a device. Slurm starts the wrapper under the guest's account.
+// Fails if a guest can't open its card. Under Slurm the wrapper is not root, so it can't add a group or copy a device.
 Reason JobCards::why_closed() const {
   for (const auto& card : own_) {
     const auto& path = card.devices.front();
@@ -147,12 +147,12 @@ Reason JobCards::why_closed() const {
   return {};
 }
 
-// Under Slurm, a job outside a sandbox has a namespace only for its mounts.
+// Whether the job gets a mount namespace. Under Slurm, a job outside a sandbox gets one only if it has mounts.
 bool JobCards::has_view() const {
   return !spec_.hidden.empty() || (!spec_.mounts.empty() && PrivateView::why_not_here().empty());
 }
 
-// They must be absent, not just closed: Ascend's library opens every card that it sees, and fails if one is taken.
+// Other cards must be absent from /dev: Ascend's library opens every card that it sees, and fails if one is in use.
 void JobCards::hide_other_cards() {
   for (const auto& vendor : accelerator_vendors()) {
     for (const auto& card : &vendor == vendor_ ? all_ : find_cards(vendor, this_machine())) {
@@ -162,7 +162,7 @@ void JobCards::hide_other_cards() {
   }
 }
 
-// A job does not join root's group. It gets a copy of each device that no group of the card opens to it.
+// The job joins the cards' groups, except root's. For a device that it still can't open, job_view.cpp makes a copy.
 void JobCards::show_devices(const CdiEdits& access) {
   std::ranges::copy_if(access.groups, std::back_inserter(spec_.groups), [](gid_t group) { return group != 0; });
   for (const auto& each : access.binds) {
@@ -208,7 +208,7 @@ void JobCards::set_variables(bool counts_from_zero) {
   count_within_rocr(spec_);
 }
 
-// Paths that the operator has named for images stand for the driver.
+// A missing driver is no error if the operator has configured mounts for images, which may provide it.
 Reason JobCards::give_driver(const CdiEdits& access) {
   if (!has_driver(*vendor_, own_.front()) && spec_.mounts.drivers.empty())
     return {ReasonCode::driver_not_found, {{"vendor", vendor_->name}}};

@@ -17,7 +17,7 @@ class JobCards {
   // For a task, the spec has the task's variables.
   explicit JobCards(RunSpec& spec, bool is_task = false);
 
-  // Those that are surely the run's. A card that has gone is among them, as lost.
+  // The run's cards, or none if it is uncertain which they are. A card that has disappeared is included, as lost.
   Cards known() const { return are_known_ ? own_ : Cards(); }
   // Completes the spec's view, drivers and variables. Empty, or why the job can't start here.
   Reason give();
@@ -36,7 +36,7 @@ class JobCards {
   const bool is_task_;
   const AcceleratorVendor* vendor_;
   std::set<std::uint32_t> numbers_;  // as the daemon or Slurm has counted
-  Cards all_;                        // of this vendor on this node; empty for a pool that pretends
+  Cards all_;                        // this vendor's cards on this node; empty for a pool with simulated cards
   Cards own_;
   bool are_known_ = false;
   bool is_constrained_ = false;  // Slurm's cgroup closes the other cards

@@ -11,9 +11,8 @@ namespace hansa {
 // "node1=0,1 node2=4,5". Its name begins with SLURM_, so that it passes any --export.
 inline constexpr const char* node_cards_variable = "SLURM_HANSA_NODE_CARDS";
 
-// Asks Slurm, and sets that variable.
 void ask_slurm_for_cards(RunSpec& spec);
-// "0,1"; empty if the variable does not say.
+// This node's card numbers from node_cards_variable, such as "0,1". Empty if the variable does not name this node.
 std::string cards_on_this_node(const RunSpec& spec);
 
 }  // namespace hansa

@@ -53,7 +53,7 @@ bool connect_by_pipes(ExecTarget& target, CommandStreams& theirs) {
   return theirs[2].valid();
 }
 
-// /bin/sh is what made-up accounts have, and nobody's choice.
+// Prefers bash to $SHELL if that is /bin/sh, which is the default of generated accounts and rarely a user's choice.
 std::string shell_of_job() {
   const char* own = std::getenv("SHELL");
   for (const char* shell : {own == nullptr ? "" : own, "/bin/bash"}) {
@@ -86,7 +86,7 @@ void execute_words(const std::vector<std::string>& words) {
   } else {
     execute_words(words);
     words.insert(words.begin(), {shell.ends_with("/bash") ? shell : "/bin/sh", "-c", R"("$@")", "hansa"});
-    execute_words(words);  // it may be built in, as ulimit is
+    execute_words(words);  // retry in a shell: the command may be a builtin such as ulimit
   }
   std::perror(request.command.empty() ? shell.c_str() : request.command.front().c_str());
   ::_exit(127);
@@ -99,7 +99,7 @@ void control_command(streams::Frame frame, pid_t command, const Fd& terminal) {
   if (const auto size = streams::TerminalSize::from_text(frame.payload)) resize_terminal(terminal, *size);
 }
 
-// It is not reaped yet, so that its number goes on naming its group.
+// Leaves the command unreaped, so that its pid can't be reused while it still names the process group.
 std::optional<int> exit_code_of_command(pid_t command, const Fd& signals) {
   for (signalfd_siginfo news{}; ::read(signals.get(), &news, sizeof news) > 0;) continue;
   siginfo_t end{};

@@ -5,8 +5,8 @@
 
 namespace hansa {
 
-// Inside the job. Of two variables with one name the later holds. Returns only when the user is gone: the command
-// has then got SIGHUP.
+// Runs the request's command; call it inside the job. Of two variables with one name, the later wins. The process exits
+// with the command. If the user disconnects first, this sends SIGHUP to the command and returns.
 void serve_command(ExecStream& stream, const streams::StreamRequest& request, std::vector<std::string> variables);
 
 }  // namespace hansa

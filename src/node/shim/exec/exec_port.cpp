@@ -21,14 +21,14 @@ void for_each_entry(const std::filesystem::path& folder, const std::function<voi
     act(entry->path());
 }
 
-// All of a run lies below its wrapper, but for the steps that Slurm starts.
+// A process of the job descends from the wrapper, unless Slurm started it as a step of the same Slurm job.
 bool is_process_of_job(pid_t pid, pid_t wrapper, const char* slurm_job) {
   const auto above = pid > 0 && ::getsid(pid) != 0 ? ancestors_of(pid) : std::nullopt;
   return above && (std::find(above->begin(), above->end(), wrapper) != above->end() ||
                    (slurm_job != nullptr && std::to_string(slurm_job_of(pid, *above)) == slurm_job));
 }
 
-// Those of `wanted` that processes of the job have. Most often its leader has them all.
+// Returns the socket inodes in `wanted` that the job has open. The leader usually has all, so it is searched first.
 std::set<std::uint64_t> sockets_of_job(const RunSpec& spec, pid_t wrapper, pid_t leader,
                                        const std::set<std::uint64_t>& wanted) {
   constexpr std::string_view mark = "socket:[";
@@ -51,7 +51,7 @@ std::set<std::uint64_t> sockets_of_job(const RunSpec& spec, pid_t wrapper, pid_t
   return found;
 }
 
-// Linux takes the wildcard address for the loopback.
+// A wildcard address can be kept as it is, because Linux connects it to the loopback.
 TcpAddress address_of_listener(const TcpSocket::End& end) {
   TcpAddress address;
   address.any.sa_family = end.is_v6 ? AF_INET6 : AF_INET;
@@ -61,7 +61,7 @@ TcpAddress address_of_listener(const TcpSocket::End& end) {
   return address;
 }
 
-// A socket's path has 107 bytes. Where /tmp is shared, the name can't be guessed, and its owner is checked.
+// A socket's path holds only 107 bytes, so /tmp is the fallback. There the name is random, and its owner is checked.
 std::string socket_for_port(const RunSpec& spec, const std::string& name) {
   const auto own = spec.tmp_folder + "/.port-" + name;
   return own.size() < 100 && !spec.socket.empty() && spec.pulse_us == 0 ? own : short_socket_prefix + random_name();
@@ -120,7 +120,7 @@ std::optional<TcpSocket> JobPort::own_listener() const {
   return found;
 }
 
-// The second look shows that the port did not change hands meanwhile. A server may have stopped listening by then.
+// Checks the listeners again after connecting, in case another user took the port. Finding no listener then is fine.
 Fd JobPort::connect() const {
   if (is_own_socket(socket_)) return unix_socket_at(socket_, ::connect);
   const auto listener = own_listener();

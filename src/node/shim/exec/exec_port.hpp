@@ -12,17 +12,17 @@
 
 namespace hansa {
 
-// Before the job starts: a free number and a socket's path for each name, in its variables.
+// Call this before the job starts. For each named port, it puts a free number and a socket's path into the variables.
 void give_named_ports(RunSpec& spec);
-// After its end: the sockets that it left outside its own folders.
+// Call this after the job has ended. It removes the ports' sockets that lie in /tmp, outside the run's folder.
 void remove_named_ports(const RunSpec& spec);
 
 class JobPort {
  public:
-  // With the wrapper's rights, before enter_job().
+  // Construct it before enter_job(), because it needs the wrapper's rights to find the job's sockets.
   JobPort(const RunSpec& spec, pid_t wrapper, pid_t leader, std::string port);
 
-  // Inside the job. Returns only when the user is gone.
+  // Call this after enter_job(). The process exits with the connection; this returns only if the user disconnects.
   void serve(ExecStream& stream, bool only_looks) const;
 
  private:

@@ -16,7 +16,7 @@ class ExecResumption {
  public:
   struct Returned {
     Fd connection;
-    std::uint64_t offset = 0;  // of the output that the client has
+    std::uint64_t offset = 0;  // how much of the output the client has received
   };
 
   ExecResumption() = default;
@@ -28,7 +28,7 @@ class ExecResumption {
   bool is_listening() const { return listener_.valid(); }
   std::optional<Returned> accept() const;
 
-  // From a later exec. False if no exec listens.
+  // A later exec calls this to hand its connection to the exec that runs the command. False if no exec listens.
   bool pass_on(int connection, std::uint64_t offset) const;
 
  private:

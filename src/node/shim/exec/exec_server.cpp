@@ -41,7 +41,7 @@ pid_t fork_for_exec(int connection) {
   ::_exit(0);
 }
 
-// Only a new process enters a PID namespace, so the job sees none that still has the wrapper's rights.
+// The command runs in a further child. Only that child enters the job's PID namespace, after the rights are dropped.
 [[noreturn]] void become_exec(const RunSpec& spec, pid_t wrapper, pid_t leader) {
   ExecStream stream(0);
   const auto request = stream.read_request();
@@ -103,7 +103,6 @@ ExecServer::~ExecServer() {
   if (listener_.valid()) ::unlinkat(control_, exec_file, 0);
 }
 
-// Returns false while the child runs.
 bool ExecServer::reap(pid_t child) {
   siginfo_t end{};
   if (::waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | WNOHANG | WNOWAIT) == 0 && end.si_pid == 0)
@@ -141,7 +140,7 @@ void ExecServer::accept(pid_t leader) {
 
 void ExecServer::answer_call(pid_t leader) {
   if (spec_.pulse_us == 0) return;
-  // Opened anew, so that NFS forgets that there was no such file.
+  // Opening the folder again makes NFS drop its cached answer that the file does not exist.
   const Fd folder(::openat(control_, ".", O_RDONLY | O_CLOEXEC));
   const auto text = read_file_at(folder.get(), exec_file, small_file_bytes_max);
   const auto call = text && *text != std::exchange(last_call_, *text) ? FieldText::parse(*text) : std::nullopt;

@@ -20,10 +20,10 @@ class ExecServer {
   ExecServer(int control_folder, const RunSpec& spec, MemoryKills& kills);
   ~ExecServer();
 
-  // To wait at; -1 while there is no room for another exec.
+  // The descriptor to poll for new streams, or -1 while the limit of execs is reached.
   int listener();
   void accept(pid_t leader);
-  // Under a batch system: dials the daemon if that has asked anew.
+  // Under a batch system: dials the daemon if the daemon has rewritten the file `door` since the last call.
   void answer_call(pid_t leader);
   // Call this when the job has ended, before its remaining processes are killed.
   void job_ended();

@@ -58,7 +58,7 @@ void ExecStream::send(FrameKind kind, std::string_view payload) {
   if (resumption_.is_listening()) sent_.add({kind, payload});
 }
 
-// The connection has broken. False if that ends the stream.
+// Call this when the connection has broken. Returns false if the stream is not a lasting one, and so ends.
 bool ExecStream::await_client() {
   if (!resumption_.is_listening()) return false;
   resumption_.listen();  // the job may have emptied its temporary folder
@@ -71,7 +71,7 @@ bool ExecStream::is_client_overdue() const {
   return connection_ < 0 && std::chrono::steady_clock::now() - broke_at_ > streams::break_max;
 }
 
-// The client may notice a break before this exec does.
+// Takes the client's new connection. The old one may still seem open, since the client can notice a break first.
 void ExecStream::take_client_back() {
   auto returned = resumption_.accept();
   if (!returned) return;
@@ -96,7 +96,7 @@ bool ExecStream::read_output(Fd& source, FrameKind kind) {
 void ExecStream::deliver(ExecTarget& target) {
   std::string_view rest = received_;
   while (const auto frame = streams::take_frame(rest)) {
-    if (frame->kind != FrameKind::failed) input_offset_ += frame->size();  // a daemon adds that one
+    if (frame->kind != FrameKind::failed) input_offset_ += frame->size();  // `failed` is not the client's
     if (frame->kind == FrameKind::data) input_ += frame->payload;
     if (frame->kind == FrameKind::end) input_ends_ = true;
     if (frame->kind == FrameKind::resize || frame->kind == FrameKind::signal) target.on_control(*frame);
@@ -113,8 +113,8 @@ void ExecStream::deliver(ExecTarget& target) {
   target.input.reset();
 }
 
-// While input is stuck, the user's leaving shows only when something is sent. In a break the command may
-// print some more, and then waits as it does for a slow reader.
+// While the command takes no input, only sending reveals that the user has left, so `alive` is sent every second.
+// During a break the command may print 2 MiB more, and then blocks as it does for a slow reader.
 bool ExecStream::move(ExecTarget& target) {
   constexpr std::size_t bytes_in_break_max = 2U << 20U;
   const bool is_connected = connection_ >= 0, takes_input = is_connected && input_.size() < streams::piece_bytes;
@@ -138,8 +138,8 @@ bool ExecStream::move(ExecTarget& target) {
   return (flush() || await_client()) && !is_client_overdue() && !streams::begins_oversized(received_);
 }
 
-// The daemon closes first. A close from here, with input under way, could overtake the last frames.
-// Nothing tells a lasting stream whether its client got them, so it waits as in a break.
+// Waits for the daemon to close first: closing with unread input could discard the last frames. A lasting stream can't
+// know whether its client got those frames, so it then waits for the client as during a break.
 void ExecStream::linger(int exit_code) {
   for (; !is_client_overdue() && (flush() || await_client()); received_.clear()) {
     pollfd waits[] = {{.fd = connection_, .events = static_cast<short>(POLLIN | (unsent_.empty() ? 0 : POLLOUT))},

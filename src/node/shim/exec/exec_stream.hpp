@@ -1,4 +1,4 @@
-// ExecStream: an exec's end of its stream. Each direction holds a piece or two, and reads on only when those have left.
+// ExecStream: an exec's end of its stream. Each direction buffers a piece or two, and reads more once those are sent.
 // A lasting stream also keeps its latest output, and waits for its client when the connection breaks.
 #pragma once
 
@@ -14,7 +14,7 @@ namespace hansa {
 // A command or a port. Its descriptors do not block, and each is reset at its end.
 struct ExecTarget {
   Fd input, output, error;
-  Fd wake;                                         // ends a wait
+  Fd wake;                                         // move() also returns when this becomes readable
   std::function<void(streams::Frame)> on_control;  // `end` comes once all data before it is written
 };
 
@@ -29,11 +29,11 @@ class ExecStream {
   void send(streams::FrameKind kind, std::string_view payload = {});
   // Waits, and moves what can be moved. False when the user is gone.
   bool move(ExecTarget& target);
-  // False if there was nothing.
+  // Reads one piece of output and queues it for sending. Returns false if there was nothing to read.
   bool read_output(Fd& source, streams::FrameKind kind);
   bool was_output_reset() const { return was_output_reset_; }
 
-  // These end the process.
+  // These three send a last frame, and end the process.
   [[noreturn]] void exit(int code);
   [[noreturn]] void fail(ReasonId why, std::string_view detail = {});
   [[noreturn]] void fail_at(const char* step);  // with errno

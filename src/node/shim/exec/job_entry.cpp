@@ -24,10 +24,10 @@
 namespace hansa {
 namespace {
 
-// Where the leader is, as far as this process is elsewhere.
+// The root and working folder of the job's leader, and those of its namespaces that differ from this process's.
 class LeaderPlace {
  public:
-  // Root in a container may lack the right to look into other users' processes.
+  // Retries with the job's user as fsuid, because root in a container may not inspect other users' processes.
   bool find(const RunSpec& spec, pid_t leader) {
     const auto process = "/proc/" + std::to_string(leader);
     if (open_all(process)) return true;
@@ -37,7 +37,7 @@ class LeaderPlace {
     return open_all(process);
   }
 
-  // From the outermost inwards. An ordinary user gets the right to each from the user namespace that owns it.
+  // Joins the outermost namespace first. An ordinary user must first join the user namespace that owns each of them.
   bool join_all_but_users() const {
     const bool is_root = ::geteuid() == 0;
     for (const auto& space : spaces_) {
@@ -80,7 +80,7 @@ class LeaderPlace {
   Fd users_, root_, folder_;
 };
 
-// So it is where /dev/pts was mounted without `gid`. Only root could give them that group.
+// True if new terminals lack the group `tty`, as when /dev/pts was mounted without `gid`. Only root could mend that.
 bool terminals_lack_their_group() {
   const Fd terminal(::open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC));
   char name[64];
@@ -94,7 +94,7 @@ bool terminals_lack_their_group() {
   return false;
 }
 
-// sshd refuses an account without a shell. As root it wants other users, and for a terminal it wants the group `tty`.
+// Whether sshd can run as the job is. It needs an account with a shell, the group `tty`, and as root further user ids.
 bool suits_sshd(const RunSpec& spec, bool has_other_users) {
   if (::geteuid() == 0) return !has_other_users;
   if (has_other_users && !spec.isolation.own_root && spec.mounts.image.empty()) return false;
@@ -103,7 +103,7 @@ bool suits_sshd(const RunSpec& spec, bool has_other_users) {
   for (std::string line; std::getline(accounts, line);) {
     if (line.find(":x:" + std::to_string(::geteuid()) + ":") != line.npos) return is_login_shell(line);
   }
-  return !spec.isolation.is_guest;  // a guest loses its line when the host replaces that file
+  return !spec.isolation.is_guest;  // not listed: the host may have replaced a guest's /etc/passwd
 }
 
 bool cover_with_text(const char* path, const std::string& text) {
@@ -114,8 +114,7 @@ bool cover_with_text(const char* path, const std::string& text) {
   return is_covered;
 }
 
-// In a user namespace, which gives the job's user no right over anything that exists. Without one, sshd says what it
-// lacks.
+// Fakes an account for sshd in a new user namespace, which gives no further rights. If that fails, sshd reports why.
 bool pretend_account(const RunSpec& spec, int own_process) {
   const auto user = std::to_string(::geteuid()), group = std::to_string(::getegid());
   const auto inner = user == "0" ? "1000" : user;
@@ -123,7 +122,7 @@ bool pretend_account(const RunSpec& spec, int own_process) {
     return write_all(Fd(::openat(own_process, name, O_WRONLY)).get(), text);
   };
   if (::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return true;
-  ::prctl(PR_SET_DUMPABLE, 1);  // or these files are root's
+  ::prctl(PR_SET_DUMPABLE, 1);  // otherwise the files in /proc/self belong to root
   return put("setgroups", "deny") && put("uid_map", inner + " " + user + " 1") &&
          put("gid_map", group + " " + group + " 1") &&
          cover_with_text("/etc/passwd",
@@ -131,7 +130,7 @@ bool pretend_account(const RunSpec& spec, int own_process) {
          cover_with_text("/etc/group", "hansa:x:" + group + ":\n");
 }
 
-// Joining a user namespace gives all capabilities in it. The job lost them at its exec.
+// Joining a user namespace grants all capabilities in it. The job lost them at execve(), so an exec drops them too.
 bool drop_capabilities(const RunSpec& spec) {
   if (::geteuid() == 0) return spec.stays_root || keep_rights_over_files();
   __user_cap_header_struct header{.version = _LINUX_CAPABILITY_VERSION_3, .pid = 0};
@@ -139,7 +138,7 @@ bool drop_capabilities(const RunSpec& spec) {
   return ::syscall(SYS_capset, &header, none) == 0;
 }
 
-// In the order of the job's start. Each that exists overrides those before it.
+// Tries the folders in the same order as the job's start does. The last one that exists becomes the working folder.
 void enter_start_folder(const RunSpec& spec) {
   const auto in_image = spec.mounts.image.empty() ? "" : spec.launch.image_workdir.value_or("");
   for (const auto& folder : {spec.start_folder, spec.submit_folder, spec.mounts.start, spec.users_folder, in_image}) {
@@ -153,7 +152,7 @@ bool is_login_shell(std::string_view path) {
   return !path.ends_with("/nologin") && !path.ends_with("/false");
 }
 
-// A program may have written its title over the first of them.
+// The spec's variables are included because a program may have overwritten its first variables with its process title.
 std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader) {
   auto variables = spec.environment;
   std::ifstream of_leader("/proc/" + std::to_string(leader) + "/environ");
@@ -163,7 +162,7 @@ std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader) {
 
 const char* enter_job(const RunSpec& spec, pid_t leader, EntryFor purpose) {
   const bool runs_command = purpose != EntryFor::port;
-  // When memory runs out, the kernel would kill the largest process, which is the job's work.
+  // Make the OOM killer pick this exec first. Otherwise it would kill the largest process, which is the job's work.
   if (runs_command) write_all(Fd(::open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC)).get(), "1000");
   LeaderPlace place;
   if (!place.find(spec, leader)) return "/proc";

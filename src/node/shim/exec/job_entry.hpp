@@ -9,14 +9,14 @@ namespace hansa {
 
 bool is_login_shell(std::string_view path);
 
-// Those of its spec, then the leader's, which the site's lines and the setup step have completed. Before enter_job().
+// The spec's variables, then the leader's, which include those of the setup step. Call this before enter_job().
 std::vector<std::string> variables_of_job(const RunSpec& spec, pid_t leader);
 
 // A connection to a port runs none of the job's code. It needs no filter of system calls, and stays outside the job's
 // cgroups, so that a server's load does not count against its limit of processes.
 enum class EntryFor { command, sshd, port };
 
-// Null, or the step that failed, with errno. The job's PID namespace holds for children only.
+// Returns null, or the name of the step that failed with errno set. Only later children are in the job's PID namespace.
 const char* enter_job(const RunSpec& spec, pid_t leader, EntryFor purpose);
 
 }  // namespace hansa

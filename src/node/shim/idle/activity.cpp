@@ -17,7 +17,7 @@
 namespace hansa {
 namespace {
 
-// Also of descendants that have left the session and dropped the run's mark, as the logins of sshd do.
+// Includes descendants that have left the session and dropped the run's mark, as the logins of sshd do.
 std::map<pid_t, ProcessFacts> facts_of_run(const RunMarks& marks) {
   std::map<pid_t, ProcessFacts> all, own;
   std::map<pid_t, std::vector<pid_t>> children;
@@ -36,7 +36,7 @@ std::map<pid_t, ProcessFacts> facts_of_run(const RunMarks& marks) {
   return own;
 }
 
-// Programs write there by themselves: an untouched tab of JupyterLab stores its layout every ten seconds.
+// Changes in these folders are no sign of use: an untouched tab of JupyterLab stores its layout every ten seconds.
 bool holds_state_of_programs(std::string_view path) {
   const auto folders = {"/.config", "/.jupyter", "/.local/share", "/.local/state", "/.vscode-server"};
   return std::ranges::any_of(folders, [path](const char* folder) { return path.ends_with(folder); });
@@ -58,7 +58,7 @@ bool Activity::has_worked() {
   return is_held_up || used_us * 20 >= looked_us_ - since_us || accelerators_are_busy();
 }
 
-// A sample that is overdue says nothing: the vendor's tool may hang.
+// A missing or overdue sample counts as busy: the vendor's tool may hang while the job works.
 bool Activity::accelerators_are_busy() const {
   constexpr std::int64_t tool_patience_us = 10'000'000;
   if (spec_.variable("HANSA_GPUS") == "0") return false;
@@ -68,7 +68,7 @@ bool Activity::accelerators_are_busy() const {
          std::ranges::any_of(latest.cards, [](const CardSample& card) { return card.load_percent != 0; });
 }
 
-// Each once, as O_PATH: a job chooses what its input is, and the wrapper may be root.
+// The job's terminals, each once. O_PATH avoids opening them: a job chooses its stdin, and the wrapper may be root.
 std::vector<Fd> Activity::terminals() const {
   std::vector<Fd> found;
   std::set<std::pair<dev_t, ino_t>> seen;
@@ -83,7 +83,7 @@ std::vector<Fd> Activity::terminals() const {
   return found;
 }
 
-// Linux notes a read once in each span of eight seconds, so the rest of that span counts too.
+// Linux updates a terminal's atime only once in each span of eight seconds, so round up to the end of that span.
 std::int64_t Activity::last_input() const {
   std::int64_t last_s = 0;
   for (const auto& terminal : terminals()) {

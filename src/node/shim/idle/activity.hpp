@@ -13,13 +13,13 @@ class Activity {
   Activity(int control_folder, const RunSpec& spec, RunMarks marks)
       : control_(control_folder), spec_(spec), marks_(std::move(marks)) {}
 
-  // Since the last call: 5 % of a core, a process that was kept waiting, or an accelerator that is busy or can't be
-  // measured.
+  // Whether, since the last call, the job used 5 % of a core, waited for a CPU or disk, or had a busy or unmeasured
+  // GPU.
   bool has_worked();
-  // On any terminal of the processes that has_worked() found.
+  // The time of the last input on any terminal of the processes that has_worked() found.
   std::int64_t last_input() const;
   void tell_terminals(std::string_view text) const;
-  // Walks the whole workspace.
+  // The time of the last change of a file in the workspace. This is slow, as it walks the whole workspace.
   std::int64_t last_change() const;
 
  private:

@@ -37,7 +37,7 @@ class SessionWatch {
   }
 
  private:
-  // The wrapper does not know its user's language.
+  // Writes the message in both languages, because the wrapper does not know its user's language.
   void tell(const Reason& news, bool on_terminals = true) const {
     for (const auto language : {Language::en, Language::zh}) {
       const auto line = "hansa: " + to_text(news, language);
@@ -52,7 +52,7 @@ class SessionWatch {
       tell({ReasonCode::session_ending, {{"left_s", std::max<std::int64_t>(0, left_ms / 1'000)}}});
   }
 
-  // The workspace is walked only from the time at which a warning is due.
+  // Walking the workspace is slow, so it is done only when a warning would otherwise be due.
   bool is_over(std::int64_t now) {
     const auto notice_ms = std::min<std::int64_t>(idle_ms_ / 3, 300'000);
     const auto is_due = [&] { return now >= active_ + idle_ms_ - notice_ms; };
@@ -73,7 +73,7 @@ class SessionWatch {
   const std::int64_t limit_ms_;  // 0: none
   const std::int64_t started_ = wall_ms();
   std::int64_t active_ = started_;
-  std::int64_t warned_ = 0;  // of the idle stop
+  std::int64_t warned_ = 0;  // when the idle warning was given; 0: not given
   bool has_told_limit_ = false;
 };
 
@@ -85,7 +85,7 @@ IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, int log) : idle_s_
                                 read_boot_id()};
   watcher_ = ::fork();
   if (watcher_ != 0) return;
-  ::setsid();  // it is no process of the job
+  ::setsid();  // a session of its own, so that it does not count as a process of the job
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != wrapper.pid) ::_exit(1);
   SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, spec, log).wait_until_idle();
   ::_exit(0);

@@ -12,9 +12,9 @@ class IdleWatch {
   // Does nothing for a batch job, nor on several nodes, where it would not see all work. `log` gets the warning.
   IdleWatch(int control_folder, const RunSpec& spec, int log);
 
-  // True once. SIGCHLD announces it.
+  // Returns true once, when the session is to be stopped as idle. The wrapper gets SIGCHLD at that moment.
   bool is_over();
-  // When the job has ended. A session that was stopped has completed, whatever its exit code.
+  // Call this when the job has ended. A session that was stopped as idle counts as completed, whatever its exit code.
   void settle(RunStatus& status);
 
  private:

@@ -18,8 +18,8 @@ bool map_root_to(const Fd& process, const char* map, unsigned id) {
   return file.valid() && write_all(file.get(), "0 " + std::to_string(id) + " 1");
 }
 
-// The kernel takes a mount's map from a user namespace. /proc may be that of another PID namespace, so the child says
-// which folder is its own.
+// Makes the user namespace from which an idmapped mount takes its map. /proc may belong to another PID namespace, so
+// the child sends a descriptor of its own /proc/self.
 Fd namespace_with_root_as(uid_t user, gid_t group) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return {};
@@ -51,8 +51,8 @@ bool mount_as_owned_by_job(const RunSpec& spec, const char* path) {
          ::move_mount(tree.get(), "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH) == 0;
 }
 
-// The paths are relative, since a comma or a colon would end an option. Without `volatile`, the job's end would sync
-// the host's whole disk. Only root can have folders renamed.
+// The paths are relative, since a comma or a colon in them would end an option. Without `volatile`, the job's end would
+// sync the host's whole disk. `redirect_dir`, which lets the job rename the image's folders, needs root.
 bool mount_overlay(const RunSpec& spec) {
   const auto options = std::string("lowerdir=image,upperdir=changes,workdir=work,volatile,") +
                        (spec.switch_user ? "redirect_dir=on" : "userxattr");

@@ -9,11 +9,11 @@
 
 namespace hansa {
 
-// As root or in a user namespace, in a mount namespace of the job, before its user owns the temporary folder. From
-// then on the image's own path leads to the layer. False with errno set: the image is as it was.
+// Mounts the layer over the image's path. Call it as root or in a user namespace, in the job's mount namespace, before
+// the job's user owns the temporary folder. On failure it returns false with errno set, and the image is unchanged.
 bool mount_image_layer(const RunSpec& spec);
 
-// Tries it in a child, for a job of this account, on the file system of this folder.
+// Mounts a trial layer in a child process, for this user and group, on the file system of `folder`.
 bool can_mount_image_layers(const std::string& folder, uid_t user, gid_t group);
 
 }  // namespace hansa

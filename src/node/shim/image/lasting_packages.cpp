@@ -15,7 +15,7 @@ constexpr const char* workspace_module =
 #include "hansa_workspace.inc"
     ;
 
-// A mount, the job's folder and its workspace are other file systems, and must stay as they are.
+// Whether the path lies in the image itself. Mounts, the job's folder and its workspace must not be modified.
 bool is_of_image(const char* path) {
   struct stat root {};
   struct stat folder {};

@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char* cache_path = "/etc/ld.so.cache";
 
-// Its links are followed within the image.
+// The host's path for a file of the image. Links are resolved within the image, never out of it.
 std::string in_image(const RunSpec& spec, const std::string& path) {
   const MountTree tree(spec.mounts.image, {});
   return tree.source_of(tree.resolved(path));

@@ -14,17 +14,17 @@ namespace hansa {
 // `driver` is what the image gets of the host, and `folders` are where its libraries lie in the image.
 void make_libraries_known(const std::vector<Bind>& driver, const std::vector<std::string>& folders, RunSpec& spec);
 
-// NVIDIA's images bring a libcuda for older drivers. Returns whether this one's is newer than `driver_version`, and
-// then puts it first.
+// NVIDIA's images bring a forward-compatible libcuda for older drivers. If the image's is newer than `driver_version`,
+// this puts it first in the search order and returns true.
 bool prefer_compat(const std::string& driver_version, RunSpec& spec);
 
 class LibraryCache {
  public:
-  // Before the image is entered. `scratch` is a folder that the image can read.
+  // Construct it before the image is entered. `scratch` is a folder that is readable inside the image.
   LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer);
 
   const std::vector<Bind>& mounts() const { return mounts_; }
-  // Within the image, as the job's user. Empty, or what went wrong.
+  // Runs the host's ldconfig. Call it inside the image, as the job's user. Returns an error, or "".
   std::string rebuild() const;
 
  private:

@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// Those of Docker's that mean something with one user.
+// Keeps those of Docker's default capabilities that are of use in a namespace with a single user.
 bool keep_rights_over_files() {
   constexpr unsigned long kept = 1ul << CAP_CHOWN | 1ul << CAP_DAC_OVERRIDE | 1ul << CAP_FOWNER | 1ul << CAP_FSETID |
                                  1ul << CAP_KILL | 1ul << CAP_SETGID | 1ul << CAP_SETUID | 1ul << CAP_SETFCAP;

@@ -6,11 +6,11 @@
 
 namespace hansa {
 
-// As the job's user, in its root. False with errno set.
+// Call this as the job's user, after entering the job's root. Returns false with errno set on failure.
 bool become_root_inside();
-bool keep_rights_over_files();  // its last step, which an exec repeats
+bool keep_rights_over_files();  // drops other capabilities; an exec into the job calls it too
 
-// The program that makes the namespace. A process that has changed its user may not write its own map of users.
+// A newly executed helper makes the namespace, because a process that has changed its user may not write its uid_map.
 inline constexpr std::string_view hand_out_root_option = "--hand-out-root";
 int hand_out_root();
 

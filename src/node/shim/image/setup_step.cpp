@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view setup_shell_name = "hansa-setup";
 
-// These scripts set PATH anew, and the first folder of PATH has the job's own commands.
+// Sources a SIF image's environment scripts. They reset PATH, so the folder of the job's commands is put first again.
 constexpr const char* sif_lines = R"sh(
 [ -n "$BASH_VERSION" ] || alias source=.
 hansa_read() { for hansa_file in /.singularity.d/env/*.sh; do [ ! -f "$hansa_file" ] || . "$hansa_file"; done; }
@@ -27,8 +27,8 @@ set +eu
 PATH=$hansa_commands:$PATH
 )sh";
 
-// Where pip can't write to its Python, it installs for the user, which a venv forbids. The pause lets the clock of
-// files tick, so that all the step's files are older than the mark.
+// If pip can't write to its Python it installs for the user, which a venv forbids: PIP_PREFIX avoids that. The sleep
+// lets the file system's clock tick, so that all the step's files are older than the mark "-done" or "-failed".
 constexpr const char* setup_lines = R"sh(
 hansa_setup=$1; shift
 export PATH="${PATH%%:*}:$hansa_own/bin:$hansa_own/local/bin:$PATH:$HOME/.local/bin"
@@ -72,7 +72,7 @@ int remove_if_of_setup(const char* path, const struct stat* facts, int kind, FTW
   return 0;
 }
 
-// With the rights of the job's user.
+// Deletes in a child process with the rights of the job's user, because the job controls what is in its home.
 void clear_home_of_setup(const RunSpec& spec) {
   const pid_t child = fork_with(0);
   if (child > 0) ::waitpid(child, nullptr, 0);

@@ -11,13 +11,13 @@
 
 namespace hansa {
 
-// Puts all this before a command. The step runs once in a temporary folder: later commands only get its variables.
+// Wraps the command in a shell for all this. The setup step runs only once per run; later commands get its variables.
 void run_after_setup(const RunSpec& spec, std::vector<std::string>& arguments);
 
-// In the job's root, on such a command: an image may have no bash. Allocates nothing.
+// Falls back to /bin/sh for a command from run_after_setup() if the job's root has no bash. Allocates nothing.
 void choose_setup_shell(std::vector<char*>& arguments);
 
-// When no process of the job is left. Names a step that failed, and clears the temporary home of what the step left.
+// Call this when no process of the job is left. Reports a failed step, and removes the step's files from the home.
 void settle_setup(const RunSpec& spec, RunStatus& status);
 
 }  // namespace hansa

@@ -15,7 +15,6 @@ namespace {
 
 constexpr off_t copy_piece_bytes = 16 << 20;
 
-// Each with a slash before it.
 std::optional<std::vector<std::string>> entry_names(const std::string& folder) {
   std::vector<std::string> names;
   std::error_code error;
@@ -24,7 +23,7 @@ std::optional<std::vector<std::string>> entry_names(const std::string& folder) {
   return error ? std::nullopt : std::optional(std::move(names));
 }
 
-// Usable as a file's name.
+// The file's identity, with slashes replaced so that it can serve as a file name.
 std::string identity_at(const std::string& path) {
   auto identity = file_identity(Fd(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)).get());
   std::ranges::replace(identity, '/', '-');
@@ -40,13 +39,12 @@ bool is_untouched(const struct stat& was, const struct stat& now) {
          is_same_time(was.st_mtim, now.st_mtim) && is_same_time(was.st_ctim, now.st_ctim);
 }
 
-// Whether a copy back will write all of it in one piece. Else its holes would show what the original held.
+// Whether the file can be copied over its original in one piece. If it had holes, the old data would show in them.
 bool is_small_and_dense(const std::string& path, const struct stat& facts) {
   return facts.st_size <= copy_piece_bytes &&
          ::lseek(Fd(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC)).get(), 0, SEEK_HOLE) == facts.st_size;
 }
 
-// A link, a pipe or a socket.
 bool copy_special_file(const std::string& from, const std::string& to, const struct stat& facts) {
   if (!S_ISLNK(facts.st_mode)) return ::mknod(to.c_str(), facts.st_mode, 0) == 0;
   std::error_code error;
@@ -94,7 +92,7 @@ void FolderCopy::drop_changed(const std::string& original, const std::string& co
   drop_entry(original, copy);
 }
 
-// `copy` is empty below what is no folder any more.
+// Pass an empty `copy` when the job deleted a parent folder, or replaced it with a file.
 void FolderCopy::drop_entry(const std::string& original, const std::string& copy) {
   struct stat was {};
   struct stat now {};
@@ -129,7 +127,7 @@ bool FolderCopy::copy_back(const std::string& copy, const std::string& original)
   return is_whole;
 }
 
-// A path that is too long for the kernel is too long for a result.
+// Skips a path that is too long for the kernel: it could not be sent as a result either.
 bool FolderCopy::copy_entry(const std::string& from, const std::string& to) {
   struct stat facts {};
   if (::lstat(from.c_str(), &facts) != 0) return errno == ENOENT || errno == ENAMETOOLONG;
@@ -149,7 +147,7 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
   }
   if (has_spares_) {
     const auto original = spare_ + "/" + identity_at(from);
-    // Closed while it is empty: ext4 writes a truncated file out at its next close.
+    // Truncate and close the original before filling it: ext4 flushes a truncated file's data at its next close.
     if (Fd(::open(original.c_str(), O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC)).valid())
       ::rename(original.c_str(), to.c_str());
   }
@@ -162,9 +160,9 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
          take_attributes(target.get(), facts);
 }
 
-// The loop file shrinks when ext4 commits.
+// Frees a copied range on the guest's disk. The loop file shrinks only when ext4 commits, so this syncs now and then.
 void FolderCopy::give_up(int file, off_t at, off_t bytes) {
-  constexpr off_t block = 4096;  // a part of one would become zeros, and be copied again after a kill
+  constexpr off_t block = 4096;  // punch whole blocks: a partial one is zeroed, and recopied after a kill
   ::fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, (bytes + block - 1) / block * block);
   given_up_bytes_ += bytes;
   if (given_up_bytes_ < copy_piece_bytes) return;

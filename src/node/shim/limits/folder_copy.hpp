@@ -16,10 +16,10 @@
 
 namespace hansa {
 
-// Gives `to` the size and the data of `from`, and skips holes. Tells of each range that is copied.
+// Gives `to` the size and the data of `from`, and skips holes. Calls `copied` after each range that it has copied.
 bool copy_sparse_file(int from, int to, const std::function<void(off_t at, off_t bytes)>& copied = {});
 
-// Failures leave errno.
+// Methods that return false leave the cause in errno.
 class FolderCopy {
  public:
   using Owner = std::pair<uid_t, gid_t>;
@@ -29,11 +29,11 @@ class FolderCopy {
       : spare_(std::move(spare)), reserve_bytes_(reserve_bytes) {}
 
   bool copy_in(const std::string& original, const std::string& copy, Owner owner);
-  // Takes from the original all that is no longer so in the copy, except what copy_back() will overwrite. Without
-  // copy_in() before, it goes by the files' times.
+  // Removes from the original what the guest changed or deleted in the copy, except files that copy_back() will
+  // overwrite. If this object did not do the copy_in(), it compares the files' modification times.
   void drop_changed(const std::string& original, const std::string& copy);
-  // Adds a file or a folder. While the host has less than its reserve, the copy gives up each piece that has arrived.
-  // Another process can go on where this one was killed.
+  // Copies a file or folder back. While the host is short of its reserve, each copied piece is freed in the copy. If
+  // this process is killed, another one can continue.
   bool copy_back(const std::string& copy, const std::string& original);
   // Whether a copy back failed on a full disk.
   bool lacked_room() const { return lacked_room_; }
@@ -54,10 +54,10 @@ class FolderCopy {
 
   const std::string spare_;  // holds the originals of changed files, by the identity of their copies
   const std::uint64_t reserve_bytes_;
-  std::optional<Owner> owner_;                // on the way in
+  std::optional<Owner> owner_;                // set only during copy_in()
   std::map<std::string, Copied> copies_;      // by the path of the original
-  std::set<std::string> unchanged_;           // likewise
-  std::map<ino_t, std::string> first_names_;  // of files with several
+  std::set<std::string> unchanged_;           // paths of originals that the guest did not change
+  std::map<ino_t, std::string> first_names_;  // where each hard-linked file was first copied to
   off_t given_up_bytes_ = 0;
   bool has_spares_ = false;
   bool lacked_room_ = false;

@@ -16,7 +16,7 @@
 namespace hansa {
 namespace {
 
-// Beyond the limit, so that a job that was refused a write has clearly passed it.
+// The disk is this much larger than the limit, so that a job that gets ENOSPC has clearly exceeded the limit.
 constexpr std::uint64_t disk_slack_bytes = 8u << 20;
 // The names of the work folder on the disk, before and after the run.
 constexpr const char* arriving_work = "/arriving";
@@ -27,7 +27,7 @@ void remove_quietly(const std::string& path) {
   std::filesystem::remove_all(path, ignored);
 }
 
-// As many as the host can take back.
+// The number of inodes for the disk: at most half of the host's free ones, so that the files can be copied back.
 std::uint64_t files_for(std::uint64_t bytes, const std::string& host_folder) {
   const auto wanted = std::clamp<std::uint64_t>(bytes / 8192, 32'768, 16'000'000);
   struct statvfs host {};
@@ -35,7 +35,7 @@ std::uint64_t files_for(std::uint64_t bytes, const std::string& host_folder) {
   return counts_files ? std::min<std::uint64_t>(wanted, host.f_favail / 2) : wanted;
 }
 
-// Without holes, which would buy room for nothing. Its blocks don't tell, since the host may compress them.
+// Holes do not count, or sparse inputs would enlarge the disk. st_blocks can't be used, as the host may compress files.
 off_t data_bytes_of(const char* path, const struct stat& facts) {
   if (!S_ISREG(facts.st_mode)) return facts.st_size;
   const Fd file(::open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
@@ -72,7 +72,7 @@ GuestDisk::GuestDisk(const RunSpec& spec)
       mounted_(run_ + "/mounted"),
       copy_(run_ + "/replaced", static_cast<std::uint64_t>(spec.limits.disk_reserve_bytes)) {}
 
-// Half of the results must never pass for all. Without a work folder, they count as lost for lack of room.
+// If copying back fails, the work folder is removed, so that partial results are reported as lost and not as complete.
 bool GuestDisk::leave() {
   if (spec_.limits.disk_formatter.empty() || std::exchange(has_left_, true)) return true;
   for (const auto* folder : {&spec_.work_folder, &spec_.tmp_folder}) ::umount2(folder->c_str(), MNT_DETACH);
@@ -81,7 +81,7 @@ bool GuestDisk::leave() {
   if (are_lost) remove_quietly(spec_.work_folder);
   if (has_results_) point_link(run_ + live_link, ".");  // for readers that have just chosen that path
   ::unlink((run_ + disk_file).c_str());
-  remove_quietly(mounted_ + leaving_work);  // else the kernel writes it out first
+  remove_quietly(mounted_ + leaving_work);  // otherwise unmounting would first flush these files
   ::umount2(mounted_.c_str(), MNT_DETACH);
   ::rmdir(mounted_.c_str());
   return !is_hosts_fault;
@@ -140,7 +140,7 @@ Reason GuestDisk::why_full() const {
   return disk.f_favail == 0 ? Reason(ReasonCode::file_limit_of_site) : Reason();
 }
 
-// Only the costly sync proves it, since a job can make ext4 complain too. It reports each error once.
+// A job can make ext4 log errors too, so only a failing syncfs() is proof. That reports an error once, so remember it.
 bool GuestDisk::has_lost_writes() {
   if (!root_.valid() || has_lost_writes_) return has_lost_writes_;
   const auto before = std::exchange(complaints_, complaints_of_ext4(root_.get()));

@@ -24,11 +24,11 @@ class GuestDisk {
   bool leave();
   // Whether leave() may take noticeable time.
   bool holds_much() const;
-  // Where the logs are written; -1: as for any run.
+  // The folder for the job's logs on this disk, or -1 if the run has no such disk and logs to its control folder.
   int logs_folder() const { return logs_.get(); }
   // Empty while the job has room.
   Reason why_full() const;
-  // A full host refuses the writes to the loop file after the job was told that they worked.
+  // Whether data was lost because the host's disk was full: the loop file's writes fail after the job's have succeeded.
   bool has_lost_writes();
   // Takes over the disk of a wrapper that was killed.
   void recover();
@@ -40,8 +40,8 @@ class GuestDisk {
   bool bring_back();
 
   const RunSpec& spec_;
-  const std::string run_;      // its folder
-  const std::string mounted_;  // the disk
+  const std::string run_;      // the run's folder
+  const std::string mounted_;  // the disk's mount point
   FolderCopy copy_;
   Fd root_;
   Fd logs_;

@@ -19,7 +19,7 @@ const CgroupPlan* cgroup_of_processes(const RunSpec& spec) {
   return nullptr;
 }
 
-// By the job's own /proc. The folder of a process's threads has two more links than threads.
+// Counts the threads in the job's own /proc. The link count of a folder PID/task is its number of threads plus two.
 std::int64_t threads_beside(pid_t leader) {
   std::int64_t count = 0;
   std::error_code error;

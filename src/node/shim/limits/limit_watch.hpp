@@ -16,9 +16,9 @@ class LimitWatch {
  public:
   LimitWatch(const RunSpec& spec, GuestDisk& disk) : spec_(spec), disk_(disk) {}
 
-  // Looks, and says whether the job has had its time to end by itself.
+  // Checks the limits. Returns true once a limit was exceeded and the job has had five seconds to end by itself.
   bool must_end(pid_t leader);
-  // Makes a limit that was passed the run's ending.
+  // If a limit was exceeded, records that as the reason for the run's end.
   void blame(RunStatus& status) const;
 
  private:
@@ -30,7 +30,7 @@ class LimitWatch {
   std::int64_t passed_at_us_ = 0;
 };
 
-// In the job's process, where no cgroup counts its processes.
+// Call this in the job's process. It sets RLIMIT_NPROC if no cgroup limits the job's processes.
 void limit_processes(const RunSpec& spec);
 
 }  // namespace hansa

@@ -21,7 +21,7 @@
 namespace hansa {
 namespace {
 
-// All are named, since mke2fs.conf may have some that the kernel lacks. With these, formatting writes about 200 KiB.
+// Lists every feature, since mke2fs.conf may enable some that the kernel lacks. Formatting then writes about 200 KiB.
 constexpr const char* ext4_features =
     "none,has_journal,extent,flex_bg,sparse_super,sparse_super2,uninit_bg,dir_index,dir_nlink,filetype,ext_attr,"
     "large_file,huge_file,extra_isize";
@@ -32,7 +32,7 @@ std::string loop_problem(const std::string& what) {
   return what + ": " + std::strerror(errno);
 }
 
-// In a container, /dev does not follow the kernel.
+// Creates the device file if it is missing: in a container, new loop devices do not appear in /dev.
 Fd open_loop_device(const std::string& name) {
   const auto path = "/dev/" + name;
   unsigned kind = 0, number = 0;
@@ -42,7 +42,7 @@ Fd open_loop_device(const std::string& name) {
   return Fd(::open(path.c_str(), O_RDWR | O_CLOEXEC));
 }
 
-// Before Linux 5.8 that takes two steps.
+// Linux before 5.8 lacks LOOP_CONFIGURE, and needs LOOP_SET_FD and LOOP_SET_STATUS64 instead.
 bool attach_loop_file(int device, int file) {
   loop_config config{};
   config.fd = static_cast<std::uint32_t>(file);
@@ -64,7 +64,7 @@ bool mount_ext4(const std::string& device, const std::string& folder) {
 
 }  // namespace
 
-// It is formatted in memory, where the syncs of mke2fs cost nothing.
+// Formats a memfd and then copies it to `path`, because in memory the syncs of mke2fs cost nothing.
 std::string make_loop_file(const std::string& path, const std::string& formatter, std::uint64_t bytes,
                            std::uint64_t files) {
   const auto journal_mib = std::clamp<std::uint64_t>(bytes >> 28, 4, 64);
@@ -97,11 +97,11 @@ std::string make_loop_file(const std::string& path, const std::string& formatter
 std::string mount_loop_file(const std::string& path, const std::string& folder) {
   if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
     return loop_problem("unshare");
-  // The loop device holds the open file, and so its lock.
+  // The lock waits for an earlier mount to go: a loop device keeps its file open, and with it the lock.
   const Fd file(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (!file.valid() || ::flock(file.get(), LOCK_EX) != 0) return loop_problem(path);
   const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
-  // Others may take the free device first.
+  // Retry, because another process may take the free device first.
   for (int tries = 0; control.valid() && tries < 10'000; ++tries) {
     const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
     if (number < 0) break;

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// With room for at least `bytes` in `files` files. `formatter` is mke2fs.
+// Creates the file system with room for at least `bytes` in `files` files. `formatter` is the path of mke2fs.
 std::string make_loop_file(const std::string& path, const std::string& formatter, std::uint64_t bytes,
                            std::uint64_t files);
 

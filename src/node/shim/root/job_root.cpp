@@ -23,7 +23,6 @@ namespace {
 
 constexpr std::size_t accounts_bytes_max = 4u << 20;
 
-// Empty when it is not there.
 std::string real_source(const std::string& path) {
   std::error_code error;
   return std::filesystem::canonical(path, error);
@@ -34,7 +33,6 @@ std::filesystem::path shortest_spelling(const std::string& path) {
   return plain.has_filename() ? plain : plain.parent_path();
 }
 
-// The nearest that exists; empty if the job may not write there.
 std::string writable_folder_above(const std::filesystem::path& path) {
   auto folder = path.parent_path();
   while (folder.has_relative_path() && real_source(folder).empty()) folder = folder.parent_path();
@@ -42,7 +40,8 @@ std::string writable_folder_above(const std::filesystem::path& path) {
                                                                                                     : "";
 }
 
-// What the job writes there must last. At home that includes its user's folders, unless the site's cache lies in them.
+// Folders that MountTree must not rebuild, because the job's writes there must last. For a job that runs in its
+// submission folder these include its user's folders, unless the site's cache lies in them.
 std::vector<std::string> folders_for_mount_points(const RunSpec& spec) {
   const auto work = real_source(spec.work_folder);
   std::vector folders{work, real_source(spec.tmp_folder), spec.tmp_folder + "/.tmp", spec.tmp_folder + "/.var-tmp"};
@@ -67,7 +66,7 @@ class JobRoot {
     for (const auto& paths : {spec.shown, spec.isolation.read_only, {spec.tmp_folder, real_source(spec.tmp_folder)}}) {
       for (const auto& path : paths) tree_.keep(path);
     }
-    // Results in ../runs would vanish with the layer, so writing them fails.
+    // Keep the parent of the job's folder read-only: results written to ../runs would silently vanish with the layer.
     if (has_layer) tree_.write_to_root(std::filesystem::path(spec.variable("HANSA_FOLDER")).parent_path());
   }
 
@@ -96,7 +95,7 @@ class JobRoot {
   }
 
  private:
-  // An image may have /lib as a link to /usr/lib.
+  // Resolves the links in the path's parent folders within the new root: an image may have /lib as a link to /usr/lib.
   std::string followed(const std::string& path) const {
     const auto plain = shortest_spelling(path);
     return tree_.resolved(plain.parent_path()) + "/" + plain.filename().string();
@@ -108,8 +107,8 @@ class JobRoot {
     if (!source.empty() && path.size() > 1) wanted_[path] = {each.kind, source, path};
     return !source.empty();
   }
-  // An image's links, such as /home or /tmp, may give way to other mounts, so nothing is put where they lead.
-  // The host's links stay, as /etc/resolv.conf: an own root gets the file where they lead.
+  // Links of an image are not followed, because other mounts may replace them, as with /home or /tmp. Links of the host
+  // stay, such as /etc/resolv.conf, so a guest's own root gets the file at the link's target.
   void want_if_there(const Bind& each) {
     if (is_own_root_) return void(want(each, tree_.resolved(each.path)));
     want(each, spec_.mounts.image.empty() ? followed(each.path) : shortest_spelling(each.path).string());
@@ -119,7 +118,7 @@ class JobRoot {
     if (!want(each, path)) missing_ = each.source + ": " + std::strerror(errno);
   }
 
-  // The system comes first, so that other paths follow its links. In memory, since the run's folder may be far away.
+  // System folders come first, so that later paths follow their links. Uses a tmpfs: the run's folder may be remote.
   bool begin_own_root() {
     for (const std::string path : guest_system_folders) {
       const auto source = real_source(path);
@@ -130,7 +129,7 @@ class JobRoot {
     return ::mount("none", scratch_.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0;
   }
 
-  // As the private view has them: /tmp is the job's own, and /dev has its devices already.
+  // Adds the declared paths from the private view. There /tmp is already the job's own, and /dev has the right devices.
   void want_declared() {
     const auto want_all = [&](Bind::Kind kind, const std::vector<std::string>& paths) {
       for (const auto& path : paths) {
@@ -161,14 +160,14 @@ class JobRoot {
     }
   }
 
-  // The tasks on one node share it.
+  // Mounts a folder of the run at `path`. Its name includes the machine's, so the tasks on one node share it.
   void want_own_folder(const char* path, const char* name) {
     const auto folder = spec_.tmp_folder + name + machine_name();
     ::mkdir(folder.c_str(), 0700);
     want_if_there({Bind::writable, folder, path});
   }
 
-  // Programs such as PyTorch and ssh fail for a user without a name.
+  // Adds the job's user to passwd and group, because programs such as PyTorch and ssh fail for a user without a name.
   void want_account() {
     const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
     const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
@@ -179,7 +178,7 @@ class JobRoot {
     }
     want_with_line("passwd", name + ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group +
                                  "::" + home + ":/bin/sh\n");
-    // sshd gives each terminal to the group tty, and a job can give files only to its own.
+    // Give `tty` the job's group id: sshd changes each terminal to that group, and a job may use only its own group.
     want_with_line("group", name + ":x:" + group + ":\ntty:x:" + group + ":\n");
   }
 
@@ -201,7 +200,7 @@ class JobRoot {
   std::string missing_;
 };
 
-// Root keeps its right to mount, and loses its rights to files.
+// Takes the job's user for file access only, so that root can still mount but reaches only what that user may reach.
 bool use_files_as_user(const RunSpec& spec) {
   if (::syscall(SYS_setgroups, spec.groups.size(), spec.groups.data()) != 0) return false;
   ::setfsgid(spec.gid);
@@ -223,7 +222,7 @@ std::string enter_image(const RunSpec& spec, bool has_layer) {
   return problem;
 }
 
-// The outermost first: what lies within it is then there already.
+// The map sorts outer paths first. A path within one of them then already exists through the outer link.
 void link_into_home(const RunSpec& spec) {
   const auto home = spec.own_home();
   if (home.empty()) return;
@@ -231,7 +230,7 @@ void link_into_home(const RunSpec& spec) {
   for (const auto& each : spec.mounts.home_links) links[home + "/" + each.path] = each.source;
   std::error_code ignored;
   for (const auto& [path, target] : links) {
-    // In a workspace, the job's folder would pass for a part of it.
+    // A workspace gets no link to the job's folder, because that folder would seem to be a part of the workspace.
     if (spec.has_workspace() && target.substr(home_link_mark.size() - 1) == spec.variable("HANSA_FOLDER_COPY"))
       continue;
     std::filesystem::create_directories(path.parent_path(), ignored);

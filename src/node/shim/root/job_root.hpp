@@ -1,5 +1,5 @@
-// From a spec's mounts to the root of the process that becomes the job, or a task of it. Within its private view, if it
-// has one: what that hides stays hidden. Each returns what went wrong, or an empty text.
+// Builds the root of a job's or task's process from the spec's mounts. What the process's private view hides stays
+// hidden. Both enter_ functions return what went wrong, or an empty text.
 #pragma once
 
 #include <string>
@@ -8,13 +8,13 @@
 
 namespace hansa {
 
-// The host's files, or those that a guest is given, and what the job brought. As root, or in a user namespace.
+// For a job without an image: the host's files or a guest's subset, plus its mounts. Needs root or a user namespace.
 std::string enter_host_root(const RunSpec& spec);
 
-// As the job's user. `has_layer`: mount_image_layer() has worked.
+// Call this as the job's user. Pass `has_layer` if mount_image_layer() has succeeded.
 std::string enter_image(const RunSpec& spec, bool has_layer = false);
 
-// As the job's user: "~/project" leads to what it brought from there.
+// Call this as the job's user. It links paths such as ~/project in the job's home to what the job brought from there.
 void link_into_home(const RunSpec& spec);
 
 }  // namespace hansa

@@ -30,13 +30,13 @@ uid_t user_of_job(const RunSpec& spec) {
   return spec.switch_user ? spec.uid : ::geteuid();
 }
 
-// The look inside makes an automounter mount it.
+// Looks at "path/." first, so that an automounter mounts the folder and its real owner shows.
 bool is_owned_by(uid_t user, const std::string& path) {
   struct stat facts {};
   return (::stat((path + "/.").c_str(), &facts) == 0 || ::stat(path.c_str(), &facts) == 0) && facts.st_uid == user;
 }
 
-// What the operator declares by its exact name stays as the machine has it.
+// Skips the layer if the operator has declared exactly this path as shown, so that the job sees the machine's own.
 void add_unless_declared(const RunSpec& spec, ViewLayer layer, ViewLayers& layers) {
   std::error_code error;
   const auto is_same = [&](const std::string& shown) {
@@ -55,7 +55,7 @@ bool is_among_hidden(const RunSpec& spec, const std::string& path) {
   });
 }
 
-// The home of a service's account may be a folder of the system, such as /usr/sbin.
+// Hides a home only if the job's user owns it: a service account's home may be a system folder, such as /usr/sbin.
 void hide_account(const RunSpec& spec, ViewLayers& layers) {
   for (const auto& [path, own] : shared_folders)
     add_unless_declared(spec, {ViewLayer::replaced, path, spec.tmp_folder + own}, layers);
@@ -65,7 +65,7 @@ void hide_account(const RunSpec& spec, ViewLayers& layers) {
   }
 }
 
-// Whole folders are covered, because a login makes the sockets anew. The user's other files there stay in sight.
+// Covers whole folders, because a new login recreates the session's sockets. The user's other files there stay visible.
 void hide_session(const RunSpec& spec, ViewLayers& layers) {
   constexpr int entries_max = 64;
   const auto user = std::to_string(user_of_job(spec));
@@ -81,7 +81,7 @@ void hide_session(const RunSpec& spec, ViewLayers& layers) {
   }
 }
 
-// Read-only is not enough for the user's other groups: clone3() starts a process in any of them that it can open.
+// Hides the user's other cgroups. Read-only is not enough: clone3() can start a process in any cgroup that it can open.
 void hide_other_cgroups(const std::string& own, ViewLayers& layers) {
   std::filesystem::path top = own;
   while (top.has_relative_path() && is_owned_by(::geteuid(), top.parent_path() / "cgroup.procs"))
@@ -89,7 +89,7 @@ void hide_other_cgroups(const std::string& own, ViewLayers& layers) {
   if (top != own) layers.insert(layers.end(), {{ViewLayer::hidden, top}, {ViewLayer::shown, own}});
 }
 
-// RDMA would pass by a network of the guest's own.
+// InfiniBand devices are shown only with the host's network, because RDMA would bypass a guest's own network.
 void give_usual_devices(const RunSpec& spec, ViewChoice& choice) {
   auto& layers = choice.layers;
   const auto before = layers.size();
@@ -101,7 +101,6 @@ void give_usual_devices(const RunSpec& spec, ViewChoice& choice) {
   if (spec.isolation.call_filter == CallFilter::lifted) layers.push_back({ViewLayer::shown, "/dev/fuse"});
 }
 
-// Shows all that the folder holds, except the absent devices.
 void show_other_devices(const RunSpec& spec, const std::string& folder, ViewLayers& layers) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry(folder, error), end; entry != end; entry.increment(error)) {
@@ -134,7 +133,7 @@ void copy_closed_devices(const RunSpec& spec, ViewChoice& choice) {
   }
 }
 
-// A nested container can mount /proc only if nothing covers a part of it.
+// With the filter lifted, /proc stays whole: a nested container can mount /proc only if no part of it is covered.
 void hide_within_system(const RunSpec& spec, ViewLayers& layers) {
   for (const auto* path : {"/usr/home", "/usr/local/home", "/usr/local/run", "/usr/local/var", "/usr/scratch",
                            "/usr/var", "/etc/munge", "/sys/firmware"})
@@ -148,14 +147,13 @@ bool has_own_hosts(const RunSpec& spec) {
   return !spec.hosts.empty() || spec.isolation.network != GuestNetwork::host;
 }
 
-// A copy of a file of /etc with one more line before the others.
 bool copy_with_line(const RunSpec& spec, const std::string& name, const std::string& line) {
   std::error_code error;
   const auto text = read_file_at(AT_FDCWD, std::filesystem::canonical("/etc/" + name, error).c_str()).value_or("");
   return write_file_at(open_folder(spec.tmp_folder).get(), ("." + name).c_str(), line + "\n" + text, 0644);
 }
 
-// Apptainer starts no image for an id without a name.
+// Whether the guest needs lines in /etc/passwd and /etc/group: Apptainer starts no image for an id without a name.
 bool names_guest_to_runtime(const RunSpec& spec) {
   return !spec.mounts.image.empty() && spec.switch_user && !spec.isolation.guest.empty();
 }

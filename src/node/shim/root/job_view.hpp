@@ -9,10 +9,9 @@ namespace hansa {
 // Makes, in the run's temporary folder, what replaces folders and files of the machine. False with errno set.
 bool make_replacements(const RunSpec& spec);
 
-// Once the run's cgroups exist.
+// Call this only after the run's cgroups have been created.
 ViewChoice view_of(const RunSpec& spec);
 
-// Where this machine has mounted cgroups.
 std::vector<std::string> cgroup_mounts();
 
 }  // namespace hansa

@@ -12,7 +12,7 @@
 namespace hansa {
 namespace {
 
-// A mount takes bubblewrap longer the more there are.
+// A rebuilt folder with more entries gets links instead of mounts, because bubblewrap slows down with each mount.
 constexpr std::size_t mounted_entries_max = 64;
 constexpr int links_followed_max = 40;
 
@@ -20,7 +20,6 @@ std::string folder_above(const std::string& path) {
   return path.substr(0, path.rfind('/'));
 }
 
-// S_IFDIR and the like; 0 if there is nothing.
 mode_t type_at(const std::string& path) {
   struct stat facts {};
   return ::lstat(path.c_str(), &facts) == 0 ? facts.st_mode & S_IFMT : 0;
@@ -30,7 +29,7 @@ bool can_enter(const std::string& folder) {
   return type_at(folder) == S_IFDIR && type_at(folder + "/.") == S_IFDIR;
 }
 
-// The tasks of a step make the same ones in the job's own folders.
+// An existing mount point is fine: the tasks of a step all create the same ones in the job's own folders.
 bool make_mount_point(const std::string& path, bool is_folder) {
   if (is_folder) return ::mkdir(path.c_str(), 0755) == 0 || errno == EEXIST;
   return Fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)).valid() || errno == EEXIST;
@@ -63,7 +62,6 @@ std::string MountTree::source_of(const std::string& path) const {
   return (node.source == "/" && path != top ? "" : node.source) + path.substr(top.size());
 }
 
-// Empty if it is no link.
 std::string MountTree::link_at(const std::string& path) const {
   if (const auto found = nodes_.find(path); found != nodes_.end())
     return found->second.kind == Bind::link ? found->second.source : "";
@@ -96,7 +94,8 @@ bool MountTree::is_own(const std::string& folder) const {
   });
 }
 
-// An image is shown whole, because its programs find their libraries from their own real paths.
+// Mounts the folder at a hidden path, as the target of links. An image is mounted whole there, because its programs
+// find their libraries relative to their real paths.
 std::string MountTree::alias_of(const Node& folder) {
   rebuild("");
   const bool is_of_image = root_ != "/" && path_is_within(folder.source, root_);
@@ -141,7 +140,7 @@ void MountTree::rebuild(const std::string& folder) {
   nodes_[folder] = {can_write ? before.kind : Bind::read_only};
 }
 
-// For a new entry at this path. Rebuilding a folder of the job would lose what the job writes there.
+// Prepares the parent for a new entry at `path`. A folder of the job is never rebuilt: writes to it would be lost.
 bool MountTree::make_room(const std::string& path) {
   const auto above = folder_above(path);
   if (std::error_code error; is_in_layer(above)) {

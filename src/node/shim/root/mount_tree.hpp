@@ -19,32 +19,33 @@ namespace hansa {
 
 class MountTree {
  public:
-  // `own`: the job's folders, where mount points are simply made. Any root but "/" is read-only, and "" is empty.
+  // `own` lists the job's folders, where mount points are created directly. A `root` other than "/" is read-only, and
+  // "" stands for an empty one.
   MountTree(const std::string& root, std::vector<std::string> own);
 
-  // First: the root is a layer of this job, and so writable. If it lacks the folder `closed`, that one is read-only.
+  // Call this first if the root is a writable layer. If the layer lacks the folder `closed`, that is made read-only.
   void write_to_root(std::string closed);
 
-  // The way to this path stays, even through a rebuilt folder that the job may enter but not list.
+  // Keeps this path reachable, even through a rebuilt folder that the job may enter but not list.
   void keep(const std::string& path) { kept_.push_back(path); }
 
-  // A path comes before those within it. A link on the way becomes a folder, so the path is the real one and covers
-  // nothing that has another name. False if the job's own files are in the way.
+  // Add a path before the paths within it. A link among its parents becomes a folder, so that the mount covers nothing
+  // that has another name. Returns false if the job's own files are in the way.
   bool add(const Bind& wanted);
 
-  // With its links followed as the job would: never out of the root.
+  // Follows the links in `path` as the job would, so never out of the root.
   std::string resolved(const std::string& path) const;
   // Where the file at a resolved path is now; empty if it is yet to be made.
   std::string source_of(const std::string& path) const;
 
-  // Makes the new folders in `scratch`, and returns the mounts in their order, the root first. Nothing with errno set.
+  // Creates the new folders in `scratch`. Returns the mounts in order, the root first, or nullopt with errno set.
   std::optional<std::vector<Bind>> build(const std::string& scratch) const;
 
  private:
   struct Node {
     Bind::Kind kind = Bind::read_only;
     std::string source = {};  // empty: a new folder
-    std::string alias = {};   // a link to here will do in place of a mount
+    std::string alias = {};   // if set, a symbolic link to this path can replace the mount
   };
   using Nodes = std::map<std::string, Node>;  // by path; the root's is empty
 

@@ -20,7 +20,7 @@
 namespace hansa {
 namespace {
 
-// Only a dumpable process may write its own maps of users.
+// setuid() clears the dumpable flag. It is set again, because only a dumpable process may write its own uid_map.
 bool become_trial_user(const char* user, const char* group) {
   const auto number = [](const char* text) { return static_cast<uid_t>(std::strtoul(text, nullptr, 10)); };
   return ::geteuid() != 0 ||
@@ -41,7 +41,6 @@ std::string enter_image_in_child(const RunSpec& spec) {
   return status == 0 ? problem->data() : "the trial was killed";
 }
 
-// With an image that holds nothing.
 std::string try_runtime(const std::string& runtime, bool as_root = false) {
   RunSpec spec;
   spec.launch.is_root_inside = as_root;

@@ -30,7 +30,7 @@ namespace {
 constexpr const char* assembly_folder = "/proc/sys";
 constexpr int runtime_patience_ms = 60'000;
 
-// An entry of a rebuilt folder may have gone meanwhile, or be a mount that is stale or another user's.
+// A failed mount of a rebuilt folder's entry is ignored: the entry may be gone, a stale mount, or another user's mount.
 bool mount_in_assembly(const Bind& each) {
   char path[PATH_MAX];
   errno = ENAMETOOLONG;
@@ -41,14 +41,14 @@ bool mount_in_assembly(const Bind& each) {
   return each.kind != Bind::read_only || make_read_only(path, MS_NOSUID | MS_NODEV);
 }
 
-// Before Linux 5.12, one mount at a time.
+// Linux before 5.12 lacks mount_setattr(), so there each mount below the folder is remounted on its own.
 bool make_all_read_only(const std::string& folder) {
   mount_attr wanted{.attr_set = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOSUID};
   if (::mount_setattr(AT_FDCWD, folder.c_str(), AT_RECURSIVE, &wanted, sizeof wanted) == 0) return true;
   const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"), ::endmntent);
   while (const mntent* each = table ? ::getmntent(table.get()) : nullptr) {
     if (!path_is_within(each->mnt_dir, folder) || make_read_only(each->mnt_dir, MS_NOSUID)) continue;
-    if (errno != ENOENT && errno != EACCES && errno != EINVAL) return false;  // else it is covered or closed
+    if (errno != ENOENT && errno != EACCES && errno != EINVAL) return false;  // these mean unreachable anyway
   }
   return table != nullptr;
 }
@@ -72,7 +72,7 @@ bool is_bubblewrap(const std::string& runtime) {
   return runtime.find("bwrap", runtime.rfind('/')) != std::string::npos;
 }
 
-// Apptainer would leave it out with only a warning.
+// Whether a device is to appear under another path than on the host. Apptainer would omit it with only a warning.
 bool renames_device(const Bind& each) {
   return path_is_within(each.source, "/dev") && !path_is_within(each.source, "/dev/shm") && each.source != each.path;
 }
@@ -90,13 +90,13 @@ std::string csv_field(const std::string& text) {
   return field + '"';
 }
 
-// With --underlay it starts no FUSE program, which would end with it.
+// --underlay keeps Apptainer from starting a FUSE program, which would end when Apptainer does, before the job runs.
 std::vector<std::string> apptainer_words(const std::vector<Bind>& mounts) {
   std::vector<std::string> words{"--silent", "exec",
                                  "--userns", mounts.front().kind == Bind::writable ? "--writable" : "--underlay",
                                  "--pwd=/",  "--no-mount=home,cwd,tmp,hostfs,bind-paths"};
   for (auto each = mounts.begin() + 1; each != mounts.end(); ++each) {
-    if (each->path == "/dev") continue;  // it mounts that itself, and all others with nodev
+    if (each->path == "/dev") continue;  // Apptainer mounts /dev itself, and would make this mount nodev
     words.push_back("--mount=type=bind," + csv_field("source=" + each->source) + "," +
                     csv_field("destination=" + each->path) + (each->kind == Bind::read_only ? ",ro" : ""));
   }
@@ -139,7 +139,7 @@ bool enter_mounts(const std::vector<Bind>& mounts) {
          assemble(mounts, mount_in_assembly) && cover_root();
 }
 
-// A node that runs from its initial RAM disk can only cover that.
+// pivot_root() fails on a node that runs from its initial RAM disk. There the old root is only covered.
 bool enter_only_mounts(const std::vector<Bind>& mounts) {
   if (!assemble(mounts, mount_whole_in_assembly)) return false;
   return ::syscall(SYS_pivot_root, ".", ".") == 0 ? ::umount2(".", MNT_DETACH) == 0 : cover_root();

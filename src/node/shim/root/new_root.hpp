@@ -11,10 +11,9 @@ namespace hansa {
 
 // For the host's own files, as root or in a user namespace. Allocates nothing; false with errno set.
 bool enter_mounts(const std::vector<Bind>& mounts);
-// Tries it in a child.
+// Tries enter_mounts() in a child process.
 bool can_enter_mounts();
-// For a guest's own root, within its private view. Read-only holds for the mounts within too, and the host's root is
-// unmounted.
+// For a guest's own root, within its private view. Read-only applies to submounts too; the host's root is unmounted.
 bool enter_only_mounts(const std::vector<Bind>& mounts);
 
 // For an image, without privileges. bubblewrap or Apptainer starts this program in a container. That one hands its
@@ -24,7 +23,7 @@ std::string enter_container(const std::string& runtime, const std::vector<Bind>&
 
 inline constexpr std::string_view hand_out_option = "--hand-out-namespaces";
 int hand_out_namespaces(int socket = 0);
-// False with errno set.
+// Joins the namespaces and the root that hand_out_namespaces() has sent. Returns false with errno set on failure.
 bool join_namespaces(const Fd& user, const Fd& files, const Fd& root);
 
 }  // namespace hansa

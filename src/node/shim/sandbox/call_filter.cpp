@@ -11,7 +11,7 @@
 namespace hansa {
 namespace {
 
-// A key's number reaches it from any namespace of its owner.
+// Keyrings are not isolated by namespaces: a process can reach any key of its user by the key's number.
 constexpr const char* keyring_calls[] = {"add_key", "keyctl", "request_key"};
 
 constexpr const char* namespace_calls[] = {"chroot",     "fsconfig",      "fsmount",     "fsopen",    "fspick",
@@ -31,7 +31,7 @@ constexpr const char* machine_calls[] = {
 
 class CallRules {
  public:
-  // Programs of 32 bits run under the same rules. Without SSB, kernels before 5.16 slow a filtered process down.
+  // The rules cover 32-bit programs too. Without the SSB flag, kernels before 5.16 slow a filtered process down.
   CallRules() {
     note(::seccomp_attr_set(rules_.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ERRNO(ENOSYS)));
     ::seccomp_attr_set(rules_.get(), SCMP_FLTATR_CTL_SSB, 1);
@@ -44,7 +44,6 @@ class CallRules {
       note(::seccomp_rule_add(rules_.get(), SCMP_ACT_ERRNO(error), call, 0));
   }
 
-  // By the first argument.
   void refuse_if(int call, std::uint32_t mask, std::uint32_t value) {
     const scmp_arg_cmp first{0, SCMP_CMP_MASKED_EQ, mask, value};
     note(::seccomp_rule_add_array(rules_.get(), SCMP_ACT_ERRNO(EPERM), call, 1, &first));
@@ -74,7 +73,8 @@ void refuse_namespaces(CallRules& rules) {
     rules.refuse_if(SCMP_SYS(clone), flag, flag);
 }
 
-// All bits at once only ask for the present value. So a bit is refused where the one before it, in a ring, is not set.
+// personality(0xffffffff) only queries, and must pass. So each bit is refused only if the checked bit before it, in a
+// ring, is clear. That catches every other value with a forbidden bit.
 void refuse_personalities(CallRules& rules) {
   std::uint32_t before = 1u << 31;
   for (std::uint32_t bit = 1; bit != 0; bit <<= 1) {
@@ -89,7 +89,8 @@ void refuse_personalities(CallRules& rules) {
 bool filter_calls(CallFilter filter) {
   if (filter == CallFilter::none) return true;
   constexpr long join_session_keyring = 1;
-  ::syscall(SYS_keyctl, join_session_keyring, nullptr);  // file systems search it; a kernel may have none
+  // Leave the host's session keyring, which file systems search. This fails harmlessly in a kernel without keyrings.
+  ::syscall(SYS_keyctl, join_session_keyring, nullptr);
   CallRules rules;
   for (const auto* name : keyring_calls) rules.refuse(name);
   rules.refuse_if(SCMP_SYS(socket), ~0u, AF_VSOCK);

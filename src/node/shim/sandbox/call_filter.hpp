@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// For the caller and all that it starts. It also leaves its session's keyring. False with errno set.
+// Filters the caller and all that it starts, and gives it a new session keyring. False with errno set on failure.
 bool filter_calls(CallFilter filter);
 
 }  // namespace hansa

@@ -15,7 +15,7 @@
 namespace hansa {
 namespace {
 
-// As slirp4netns makes them: 10.0.2.0/24 and 10.0.2.2.
+// The defaults of slirp4netns: the subnet 10.0.2.0/24 and the gateway 10.0.2.2.
 constexpr auto guests_subnet = ipv4_range(0x0a000200, 24);
 constexpr std::uint32_t guests_gateway = 0x0a000202;
 constexpr auto loopback_range = ipv4_range(0x7f000000, 8);
@@ -24,7 +24,7 @@ std::uint32_t ipv4_of(const sockaddr* address) {
   return ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
 }
 
-// A loopback device answers to its whole subnet, and any other to the subnet's broadcasts.
+// Blocks a host interface's address and broadcast address. A loopback device answers its whole subnet, so block that.
 void close_interface(const ifaddrs& interface, GuestRoutes& routes) {
   const auto address = ipv4_of(interface.ifa_addr), mask = ipv4_of(interface.ifa_netmask);
   routes[ipv4_range(address)] = routes[ipv4_range(address | ~mask)] = false;
@@ -70,7 +70,7 @@ bool add_route(const Fd& socket, const IpRange& range, bool is_open) {
   return tell_kernel(socket, RTM_NEWROUTE, route, is_open ? sizeof route : offsetof(Route, gateway));
 }
 
-// A socket that names its device sends multicasts without asking the routes. Only a kernel with IPsec can refuse them.
+// A socket bound to a device sends multicasts without a route, so an IPsec policy blocks them, if the kernel has IPsec.
 void block_multicasts() {
   xfrm_userpolicy_info rule{};
   rule.sel.family = AF_INET;

@@ -11,13 +11,13 @@
 
 namespace hansa {
 
-// Whether each range is open. The narrowest one that has an address decides.
+// Maps each address range to whether it is reachable. The narrowest range that contains an address decides.
 using GuestRoutes = std::map<IpRange, bool>;
 
-// In the host's network. Nothing with errno set.
+// Call this in the host's network namespace, whose addresses it reads. Returns nullopt with errno set on failure.
 std::optional<GuestRoutes> routes_for_guest(const std::vector<std::string>& reachable);
 
-// In the guest's network, once it is connected. False with errno set.
+// Call this in the guest's network namespace, once slirp4netns has connected it. False with errno set on failure.
 bool add_routes(const GuestRoutes& routes);
 
 }  // namespace hansa

@@ -24,7 +24,7 @@ void try_sandbox(FieldText& out) {
   });
   out.add("own_root", why.empty());
   if (!why.empty()) out.add("no_root", to_text(why));
-  // A kernel that has filters goes on to read this one.
+  // A kernel that supports seccomp filters tries to read the null filter, and so fails with EFAULT.
   out.add("call_filter", ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, nullptr) != 0 && errno == EFAULT);
   out.add("own_sockets", try_in_namespaces(0, [] { return isolated_if(forbid_foreign_sockets()); }).empty());
   out.add("network_helper", find_network_helper());

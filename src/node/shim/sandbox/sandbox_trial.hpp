@@ -5,7 +5,7 @@
 
 namespace hansa {
 
-// Adds "own_root" or why there is "no_root", "call_filter", "own_sockets" and "network_helper".
+// Adds the fields "own_root", "call_filter", "own_sockets" and "network_helper", and on failure "no_root" with why.
 void try_sandbox(FieldText& out);
 
 }  // namespace hansa

@@ -56,7 +56,7 @@ class Sampler {
     return ::poll(&wait, 1, 0) == 0;
   }
 
-  // Only a job's own processes may fill its card, so that counts before the start alone.
+  // Used memory and MIG are faults only before the job starts. Later, the job's own processes may fill the card.
   void read_cards() {
     if (report_.cards.empty()) return;
     reader_.read(report_.cards);
@@ -95,7 +95,7 @@ class Sampler {
     return pids;
   }
 
-  // There is one for each connection to a server, and they share nearly all their memory.
+  // The memory of execs is not counted: each connection to a server has one, and they share nearly all their pages.
   static bool is_exec(pid_t pid) {
     std::string name;
     std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;

@@ -6,8 +6,8 @@
 
 namespace hansa {
 
-// What the wrapper sends. The answer to a question is the question, a byte for each card's CardFault, and nothing else.
-// When a sample finds other faults than before, the sampler sends them unasked, with the question 0.
+// A message from the wrapper. The sampler answers a `question` with that number, then one CardFault byte for each card.
+// When a sample finds that the faults have changed, it sends them unasked, with the number 0.
 struct SamplerOrder {
   std::int64_t job_started_us = 0;  // not 0: sampling begins
   std::uint8_t question = 0;        // not 0: read the cards now

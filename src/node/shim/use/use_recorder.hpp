@@ -10,7 +10,7 @@ namespace hansa {
 
 class UseRecorder {
  public:
-  // It stands for the time since the sample before it.
+  // The sample is weighted by the time since the sample before it.
   void add(const UseSample& sample);
   // The cards' products and sizes are left to the caller.
   RunUse use() const;
@@ -22,7 +22,7 @@ class UseRecorder {
 
     MeanAndPeak result() const;
   };
-  // Its figures are processor and memory, then load and memory of each card.
+  // A stretch of time. `figures` holds CPU and memory, and then the load and memory of each card.
   struct Span {
     std::uint32_t end_s = 0;
     std::vector<Figure> figures;
@@ -34,7 +34,7 @@ class UseRecorder {
   UseSample latest_;
   Span whole_;
   std::vector<Span> spans_;
-  std::uint32_t span_s_ = 1;  // doubles when there are too many
+  std::uint32_t span_s_ = 1;  // the length of a span; doubles when there are too many spans
 };
 
 }  // namespace hansa

@@ -16,7 +16,7 @@ namespace hansa {
 UseWatch::UseWatch(int control_folder, const RunSpec& spec, Cards cards)
     : control_(control_folder), spec_(spec), cards_(std::move(cards)) {
   if (cards_.size() > RunUse::cards_max) cards_.resize(RunUse::cards_max);
-  // As a descendant, its work could keep a session from being idle.
+  // A session with an idle limit needs a detached sampler too: a descendant's CPU time would count as its work.
   if (!cards_.empty() || spec.launch.idle_s.value_or(0) > 0) start_sampler(true);
 }
 
@@ -33,7 +33,7 @@ void UseWatch::start_sampler(bool is_detached) {
   const pid_t child = ::fork();
   if (child == 0) {
     if (is_detached && ::fork() != 0) ::_exit(0);
-    ::setsid();  // it is no process of the job
+    ::setsid();  // a session of its own, so that it does not count as a process of the job
     constexpr int line = 3, control = 4;
     const int spare = ::fcntl(control_, F_DUPFD, control + 1);
     ::dup2(far_end.get(), line);
@@ -66,7 +66,7 @@ const Card* UseWatch::ask_for_fault(int patience_ms) {
   return faulty == cards_.end() ? nullptr : &*faulty;
 }
 
-// A driver takes a moment to free the memory of the job before.
+// A card whose memory is in use is checked twice more, because a driver takes a moment to free the previous job's.
 Reason UseWatch::check_before_start() {
   constexpr int patience_ms = 3'000;
   if (!spec_.cards.are_checked) return {};
@@ -89,10 +89,10 @@ void UseWatch::tick() {
   job_started(started_us_);
 }
 
-// A job may also hang on a broken card until its time is over.
+// The cards are also checked after a time limit, because a job may hang on a broken card until then.
 void UseWatch::blame_cards(RunStatus& status) {
   constexpr int patience_ms = 10'000;
-  // A run that began while the tool hung has the daemon's ids, but no check before its start.
+  // Also check a run that skipped the check at its start because the vendor's tool hung. Such a run still has `ids`.
   if (!spec_.cards.are_checked && spec_.cards.ids.empty()) return;
   const bool has_failed =
       (status.ending == RunEnding::exited && status.code != 0) || status.ending == RunEnding::time_limit;

@@ -13,13 +13,13 @@ namespace hansa {
 
 class UseWatch {
  public:
-  // Before the job starts, and before the wrapper leaves the machine's mount namespace.
+  // Construct it before the job starts, and before the wrapper leaves the machine's mount namespace.
   UseWatch(int control_folder, const RunSpec& spec, Cards cards);
 
   // Why the job must not start on its cards. Empty also if they don't answer within a few seconds.
   Reason check_before_start();
   void job_started(std::int64_t started_us);
-  // About once a second while the job runs.
+  // Call this about once a second while the job runs.
   void tick();
   // Turns the failure of a job whose card has broken into a failure of the node.
   void blame_cards(RunStatus& status);
@@ -27,7 +27,7 @@ class UseWatch {
  private:
   void start_sampler(bool is_detached);
   void send(const SamplerOrder& order) const;
-  // The first faulty one; null if there is none. Without an answer in time, the last reading counts.
+  // Returns the first faulty card, or null. If the sampler does not answer in time, its last reading is used.
   const Card* ask_for_fault(int patience_ms);
 
   const int control_;
