@@ -1,4 +1,4 @@
-// Tells the graphics that are built into a processor of AMD or Intel from a card.
+// Tells the integrated graphics of an AMD or Intel processor from a discrete card.
 #pragma once
 
 #include <optional>
@@ -8,11 +8,11 @@
 
 namespace hansa {
 
-// By the driver's files. Nothing if they don't tell.
+// Decides by the driver's files in /sys. Returns nullopt if they don't tell.
 std::optional<bool> is_built_in(const AcceleratorVendor& vendor, const Card& card, const CardPlace& place);
 
-// By the name that the vendor's tool prints. This is weaker evidence: AMD's tool also calls a card that is newer than
-// the tool "AMD Radeon Graphics".
+// Decides by the product name that the vendor's tool prints. This is weaker evidence: AMD's tool also prints "AMD
+// Radeon Graphics" for a card that is newer than the tool.
 bool names_built_in(const AcceleratorVendor& vendor, const std::string& product);
 
 }  // namespace hansa

@@ -37,7 +37,7 @@ void add_libraries(const AcceleratorVendor& vendor, CdiEdits& edits) {
   }
 }
 
-// Images expect Ascend's driver at its usual path, wherever the host has it.
+// Maps a path of Ascend's driver, as images expect it, to the place where this host has installed the driver.
 std::string on_host(std::string path) {
   constexpr std::string_view usual = "/usr/local/Ascend";
   if (!path.starts_with(usual)) return path;
@@ -59,7 +59,7 @@ CdiEdits driver_by_table(const AcceleratorVendor& vendor) {
   return edits;
 }
 
-// Ascend's driver remembers the owner of the device that was opened last, so a job can't have copies of its devices.
+// On Ascend a job joins the devices' group. Copies would not work: the driver remembers the last opened device's owner.
 CdiEdits devices_by_table(const AcceleratorVendor& vendor, const Card& card) {
   CdiEdits edits;
   for (const auto& paths : {card.devices, paths_matching(vendor.files.shared)}) {
@@ -74,7 +74,7 @@ CdiEdits devices_by_table(const AcceleratorVendor& vendor, const Card& card) {
   return edits;
 }
 
-// A file goes stale when the driver is upgraded.
+// Whether all files that the CDI entry names still exist. A CDI file goes stale when the driver is upgraded.
 bool is_current(const CdiEdits& edits) {
   return std::ranges::all_of(edits.binds, [](const Bind& each) {
     return each.kind == Bind::link || ::access(each.source.c_str(), F_OK) == 0;
@@ -114,7 +114,7 @@ bool has_driver(const AcceleratorVendor& vendor, const Card& card) {
          });
 }
 
-// Ubuntu's ldconfig is a script.
+// On Ubuntu, ldconfig is a shell script, and the program itself is called ldconfig.real.
 std::string ldconfig_program() {
   const auto real = find_program("ldconfig.real", "/sbin:/usr/sbin");
   return real.empty() ? find_program("ldconfig", "/sbin:/usr/sbin") : real;

@@ -6,19 +6,18 @@
 
 namespace hansa {
 
-// Where an image finds the driver's single libraries.
+// The folder inside an image in which the driver's libraries are mounted one by one.
 inline constexpr const char* driver_folder = "/run/hansa-driver";
 
-// Fills in `access` of the `wanted` cards: from the vendor's CDI file, or from the table of vendors where that file is
-// missing or names files that are gone. `all` has the vendor's cards on this machine. The table's driver is looked for
-// only `with_driver`.
+// Fills in `access` of the `wanted` cards from the vendor's CDI file, or from the table in vendors.cpp if that file is
+// missing or stale. `all` has the vendor's cards on this machine. The table's driver files need `with_driver`.
 void describe_access(const AcceleratorVendor& vendor, const CdiChoice& choice, const Cards& all, bool with_driver,
                      Cards& wanted);
 
-// Whether a job in an image can use this card.
+// Whether `card.access` includes the driver files that a job in an image needs.
 bool has_driver(const AcceleratorVendor& vendor, const Card& card);
 
-// The host's own program, which is static. Empty if there is none.
+// The path of the host's ldconfig, which is statically linked and so also runs in an image. Empty if there is none.
 std::string ldconfig_program();
 
 }  // namespace hansa

@@ -36,7 +36,7 @@ std::vector<std::string> probe_environment(const AcceleratorVendor& vendor, cons
   }
   for (char** each = ::environ; *each != nullptr; ++each) {
     if (std::strstr(*each, "_VISIBLE_DEVICES=") == nullptr)
-      variables.emplace_back(*each);  // the first of a name counts
+      variables.emplace_back(*each);  // of duplicate names the first wins, so those above take precedence
   }
   return variables;
 }

@@ -41,7 +41,7 @@ bool CardReader::ask_driver(Cards& cards) {
   return false;
 }
 
-// Older drivers list no card at all while one is lost.
+// While one card is lost, older drivers list no card at all. Each card is then queried on its own (`singly`).
 bool CardReader::ask_nvidia_smi(Cards& cards, bool singly) {
   std::vector<std::string> words{"nvidia-smi", nvidia_query, "--format=csv,noheader,nounits"};
   if (singly) words.push_back("--id=" + cards.front().id);
@@ -55,7 +55,7 @@ bool CardReader::ask_nvidia_smi(Cards& cards, bool singly) {
   return true;
 }
 
-// A sleeping card refuses the driver's files. A card that is awake must tell its load or its count of errors.
+// Whether a card fails to answer. Only an active card must report its load or error count; a sleeping one never does.
 static bool is_silent_in_sysfs(const std::string& folder) {
   const auto power = value_after("", driver_file_text(folder + "power/runtime_status"));
   const auto refuses = [&](const char* file, const char* name) {
@@ -87,7 +87,7 @@ bool CardReader::read_sysfs(Cards& cards) const {
   return true;
 }
 
-// The sources don't say to which stream nvidia-smi writes that a card is lost, so both are read.
+// Returns stdout and stderr together, because it is not documented on which of them nvidia-smi reports a lost card.
 std::string CardReader::run_tool(std::vector<std::string> words) {
   if (stuck_ > 0 && ::waitpid(stuck_, nullptr, WNOHANG) == 0) return {};
   stuck_ = 0;

@@ -1,7 +1,6 @@
 // CardReader: asks the driver for its cards' use and health, by their identities.
 //
-// A call can take ten seconds, and a driver can hold it for ever. So only a thread or process that nothing waits for
-// may call it.
+// A call can take ten seconds, or hang in the driver for ever. Call it only where nothing else waits for the caller.
 #pragma once
 
 #include <sys/types.h>
@@ -22,7 +21,7 @@ class CardReader {
       const AcceleratorVendor& vendor, CardPlace place, std::function<bool()> goes_on = [] { return true; })
       : vendor_(vendor), place_(std::move(place)), goes_on_(std::move(goes_on)) {}
 
-  // False if the driver tells nothing. Then the cards keep their faults, and their use is not measured.
+  // Returns false if the driver gives no answer. The cards then keep their faults, and their use is not measured.
   bool read(Cards& cards);
   // Whether the last tool had to be killed.
   bool has_hung() const { return has_hung_; }

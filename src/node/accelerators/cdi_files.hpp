@@ -14,13 +14,13 @@ class CdiFiles {
  public:
   explicit CdiFiles(const CdiChoice& choice);
 
-  // The entry that has this card's device and no other card's. An entry's name may count in another order.
+  // Finds the entry that has this card's device and no other card's. Names are ignored, as they may count differently.
   std::optional<CdiEdits> for_card(const Card& card, const Cards& all) const;
-  // Device 3 is called "3", "gpu3" in the kind "vendor.com/gpu", or is part of "all".
+  // Finds the entry by its name. For device 3 that is "3", or "gpu3" in the kind "vendor.com/gpu", or else "all".
   std::optional<CdiEdits> for_number(const std::string& number) const;
-  // Whether the files surely describe the pool. A machine's only kind may be that of a network card.
+  // False if the files were taken only because the machine has a single CDI kind, which might be a network card's.
   bool are_sure() const { return are_sure_; }
-  // A file that can't be read, with the reason. It matters only if no other describes the devices.
+  // The path and error of an unreadable CDI file, or empty. It matters only if no other file describes the devices.
   const std::string& broken() const { return broken_; }
 
  private:

@@ -65,7 +65,7 @@ class CdiReader {
         edits);
   }
 
-  // "create-symlinks --link TARGET::PATH" and "update-ldcache --folder PATH".
+  // Reads the arguments of the hooks "create-symlinks --link TARGET::PATH" and "update-ldcache --folder PATH".
   void add_hook(int hook, CdiEdits& edits) {
     std::string option;
     for (const int argument : items(hook, "args")) {
@@ -97,7 +97,7 @@ class CdiReader {
   std::int64_t work_left_ = std::int64_t{4} * cdi_bytes_max;  // aliases can repeat a node any number of times
 };
 
-// libyaml takes quadratic time for deep brackets.
+// Deep nesting is refused before parsing, because libyaml takes quadratic time for it.
 bool nests_deeply(std::string_view text) {
   constexpr int depth_max = 100;
   int depth = 0;

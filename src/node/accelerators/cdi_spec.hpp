@@ -14,14 +14,14 @@ namespace hansa {
 
 inline constexpr std::size_t cdi_bytes_max = 1u << 20;
 
-// Hooks are not run. Those that make links or name folders of libraries are read from their arguments.
+// A spec's `containerEdits`. Hooks are not run: links and library folders are read from the hooks' arguments instead.
 struct CdiEdits {
   std::vector<Bind> binds;
   std::vector<std::string> environment;  // "NAME=value"
   std::vector<std::string> library_folders;
   std::vector<gid_t> groups;
 
-  void add(const CdiEdits& more);  // without what it has already
+  void add(const CdiEdits& more);  // skips duplicates
 };
 
 struct CdiSpec {
@@ -31,7 +31,7 @@ struct CdiSpec {
   std::string problem;  // not empty: the text is no specification
 };
 
-// JSON or YAML.
+// Accepts JSON and YAML.
 CdiSpec parse_cdi(std::string_view text);
 
 }  // namespace hansa

@@ -18,12 +18,12 @@ std::vector<std::string> products_by_tool(const AcceleratorVendor& vendor, const
   if (!words.empty()) words.front() = find_program(words.front(), place.search_path);
   if (words.empty() || words.front().empty()) return {};
   const auto printed = printed_by(words, std::chrono::seconds(10)).value_or("");
-  // Hygon's toolkit has a rocm-smi of its own.
+  // Hygon's toolkit also installs a rocm-smi, whose cards must not be counted as AMD's.
   if (vendor.name == "AMD" && !find_matches("haiguang|hygon|[dh]cu\\[", printed, 0).empty()) return {};
   return find_matches(vendor.naming.product, printed, 1);
 }
 
-// A render node alone may be a processor's graphics.
+// A card that is known only by its render node is skipped: it may be a processor's integrated graphics.
 std::vector<std::string> products_by_driver(const AcceleratorVendor& vendor, const CardPlace& place) {
   std::vector<std::string> products;
   auto cards = find_cards(vendor, place);
@@ -34,7 +34,7 @@ std::vector<std::string> products_by_driver(const AcceleratorVendor& vendor, con
   return products;
 }
 
-// A product that is newer than the table keeps its words.
+// For a product that the table of vendors does not know, the chip's name is built from the words of the product name.
 std::string chip_of_product(const std::string& product, const AcceleratorVendor& vendor) {
   auto name = chip_in(product, vendor);
   if (!name.empty()) return name;

@@ -1,5 +1,4 @@
-// Which models of accelerators this machine has: by each vendor's tool or, where that names none, by the driver's
-// files.
+// Finds the models of this machine's accelerators, by the vendor's tool or, failing that, by the driver's files.
 #pragma once
 
 #include <string>
@@ -12,10 +11,10 @@ namespace hansa {
 struct FoundAccelerator {
   std::string model;         // "nvidia-a100"; the vendor alone where nothing names the chip
   std::string chip;          // "a100"; may be empty
-  bool is_built_in = false;  // into the processor; it still takes one of the vendor's numbers
+  bool is_built_in = false;  // integrated graphics, which still take one of the vendor's device numbers
 };
 
-// In the order of the vendor's numbers. Its tool has ten seconds.
+// Returns the cards in the vendor's numbering. The vendor's tool gets ten seconds to answer.
 std::vector<FoundAccelerator> find_accelerators(const AcceleratorVendor& vendor, const CardPlace& place);
 
 }  // namespace hansa

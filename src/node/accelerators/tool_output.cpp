@@ -21,7 +21,6 @@ Cells cells_of(const std::string& text, char separator) {
   return cells;
 }
 
-// For "[N/A]" and the like, `not_measured`.
 std::int32_t figure_in(const std::string& text) {
   std::int32_t figure = not_measured;
   std::from_chars(text.data(), text.data() + text.size(), figure);
@@ -33,7 +32,7 @@ void set_memory(Card& card, const std::string& used, const std::string& total) {
   if (figure_in(total) > 0) card.memory_mib = static_cast<std::uint64_t>(figure_in(total));
 }
 
-// Until the text describes it.
+// Marks all cards as lost. The caller then overwrites the fault of each card that the tool's output describes.
 void take_for_lost(Cards& cards) {
   for (auto& card : cards) {
     card.fault = CardFault::lost;
@@ -96,7 +95,7 @@ bool read_npu_rows(const Cells& first, const Cells& second, Cards& cards) {
   return true;
 }
 
-// By "Card 3/Health State/Device": the same key occurs in several sections.
+// Parses cnmon's indented output. Keys are paths such as "Card 3/Health State/Device", since names repeat in sections.
 std::map<std::string, std::string> cnmon_values(const std::string& text) {
   std::map<std::string, std::string> values;
   std::vector<std::pair<std::size_t, std::string>> sections;  // with their indents
@@ -153,7 +152,7 @@ bool read_npu_smi(const std::string& text, Cards& cards) {
   return has_rows;
 }
 
-// The words for bad health are not published, so every word but "Good" counts.
+// cnmon's words for bad health are not published, so every value but "Good" or a blank counts as a fault.
 bool read_cnmon(const std::string& text, Cards& cards) {
   auto values = cnmon_values(text);
   if (std::ranges::none_of(values, [](const auto& each) { return each.first.ends_with("/Product Name"); }))
@@ -176,7 +175,7 @@ bool read_cnmon(const std::string& text, Cards& cards) {
   return true;
 }
 
-// nvidia-smi puts each error into brackets, so an error that nobody has seen yet counts too.
+// nvidia-smi prints its errors in brackets, so any bracketed text counts, even an error that is not listed here.
 bool is_error_of_tool(const std::string& cell) {
   const auto text = in_lower_case(cell);
   const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };

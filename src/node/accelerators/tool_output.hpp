@@ -13,8 +13,8 @@ inline constexpr const char* nvidia_query =
     "--query-gpu=pci.bus_id,memory.total,memory.used,utilization.gpu,mig.mode.current,"
     "ecc.errors.uncorrected.volatile.total,pstate,name";
 
-// They return whether the text says anything about any card. Then a card that it lacks is lost.
-// `is_cut_short` is set if nvidia-smi has stopped at a lost card, so that the others must be asked for singly.
+// Each returns whether the text describes any card. If so, the cards that it does not mention are marked as lost.
+// `is_cut_short` is set if nvidia-smi stopped at a lost card, so that the others must be queried one by one.
 bool read_nvidia_smi(const std::string& text, Cards& cards, bool& is_cut_short);
 bool read_npu_smi(const std::string& text, Cards& cards);
 bool read_cnmon(const std::string& text, Cards& cards);

@@ -20,7 +20,6 @@ std::string sample_text(const UseSample& sample) {
   return text;
 }
 
-// What is missing or negative counts as not measured.
 class Figures {
  public:
   explicit Figures(std::string_view text) : in_(std::string(text)) {}
@@ -43,7 +42,7 @@ UseSample sample_in(std::string_view text, std::size_t cards) {
   return sample;
 }
 
-// It is shown to people, and becomes a label of a metric.
+// Keeps at most 64 printable ASCII characters, because the name is shown to people and becomes a metric's label.
 std::string plain_name(std::string_view text) {
   std::string name(text.substr(0, 64));
   std::erase_if(name, [](char c) { return c < ' ' || c > '~'; });

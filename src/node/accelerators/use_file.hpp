@@ -20,7 +20,7 @@ struct UseReport {
   Cards cards = {};  // their numbers, ids, faults, products and sizes
 
   std::string to_text() const;
-  // Any bytes give a report within the limits of RunUse.
+  // Accepts untrusted bytes: the report always stays within the limits of RunUse.
   static UseReport from_text(std::string text);
   static UseReport read(int control_folder);
 };

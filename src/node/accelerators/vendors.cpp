@@ -17,14 +17,13 @@ constexpr const char* nvidia_chips =
     "([rg]tx[ _-]?(pro[ _-]?)?a?[0-9]{4}|[1-5]0[5-9]0)( ?(ti|d|ada))?)";
 constexpr std::string_view render_nodes = "/dev/dri/renderD*";
 
-// Where one runtime is built on another, only the lower one has the machine's numbers: the upper one counts what that
-// leaves. So HIP counts within ROCR_VISIBLE_DEVICES and SYCL within ZE_AFFINITY_MASK. An empty ZE_AFFINITY_MASK shows
-// all.
+// Where one runtime is built on another, only the lower one uses the machine's numbers; the upper one counts the cards
+// that remain. So HIP counts within ROCR_VISIBLE_DEVICES, and SYCL within ZE_AFFINITY_MASK (empty shows all cards).
 constexpr AcceleratorVendor vendors[] = {
     {.name = "NVIDIA",
      .words = {"nvidia"},
      .variables = {{{"CUDA_VISIBLE_DEVICES", device_numbers, ""},
-                    {"CUDA_DEVICE_ORDER", "PCI_BUS_ID", not_set},   // else unlike devices are numbered by speed
+                    {"CUDA_DEVICE_ORDER", "PCI_BUS_ID", not_set},   // CUDA's default order is fastest first
                     {"NVIDIA_VISIBLE_DEVICES", not_set, "void"}}},  // for containers that the job starts
      .naming = {"nvidia-", nvidia_chips, "nvidia-smi -L", listed_gpu},
      .files = {.cards = "/dev/nvidia[0-9]*", .shared = "/dev/@(nvidiactl|nvidia-uvm*|nvidia-modeset|dxg)"},
@@ -142,9 +141,9 @@ std::span<const AcceleratorVendor> accelerator_vendors() {
   return vendors;
 }
 
-// Each start of a job asks, and the search for a chip takes a millisecond. A site has few models.
+// Results are cached: each job start calls this, the search for a chip takes a millisecond, and a site has few models.
 const AcceleratorVendor* find_vendor(std::string_view model) {
-  if (model == "npu") return vendor_named_in("ascend");  // a resource of Slurm without a type
+  if (model == "npu") return vendor_named_in("ascend");  // Slurm's GRES "npu" without a type
   if (const auto* named = vendor_named_in(model); named != nullptr || model.empty()) return named;
   static std::mutex mutex;
   static std::map<std::string, const AcceleratorVendor*> by_chip;

@@ -33,27 +33,27 @@ struct VendorNaming {
   const char* product = nullptr;  // matches once for each of them; its first group is the product's name
 };
 
-// Each is a list with spaces between its entries. The last part of a path is a pattern of fnmatch(3).
+// Each text is a space-separated list of paths. The last part of a path is a pattern of fnmatch(3).
 struct VendorFiles {
   std::string_view cards;
   std::string_view of_each_card = {};  // further devices; '#' stands for the number in the card's name
   std::string_view shared = {};        // devices that all cards need
-  std::string_view software = {};      // outside the system's folders, for a sandbox
-  unsigned pci_vendor = 0;             // where other vendors' devices have the same names
+  std::string_view software = {};      // folders outside the system's that a sandbox must show
+  unsigned pci_vendor = 0;             // set if other vendors' devices have the same names
 };
 
-// What an image needs of the host. The lists are as above.
+// The driver files that a job in an image needs from the host. Each list is space-separated, as in VendorFiles.
 struct VendorDriver {
-  std::string_view needed = {};  // a part of the path without which no job in an image can use a card
+  std::string_view needed = {};  // a job in an image can use a card only if a mounted path contains this text
   std::string_view paths = {};
   std::string_view library_folders = {};
-  std::string_view libraries = {};  // by the beginnings of their names in the host's cache of libraries
+  std::string_view libraries = {};  // prefixes of names in the host's ld.so.cache
   std::string_view programs = {};
 };
 
 struct AcceleratorVendor {
   std::string_view name;
-  std::array<std::string_view, 3> words;  // one of them is part of the model of such a pool, in any case
+  std::array<std::string_view, 3> words;  // a pool's model is this vendor's if it contains one, ignoring case
   std::array<DeviceVariable, 3> variables;
   VendorNaming naming;
   VendorFiles files;
@@ -62,9 +62,9 @@ struct AcceleratorVendor {
 };
 
 std::span<const AcceleratorVendor> accelerator_vendors();
-// By the vendor's name or by a chip of its own; null for an unknown model.
+// Finds the vendor whose name or chip occurs in `model`. Returns null for an unknown model.
 const AcceleratorVendor* find_vendor(std::string_view model);
-// NVIDIA for an unknown model, of which the operator is warned: several vendors' runtimes read the same variable.
+// An unknown model counts as NVIDIA's, whose variable several other runtimes read too. The operator is warned of that.
 const AcceleratorVendor& vendor_of(std::string_view model);
 
 // The vendor's chip that is a word of the text, in lower case letters and digits: "v100". Empty if there is none.

@@ -25,11 +25,11 @@ class Channel {
   static constexpr std::size_t piece_bytes = 256u << 10;  // of a stream, in one frame
 
   static std::optional<Channel> dial(std::string_view address, const std::string& name, const std::string& secret);
-  // After the byte `opens_channel`. The caller is genuine only once a frame of it has been received.
+  // Call this after reading the byte `opens_channel`. The peer is authenticated only by the first successful receive().
   static std::optional<Channel> answer(Fd socket, const std::function<std::string(const std::string& name)>& secret_of);
 
   bool send(std::string_view frame);
-  // Valid until the next call. Nothing when the connection is broken or the frame is forged.
+  // The frame is valid until the next call. Returns nullopt if the connection is broken or the frame is forged.
   std::optional<std::string_view> receive();
   std::optional<FieldText> receive_fields();
 
@@ -51,12 +51,12 @@ class Channel {
   Direction out_, in_;
 };
 
-// 64 hexadecimal digits that nobody can tell without `key`.
+// Derives a secret of 64 hexadecimal digits for `purpose`. Nobody can compute it without `key`.
 std::string derive_secret(std::string_view key, std::string_view purpose);
 
 // Passes the bytes of a socket through the channel and back, until the other side has no more to send.
 void tunnel(int socket, Channel& channel);
-// Likewise for a stream into a job, which marks its own end: when either direction ends, the other is cut.
+// Like tunnel(), but closes both directions when either ends. It is for streams into a job, which mark their own end.
 void carry_stream(int socket, Channel& channel);
 
 }  // namespace hansa

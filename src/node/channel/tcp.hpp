@@ -46,7 +46,7 @@ inline std::optional<TcpAddress> parse_tcp_address(std::string_view text) {
   return address;
 }
 
-// How long a connect, a read or a write may make no progress; 0: until keep-alive finds the peer gone.
+// Sets how long a connect, read or write may stall. With 0 it waits until TCP keep-alive finds the peer gone.
 inline void set_patience(int socket, int seconds) {
   const timeval time{.tv_sec = seconds, .tv_usec = 0};
   const int on = 1, idle_s = 60;
@@ -57,7 +57,7 @@ inline void set_patience(int socket, int seconds) {
   ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 }
 
-// These two are invalid with errno set.
+// On failure, connect_tcp() and listen_tcp() return an invalid descriptor with errno set.
 inline Fd connect_tcp(const TcpAddress& address, int patience_s = 3) {
   Fd socket(::socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   set_patience(socket.get(), patience_s);

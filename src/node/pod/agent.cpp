@@ -26,7 +26,7 @@ using namespace std::chrono_literals;
 
 constexpr std::int64_t report_every_us = 1'000'000;
 constexpr std::int64_t daemon_silence_max_us = 10'000'000;
-// A pod whose daemon never comes back must not hold its accelerators for nothing.
+// A pod whose job has not started exits after this long without the daemon, so that it frees its accelerators.
 constexpr std::int64_t unclaimed_alone_max_us = 600'000'000;
 
 sigset_t only_term() {
@@ -60,7 +60,7 @@ void Agent::run() {
   std::thread(named_thread("daemon link", [this] { keep_in_touch(); })).detach();
   if (!from_environment("HANSA_POD_FILLS").empty()) {
     persist(Purpose::inputs, std::bind_front(&Agent::pull_into_claim, this));
-    wait_until([] { return false; });  // to be dismissed
+    wait_until([] { return false; });  // obey() exits when the daemon dismisses the pod
   }
   persist(Purpose::inputs, std::bind_front(&Agent::pull_inputs, this));
   init_ = Fd(::accept4(for_init.get(), nullptr, nullptr, SOCK_CLOEXEC));
@@ -75,7 +75,7 @@ void Agent::run() {
     const std::jthread workspace(named_thread("workspace", [this] { mirror_workspace(); }));
     await_end();
   }
-  // A daemon that is killed before it has noted the results asks once more.
+  // Send the results as often as asked: a daemon that is killed before it has recorded them asks again.
   for (;; std::this_thread::sleep_for(3s)) {
     wait_until([this] { return orders_.wants_results; });
     persist(Purpose::results, std::bind_front(&Agent::send_results, this));
@@ -152,7 +152,7 @@ void Agent::exchange(Channel& channel) {
   }
 }
 
-// Each answer tells of a lease a little differently, and each is a promise that the daemon may keep: the longest holds.
+// The lease's end varies a little from one order to the next. The daemon may rely on any of them, so the latest wins.
 void Agent::obey(const Orders& orders) {
   if (orders.dismissed) ::_exit(0);
   const std::lock_guard lock(mutex_);
@@ -177,7 +177,7 @@ void Agent::carry_to_exec() const {
   if (channel) carry_stream(unix_socket_at(std::string(in_pod::control) + "/" + exec_file, ::connect).get(), *channel);
 }
 
-// A daemon that has moved writes its new address into the pod's annotation.
+// Reads the address at each dial, because a daemon that has moved writes its new address into the pod's annotation.
 std::optional<Channel> Agent::dial(Purpose purpose) const {
   std::string address;
   std::ifstream(in_pod::daemon_address) >> address;

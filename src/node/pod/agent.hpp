@@ -33,11 +33,10 @@ class Agent {
   void carry_to_exec() const;
   void tell_init(char word) const;
   std::optional<Channel> dial(Purpose purpose) const;
-  // Until `work` says that it is done.
+  // Dials the daemon and runs `work` on the channel, again and again until `work` returns true.
   void persist(Purpose purpose, const std::function<bool(Channel&)>& work) const;
   void change(const std::function<void(Report&)>& edit);
   void wait_until(const std::function<bool()>& is_so);
-  // Waits so long, or for the job's end. True once it has ended.
   bool has_ended_within(std::chrono::milliseconds time);
 
   // agent_files.cpp
@@ -53,7 +52,7 @@ class Agent {
   CheckpointStamp stamp_of_checkpoint() const;
   bool send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const;
   void confirm_checkpoint(std::int64_t round) const;
-  // Of another pod than the first, only what has changed since then is its own.
+  // The time from which changed files count as this pod's own. 0 in the first pod, which owns all of the job's files.
   std::int64_t own_since() const;
   bool send_results(Channel& channel) const;
   void serve_calls(const Fd& listener);
@@ -65,15 +64,15 @@ class Agent {
   const Fd control_ = open_folder(in_pod::control);
   const Fd report_changed_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
 
-  // Set before the pod is ready.
+  // The members below are set before the pod reports that it is ready.
   Fd init_;
   RunSpec spec_;
   std::set<std::string> mount_points_;
-  std::string checkpoint_;  // its folder; empty: none
+  std::string checkpoint_;  // the checkpoint folder; empty if the job has none
   CheckpointStamp first_stamp_;
   std::int64_t laid_out_at_ = 0;
 
-  std::mutex mutex_;  // what follows
+  std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;
   Report report_;
   Orders orders_;

@@ -21,7 +21,7 @@ namespace {
 constexpr auto look_at_logs_every = std::chrono::milliseconds(100);
 constexpr auto look_at_checkpoint_every = std::chrono::milliseconds(1'000);
 
-// Each frame begins with the stream's number.
+// Sends what a log has gained since `offset`. Each frame begins with the stream's number: 1 for stdout, 2 for stderr.
 bool send_log(Channel& channel, int control, char stream, std::int64_t& offset) {
   const Fd file(::openat(control, stream == 1 ? "stdout" : "stderr", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   for (std::string piece; staging::read_at(file.get(), offset, Channel::piece_bytes, piece) && !piece.empty();) {
@@ -64,7 +64,7 @@ bool Agent::pull_inputs(Channel& channel) {
   return end_pulling(channel) && Fd(::creat(in_pod::files_are_there, 0600)).valid();
 }
 
-// The first pull shows that the daemon still wants this pod.
+// Runs in a pod that only fills the volume claim. Pulling `control` first checks that the daemon still wants the pod.
 bool Agent::pull_into_claim(Channel& channel) {
   auto filled = pull_folder(channel, "control", in_pod::control, {.only_newer = true});
   if (!filled) return false;
@@ -97,8 +97,7 @@ Agent::CheckpointStamp Agent::stamp_of_checkpoint() const {
   return {stamp_of_folder(checkpoint_, own_since()), stamp_of_folder(checkpoint_, own_since(), true)};
 }
 
-// A state is finished when two looks find it the same, but for its logs. Looking and sending take half of the time at
-// most.
+// Sends the checkpoint once two successive scans find it equal, ignoring logs. Pauses at least as long as it worked.
 void Agent::keep_checkpoints() {
   if (checkpoint_.empty()) return;
   auto seen = first_stamp_, sent = first_stamp_;
@@ -115,7 +114,7 @@ void Agent::keep_checkpoints() {
                                                             : stamp.without_logs != sent.without_logs;
     auto channel = is_new && stamp.without_logs == before.without_logs ? dial(Purpose::checkpoint) : std::nullopt;
     if (round > 0 && !is_new) confirm_checkpoint(round);
-    // The daemon may have taken a state whose transfer failed.
+    // After a failed transfer, forget what was sent: the daemon may have accepted the state all the same.
     if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : CheckpointStamp();
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(look_at_checkpoint_every, took);
@@ -127,8 +126,7 @@ void Agent::keep_checkpoints() {
   confirm_checkpoint(last_round);
 }
 
-// Unless the daemon asks, looking and sending take a twentieth of the time at most. The last changes go with the
-// results.
+// Sends the workspace when it changes, in at most 5 % of the time unless asked. The last changes go with the results.
 void Agent::mirror_workspace() {
   constexpr auto pause_min = std::chrono::milliseconds(2'000);
   const auto has_ended = [this] { return report_.stage == PodStage::ended; };
@@ -193,7 +191,7 @@ bool Agent::send_results(Channel& channel) const {
   });
 }
 
-// A call waits for a daemon that restarts.
+// Tunnels each connection to $HANSA_SOCKET to the daemon. It retries for `call_patience`, to outlast a restart.
 void Agent::serve_calls(const Fd& listener) {
   while (true) {
     Fd accepted(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));

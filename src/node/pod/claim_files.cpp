@@ -16,21 +16,21 @@ bool is_whole_volume(const std::string& folder) {
   return ::access((folder + "/whole").c_str(), F_OK) == 0;
 }
 
-// The pods of another pool may have another user.
+// Also makes the volume readable by all, because the pods of another pool may run as another user.
 Status mark_as_whole(const std::string& folder) {
   const bool is_marked = ::chmod(folder.c_str(), 0755) == 0 && ::chmod((folder + "/files").c_str(), 0755) == 0 &&
                          Fd(::open((folder + "/whole").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644)).valid();
   return is_marked ? success() : staging::file_error(ReasonCode::path_not_written, folder, errno);
 }
 
-// It begins anew: a filler that was killed may have left drafts, or files that never reached the disk.
+// An incomplete volume is deleted first: a killed pod may have left drafts, or files that never reached the disk.
 Status fill_volume(Channel& channel, int number, const std::string& folder) {
   if (is_whole_volume(folder)) return success();
   remove_entry(AT_FDCWD, folder);
   auto pulled =
       pull_folder(channel, std::to_string(number), folder + "/files", {.only_newer = true, .is_synced = true});
   if (pulled) return mark_as_whole(folder);
-  // A filler that has lost the daemon may have been replaced, and would delete the files of the next.
+  // Do not clean up after losing the daemon: it may have started another pod, which now writes to this folder.
   if (pulled.error().kind != ErrorKind::unreachable) remove_entry(AT_FDCWD, folder);
   return pulled;
 }

@@ -1,4 +1,4 @@
-// The volumes in the site's claim, from inside a pod. Each has a folder with `files`, and then the mark `whole`.
+// Fills the site's PersistentVolumeClaim from a pod. A volume is a folder with `files` and, once complete, `whole`.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace hansa::kubernetes {
 
-// Both lists are names with spaces between them. The other side serves `fills` by their numbers.
+// `fills` and `removes` are space-separated volume names. The daemon serves each of `fills` under its index there.
 Status fill_claim(Channel& channel, const std::string& claim, const std::string& fills, const std::string& removes);
 
 bool has_only_whole_volumes(const std::string& claim);

@@ -7,7 +7,7 @@
 
 namespace hansa::kubernetes {
 
-// An image's own numbers would name devices that the job does not have.
+// Whether the job already has this *_VISIBLE_DEVICES variable. An image's value would name devices that the job lacks.
 static bool names_devices_of(const RunSpec& spec, const std::string& name) {
   return name.ends_with("_VISIBLE_DEVICES") &&
          std::ranges::any_of(spec.environment, [&](const std::string& each) { return each.starts_with(name + "="); });
@@ -15,7 +15,7 @@ static bool names_devices_of(const RunSpec& spec, const std::string& name) {
 
 void add_container_variables(char** container, RunSpec& spec) {
   const bool has_own_image = !spec.variable("HANSA_IMAGE").empty();
-  // What was installed into the job's workspace comes before what its image has.
+  // Programs that were installed into the job's workspace come before the image's in PATH.
   const bool has_packages = has_own_image && !spec.variable(workspace_variable).empty();
   const auto own_programs = in_pod::programs + (has_packages ? ":" + std::string(workspace_path) + "/.local/bin" : "");
   for (; *container != nullptr; ++container) {

@@ -8,11 +8,11 @@
 
 namespace hansa::kubernetes {
 
-// Those that `spec.inherited` names stay the user's. So do all others in a pool's default image, which stands in for a
-// host: there the job's PATH only gains the image's folders.
+// Adds the container's variables to the spec, except those in `spec.inherited`. A pool's default image stands in for a
+// host, so there the job's own values win too, and its PATH only gains the image's folders.
 void add_container_variables(char** container, RunSpec& spec);
 
-// Of this pod alone: a task that comes from another takes them from here.
+// Whether the variable describes this pod. A task started from another pod gets this pod's value, not its sender's.
 inline bool is_of_this_pod(std::string_view variable) {
   const auto name = variable.substr(0, variable.find('='));
   return name == "HOSTNAME" || name == "HANSA_POD_INDEX" || name == "NVIDIA_VISIBLE_DEVICES" ||

@@ -33,7 +33,7 @@ void link_commands() {
   }
 }
 
-// The script is the first to meet the time limit.
+// Makes this pod serve srun's tasks and not run the script. Its time limit is longer, so that the script's hits first.
 void make_task_server(RunSpec& spec) {
   spec.script.clear();
   spec.arguments = {in_pod::pod_program, "--serve-tasks"};
@@ -41,9 +41,9 @@ void make_task_server(RunSpec& spec) {
   if (spec.time_limit_us > 0) spec.time_limit_us += other_pods_outlast_us;
 }
 
-// The wrapper finds the job's view made.
+// Removes from the spec the mounts and devices that the kubelet has already set up, so that the wrapper skips them.
 void leave_view_to_kubelet(RunSpec& spec) {
-  std::error_code ignored;  // the wrapper says that it can't enter it
+  std::error_code ignored;  // on failure, the wrapper reports that it can't enter the folder
   std::filesystem::create_directories(spec.start_folder, ignored);
   send_pip_to_workspace(spec);
   spec.mounts = {.entrypoint = spec.mounts.entrypoint};
@@ -80,7 +80,7 @@ class JobInit {
   }
 
  private:
-  // The agent may have ended already, and a kubelet can lose track of a pod that was deleted by force.
+  // Gives up after three minutes: the agent may have ended, and a kubelet may never stop a pod that was force-deleted.
   bool find_agent() {
     constexpr std::int64_t patience_us = 180'000'000;
     const auto until_us = boottime_us() + patience_us;
@@ -162,7 +162,7 @@ class JobInit {
 
 }  // namespace
 
-// Elsewhere its last kill would hit all of the user's processes.
+// Runs only as process 1 of a container: anywhere else, the final kill(-1) would hit all of the user's processes.
 int run_job_init() {
   return ::getpid() == 1 ? JobInit().run() : 2;
 }

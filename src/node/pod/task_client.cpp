@@ -24,7 +24,7 @@ std::string address_of(const std::string& host) {
   return {};
 }
 
-// The other pod's job may start a moment later than this one, or much later after a setup step.
+// Retries for minutes: the other pod's job may start a moment later than this one, or much later after a setup step.
 std::optional<Channel> dial_pod(const std::string& host, const char* purpose) {
   const auto until =
       std::chrono::steady_clock::now() + std::chrono::minutes(from_environment("HANSA_POD_SETUP").empty() ? 2 : 60);
@@ -44,7 +44,7 @@ int step_fails(const std::string& host, const std::string& why) {
 
 constexpr const char* no_answer = "the pod does not answer: a network policy may keep the job's pods apart";
 
-// One frame for each word and variable, so that no frame's limit holds for their sum.
+// Sends each argument and variable in a frame of its own, because together they could exceed the size limit of a frame.
 bool describe_task(Channel& channel, const std::vector<std::string>& words) {
   const auto send = [&](const char* name, const std::string& value) {
     FieldText field;
@@ -97,7 +97,7 @@ int run_task_in(const std::string& host, const std::vector<std::string>& words) 
 int lend_folder_to(const std::string& host) {
   auto channel = dial_pod(host, for_folder);
   if (!channel) return step_fails(host, no_answer);
-  const Fd ignored = catch_all_signals();  // a step that is told to end has results too
+  const Fd ignored = catch_all_signals();  // survive signals: a cancelled step has results to fetch too
   if (!serve_files(*channel, [](const std::string&) { return ServedFolder{in_pod::work}; }) || !channel->receive())
     return step_fails(host, "the job's folder could not be copied there");
   write_all(1, ".");

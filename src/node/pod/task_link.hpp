@@ -1,4 +1,4 @@
-// A channel from srun to another pod of its run. Its name says what it is for.
+// A channel from srun to another pod of its run. The channel's name, one of the two below, says what it is for.
 #pragma once
 
 #include <signal.h>
@@ -13,9 +13,9 @@ namespace hansa::kubernetes {
 inline constexpr const char* for_task = "task";
 inline constexpr const char* for_folder = "folder";
 
-// After the first frame of a task, the first byte of each says what it is.
+// After the task's description, the first byte of each frame says what the frame carries.
 enum TaskFrame : char {
-  task_input = 'i',  // without bytes: its end. The next one waits for `input_taken`
+  task_input = 'i',  // no payload means end of input; the next piece waits for `input_taken`
   task_signal = 's',
   input_taken = 't',
   task_output = 'o',
@@ -32,7 +32,6 @@ inline std::string port_of_steps() {
   return own.empty() ? in_pod::task_port : own;
 }
 
-// From here on signals are read from the descriptor.
 inline Fd catch_all_signals() {
   sigset_t all;
   ::sigfillset(&all);

@@ -1,4 +1,4 @@
-// The side of a step in a pod that does not run the script. A child serves each connection.
+// Serves srun's steps in a pod that does not run the script. A child process serves each connection.
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/prctl.h>
@@ -20,7 +20,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Followed by the time: a file in the control folder, for as long as a step has the job's folder.
+// A file "lent-TIME-…" in the control folder says that a step got the job's folder at TIME and has not returned it.
 constexpr std::string_view lent_mark = "lent-";
 
 void borrow_folder(Channel& channel) {
@@ -84,7 +84,7 @@ class RemoteTask {
     channel_.send(std::string{task_exit, static_cast<char>(WIFEXITED(how) ? WEXITSTATUS(how) : 1),
                               static_cast<char>(WIFSIGNALED(how) ? WTERMSIG(how) : 0)});
     ::shutdown(channel_.socket(), SHUT_WR);
-    while (channel_.receive()) continue;  // closing with input unread would drop what is on its way
+    while (channel_.receive()) continue;  // closing with unread input would reset the connection and drop output
   }
 
  private:
@@ -167,7 +167,7 @@ Fd listen_for_steps() {
 
 }  // namespace
 
-// After TERM it waits for its tasks, which have got the signal too.
+// After SIGTERM the server waits for its tasks, which have got the signal too.
 int serve_tasks() {
   const Fd signals = catch_all_signals();
   const Fd listener = listen_for_steps();

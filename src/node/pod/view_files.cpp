@@ -11,7 +11,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// In place: the file may be mounted.
+// Writes `lines` and then the content of `original`. It writes in place, since `target` may be bind-mounted already.
 void write_before(const char* target, const std::string& lines, const char* original) {
   std::error_code ignored;
   std::ofstream file(target);
@@ -48,7 +48,7 @@ std::set<std::string> make_mount_points(const RunView& view) {
   return made;
 }
 
-// The cluster's admission may have chosen the ids.
+// Uses this process's ids and not the spec's, because the cluster's admission control may have chosen others.
 void write_account_files(const RunSpec& spec) {
   const auto &name = spec.mounts.user, user = std::to_string(::geteuid()), group = std::to_string(::getegid());
   write_before(in_pod::passwd, name + ":x:" + user + ":" + group + "::" + spec.own_home() + ":/bin/sh\n",

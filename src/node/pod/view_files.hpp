@@ -1,4 +1,4 @@
-// What the agent makes before the job's container mounts it. The agent's container has the same image.
+// Files and mount points that the agent creates before the job's container mounts them. Both containers have one image.
 #pragma once
 
 #include <set>
@@ -9,13 +9,13 @@
 
 namespace hansa::kubernetes {
 
-// Else root would own them, or a read-only mount would refuse them. Returns those that it made: they are no results.
+// The kubelet would create them as root's, or fail in a read-only mount. Returns the new ones, to omit from results.
 std::set<std::string> make_mount_points(const RunView& view);
 
-// Programs such as PyTorch and ssh fail for a user without a name.
+// Adds the job's user to passwd and group, because programs such as PyTorch and ssh fail for a user without a name.
 void write_account_files(const RunSpec& spec);
 
-// The run's pods, before the kubelet's lines with the template's hostAliases.
+// Writes a hosts file with the run's pods first, and then the kubelet's lines, which have the template's hostAliases.
 void write_hosts(const std::vector<std::string>& addresses);
 
 }  // namespace hansa::kubernetes

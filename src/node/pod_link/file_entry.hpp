@@ -1,4 +1,4 @@
-// One name of a folder, as file_sync.hpp sends it.
+// One directory entry, as file_sync.hpp sends it.
 #pragma once
 
 #include <sys/stat.h>

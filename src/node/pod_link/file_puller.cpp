@@ -59,7 +59,7 @@ class FolderPull {
     bool has_more = false;
   };
 
-  // Deleting needs all names at once. An older agent sends them all in any case.
+  // Asks for pages only with `only_newer`, as deleting needs all names at once. An older agent never sends pages.
   Result<Page> list(const std::string& path) {
     Page page;
     auto& entries = page.entries;
@@ -131,7 +131,7 @@ class FolderPull {
            entry.size != facts.st_size || (entry.mode & compared) != (facts.st_mode & compared);
   }
 
-  // What lies deeper than a path can name is no result at any host.
+  // Skips folders nested beyond PATH_MAX or `depth_max`: no backend returns results from that deep.
   Status descend(int parent, const std::string& parent_path, const FileEntry& entry, std::size_t depth) {
     const auto path = parent_path.empty() ? entry.name : parent_path + "/" + entry.name;
     if (path == options_.kept_folder) return success();
@@ -147,7 +147,7 @@ class FolderPull {
     return pulled;
   }
 
-  // A pipe stands for whatever can't travel, so that the user is told of it as at any host.
+  // Creates a link, or a named pipe in place of a socket or device, so that the user is told that it can't be sent.
   static Status make_special(int folder, const FileEntry& entry) {
     remove_entry(folder, entry.name);
     const bool is_made = S_ISLNK(entry.mode) ? ::symlinkat(entry.target.c_str(), folder, entry.name.c_str()) == 0
@@ -174,7 +174,7 @@ class FolderPull {
   Status receive_file(int folder, const std::string& name) {
     const auto head = channel_.receive();
     if (!head) return connection_broke();
-    if (head->empty()) return success();  // it has vanished
+    if (head->empty()) return success();  // the file was deleted after it was listed
     const auto entry = FileEntry::from(std::string(*head));
     const Fd file(::openat(folder, draft_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
     if (!file.valid() || ::ftruncate(file.get(), entry.size) != 0) return not_written(name);

@@ -19,7 +19,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// A job may have closed its own files to itself.
+// Adds read permission if needed, because a job may have removed it from its own files.
 Fd open_even_if_closed(int folder, const std::string& path, int flags) {
   Fd file = staging::open_beneath(folder, path, flags | O_RDONLY | O_NONBLOCK);
   struct stat facts {};
@@ -109,7 +109,6 @@ class FolderAnswer {
     });
   }
 
-  // Each begins with its offset.
   bool send_pieces(int file, off_t size) {
     constexpr auto head = sizeof(std::uint64_t);
     piece_.resize(head + Channel::piece_bytes);

@@ -24,9 +24,9 @@ class FolderNames {
   std::unique_ptr<DIR, Close> listing_;
 };
 
-// Made accessible: its mode is set last.
+// Opens a subfolder after giving its owner full access. The caller sets the final mode when it is done.
 Fd enter_folder(int parent, const std::string& name);
-// With all that is in it.
+// Removes a file, or a folder with all its content.
 void remove_entry(int parent, const std::string& name);
 void set_mode_and_time(int file, const FileEntry& entry);
 

@@ -8,7 +8,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// A pod's words are its job's.
+// Cuts and sanitises a text from a pod. The text is untrusted, because the job may have written it.
 std::string short_text(std::string_view text) {
   return shown_as_utf8(cut_to_bytes(text, 512));
 }

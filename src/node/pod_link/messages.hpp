@@ -22,17 +22,17 @@ enum class Purpose : std::uint8_t {
   checkpoint,  // the daemon pulls it, and the agent then says whether it stayed the same meanwhile
   results,     // the daemon pulls `work` and `home`
   call,        // a connection of the job to $HANSA_SOCKET
-  unchanged,   // the agent names a round, in which its checkpoint was as it has last sent it
+  unchanged,   // the agent confirms for a round that its checkpoint is still the one it last sent
   workspace,   // the daemon pulls it, while the job runs
   exec,        // a stream into the job, for each new name in Orders::execs
 };
-// The round of a pod whose job has ended.
+// The checkpoint round that a pod confirms once its job has ended. It answers all later rounds too.
 inline constexpr std::int64_t last_round = INT64_MAX;
 
-// The first frame.
+// The first frame that the agent sends on each connection.
 struct Hello {
   Purpose purpose = Purpose::control;
-  std::string instance;  // drawn anew by each agent
+  std::string instance;  // a random id, new with each start of an agent
 
   std::string to_text() const;
   static std::optional<Hello> from(const FieldText& in);
@@ -50,9 +50,9 @@ struct Report {
   std::string status;           // once ended: the wrapper's RunStatus; empty: the job's container was killed
   RunSteps steps;
   std::string use = {};     // the wrapper's file (use_file.hpp)
-  bool lacks_room = false;  // of a filler: the claim is full
-  bool is_idle = false;     // runs neither the script nor a task, so it owes no shard
-  // The latest that it has answered. Nothing: an agent of release 0.4.0, which sends only at its own pace.
+  bool lacks_room = false;  // from a pod that fills the volume claim: the claim is full
+  bool is_idle = false;     // the pod runs neither script nor task, so no checkpoint shard is due
+  // The latest Orders::workspace_round that the agent has answered. nullopt: an agent of 0.4.0, which answers none.
   std::optional<std::int64_t> workspace_round = 0;
   bool is_workspace_unsent = false;
 
@@ -62,7 +62,7 @@ struct Report {
   bool operator==(const Report&) const = default;
 };
 inline constexpr std::int64_t ending_margin_us = 2'000'000;
-// By so much the time limit of the other pods is longer than the script's.
+// The time limit of a run's other pods exceeds that of the script's pod by this much.
 inline constexpr std::int64_t other_pods_outlast_us = 300'000'000;
 
 struct Orders {

@@ -9,7 +9,7 @@
 
 namespace hansa::kubernetes {
 
-// In the source of the innermost mount around it; empty: in the image.
+// The path of `inner`'s mount point within the source of the nearest enclosing mount. Empty if it lies in the image.
 inline std::string mount_point_of(const Bind& inner, const std::vector<Bind>& all) {
   const Bind* outer = nullptr;
   for (const auto& each : all) {

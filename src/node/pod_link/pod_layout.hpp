@@ -26,7 +26,7 @@ inline constexpr const char* loader = "/hansa/loader/hansa-loader";
 inline constexpr const char* daemon_folder = "/hansa/daemon";
 inline constexpr const char* daemon_address = "/hansa/daemon/address";
 
-// The site's volume claim. A filler has all of it, an agent its run's volumes, and the job only their files.
+// The site's volume claim. A pod that fills it mounts all of it, an agent its run's volumes, the job only their files.
 inline constexpr const char* claim = "/hansa/claim";
 inline constexpr const char* volume_is_missing = "the volume claim lacks data that was copied there";
 

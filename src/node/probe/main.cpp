@@ -46,7 +46,7 @@ Function* look_up(const char* name) {
   return reinterpret_cast<Function*>(function);
 }
 
-// The complaint about a library that is there says more than that another name is missing.
+// Loads the first library that works. If none does, prefers the error of one that exists over a "not found".
 void load(std::initializer_list<const char*> names) {
   char complaint[512] = "";
   for (const char* name : names) {
@@ -58,7 +58,7 @@ void load(std::initializer_list<const char*> names) {
   fail("dlopen", 0, complaint);
 }
 
-// A toolkit's own script would add these folders. The loader reads the variable only when a program starts.
+// Re-executes with the toolkits' folders in LD_LIBRARY_PATH, because the loader reads that variable only at start.
 void search_toolkits(char** arguments) {
   if (*variable("HANSA_PROBE_HAS_TOOLKITS") != '\0') return;
   static char path[1 << 16];
@@ -81,7 +81,7 @@ int check_count(int seen) {
   return seen;
 }
 
-// Only ids of the same form can be compared, and `form` is a part of each of those.
+// Fails unless HANSA_GPU_IDS has `id`. The check is skipped if those ids have another format, told by lacking `form`.
 void check_identity(const char* id, const char* form) {
   const char* given = variable("HANSA_GPU_IDS");
   if (std::strstr(given, form) != nullptr && ::strcasestr(given, id) == nullptr) fail("identity", 0, id);
@@ -225,6 +225,6 @@ int main(int count, char** arguments) {
   std::printf("{\"passed\":true,\"cards\":%d,\"ids\":\"%s\"}\n", cards,
               *seen_ids != '\0' ? seen_ids : variable("HANSA_GPU_IDS"));
   std::fflush(stdout);
-  if (count > 2) ::pause();  // it keeps its cards until its job is cancelled
+  if (count > 2) ::pause();  // --hold: keep the cards until the job is cancelled
   ::_exit(0);
 }
