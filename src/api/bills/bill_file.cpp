@@ -20,7 +20,7 @@ namespace {
 
 using nlohmann::json;
 
-// Only an exception stops the parser from its callback.
+// Thrown from the JSON parser's callback, which has no other way to stop the parser.
 struct InvalidBill : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -51,7 +51,7 @@ class BillReader {
     const bool is_utf16 = file.peek() >= 0xFE;  // as PowerShell saves a command's output
     const auto rest = is_utf16 ? json::parse(text_of_file(wide_text(file)), hear) : json::parse(file, hear);
     if (!check_ || rest.size() != 2 || !rest.at("charges").is_array()) throw not_a_bill();
-    for (const auto& charge : rest.at("charges")) take_charge(charge);  // they stood before the bill
+    for (const auto& charge : rest.at("charges")) take_charge(charge);  // those that came before the bill in the file
     if (!check_->is_complete())
       throw InvalidBill(tr("the bill is not valid: its charges do not give its hash and its sum"));
     return bill_;
@@ -72,7 +72,7 @@ class BillReader {
     constexpr std::size_t values_max = 1'000'000;  // of the bill, or of one charge
     if (depth > depth_max || ++values_ > values_max) throw not_a_bill();
     if (event == Event::object_start) names_.emplace_back();
-    // Of a field that stands twice, a person may read the other one.
+    // Refuse a field that appears twice: a person might read the value that was not checked.
     if (event == Event::key && !names_.back().insert(value.get<std::string>()).second) throw not_a_bill();
     if (event == Event::key && depth == 1) part_ = value.get<std::string>();
     if (event != Event::object_end) return true;
@@ -104,7 +104,7 @@ class BillReader {
   const Signatures& crypto_;
   const TakeCharge& take_;
   std::string part_;
-  std::vector<std::set<std::string>> names_;  // of each object that is open
+  std::vector<std::set<std::string>> names_;  // the field names seen so far in each open JSON object
   std::size_t values_ = 0;
   Bill bill_;
   std::optional<BillCheck> check_;
@@ -190,7 +190,7 @@ Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeC
 }
 
 Result<ImportBill> bill_to_import(std::istream& file) {
-  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  const SodiumSignatures crypto(generate_keys());  // a throwaway key: this object only verifies
   std::vector<SignedCharge> charges;
   auto bill = read_bill(file, crypto, [&](const SignedCharge& charge) { charges.push_back(charge); });
   if (!bill) return bill.error();
@@ -198,7 +198,7 @@ Result<ImportBill> bill_to_import(std::istream& file) {
 }
 
 Result<BillVerdict> verify_bill(std::istream& file, const std::vector<std::string>& keys) {
-  const SodiumSignatures crypto(generate_keys());  // it signs nothing
+  const SodiumSignatures crypto(generate_keys());  // a throwaway key: this object only verifies
   const auto bill = read_bill(file, crypto, [](const SignedCharge&) {});
   if (!bill) return bill.error();
   for (const auto& key : keys) {

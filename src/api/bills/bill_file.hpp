@@ -17,12 +17,11 @@ using TakeCharge = std::function<void(const SignedCharge&)>;
 // Checks the signatures, the chain of charges, their sum, and that each readable field says what was signed. Holds one
 // charge in memory at a time.
 Result<Bill> read_bill(std::istream& file, const Signatures& crypto, const TakeCharge& take);
-// The same, with all its charges.
+// Checks the file as read_bill() does, and returns the bill with all its charges.
 Result<ImportBill> bill_to_import(std::istream& file);
-// Who signed it, when, and with which key. Anybody can make a key and write a site's name beside it, so the line says
-// "not checked" unless the person has given that key.
+// Says who signed the bill, when, and with which key. Anybody can make a key and write a site's name beside it, so the
+// line says "not checked" unless the user has given that key.
 std::string signature_line(const Bill& bill, bool of_host, bool is_key_given);
-// The same facts for programs.
 nlohmann::json signature_json(const Bill& bill, bool of_host, bool is_key_given);
 
 struct BillVerdict {

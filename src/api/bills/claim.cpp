@@ -39,7 +39,7 @@ bool is_objected_to(const Claim& claim, const ChargeRef& charge) {
          });
 }
 
-// A rental that was accepted under release 0.4.0 has all its days in the signed month.
+// A rented day may also count in the month of the award: rentals accepted under release 0.4.0 book all days there.
 bool may_count_in(Month month, const Charge& charge) {
   const auto awarded = charge.agreement.month;
   return month == awarded || (is_rented_day(charge.run) && month == month_of_rented_day(charge.ended, awarded));
@@ -68,7 +68,7 @@ Result<std::map<RunKey, ClaimedRun>> subsidised_runs(const Claim& claim, const s
       const bool is_wanted = runs.contains(run) || (month >= claim.first_month && month <= claim.last_month);
       if (row.subsidy.voucher != voucher || !is_wanted) continue;
       if (++lines > claim_lines_max) return refusal({ReasonCode::claim_too_large, {{"most", claim_lines_max}}});
-      auto& kept = runs[run];  // after a restore, one holder may return a refund before another returns its run
+      auto& kept = runs[run];  // after a restore, a run's refund may be stored before the run's own charge
       const auto place = row.charge.value.is_of_a_run() ? kept.begin() : kept.end();
       kept.insert(place, {std::move(row.charge), row.subsidy.amount,
                           claim.voucher.value.covers_margin ? row.margin : Amount{}, month});

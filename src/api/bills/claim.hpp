@@ -1,8 +1,8 @@
-// A claim: what a platform asks of a city for one voucher, with the proof of each run.
+// A claim: the subsidy that a platform asks a city to pay under one voucher, with the proof of each run.
 //
 // The origin's signature of the award binds a run to the organisation's budget. The host's signature binds the amount
 // to a number in its list, and both owners' signatures bind that number to a bill. So a claim needs no charge of any
-// other company. A run without a bill has only the origin's word.
+// other company. For a run without a bill, the origin's signature is the only proof.
 #pragma once
 
 #include <map>
@@ -19,9 +19,9 @@ inline constexpr std::size_t claim_lines_max = 50'000;
 
 struct ClaimLine {
   SignedCharge charge;
-  Amount part;                                 // the voucher's
-  Amount margin{};                             // by the platform's word; only where the voucher covers it
-  Month month = charge.value.agreement.month;  // in which it was booked; a rented day has its own
+  Amount part;                                 // what the voucher pays of this charge
+  Amount margin{};                             // as the platform states it; zero unless the voucher covers margins
+  Month month = charge.value.agreement.month;  // when it was booked; a rented day counts in its own month
 
   bool is_billed() const { return !charge.value.agreement.signature.is_zero(); }
 };
@@ -30,23 +30,22 @@ using ClaimedRun = std::vector<ClaimLine>;
 
 struct Claim {
   Signed<Voucher> voucher;
-  Month first_month = 0;  // of the awards
+  Month first_month = 0;  // the claim covers runs awarded from this month to last_month
   Month last_month = 0;
-  std::map<ChargeRef, Bill> bills;  // by their first charges
+  std::map<ChargeRef, Bill> bills;  // keyed by the first charge of each bill
   std::vector<ClaimedRun> runs;
-  Amount waiting;  // for runs that are left out, because they have no proof yet
+  Amount waiting;  // the subsidy for runs that are left out because they have no proof yet
 
-  // Null when no bill has this charge.
   const Bill* bill_with(const ChargeRef& charge) const;
-  // Of the runs with a bill, or of those without.
+  // The amount claimed for the runs that have a bill (`billed`), or for the runs that have none.
   Amount sum(bool billed) const;
 };
 
 Amount claimed_for(const ClaimedRun& run);
-// The claim's bills must be authentic. `run` is not empty.
+// The caller must have verified the signatures of the claim's bills. `run` must not be empty.
 Status check_run(const Claim& claim, const ClaimedRun& run, const Signatures& crypto);
 
-// Adds to a claim with a voucher and months all runs that pass check_run(), and their bills.
+// `claim` comes with its voucher and months set. Adds all runs that pass check_run(), and their bills.
 Result<Claim> make_claim(Claim claim, const SiteName& origin, const std::vector<BillView>& bills,
                          const ChargeReader& charges, const Signatures& crypto);
 

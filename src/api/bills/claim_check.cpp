@@ -1,4 +1,4 @@
-// What a city checks of claims that are as their platform signed them. The platform may have lied.
+// A city's checks of claims whose signatures are valid. The platform that signed a claim may still have lied in it.
 #include "hansa/types/translation.hpp"
 #include "protocol/billing/records/proof.hpp"
 #include "protocol/billing/records/voucher_rules.hpp"

@@ -15,22 +15,21 @@ namespace hansa::billing {
 
 inline constexpr std::size_t claim_bytes_max = std::size_t{256} << 20;
 
-// A change of its fields makes the files that cities keep invalid.
+// Do not change the file's fields: the files that cities already keep would become invalid.
 std::string claim_file(const Claim& claim, const Signatures& origin);
 // Checks that the voucher, the bills and the file are as they were signed.
 Result<Claim> read_claim_file(std::string bytes, const Signatures& crypto);
 
-// The claims that a city checks together: no run counts twice among them, and no cap is passed.
+// Checks a city's claims together: no run may be claimed twice, and the sums may not exceed a voucher's cap.
 class ClaimCheck {
  public:
-  // Without `hosts`, any host's key counts. `crypto` outlives the check.
+  // If `hosts` is empty, any host's key is accepted. `crypto` must outlive the check.
   ClaimCheck(const IdentityKey& city, std::set<IdentityKey> hosts, const Signatures& crypto)
       : city_(city), hosts_(std::move(hosts)), crypto_(crypto) {}
 
   Status add(const Claim& claim);
-  // After the claims. A file of `hansa bill export` shows a charge that was swapped, or a refund that was left out.
+  // Call after add(). Compares with a file of `hansa bill export`, to find a swapped charge or an omitted refund.
   Status compare_with(std::istream& bill_file);
-  // For people.
   const std::vector<std::string>& verdict() const { return verdict_; }
   // For programs: a list with the sums of each claim, and the hosts' signatures of its bills.
   const nlohmann::json& claims() const { return claims_; }

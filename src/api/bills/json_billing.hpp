@@ -9,20 +9,19 @@
 
 namespace hansa::billing {
 
-// "2026-03", from 1970 on
+// Reads a month such as "2026-03", from 1970 on.
 std::optional<Month> parse_month(std::string_view text);
 
 nlohmann::ordered_json budget_json(const BudgetView& view);
-// With its entries, and the runs that money is set aside for.
+// Like budget_json(), plus the budget's entries and the runs that money is set aside for.
 nlohmann::ordered_json full_budget_json(const BudgetView& view, const SiteName& site);
 nlohmann::ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups);
 
-// As this site booked it.
 nlohmann::ordered_json charge_json(const ChargeRow& row);
 nlohmann::ordered_json bills_json(const BillingReport& report);
 
 // The two parts of a bill's file. Every field follows from the bytes in "signed", and bill_file.hpp checks that: a
-// change here makes the files that owners keep invalid.
+// change here invalidates the bill files that site owners already keep.
 nlohmann::ordered_json signed_bill_json(const std::string& name, const Bill& bill);
 nlohmann::ordered_json signed_charge_json(const SignedCharge& charge, const ChargeList& list);
 

@@ -9,12 +9,12 @@
 namespace hansa::billing {
 
 Signed<Voucher> sign_voucher(const Voucher& voucher, const Signatures& city);
-// A change of its fields makes the files that cities have signed invalid.
+// Do not change the file's fields: the files that cities have already signed would become invalid.
 nlohmann::ordered_json voucher_file(const Signed<Voucher>& voucher);
 // Checks that the readable fields say what the bytes say, but not the signature.
 Result<Signed<Voucher>> read_voucher_file(const nlohmann::json& file);
 
-// With their use in the report's year.
+// Lists the vouchers, each with the amount used in the report's year.
 nlohmann::ordered_json vouchers_json(const BillingReport& report);
 nlohmann::ordered_json cities_json(const BillingReport& report);
 

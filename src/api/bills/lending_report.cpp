@@ -21,7 +21,7 @@ struct LentUse {
   Amount earned;
   BidCount bids;
 
-  // Measured hours, because a rented day and the runs within it are both billed.
+  // Counts measured hours. Billed hours would count a rented day and the runs within it twice.
   void add(const UsageSum& sum, bool is_guest) {
     (is_guest ? guest_hours : own_hours) += sum.unit_hours;
     if (!is_guest) return;
@@ -47,7 +47,7 @@ LentPools lent_pools(const LendingFacts& facts) {
   LentPools all;
   const auto& own_currency = facts.report.currency;
   for (const auto& sum : facts.sums) {
-    if (sum.pool == "storage" && sum.unit_hours == 0) continue;  // a platform's sale, and no pool
+    if (sum.pool == "storage" && sum.unit_hours == 0) continue;  // storage that a platform sold is not a real pool
     const auto& currency = currencies_match(sum.booked.currency, own_currency) && !own_currency.empty()
                                ? own_currency
                                : sum.booked.currency;
@@ -67,7 +67,7 @@ ordered_json bid_count_json(const BidCount& count) {
   return {{"bids_won", count.won}, {"bids_lost_free", count.lost_free}, {"bids_lost_busy", count.lost_busy}};
 }
 
-// Power of an unknown cost is null, since zero would make lending look better than it is.
+// An unknown power cost is shown as null, since zero would make lending look better than it is.
 ordered_json lent_money_json(const LendingFacts& facts, const LentUse& use, const std::string& currency) {
   const bool is_known = facts.power_price > 0 && !use.lacks_watts && currency == facts.report.currency;
   const auto power = amount_of(use.guest_kwh * facts.power_price);
@@ -80,7 +80,7 @@ ordered_json lent_money_json(const LendingFacts& facts, const LentUse& use, cons
   return shown;
 }
 
-// Of what the pool, at today's size, could have given in the month so far.
+// `unit_hours` as a percentage of what the pool, at today's size, could have delivered in the month so far.
 ordered_json percent_of_pool(const LendingFacts& facts, Month month, const std::string& pool, double unit_hours) {
   const auto& report = facts.report;
   const auto end = std::min(facts.now, start_of_month(month + 1, report.utc_offset_minutes));

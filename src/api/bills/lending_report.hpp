@@ -9,7 +9,7 @@
 namespace hansa::billing {
 
 struct LendingFacts {
-  ChargeFilter filter;         // this site as the host, and the months
+  ChargeFilter filter;         // selects this site as the host, and the months to report
   std::vector<UsageSum> sums;  // by month, origin, budget and pool
   BillingReport report;        // the answer to ShowLending
   double power_price = 0;
@@ -18,7 +18,6 @@ struct LendingFacts {
 
 // Guests are other sites, and the organisations of this site's platform.
 nlohmann::ordered_json lending_json(const LendingFacts& facts);
-// A row for each month, pool and currency.
 std::string lending_csv(const LendingFacts& facts);
 
 }  // namespace hansa::billing

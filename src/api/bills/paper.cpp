@@ -24,7 +24,7 @@ std::string whole_in_capitals(std::int64_t number) {
   return digits[number];
 }
 
-// Credits such as PFLOPS-h are no money.
+// Empty for a unit of credit such as PFLOPS-h, which is not money. Currency codes have at most three letters.
 std::string money_in_capitals(Amount total, const std::string& currency) {
   if (currency.size() > 3) return "";
   const auto name = currency == "CNY" || currency == "RMB" ? "人民币" : currency.empty() ? "" : currency + " ";

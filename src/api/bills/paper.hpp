@@ -1,4 +1,4 @@
-// What a finance office wants on the first page of a bill or statement. The command and the page both print from it.
+// What a finance office wants on the first page of a bill or statement. The command and the web page both print it.
 #pragma once
 
 #include <map>
@@ -9,9 +9,9 @@
 
 namespace hansa::billing {
 
-// In cents, as Chinese banks want it: 壹仟肆佰零玖元伍角.
+// The amount, rounded to cents, in the capital numerals that Chinese banks require: 壹仟肆佰零玖元伍角.
 std::string in_chinese_capitals(Amount amount);
-// In cents. `rate` is in millionths.
+// The tax that `total` includes, rounded to cents. `rate` is in millionths.
 Amount tax_within(Amount total, std::uint32_t rate);
 
 struct PaperParty {
@@ -36,9 +36,9 @@ struct Paper {
   void add(const Charge& charge, Amount amount);
 };
 
-// Without its charges. An owner's signature has the last word on its name and tax number.
+// The caller adds the charges. A name or tax number in an owner's signature overrides the one in the bill's text.
 Paper paper_of(const Bill& bill);
-// The pools' cents and `rounding` add up to the total.
+// Each pool's sum is rounded to cents. The field "rounding" holds the difference between those sums and the total.
 nlohmann::ordered_json paper_json(const Paper& paper);
 
 }  // namespace hansa::billing

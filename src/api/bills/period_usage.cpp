@@ -19,7 +19,7 @@ UsageSum empty_sum_for(const ChargeRow& row, const UsageGroups& groups) {
   return sum;
 }
 
-// As in the journal's sums, a correction, a day of storage and a faulty charge count only with their money.
+// As in the journal's sums, a correction, a day of storage or a faulty charge adds its amount, but no run and no hours.
 void add_to_usage(const ChargeRow& row, UsageSum& sum) {
   const auto& charge = row.charge.value;
   sum.booked.amount += row.booked.amount;

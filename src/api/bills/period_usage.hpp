@@ -1,4 +1,4 @@
-// Sums of the charges of any period. The journal keeps sums only for whole months, so these read each charge.
+// Sums of the charges of any period. The journal keeps sums only for whole months, so this code reads each charge.
 #pragma once
 
 #include <vector>

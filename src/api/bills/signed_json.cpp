@@ -9,7 +9,7 @@
 namespace hansa::billing {
 namespace {
 
-// Nothing for a text that is nested too deeply.
+// Counts the fields in a JSON text, duplicates included. Returns nothing if the text is nested too deeply.
 std::optional<std::size_t> fields_in_text(const std::string& text) {
   constexpr int depth_max = 8;
   std::size_t fields = 0;

@@ -7,7 +7,7 @@ namespace hansa::billing {
 
 class SoldCharges final : public ChargeReader {
  public:
-  // `booked` outlives it.
+  // `booked` must outlive this object.
   explicit SoldCharges(const ChargeReader& booked) : booked_(booked) {}
 
   std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const override;

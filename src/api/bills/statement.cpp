@@ -37,7 +37,7 @@ struct Spending {
     if (row.fault == ChargeFault::none)
       unit_hours += static_cast<double>(charge.billed_units) / one_million * seconds(charge.billed_time) / 3600;
   }
-  // In cents, the organisation's part is what the two rounded sums leave: the three then add up.
+  // "own_total" is the difference of the two rounded sums, so that the three totals add up to the cent.
   ordered_json shown(const std::string& name) const {
     return {{"name", name},
             {"runs", runs},
@@ -51,21 +51,20 @@ struct Spending {
   }
 };
 
-// A person whose name is unknown goes by the id.
 std::string member_name(const Customer& customer, const std::string& user) {
   if (const auto found = customer.members.find(user); found != customer.members.end()) return found->second;
   if (customer.former_members.contains(user)) return customer.former_members.at(user);
-  if (person_id_of(user) == std::string(person_id_size, '0')) return customer.name;  // a rented day
+  if (person_id_of(user) == std::string(person_id_size, '0')) return customer.name;  // a rented day has no person
   return is_platform_user(user) ? person_id_of(user) : user;
 }
 
-// Lines go by what they say, because a restore brings them into the journal in another order.
+// Lines are sorted by their content, because a restore writes them to the journal in another order.
 using LinePlace = std::tuple<std::int64_t, RunKey, bool>;
 LinePlace place_of_line(const Charge& charge) {
   return {(charge.is_of_a_run() ? charge.ended : charge.written).unix_ms, charge.run, !charge.is_of_a_run()};
 }
 
-// Under release 0.3.0, a balance without a currency paid in any. The first counts.
+// Under release 0.3.0, a balance without a currency could pay in any currency. Use the first one that it paid in.
 std::string statement_currency(const Customer& customer, const BillingReport& report, const ChargeReader& charges) {
   if (!report.currency.empty()) return report.currency;
   for (const auto& sum : charges.usage({.origin = customer.site, .organisation = customer.id}, {.month = true})) {

@@ -1,6 +1,6 @@
 // An organisation's balance, and its statement of one month. `report` is the answer to ShowBalance.
 //
-// A charge counts in the month of its award, or in the first open one if that was closed when it was booked.
+// A charge counts in the month of its award. If that month was closed before the booking, the first open month gets it.
 #pragma once
 
 #include <map>
@@ -16,7 +16,7 @@ struct Customer {
   SiteName site;
   std::string id;
   std::string name;
-  std::map<std::string, std::string> members;  // their names, by user
+  std::map<std::string, std::string> members;  // display names, by user name
   std::map<std::string, std::string> former_members{};
   std::string tax_number{};
   std::string issuer{};  // the legal name of the platform's owner
@@ -27,10 +27,10 @@ nlohmann::ordered_json balance_json(const Customer& customer, const BillingRepor
 // Null while the month is open.
 const StatementClosing* closing_of(const BillingReport& report, Month month);
 
-// Its sums count all charges, and it lists the first 1,000.
+// The statement's sums count all charges, but it lists only the first 1,000.
 nlohmann::ordered_json statement_json(const Customer& customer, const BillingReport& report, Month month,
                                       const ChargeReader& charges);
-// A row for each top-up and each charge, between the two balances.
+// Writes the opening balance, a row for each top-up and each charge, and the closing balance.
 std::string statement_csv(const Customer& customer, const BillingReport& report, Month month,
                           const ChargeReader& charges);
 

@@ -19,7 +19,7 @@ void each_found(const ChargeReader& charges, ChargeQuery query, const TakeRow& t
   } while (query.cursor != 0);
 }
 
-// It finds all lines of earlier months that are in the statements from `month` on, and few others.
+// The query finds all charges of earlier months that appear in the statements from `month` on, and a few others.
 ChargeQuery carried_into(const Customer& customer, Month month) {
   return {.filter = months_of(customer, 0, month - 1), .from = earliest_start_of(month)};
 }
@@ -35,7 +35,7 @@ void each_charge(const Customer& customer, const BillingReport& report, Month mo
   each_found(charges, {.filter = months_of(customer, month, month)}, take_own);
 }
 
-// A late line may be booked between the queries, which are then repeated.
+// A late charge may be booked between the two queries, so they are repeated until the sum stays the same.
 Amount charged_before(const Customer& customer, const BillingReport& report, Month month, const std::string& currency,
                       const ChargeReader& charges) {
   const auto counted = [&](const Money& money) {

@@ -1,4 +1,4 @@
-// The charges of a statement. Of earlier months it reads the sums and the late lines.
+// The charges of a statement. A "late" charge belongs to a month that was closed, and appears in a later statement.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@ using TakeRow = std::function<void(const ChargeRow&)>;
 
 void each_charge(const Customer& customer, const BillingReport& report, Month month, const ChargeReader& charges,
                  const TakeRow& take);
-// In the statements before `month`, with what vouchers paid.
+// The sum of the charges in all statements before `month`, including the part that vouchers paid.
 Amount charged_before(const Customer& customer, const BillingReport& report, Month month, const std::string& currency,
                       const ChargeReader& charges);
 

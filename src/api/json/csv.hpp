@@ -1,4 +1,4 @@
-// CSV for spreadsheets. Users and other sites wrote the texts in it.
+// Writes CSV for spreadsheets. Its texts come from users and other sites, so they are untrusted.
 #pragma once
 
 #include <string>

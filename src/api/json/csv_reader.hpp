@@ -18,7 +18,7 @@ struct CsvRecord {
   Mistake mistake = none;
 };
 
-// The first of | tab ; and , that the line has outside quotes; else a space.
+// Returns the first of '|', tab, ';' and ',' that the line has outside quotes; else a space.
 char csv_separator_of(std::string_view line);
 
 // Takes one record from the front of `rest`, and leaves its line break there. A cell in quotes may hold separators,

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t ns_per_s = 1'000'000'000;
 
-// ".5" as 500,000,000; `text` is what stands between the seconds and the Z.
+// `text` is what stands between the seconds and the Z: ".5" gives 500,000,000.
 std::optional<std::int64_t> fraction_ns(const std::string& text) {
   if (text.empty()) return 0;
   if (text.front() != '.' || text.size() < 2 || text.size() > 10) return std::nullopt;

@@ -7,10 +7,10 @@
 
 namespace hansa::gateway {
 
-// "2026-03-01T08:30:00.123456789Z"
+// Returns a text such as "2026-03-01T08:30:00.123456789Z".
 std::string format_file_time(std::int64_t ns_since_1970);
 
-// With no fraction, or one of up to nine digits. Nothing for other text, and for what 64 bits can't hold.
+// Accepts up to nine decimals. Returns nothing for malformed text, or for a time beyond 64 bits of nanoseconds.
 std::optional<std::int64_t> parse_file_time(const std::string& text);
 
 }  // namespace hansa::gateway

@@ -28,7 +28,7 @@ std::vector<NamedOption> options_to_repeat(const PassedOptions& passed) {
   return repeated;
 }
 
-// Options of sbatch that the origin acts on or repeats.
+// Copies into JobHome the sbatch options that the origin acts on, or needs for submitting the job again.
 void complete_home(JobForm& form) {
   constexpr std::size_t bytes_max = 1'024;
   auto home = *form.request.home;
@@ -57,7 +57,7 @@ void complete_home(JobForm& form) {
   if (home != *form.request.home) form.request.home = std::move(home);
 }
 
-// A host sees one task of an array at a time, so that what is the same for all of them travels with the job.
+// A host sees only single tasks of an array, so the origin sets the variables that describe the whole array.
 void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std::string, std::string>& environment) {
   if (array.empty()) return;
   const auto& tasks = array.tasks;
@@ -72,7 +72,7 @@ void add_array_variables(const ArraySpec& array, std::int32_t step, std::map<std
 void complete_job(JobForm& form, std::int32_t array_step) {
   add_array_variables(form.array, array_step, form.payload.environment);
   form.request.requeue |= form.request.reclaimable.wished;
-  if (is_of_service(form.request)) form.request.requeue = false;  // a replica has a successor instead
+  if (is_of_service(form.request)) form.request.requeue = false;  // a new task replaces a replica that ends
   complete_home(form);
 }
 

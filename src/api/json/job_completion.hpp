@@ -1,4 +1,4 @@
-// What follows from the fields of a job that has been read and checked.
+// Fills in the derived fields of a submitted job, after its JSON has been read and checked.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,7 @@
 
 namespace hansa::gateway {
 
-// Adds the variables of its array, and what its origin keeps of its options and its folder.
+// Adds the SLURM_ARRAY_ variables, and what the origin keeps of the job's options and folder.
 void complete_job(JobForm& form, std::int32_t array_step);
 
 }  // namespace hansa::gateway

@@ -20,7 +20,7 @@ const FormField<JobRemarks> remark_fields[] = {
     {"obstacle", [](const json& v, JobRemarks& r) { return read_text(v, r.ties.obstacle, long_text_bytes_max); }},
 };
 
-// Cut, never refused: no job fails for a remark.
+// A remark that is too long or malformed is cut, because no submission should fail over a remark.
 std::string remark_line(std::string text) {
   text = cut_to_bytes(text, std::min(remark_bytes_max, utf8_length(text)));
   std::replace_if(

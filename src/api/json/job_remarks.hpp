@@ -1,4 +1,4 @@
-// What sbatch would have told its user at submission. It keeps quiet for tools, and the job keeps the words instead.
+// Warnings about a submission. Hansa's sbatch does not print them, since tools parse its output; the job stores them.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -10,10 +10,10 @@
 
 namespace hansa::gateway {
 
-// Why a job may be bound to its own site. Whether it is, the site decides after the submission.
+// Why a job may have to stay at its own site. The site decides whether it does, after the submission.
 struct HomeTies {
-  std::string need;      // what follows "the job": "uses dask"
-  std::string obstacle;  // what follows "its folder", should that not travel: "is a home folder"
+  std::string need;      // completes a sentence that begins "the job": "uses dask"
+  std::string obstacle;  // why the folder can't travel; completes "its folder": "is a home folder"
 };
 
 struct JobRemarks {
@@ -21,27 +21,27 @@ struct JobRemarks {
   HomeTies ties;
 };
 
-// What the site made of a job's folder.
+// What the site decided about sending a job's folder to other sites.
 struct FolderVerdict {
-  bool travels = false;  // or the job has none
+  bool travels = false;  // also true for a job without a folder
   bool in_place = false;
   bool home_only = false;
-  bool needs_met = false;  // at every site where it may run
+  bool needs_met = false;  // every site where the job may run has what it needs
 };
 
 FolderVerdict verdict_on(const JobRequest& request, const SiteName& origin);
 
-// A need of HomeTies, and the modules that the job loads.
+// Appends the modules that the job loads to the text of a HomeTies::need.
 std::string with_modules(const std::string& need, const std::vector<std::string>& modules);
 
-// Empty when nothing is surprising.
+// Explains to the user where the job can run and why. Empty if the folder travels and the job needs nothing special.
 std::string folder_remark(const FolderVerdict& verdict, const HomeTies& ties);
 
 Reason read_remarks(const nlohmann::json& value, JobRemarks& into);
 void keep_remarks(const JobRemarks& remarks, JobRequest& request);
 void remark_on_secrets_sent(const std::vector<std::string>& names, JobRequest& request);
 void remark_on_secret_named(const std::string& name, JobRequest& request);
-// The sentence for either of these two; empty when there is nothing to say.
+// The warning for what remark_on_secrets_sent() or remark_on_secret_named() recorded; empty if none is needed.
 std::string secrets_warning(const JobRequest& request, const SiteName& origin);
 std::vector<std::string> remarks_of(const JobRequest& request, const SiteName& origin);
 

@@ -8,7 +8,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// Counts as whole numbers.
+// Writes a whole number as an integer, so that a count appears as 3 and not as 3.0.
 Json number_json(double number) {
   constexpr double whole_max = 9'007'199'254'740'992;
   if (std::trunc(number) == number && std::abs(number) <= whole_max) return static_cast<std::int64_t>(number);

@@ -8,11 +8,10 @@
 
 namespace hansa::gateway {
 
-// Null where no money is involved.
 nlohmann::ordered_json cost_json(const JobView& job);
-// `answer` has a line for each of the quote's.
+// Adds the prices to `answer`, whose list "quotes" must have one entry for each line of `quote`.
 nlohmann::ordered_json with_costs(nlohmann::ordered_json answer, const Quote& quote);
-// `answer` is that to a submission.
+// Adds the job's budget and any warnings to `answer`, the JSON reply to a submission.
 std::string with_budget(std::string answer, const Submitted& submitted);
 
 }  // namespace hansa::gateway

@@ -7,7 +7,6 @@
 
 namespace hansa::gateway {
 
-// Firm terms get no field.
 inline void add_loan(const Loan& loan, nlohmann::ordered_json& shown) {
   if (loan.exists())
     shown["reclaimable"] = {{"notice_s", seconds(loan.notice)}, {"least_run_s", seconds(loan.least_run)}};

@@ -7,9 +7,9 @@
 
 namespace hansa::gateway {
 
-// With the size and the hash of each one's volume, as far as the request knows them.
+// Lists the mounts, each with the size and the hash of its volume if the request has those.
 nlohmann::ordered_json mounts_json(const JobRequest& request);
-// Adds them to the request, and a volume for each that travels as one.
+// Adds the mounts to the request, and a volume for each mount that is sent as a volume.
 Reason read_mounts(const nlohmann::json& value, JobRequest& into);
 
 }  // namespace hansa::gateway

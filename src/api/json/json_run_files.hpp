@@ -12,12 +12,11 @@
 namespace hansa::gateway {
 
 std::string escape_path(std::string_view path);
-// Nothing when an escape is malformed.
 std::optional<std::string> unescape_path(std::string_view text);
 
 nlohmann::ordered_json run_files_json(const RunFilesAnswer& answer);
 
-// {"slices": […]} in one line, and behind it the bytes of all slices. An error is the daemon's.
+// The format is {"slices": […]} on one line, then the bytes of all slices. A malformed text is the daemon's fault.
 std::string slices_text(const FileSlices& slices);
 Result<FileSlices> read_slices_text(std::string_view text);
 

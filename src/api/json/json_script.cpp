@@ -18,7 +18,7 @@ void add_script(nlohmann::ordered_json& object, std::string_view script) {
 Reason read_script_base64(const json& value, std::string& script) {
   std::string text;
   if (auto complaint = read_text(value, text, 2 * long_text_bytes_max); !complaint.empty()) return complaint;
-  auto bytes = from_base64(text, Base64::padded, "\r\n");  // the program base64 breaks its lines
+  auto bytes = from_base64(text, Base64::padded, "\r\n");  // the base64 command wraps its output
   if (!bytes) return Reason(ReasonCode::must_be_encoded);
   if (bytes->size() > long_text_bytes_max) return {ReasonCode::must_be_shorter, {{"most", long_text_bytes_max}}};
   if (has_nul(*bytes)) return ReasonCode::must_be_plain;

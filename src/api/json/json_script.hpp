@@ -10,11 +10,11 @@
 
 namespace hansa::gateway {
 
-// Adds the one field that holds its bytes.
+// Adds the script as "script" if it is UTF-8, else as "script_base64".
 void add_script(nlohmann::ordered_json& object, std::string_view script);
 
-// `script` holds the field "script", if that came too: members are read in the order of their names. The two must
-// agree, or a change to the text would be lost without a word.
+// `script` already holds the field "script" if that was sent too, since fields are read in alphabetical order. The two
+// must agree, or an edit to the readable text would be silently lost.
 Reason read_script_base64(const nlohmann::json& value, std::string& script);
 
 }  // namespace hansa::gateway

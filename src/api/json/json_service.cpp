@@ -14,11 +14,11 @@ namespace {
 
 struct ServiceForm {
   std::string name;
-  std::uint32_t replicas = 0;  // not named
+  std::uint32_t replicas = 0;  // 0: the job did not give a number
   std::string health_path;
 };
 
-// It becomes the target of a request as it is.
+// The path goes unescaped into an HTTP request line, so it may hold only printable ASCII without spaces.
 Complaint read_health_path(const json& value, std::string& path) {
   if (auto complaint = read_word(value, path); !complaint.empty()) return complaint;
   const auto is_plain = [](unsigned char c) { return c > ' ' && c < 0x7f; };
@@ -32,7 +32,7 @@ const FormField<ServiceForm> service_fields[] = {
     {"health_path", [](const json& v, ServiceForm& s) { return read_health_path(v, s.health_path); }},
 };
 
-// The option that its user wrote. Null if there is none.
+// Names an option of the job that a service can't have, for the error message. Null if there is none.
 const char* option_against_service(const JobForm& form) {
   const auto& request = form.request;
   if (!form.array.empty()) return "--array";
@@ -52,14 +52,14 @@ Complaint add_service_port(LaunchOptions& launch) {
 void add_service_defaults(const json& job, JobForm& form) {
   auto& request = form.request;
   if (!std::exchange(form.names_time_limit, true)) request.resources.time_limit = std::chrono::hours(24);
-  // A replica whose origin is gone serves nobody, so its lease ends it. Slurm holds none for several nodes.
+  // A replica is useless without its origin, so let a lease end it. Under Slurm, jobs of several nodes get no lease.
   if (!job.contains("on_partition") && request.resources.nodes == 1) request.on_partition = OnPartition::rerun;
-  // A limit for all terms together would end the service one day.
+  // A cap on the total cost would end the service one day, so the cap applies to each run instead.
   if (auto& home = request.home.edit(); !home.cost_caps.empty())
     home.run_cost_max = std::min(home.run_cost_max, std::exchange(home.cost_caps, {}).front().amount);
   auto& passed = form.payload.passed_through;
   passed.idle_s.reset();
-  // TERM at a notice would end the server before its successor is ready. CONT does nothing to it.
+  // The default warning, SIGTERM, would end the server before its successor is ready. SIGCONT is harmless.
   if (!passed.signal) passed.signal = WarningSignal{.number = SIGCONT, .to_script = true};
 }
 

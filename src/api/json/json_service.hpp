@@ -8,8 +8,8 @@ namespace hansa::gateway {
 
 Complaint read_replicas(const json& value, std::uint32_t& into);
 
-// `form` has been read from `job`. Makes it an array of replicas, with the defaults of a service where `job` names
-// nothing else.
+// `form` has been read from `job`. Turns the form into an array of replicas, and applies a service's defaults to the
+// fields that `job` does not set.
 Complaint make_service(const json& job, JobForm& form);
 
 }  // namespace hansa::gateway

@@ -8,7 +8,6 @@
 
 namespace hansa::gateway {
 
-// Null for a run without samples.
 nlohmann::ordered_json use_summary_json(const UseSummary& summary);
 nlohmann::ordered_json use_json(const RunUse& use);
 nlohmann::ordered_json card_json(const CardState& card);

@@ -26,7 +26,7 @@ const FormField<VariantDraft> variant_fields[] = {
     {"environment", [](const json& v, VariantDraft& d) { return read_map(v, d.payload.environment); }},
 };
 
-// "a100" is "A100" and "nvidia-a100". Null: none is for this model.
+// Matches model names loosely: "a100" finds "A100" and "nvidia-a100". Null if no variant is for this model.
 const Variant* variant_called(const std::string& model, const std::vector<Variant>& variants) {
   for (const auto& each : variants) {
     if (names_model(model, {.model = each.model}) || names_model(each.model, {.model = model})) return &each;

@@ -5,10 +5,9 @@
 
 namespace hansa::gateway {
 
-// Each returns what is wrong, if anything.
 Reason read_architectures(const nlohmann::json& value, std::vector<std::string>& into);
 Reason read_variants(const nlohmann::json& value, JobForm& into);
-// Gives each acceptable model a variant, and keeps the job to the architectures of its images.
+// Gives each model that the job accepts a variant, and restricts the job to the architectures of its images.
 Reason complete_variants(JobForm& form);
 
 }  // namespace hansa::gateway

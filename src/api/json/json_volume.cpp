@@ -54,7 +54,7 @@ nlohmann::ordered_json volume_json(const Volume& volume) {
 }
 
 Reason read_volumes(const json& value, std::vector<Volume>& into) {
-  constexpr auto most = volumes_per_job_max / 2;  // the rest is for data sets
+  constexpr auto most = volumes_per_job_max / 2;  // the other half is reserved for data sets
   if (value.is_array() && value.size() > most) return {ReasonCode::must_have_fewer, {{"most", most}}};
   return read_list(value, [&](const json& item) {
     auto complaint = read_form(item, into.emplace_back(), volume_fields);

@@ -10,7 +10,6 @@
 namespace hansa::gateway {
 
 nlohmann::ordered_json volume_json(const Volume& volume);
-// Appends the images and environments of a list. Returns what is wrong, if anything.
 Reason read_volumes(const nlohmann::json& value, std::vector<Volume>& into);
 
 }  // namespace hansa::gateway

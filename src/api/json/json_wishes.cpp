@@ -40,7 +40,7 @@ Reason read_deadline_ms(const json& value, PlacementWishes& into) {
   return complaint.empty() && !into.deadline.known() ? ReasonCode::must_be_positive : complaint;
 }
 
-// In whole seconds, so that equal jobs of one burst stay equal and ask for bids together.
+// Rounds up to a whole second, so that equal jobs submitted in a burst stay equal and share one call for bids.
 Reason read_deadline_in(const json& value, PlacementWishes& into) {
   Duration span{0};
   auto complaint = read_seconds(value, span);

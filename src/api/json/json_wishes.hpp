@@ -9,19 +9,17 @@
 
 namespace hansa::gateway {
 
-// Each returns what is wrong with the value, or an empty reason.
 Reason read_prefer(const nlohmann::json& value, PlacementWishes& into);
 Reason read_speeds(const nlohmann::json& value, PlacementWishes& into);
 Reason read_deadline_ms(const nlohmann::json& value, PlacementWishes& into);
 Reason read_deadline_in(const nlohmann::json& value, PlacementWishes& into);
 Reason read_max_cost(const nlohmann::json& value, JobRequest& into);
 Reason read_max_run_cost(const nlohmann::json& value, JobRequest& into);
-// Slurm's meaning. A time limit that the job does not name is no reason to remove it earlier.
+// As in Slurm, cancels the job once it can't end by its deadline. A default time limit does not count towards that.
 Reason cancel_at_deadline(JobRequest& request, bool names_time_limit);
 
-// Those that the job has.
 void add_wishes(const JobRequest& request, nlohmann::ordered_json& into);
-// Null for what is not known.
+// Adds the estimates of energy and CO2. An unknown figure is null.
 void add_energy(const Energy& energy, nlohmann::ordered_json& into);
 
 }  // namespace hansa::gateway

@@ -1,4 +1,4 @@
-// What a site must announce to honour a job's launch options. Any other would ignore them.
+// The labels that a host must announce for a job's launch options. A host without them would ignore those options.
 #pragma once
 
 #include <algorithm>
@@ -11,10 +11,10 @@
 
 namespace hansa::gateway {
 
-// It becomes one argument of a shell, and Linux takes 128 KiB for one.
+// The setup script is passed to a shell as one argument, and Linux limits an argument to 128 KiB.
 inline constexpr std::size_t setup_bytes_max = 64u << 10;
 
-// `images` has the names of the job's images. Without one Pyxis's options mean nothing, as with Pyxis.
+// `images` has the names of the job's images. As under Pyxis, container options have no effect without an image.
 inline void add_launch_labels(const LaunchOptions& launch, const std::vector<std::string>& images,
                               std::vector<std::string>& labels) {
   const auto add = [&](bool is_needed, const char* label) {

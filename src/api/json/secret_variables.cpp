@@ -68,7 +68,7 @@ std::string secrets_named_by(const JobPayload& payload, const std::vector<std::s
   return list;
 }
 
-// The option replaces the job's own --export. With ALL, it could send more than that does, or drop a NAME=VALUE.
+// A typed --export replaces the job's own. So a plain ALL could send more than the job did, or drop a NAME=VALUE.
 std::string how_to_send_secrets(const std::string& names) {
   return tr(
       "add --export=ALL,{} to the command line; if the job already has an --export, write its list in place of ALL",

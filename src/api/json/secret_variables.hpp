@@ -10,17 +10,16 @@ namespace hansa::gateway {
 
 bool is_secret_variable(std::string_view name);
 
-// The names of the variables that a site withholds at this level, unless --export names them; in order.
+// The sorted names of the job's variables that count as secret at `level` and that --export does not name.
 std::vector<std::string> unnamed_secrets(const JobPayload& payload, Withholding level);
 
-// Those of these sorted names that the job's scripts or arguments mention, with commas as in --export. May be empty.
+// Which of the sorted `names` the job's scripts or arguments mention, joined by commas as in --export. May be empty.
 std::string secrets_named_by(const JobPayload& payload, const std::vector<std::string>& names);
 
-// The advice in each message about withheld variables.
 std::string how_to_send_secrets(const std::string& names);
 
-// The site notes the names of those that it withholds in the job's JobHome, and keeps a script at home that names one.
-// For those that it sends, it leaves a remark.
+// Records the names of the withheld variables in the job's JobHome, and keeps a job at home whose script names one.
+// For secrets that `level` allows to be sent, it adds a warning to the job.
 void settle_secrets(Withholding level, const JobPayload& payload, JobRequest& request, ScriptNeeds& needs);
 
 }  // namespace hansa::gateway

@@ -33,7 +33,7 @@ std::string finding_of(const JobForm& form) {
   return ties.need.empty() ? "needs this site" : ties.need;
 }
 
-// An older command may have judged the job already.
+// Keeps a job at home that activates an unsent environment, unless an older `hansa` has listed the paths it needs.
 void keep_near_environment(const std::string& script, JobForm& form) {
   constexpr std::size_t shown_bytes_max = 200;
   auto& needs = form.needs;
@@ -46,7 +46,7 @@ void keep_near_environment(const std::string& script, JobForm& form) {
   if (need.empty()) need = tr("uses {}", "'" + shown_as_utf8(cut_to_bytes(command, shown_bytes_max)) + "'");
 }
 
-// In an image, modules and environments are the image's.
+// Skips a job in a container image: the modules and environments that it loads are inside the image.
 void read_software_of(JobForm& form, bool are_modules_listed) {
   const auto& payload = form.payload;
   if (payload.variants.empty() && std::ranges::count(form.request.volumes, VolumeKind::image, &Volume::kind) > 0)
@@ -64,7 +64,7 @@ void read_software_of(JobForm& form, bool are_modules_listed) {
     read(payload.arguments.back());
 }
 
-// `--travel always` also overrules what a job needs, so only a job that needs nothing gets this advice.
+// `--travel always` also overrides a job's needs, so the message suggests it only for a job that has none.
 std::string need_without_request(const std::string& need, const ScriptNeeds& needs) {
   const std::string text = "does not ask to travel, which the operator requires";
   if (!need.empty()) return need + ", and " + text;
@@ -76,7 +76,7 @@ std::string need_without_request(const std::string& need, const ScriptNeeds& nee
 void settle_software(bool are_listed, JobForm& form) {
   auto& modules = form.needs.modules;
   for (const auto& name : std::exchange(modules, {})) add_module(name, modules);
-  // The site has dropped what the command of an organisation found on its own machine.
+  // For a platform's user, the site has discarded what `hansa` found on the user's own machine, so scan again.
   if (!are_listed || is_platform_user(form.request.user)) read_software_of(form, are_listed);
   if (modules.empty()) return;
   auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;
@@ -88,7 +88,7 @@ void settle_programs(bool needs_evidence, JobForm& form) {
   auto& needs = form.needs;
   const bool is_strict = needs_evidence && !form.request.home->is_remote && !is_platform_user(form.request.user);
   if (!is_strict || needs.travel == TravelWish::always) needs.lacks_evidence = false;
-  // Up to release 0.4.0, these two sent a job whatever programs it names.
+  // As in releases up to 0.4.0, a job with `--travel always` or named sites travels whatever programs it calls.
   if (!needs_evidence && (needs.travel == TravelWish::always || !wishes.sites.empty())) return;
   wishes.programs = needs.programs;
   if (is_strict && !std::ranges::all_of(wishes.programs, is_extra_utility) && wishes.sites.empty())
@@ -106,7 +106,7 @@ void settle_travel(const SiteName& site, bool on_request, JobForm& form) {
   }
   if (needs.travel == TravelWish::never) needs.home = needs.strict = true;
   if (needs.strict) needs.finding = finding_of(form);
-  // A job does without other abilities where no host has them.
+  // Only these two labels are required of a host. The job does without its other labels if no host has them.
   for (const auto* label : {apptainer_label, makes_links_label}) {
     if (needs.travel != TravelWish::always && std::ranges::count(needs.host_labels, label) > 0)
       request.wishes.host_labels.emplace_back(label);

@@ -5,15 +5,14 @@
 
 namespace hansa::gateway {
 
-// Reads the job's texts for modules and environments, unless its submitter has listed the modules: the command also
-// knows files and variables.
+// Scans the job's script for modules and environments. With `are_listed`, the `hansa` command has listed them already,
+// and its list is better because it also sees files and variables.
 void settle_software(bool are_listed, JobForm& form);
 
-// Makes the job's programs part of its calls for bids. `needs_evidence` is the site's travel_needs_evidence.
+// Adds the programs that the job calls to its calls for bids. `needs_evidence` is the setting travel_needs_evidence.
 void settle_programs(bool needs_evidence, JobForm& form);
 
-// Completes the form's needs once its folder and its secrets are settled. `on_request`: only jobs leave whose users
-// ask.
+// Call after the job's folder and secrets are settled. With `on_request`, a job travels only if its user asks for it.
 void settle_travel(const SiteName& site, bool on_request, JobForm& form);
 
 }  // namespace hansa::gateway

@@ -6,7 +6,7 @@
 
 namespace hansa::gateway {
 
-// Every host is taken to have these, or a job does without them: shells, the base system, and tools that show cards.
+// Shells, base utilities and tools such as nvidia-smi. Every host is assumed to have them, or jobs do without them.
 inline bool is_base_utility(const std::string& name) {
   constexpr std::string_view names =
       " [ arch awk b2sum base32 base64 basename bash cat chgrp chmod chown chrt cksum clear cmp comm cp csplit cut dash"
@@ -23,7 +23,7 @@ inline bool is_base_utility(const std::string& name) {
   return names.find(" " + name + " ") != std::string_view::npos;
 }
 
-// A small system lacks these, so a host that lists its programs must have them.
+// Utilities that a minimal system lacks. A host that announces its programs must have those that the job calls.
 inline bool is_extra_utility(const std::string& name) {
   constexpr std::string_view names =
       " bc bunzip2 bzcat bzip2 column cpio csh curl dc envsubst file gawk git hexdump iconv jq ksh less make mpiexec"
