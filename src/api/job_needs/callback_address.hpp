@@ -12,15 +12,15 @@ class CallbackFinder {
  public:
   CallbackFinder();
 
-  // In one line of text; empty: none. A job may start a server of its own at localhost, so that name counts only with
-  // a port at which a program listens already.
+  // Returns such an address from one line of text, or "". A job may start its own server at localhost, so that name
+  // counts only with a port at which a program listens already.
   std::string address_in(std::string_view line);
 
  private:
   bool names_this_machine(const std::string& word);
 
   std::set<std::string> names_;
-  std::optional<std::set<std::string>> addresses_, ports_;  // read when first needed: that is slow on a busy machine
+  std::optional<std::set<std::string>> addresses_, ports_;  // read on first use: reading is slow on a busy machine
 };
 
 }  // namespace hansa::client

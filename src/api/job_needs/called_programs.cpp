@@ -13,8 +13,8 @@
 namespace hansa::client {
 namespace {
 
-// A few lines of shell outside the system stand for the programs that they call. False for any other file, and for a
-// wrapper that computes its program.
+// Treats a short shell script outside the system's folders as a wrapper, and notes the programs that it calls. Returns
+// false for any other file, and for a wrapper that chooses its program at run time.
 bool note_calls_of_wrapper(const std::string& path, const TextScope& scope, NeedCollector& found) {
   constexpr std::size_t wrapper_bytes_max = 1'024;
   const auto text = is_on_every_machine(path) || found.is_of_wrapper ? "" : small_text_file(path);
@@ -29,13 +29,13 @@ bool note_calls_of_wrapper(const std::string& path, const TextScope& scope, Need
   return !inner.computes_commands;
 }
 
-// An option, a file's name or a placeholder. Prose has none of these.
+// True for an option, a file name or a placeholder. These tell a command line from prose.
 bool looks_like_argument(const std::string& word) {
   return word.starts_with('-') || word.find_first_of("/{$<>*%") != word.npos || word.find('.') < word.size() - 1;
 }
 
-// Empty unless the text looks like a command, or like the beginning of one. Ranks, variables and launchers may stand
-// before its program.
+// The program that `text` would run; empty unless the text looks like a command or the beginning of one. Rank numbers,
+// variable assignments and launchers may come before the program.
 std::string program_of_command(const std::string& text) {
   const auto words = split_at_any(text, " \t");
   const auto first = std::ranges::find_if(words, [](const std::string& word) {
@@ -54,7 +54,7 @@ std::vector<std::string> pieces_of_commands(const std::string& text) {
   return pieces;
 }
 
-// No command of a Snakefile names the program that runs a rule's `script:`.
+// A Snakefile does not name the interpreter of a rule's `script:`, so infer it from the file's extension.
 void note_script_of_rule(const std::string& file, const TextScope& scope, NeedCollector& found) {
   static const std::map<std::string, std::string> interpreters{
       {".R", "Rscript"}, {".Rmd", "Rscript"}, {".jl", "julia"}, {".rs", "rust-script"}};
@@ -71,7 +71,6 @@ bool is_runnable(const std::string& marked) {
   return ::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, error);
 }
 
-// A script that is sent is read instead.
 void note_call(const std::string& word, const std::string& sent_file, const TextScope& scope, NeedCollector& found) {
   const auto path = scope.path_of(word);
   if (word.empty() || scope.is_startup || !is_runnable(path)) return;

@@ -1,4 +1,4 @@
-// What well-known commands use without naming it.
+// Files and folders that well-known commands use although their arguments do not name them.
 #include <algorithm>
 
 #include "hansa/types/letter_case.hpp"
@@ -11,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-// Variables are written $(NAME) there, and each line of a recipe has a shell of its own.
+// A Makefile writes variables as $(NAME), and runs each line of a recipe in a shell of its own.
 void read_makefile(const std::string& word, const TextScope& scope, NeedCollector& found) {
   const auto file = found.note_path(word, scope, PathUse::read);
   read_named_file(file, scope, found);
@@ -35,13 +35,13 @@ void note_make(const std::vector<std::string>& words, TextScope scope, NeedColle
   for (const auto& name : names) read_makefile(name, scope, found);
 }
 
-// The write-back refuses worktrees, whose files name paths of the host.
+// `git worktree` keeps a job at home: a worktree's files name paths of the host, so the write-back refuses them.
 void note_git(const std::string& verb, const TextScope& scope, NeedCollector& found) {
   if (verb == "worktree") found.add({.text = tr("uses {}", "git worktree")}, scope);
   if (!is_among(verb, " clone init --version ")) found.note_repository(scope);
 }
 
-// Without -p, mkdir fails on a folder that is there.
+// Notes the paths that a command removes or needs to be absent. Without -p, mkdir fails on a folder that exists.
 void note_replaced(const std::string& name, std::vector<std::string> words, const TextScope& scope,
                    NeedCollector& found) {
   const auto is_p = [](const std::string& word) { return word.starts_with('-') && word.find('p') != word.npos; };
@@ -52,7 +52,6 @@ void note_replaced(const std::string& name, std::vector<std::string> words, cons
   }
 }
 
-// Empty for a program of none.
 std::string environment_of_command(const std::string& program, const TextScope& scope) {
   const auto file =
       program.find('/') != program.npos ? program : scope.search(split_at_any(scope.variable("PATH"), ":"), program);

@@ -15,8 +15,8 @@ namespace {
 struct CondaCall {
   std::string verb;
   std::string environment;            // a name or a path
-  std::string root;                   // of micromamba
-  std::vector<std::string> operands;  // of `run`: the command
+  std::string root;                   // micromamba's --root-prefix
+  std::vector<std::string> operands;  // for the verb `run`, the command to run
 
   explicit CondaCall(const std::vector<std::string>& words) {
     for (std::size_t i = 0; i < words.size(); ++i) {
@@ -43,7 +43,7 @@ bool is_conda_environment(const std::string& folder) {
   return !folder.empty() && path_exists(folder + "/conda-meta");
 }
 
-// The list envs_dirs of a .condarc, in either form of YAML.
+// Adds the folders that a .condarc lists as envs_dirs, in YAML's block or inline form.
 void add_configured_folders(const std::string& file, const TextScope& scope, NeedCollector& found,
                             std::vector<std::string>& folders) {
   bool is_in_list = false;
@@ -61,7 +61,7 @@ std::string root_of_micromamba(const TextScope& scope) {
   return home + (path_exists(home + "/micromamba") ? "/micromamba" : "/.local/share/mamba");
 }
 
-// Conda's settings may hold tokens, and stay. A variable tells the job where they would have led.
+// A .condarc may hold tokens, so it is not sent. If it leads to the environment, the job gets CONDA_ENVS_PATH instead.
 std::string environment_named(const std::string& name, const std::string& root, const TextScope& scope,
                               NeedCollector& found) {
   if (name.find('/') != name.npos) return scope.path_of(name);
@@ -91,17 +91,17 @@ void enter_environment(const std::string& folder, TextScope& scope) {
   scope.variables["PATH"] = folder + "/bin:" + scope.variable("PATH");
 }
 
-// Without a folder, no other site can have it.
+// Notes the environment that `command` chooses. If `folder` is empty (not found), the job can run at no other site.
 void note_chosen(const std::string& command, const std::string& folder, const TextScope& scope, NeedCollector& found) {
   found.add({NeedKind::environment, tr("uses {}", staging::in_quotes(without_marks(command))), folder}, scope);
-  // The conda of an image finds environments below the user's home too.
+  // A conda inside a container image also finds the environments in the user's ~/.conda/envs.
   for (const auto& word : split_at_any(command, " =")) {
     const auto own = scope.variable("HOME") + "/.conda/envs/" + word;
     if (is_conda_environment(without_marks(own))) found.note_path(own, scope, PathUse::handled);
   }
 }
 
-// `is_ready`: the shell has the function that the command needs.
+// `is_ready` is false if the command needs conda's shell function and the script has not defined it.
 void choose_environment(const std::string& program, const CondaCall& call, bool is_ready, const std::string& line,
                         TextScope& scope, NeedCollector& found) {
   const bool is_micro = program == "micromamba";

@@ -16,7 +16,6 @@ namespace {
 
 constexpr std::size_t elf_records_max = 512;
 
-// As many of them as the file has.
 template <class Record>
 std::vector<Record> elf_records(int file, std::uint64_t offset, std::size_t count) {
   std::vector<Record> records(std::min(count, elf_records_max));
@@ -38,7 +37,7 @@ void read_libraries(int file, const Elf64_Shdr& section, std::uint64_t texts, El
   }
 }
 
-// The section holds records of libraries and of their versions, both of one size. Those of libraries name no version.
+// Library and version records have the same size, so all are read as versions. A library's record matches no version.
 void read_glibc_version(int file, const Elf64_Shdr& section, std::uint64_t texts, ElfFile& into) {
   constexpr std::string_view prefix = "GLIBC_2.";
   const auto count = section.sh_size / sizeof(Elf64_Vernaux);

@@ -14,10 +14,10 @@ struct ElfFile {
   std::vector<std::string> library_folders = {};  // its run path; "." stands for the folder of the file
 };
 
-// Nothing for any other file, and for one that is not for a known 64-bit processor.
+// Returns nothing unless the file is an ELF file for a known 64-bit processor.
 std::optional<ElfFile> read_elf(const std::string& path);
 
-// "libx.so", "libx.so.1"
+// True for names such as "libx.so" and "libx.so.1".
 bool is_library_name(const std::string& path);
 
 }  // namespace hansa::client

@@ -17,9 +17,9 @@ namespace {
 
 constexpr std::size_t entries_looked_at_max = 256;
 constexpr std::size_t matches_max = 32;
-constexpr std::size_t cost_of_entry = 64;  // in bytes of text
+constexpr std::size_t cost_of_entry = 64;  // a directory entry counts as this many bytes in spend()
 
-// One of nothing but unknown text would match every file.
+// True for a glob with some literal text in it. A glob of wildcards alone would match every file.
 bool is_telling_pattern(const std::string& relative) {
   return relative.find_first_of("*?") != relative.npos && relative.find_first_not_of("*?/") != relative.npos;
 }
@@ -28,7 +28,7 @@ bool matches_pattern(const std::string& pattern, const std::string& relative) {
   return ::fnmatch(pattern.c_str(), relative.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
 }
 
-// Earlier jobs write into the folder while this one is submitted. Such a file counts as one that does not exist yet.
+// Earlier jobs may write into the folder after it was listed. A file that they added counts as not existing yet.
 bool came_after_listing(const std::string& file, const Surroundings& around) {
   if (!around.left_out) return false;
   const auto& left_out = *around.left_out;
@@ -65,12 +65,12 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   }
   const auto behind_links = std::filesystem::relative(around_.folder + "/" + file, around_.folder, error);
   if (around_.sent_files.contains(behind_links)) return path;
-  if (behind_links.native().starts_with("../")) return {};  // by a link, which SubmitFolder judges
+  if (behind_links.native().starts_with("../")) return {};  // a link leads out of the folder: SubmitFolder checks links
   add({.text = names_unsent_file(file)}, scope);
   return {};
 }
 
-// One that matches a pattern, or one of a folder of which nothing is sent; else empty.
+// Returns an unsent file that matches the glob `relative`, or that lies in that folder if none of it is sent; else "".
 std::string NeedCollector::unsent_file_of(const std::string& relative) {
   const bool is_pattern = is_telling_pattern(relative);
   const auto top = is_pattern ? staging::parent_of(relative.substr(0, relative.find_first_of("*?") + 1)) : relative;

@@ -5,13 +5,13 @@
 
 namespace hansa::client {
 
-// hansa and Slurm's commands, which every job finds.
+// True for hansa's programs and Slurm's commands, which a job finds at every site.
 bool is_hansas_own(const std::string& name);
 
-// It lies in one of the system's folders of programs, and some hosts lack it.
+// True for a program that lies in one of the system's program folders, but that some hosts lack.
 bool must_be_at_host(const std::string& path);
 
-// It is neither a shell, nor a usual utility, nor Python or a script of a Python environment.
+// Whether the program may open files that no script names. False for shells, usual utilities, Python and its scripts.
 bool needs_evidence(const std::string& path);
 
 }  // namespace hansa::client

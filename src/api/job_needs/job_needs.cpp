@@ -23,11 +23,11 @@ constexpr std::string_view settings_endings =
     " .yaml .yml .toml .ini .cfg .conf .config .nml .mk Makefile makefile GNUmakefile ";
 constexpr std::string_view prose_endings = " .md .rst .html .log .out .err ";
 
-// Programs call these addresses without being told to.
+// Libraries connect to the servers in these variables, even if the job's script never mentions them.
 constexpr const char* server_variables[] = {"MLFLOW_TRACKING_URI",    "WANDB_BASE_URL", "RAY_ADDRESS",
                                             "DASK_SCHEDULER_ADDRESS", "DATABASE_URL",   "PGHOST"};
 
-// As the job finds them at any site.
+// The folder and the variables that the job starts with at any site.
 TextScope scope_of_job(const Surroundings& around) {
   TextScope scope{.folder = from_folder + around.folder, .variables = around.variables};
   std::erase_if(scope.variables, [](const auto& variable) {
@@ -51,7 +51,7 @@ void read_settings(const std::string& text, TextScope& scope, PathUse use, NeedC
                                                                                     : PathAccess::read;
     if (use == PathUse::read) found.note_address(content, scope);
     for (auto word : found.split_paths(content, " \t\"'=:,;[]<>")) {
-      if (word.starts_with("$(HOME)")) word.replace(0, 7, "$HOME");  // of make
+      if (word.starts_with("$(HOME)")) word.replace(0, 7, "$HOME");  // make's spelling of $HOME
       if (word == "~" || word.find("$(") != word.npos || word.find_first_of("/$.") == word.npos) continue;
       if (use == PathUse::read) {
         read_words(expand_word(word, scope, found), scope, use, found);
@@ -62,7 +62,7 @@ void read_settings(const std::string& text, TextScope& scope, PathUse use, NeedC
   }
 }
 
-// A folder that only leads to others is not needed itself.
+// Drops the finding for a folder that the job only uses as the prefix of other paths that were found.
 void drop_prefixes(NeedCollector& found) {
   std::set<std::string> paths{found.around().folder};
   for (const auto& finding : found.needs.findings) paths.insert(finding.path);
@@ -88,7 +88,7 @@ void read_words(const std::string& text, const TextScope& scope, PathUse use, Ne
   const bool is_one_path = parts.size() > 1 && path_exists(without_marks(scope.resolve(text)));
   for (auto part : is_one_path ? std::vector{text} : parts) {
     if (part == ".." && text.find(' ') != text.npos) continue;
-    if (part.size() > 2 && part[0] == '-' && part[1] != '-') part.erase(0, 2);  // -I../include
+    if (part.size() > 2 && part[0] == '-' && part[1] != '-') part.erase(0, 2);  // strips the -I of -I../include
     const auto file = found.note_path(part, scope, use);
     if (use != PathUse::read) continue;
     read_named_file(file, scope, found);
@@ -160,7 +160,7 @@ JobNeeds find_needs(const Work& work, const Surroundings& around) {
   return std::move(found.needs);
 }
 
-// The image is not read. It has the usual places of software, and every folder that this machine lacks.
+// The image is not inspected. Assume that it has the usual software folders, and every folder that this machine lacks.
 bool belongs_to_image(const Finding& finding, const Surroundings& around) {
   if (finding.kind == NeedKind::environment) return true;
   if (finding.kind != NeedKind::path && finding.kind != NeedKind::software) return false;

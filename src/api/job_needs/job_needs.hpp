@@ -15,19 +15,19 @@ namespace hansa::client {
 
 using JobVariables = std::map<std::string, std::string>;
 
-// Where a job is submitted.
+// The folder, the variables and the options with which a job is submitted.
 struct Surroundings {
   std::string folder;
   std::string start_folder;  // as --chdir names it; empty: the folder itself
   std::string home;
-  JobVariables variables = {};                // that the job gets
+  JobVariables variables = {};                // the environment variables that the job gets
   std::set<std::string> sent_files = {};      // relative to the folder
-  std::string container_mounts = {};          // as the option of Pyxis names them
-  std::set<std::string> mounted = {};         // at their own paths: their scripts are read like the folder's
-  std::set<std::string> output_folders = {};  // that become data sets
-  bool has_workspace = false;                 // ~ means that, and nothing of this machine
-  bool is_prepared = false;                   // its user has been through hansa prepare for the project
-  // The files and folders that the listing of `sent_files` passed over. Unset unless the whole folder was listed.
+  std::string container_mounts = {};          // the value of Pyxis's --container-mounts
+  std::set<std::string> mounted = {};         // folders mounted at their own paths; their scripts are read too
+  std::set<std::string> output_folders = {};  // the folders that become data sets after the run
+  bool has_workspace = false;                 // then ~ means the workspace, not a folder of this machine
+  bool is_prepared = false;                   // the user has run `hansa prepare` for this project
+  // The files and folders that were skipped when `sent_files` was listed. Unset unless the whole folder was listed.
   std::optional<std::set<std::string>> left_out = {};
 
   // Whether this absolute path is a sent file, or a folder within the job's that holds one.
@@ -35,73 +35,73 @@ struct Surroundings {
 };
 
 enum class NeedKind : std::uint8_t {
-  path,         // an absolute one outside the folder
-  parent,       // one that leaves the folder by ".."
-  home,         // one below ~ or $HOME
+  path,         // an absolute path outside the job's folder
+  parent,       // a path that leaves the job's folder by ".."
+  home,         // a path below ~ or $HOME
   software,     // a program, library or module that a search path finds outside the system's folders
-  environment,  // one that the job chooses by its name
-  site,         // anything else that only the own site has
+  environment,  // a software environment that the job chooses by name
+  site,         // anything else that only the submitting site has
 };
 
 enum class PathAccess : std::uint8_t { read, may_be_written, written };
 
 struct Finding {
   NeedKind kind = NeedKind::site;
-  std::string text;       // follows "the job": "names '../data' in train.py"
-  std::string path = {};  // absolute; empty: no other site can declare it
+  std::string text;       // completes a sentence that begins "the job": "names '../data' in train.py"
+  std::string path = {};  // absolute; if empty, no other site can declare that it meets this need
   PathAccess access = PathAccess::read;
   bool is_prefix = false;     // the job only builds other paths from it
-  bool is_file = false;       // by how it is used, should it not exist yet
-  bool is_replaced = false;   // the job removes it, or needs it to be absent
-  bool is_cache = false;      // that a library chooses
-  bool is_watched = false;    // a run used it: path and access are those of its mount
-  bool is_too_large = false;  // for the little that the run used of it
+  bool is_file = false;       // the job uses the path as a file; matters if the path does not exist yet
+  bool is_replaced = false;   // the job removes the path, or needs it to be absent
+  bool is_cache = false;      // the path is a cache folder that a library chooses
+  bool is_watched = false;    // seen in a watched run; path and access describe the mount to propose
+  bool is_too_large = false;  // the watched run wrote into this folder, which is too large to mount
 };
 
 struct JobNeeds {
   std::vector<Finding> findings;
-  bool same_path = false;                     // it names its own folder by an absolute path
-  bool installs_packages = false;             // into its Python environment
-  bool installs_for_user = false;             // outside any venv
-  std::string install_target;                 // the environment of its last installation; empty: unknown
-  bool makes_environment = false;             // of conda or Spack
-  std::set<std::string> environments;         // of Python, inside the folder, that it uses
-  std::set<std::string> architectures;        // of the compiled programs in the folder that it calls
-  unsigned glibc_minor = 0;                   // that these need
-  std::vector<std::string> modules;           // that it loads
-  std::vector<std::string> container_mounts;  // of Pyxis, as far as their variables are known
-  std::vector<std::string> module_paths;      // where it looks for them
+  bool same_path = false;                     // the job names its own folder by an absolute path
+  bool installs_packages = false;             // the job installs packages into its Python environment
+  bool installs_for_user = false;             // the job installs packages outside any venv
+  std::string install_target;                 // the environment that the job last installs into; empty: unknown
+  bool makes_environment = false;             // the job creates a conda or Spack environment
+  std::set<std::string> environments;         // the Python environments inside the folder that the job uses
+  std::set<std::string> architectures;        // of the compiled programs in the folder that the job calls
+  unsigned glibc_minor = 0;                   // those compiled programs need glibc 2.N
+  std::vector<std::string> modules;           // the environment modules that the job loads
+  std::vector<std::string> container_mounts;  // Pyxis mounts whose text has no unknown variable
+  std::vector<std::string> module_paths;      // the folders of the job's MODULEPATH
   std::set<std::string> host_labels;
-  JobVariables variables;  // that it needs at another site, and that change nothing here
-  // Outside the folder: environments, and the user's own site-packages.
+  JobVariables variables;  // extra variables that the job needs at another site; they change nothing here
+  // The environments outside the job's folder that the job uses, and the user's own site-packages.
   std::set<std::string> named_environments;
-  // That belong to these, such as micromamba. With a text, that goes in place of the file's.
+  // Single files that travel with those environments, such as micromamba. A value, if set, replaces the file's content.
   std::map<std::string, std::optional<std::string>> single_files;
-  std::map<std::string, std::string> programs;           // installed ones that it calls: their paths, by name
-  std::set<std::string> optional_programs;               // that it looks for first, as with `command -v`
-  std::map<std::string, std::string> possible_programs;  // whose names stand where a command may be put together
-  std::set<std::string> own_programs;                    // compiled ones of its folder that it calls, by name
+  std::map<std::string, std::string> programs;           // installed programs that the job calls: name to path
+  std::set<std::string> optional_programs;               // programs that the job tests for, as with `command -v`
+  std::map<std::string, std::string> possible_programs;  // programs named in text that may become a command
+  std::set<std::string> own_programs;                    // compiled programs in the folder that the job calls
   bool is_workflow_step = false;
 };
 
 JobNeeds find_needs(const Work& work, const Surroundings& around);
 
-// Whether a job in an image means a part of that image by this, and no file of its user or its site.
+// Whether, for a job in a container image, the finding refers to a part of that image and not to a file of this site.
 bool belongs_to_image(const Finding& finding, const Surroundings& around);
 
 // Whether an option, a variable or a folder of this name is likely to be for results: "--save-dir", "runs".
 bool suggests_output(std::string_view name);
-// ~/.bashrc and its kin.
+// True for ~/.bashrc, ~/.profile and the other files that a shell reads when it starts.
 bool is_startup_file(const std::string& path, const std::string& home);
 
-// Paths as text, all absolute.
+// The following functions take absolute paths.
 std::string plain_path(const std::string& path);  // without ".", ".." and a last slash
 bool is_on_every_machine(const std::string& path);
 bool path_exists(const std::string& path);
 bool is_within_any(const std::string& path, const std::set<std::string>& folders);
-std::string real_path(const std::string& path);  // without links, as far as it exists
+std::string real_path(const std::string& path);  // resolves symbolic links, as far as the path exists
 
-// Empty unless it is a regular file of at most 256 KiB.
+// Returns the file's content, or "" unless it is a regular file of at most 256 KiB.
 std::string small_text_file(const std::string& path);
 
 }  // namespace hansa::client

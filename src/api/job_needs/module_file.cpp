@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t module_value_bytes_max = 4'096;
 constexpr std::size_t module_entries_max = 256;
 
-// Both languages come down to commands whose words have their values.
+// Reduces a module file in Tcl or Lua to commands with evaluated arguments, and passes each to apply().
 class ModuleTextReader {
  public:
   explicit ModuleTextReader(const std::string& name) : name_(name) {}
@@ -61,7 +61,6 @@ class ModuleTextReader {
     return values_.contains(name) ? values_.at(name) : unknown_text;
   }
 
-  // Up to the closing bracket.
   std::vector<std::string> tcl_words(int depth) {
     std::string text;
     while (!rest_.empty() && depth < text_depth_max && text.size() < module_value_bytes_max && !takes("]")) {
@@ -109,7 +108,6 @@ class ModuleTextReader {
     return apply(words);
   }
 
-  // Returns the command's value.
   std::string apply(std::vector<std::string> words) {
     if (words.size() > 2 && is_among(words[0], " module file ")) words.erase(words.begin());
     std::erase_if(words, [](const auto& word) { return word.starts_with('-') || word == ":"; });

@@ -8,15 +8,15 @@
 namespace hansa::client {
 
 struct ModuleEffects {
-  std::vector<std::string> programs;      // folders that it adds to PATH
-  std::vector<std::string> searched;      // to any search path, these too
-  std::vector<std::string> named;         // paths in other variables
-  std::vector<std::string> module_paths;  // that it adds to MODULEPATH
-  std::vector<std::string> modules;       // that it loads
-  bool is_computed = false;               // one of its folders of programs or libraries is known only when it runs
+  std::vector<std::string> programs;      // folders that the module adds to PATH
+  std::vector<std::string> searched;      // folders that it adds to any search path, PATH included
+  std::vector<std::string> named;         // paths that it puts into other variables
+  std::vector<std::string> module_paths;  // folders that it adds to MODULEPATH
+  std::vector<std::string> modules;       // other modules that it loads
+  bool is_computed = false;               // a program or library folder is known only when the module is loaded
 };
 
-// Any bytes give an answer. Every branch counts.
+// Never fails, whatever the text. Conditions are not evaluated: the effects of all branches are collected.
 ModuleEffects read_module_text(std::string_view text, const std::string& name, bool is_lua);
 
 }  // namespace hansa::client

@@ -14,7 +14,7 @@ static void read_modules_with(const std::vector<std::string>& typed, const TextS
   add_modules_of_command(words, found.needs.modules);
 }
 
-// A module that goes along has the same programs everywhere.
+// A module in a mounted folder travels with the job, so its programs are in the job's PATH at every site.
 static void follow_module(const std::string& name, TextScope& scope, NeedCollector& found) {
   const auto& paths = found.needs.module_paths = split_at_any(without_marks(scope.variable("MODULEPATH")), ":");
   const auto& mounted = found.around().mounted;
@@ -23,7 +23,7 @@ static void follow_module(const std::string& name, TextScope& scope, NeedCollect
   for (const auto& folder : installed->effects.programs) scope.variables["PATH"].insert(0, folder + ":");
 }
 
-// A variable counts with each value that the script has given it.
+// If a module's name holds a variable, the command is read once for each value that the script has given the variable.
 void read_module_command(const std::vector<std::string>& typed, const std::vector<std::string>& words, TextScope& scope,
                          NeedCollector& found) {
   if (words.size() > 2 && words[0] == "module" && words[1] == "use")
@@ -46,7 +46,7 @@ void read_module_command(const std::vector<std::string>& typed, const std::vecto
   }
 }
 
-// Only plain names count, since the files that define `module` call it with variables.
+// Skips module names with variables in them, since the files that define `module` call it that way.
 void read_modules_outside(const std::string& word, const TextScope& scope, NeedCollector& found) {
   constexpr std::size_t bytes_max = 64u << 10;
   const auto path = plain_path(without_marks(scope.resolve(word)));

@@ -20,7 +20,7 @@
 namespace hansa::client {
 namespace {
 
-// `depth_left` ends circles of links.
+// `depth_left` stops the recursion in a cycle of symbolic links.
 void list_modules_in(const std::filesystem::path& folder, const std::string& above, int depth_left,
                      std::map<std::string, std::string>& files) {
   std::error_code error, unused;
@@ -39,7 +39,7 @@ void add_software_folder(const std::string& path, std::set<std::string>& folders
   if (const auto real = real_path(path); !is_on_every_machine(real)) folders.insert(installation_of(real));
 }
 
-// Programs may be links, and those of Spack find their libraries by run paths. The first few stand for all.
+// A program may be a link to another folder, or find libraries by its run path, as in Spack. Only 8 are sampled.
 void add_folders_of_programs(const std::string& folder, std::set<std::string>& folders) {
   if (is_on_every_machine(folder)) return;
   std::error_code error;
@@ -143,7 +143,7 @@ std::string usual_module_home() {
   return {};
 }
 
-// Its interpreter, Lua or Tcl, may lie elsewhere.
+// The interpreter of the `module` command, Lua or Tcl, may be installed outside `home`.
 std::set<std::string> folders_of_module_command(const std::string& home) {
   if (is_on_every_machine(home)) return {};
   std::set<std::string> folders{home, real_path(home)};

@@ -21,7 +21,7 @@ constexpr std::size_t named_path_bytes_max = 1'000;
 constexpr std::size_t files_read_max = 1'000;
 constexpr std::size_t bytes_spent_max = 8u << 20;
 
-// A pattern of awk or sed looks like a path too. Nodes may have folders that this machine lacks.
+// Tells paths from awk or sed patterns by the top folder. Usual cluster folders count even if only the nodes have them.
 bool is_path_of_site(const std::string& path) {
   const auto parts = split_at_any(path, "/");
   if (parts.empty() || is_on_every_machine(path)) return false;
@@ -31,7 +31,7 @@ bool is_path_of_site(const std::string& path) {
          path_exists("/" + parts[0]);
 }
 
-// Up to the first name that is a pattern.
+// Cuts the path off before its first component with a wildcard.
 std::string known_part(const std::string& path) {
   const auto pattern = path.find_first_of("*?{[\\");
   return pattern == path.npos ? path : path.substr(0, std::max<std::size_t>(1, path.rfind('/', pattern)));
@@ -82,13 +82,13 @@ std::string TextScope::search(const std::vector<std::string>& folders, const std
 
 std::string NeedCollector::note_path(const std::string& word, const TextScope& scope, PathUse use) {
   if (word.empty() || word.size() > named_path_bytes_max || word.starts_with("//")) return {};
-  // As in $(conda info --base)/envs/ml.
+  // A path such as $(conda info --base)/envs/ml names an environment, although its beginning is unknown.
   if (word.starts_with(unknown_text) && word.find("/envs/") != word.npos && around_.variables.contains("CONDA_PREFIX"))
     add({.kind = NeedKind::environment, .text = tr("names {}", staging::in_quotes(without_marks(word)))}, scope);
   const auto marked = scope.resolve(word);
   const auto path = plain_path(without_marks(marked));
   if (!path_is_within(path, around_.folder)) {
-    // Any word is a relative path. The folder outside in which it would lie was noted when the job went there.
+    // Skip plain words, since any could be a relative path. Their folder was noted when the job changed into it.
     if (marked == word || word.find("..") != word.npos || is_left_out_of(scope.variable("CONDA_PREFIX"), path))
       note_outside(word, marked, scope, use);
     return mounted_file(path);
@@ -196,7 +196,8 @@ void NeedCollector::add(Finding finding, const TextScope& scope) {
     return;
   }
   if (all.size() > findings_max) return;
-  if (all.size() == findings_max) finding = {.text = finding.text};  // no site can declare what is not listed
+  // The list is full. A last finding without a path keeps the job at home, as no site can vouch for the rest.
+  if (all.size() == findings_max) finding = {.text = finding.text};
   all.push_back(std::move(finding));
 }
 

@@ -69,7 +69,7 @@ class EnvironmentInspector {
 
   void add_environment(const std::string& folder) {
     add_part({.folder = folder});
-    add_part({.folder = real_path(folder)});  // its scripts may name it so
+    add_part({.folder = real_path(folder)});  // its scripts may use the resolved path
     if (const auto base = base_of_venv(folder); !is_on_every_machine(base)) add_part({.folder = base});
     for (const auto& packages : folder.ends_with("/site-packages") ? std::vector{folder} : package_folders(folder)) {
       for (const auto& name : names_below(packages)) {
@@ -115,7 +115,7 @@ class EnvironmentInspector {
                                .path = is_last ? "" : path});
   }
 
-  // The kinds of the entries come with the folder's list, so most files cost no call of their own.
+  // The directory listing gives each entry's type, so most files need no stat() call.
   void walk(const EnvironmentPart& part) {
     const auto stays = filter_of(part, around_.folder);
     std::error_code error;
@@ -201,7 +201,7 @@ PythonEnvironment inspect_environments(const std::set<std::string>& folders, con
   return std::move(inspector).inspect();
 }
 
-// A folder that is left out keeps its name where something else is mounted on it.
+// An excluded folder is still sent, empty, if it is the mount point of another part or of the job's folder.
 PartFilter filter_of(const EnvironmentPart& part, const std::string& job_folder) {
   const auto ignored = std::make_shared<staging::IgnoreFiles>(part.folder);
   const auto job_files =

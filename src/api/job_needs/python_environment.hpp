@@ -12,18 +12,18 @@ namespace hansa::client {
 
 struct EnvironmentPart {
   std::string folder;
-  bool is_editable = false;  // a project that is installed from its sources; else an installation
+  bool is_editable = false;  // the source folder of `pip install -e`, not an installation
   bool is_file = false;
-  std::optional<std::string> text = {};  // that goes in place of the file's
+  std::optional<std::string> text = {};  // if set, sent instead of the file's content
 };
 
 struct PythonEnvironment {
-  std::vector<EnvironmentPart> parts;  // itself, its base interpreter and its editable installs
-  std::vector<Finding> findings;       // what it needs beside these
-  std::set<std::string> host_labels;   // for interpreters of the system
+  std::vector<EnvironmentPart> parts;  // the environment, its base interpreter and its editable installs
+  std::vector<Finding> findings;       // what the environment needs beside its parts
+  std::set<std::string> host_labels;   // labels that a host needs if the interpreter is the system's
   unsigned glibc_minor = 0;
 
-  // Whether a path travels with one of its installations.
+  // Whether `path` is sent as part of one of the installations in `parts`.
   bool holds(const std::string& path) const;
 };
 
@@ -33,17 +33,17 @@ bool is_left_out_of(const std::string& installation, const std::string& path);
 // The folder of the environment that these variables activate; empty: none.
 std::string activated_environment(const JobVariables& variables);
 
-// The environment of which this is a program, the folder of programs, or a script that activates it; empty: none.
+// The environment that `path` belongs to, as a program, the folder of programs or an activation script; else "".
 std::string environment_of_program(const std::string& path);
 
-// Reads the names of all its files, and the headers of those that are compiled.
+// Slow for a large environment: it lists all files, and reads the headers of the compiled ones.
 PythonEnvironment inspect_environments(const std::set<std::string>& folders, const Surroundings& around);
 
-// Says which files of a part stay here: caches, keys, and what travels as another part or as the job's folder.
+// Returns true for the files of a part that are not sent: caches, keys, and files of another part or the job's folder.
 using PartFilter = std::function<bool(const std::string& relative, bool is_folder)>;
 PartFilter filter_of(const EnvironmentPart& part, const std::string& job_folder);
 
-// Each lib/python*/site-packages below `prefix`.
+// Lists the folders lib/python*/site-packages below `prefix`.
 std::vector<std::string> package_folders(const std::string& prefix);
 
 }  // namespace hansa::client

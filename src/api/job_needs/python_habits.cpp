@@ -15,10 +15,10 @@ namespace {
 
 struct LibraryCache {
   const char* folder;         // below ~/.cache
-  const char* variable;       // that names another
-  std::string_view further;   // variables for its parts
-  std::string_view users;     // modules and commands
-  std::string_view unwanted;  // folders in it that a run can do without
+  const char* variable;       // the variable that overrides the folder
+  std::string_view further;   // variables that move parts of the cache
+  std::string_view users;     // the Python modules and the commands that use the cache
+  std::string_view unwanted;  // subfolders that a run can do without
 };
 
 constexpr LibraryCache library_caches[] = {
@@ -49,7 +49,7 @@ void note_cache_folder(const std::string& marked, bool is_written, const TextSco
             scope);
 }
 
-// Folder by folder, since tokens lie at its top. Hugging Face's data sets take locks even to read.
+// Notes only subfolders, since the cache's top folder holds tokens. Hugging Face writes lock files to read data sets.
 void note_cache(const LibraryCache& cache, const TextScope& scope, NeedCollector& found) {
   for (const auto& name : split_at_any(cache.further, " "))
     note_cache_folder(scope.variable(name), name == "HF_DATASETS_CACHE", scope, found);
@@ -60,7 +60,7 @@ void note_cache(const LibraryCache& cache, const TextScope& scope, NeedCollector
   if (!found.prefixes.insert(scope.path_of(top)).second) return;
   const auto opened = staging::open_folder(scope.path_of(top));
   if (!opened) return;
-  // Hosts drop the variables of a session.
+  // Hosts drop session variables such as XDG_CACHE_HOME, so name the cache in the library's own variable.
   if (named.empty() && caches.starts_with('/')) found.needs.variables[cache.variable] = top;
   for (const auto& name : staging::names_in(opened->get())) {
     if (!is_among(name, cache.unwanted))
@@ -86,7 +86,7 @@ void note_user_packages(const std::string& interpreter, const TextScope& scope, 
   if (is_on_every_machine(interpreter)) found.needs.host_labels.insert(interpreter_label(interpreter, version));
 }
 
-// As pip install --user writes them.
+// Sends a small launcher script, as `pip install --user` writes them, with the job, and reads its imports.
 void note_user_script(const std::string& path, const TextScope& scope, NeedCollector& found) {
   const auto text = small_text_file(path);
   if (!text.starts_with("#!/") || text.size() > 1'024 || text.find("sys.exit(") == text.npos) return;

@@ -15,7 +15,7 @@ TextScope one_deeper(TextScope scope) {
   return scope;
 }
 
-// What stands in ${ }, or a name alone.
+// `text` is a variable's name, or what stands between the braces of ${ }.
 std::string value_of_parameter(std::string_view text, const TextScope& scope, NeedCollector& found) {
   const std::string name(text.substr(0, std::max<std::size_t>(1, name_length(text))));
   const auto rest = text.substr(name.size());
@@ -24,7 +24,7 @@ std::string value_of_parameter(std::string_view text, const TextScope& scope, Ne
   const auto sign = rest.starts_with(':') ? rest.substr(1) : rest;
   if (value.empty() && (sign.starts_with('-') || sign.starts_with('=')))
     return expand_word(sign.substr(1), one_deeper(scope), found);
-  // The programs in PATH are looked up one by one.
+  // PATH stays unexpanded: its folders are no needs, because each program that the job calls is looked up itself.
   if (value.empty() || name == "PATH") return unknown_text;
   if (rest.ends_with("%/*")) return value + "/..";
   const auto ending = rest.substr(std::min(rest.size(), rest.find_first_not_of('%')));
@@ -32,7 +32,7 @@ std::string value_of_parameter(std::string_view text, const TextScope& scope, Ne
   return rest.starts_with('#') ? unknown_text : value;
 }
 
-// `word` begins with the $, and loses what belongs to it.
+// `word` begins with a $. Removes that expansion from `word`, and returns its value.
 std::string take_expansion(std::string_view& word, const TextScope& scope, NeedCollector& found) {
   const char first = word[1];
   const bool has_brackets = first == '(' || first == '{';
@@ -46,13 +46,13 @@ std::string take_expansion(std::string_view& word, const TextScope& scope, NeedC
   return read_shell(inner, subshell, found);
 }
 
-// "~/x", "--data=~/x", but not "~5 minutes", "=~" or "HEAD~1".
+// The ~ means the home folder in "~/x" and "--data=~/x", but not in "~5 minutes", "=~" or "HEAD~1".
 bool is_tilde_of_home(const std::string& before, std::string_view word) {
   if (word == "~") return before.empty() || (before.size() > 1 && before.ends_with('='));
   return word.starts_with("~/") && (before.empty() || std::string_view("=:, \"'(").find(before.back()) != word.npos);
 }
 
-// "~ann/data"
+// True for a word such as "~ann/data".
 bool begins_with_users_home(std::string_view word) {
   return word.starts_with('~') && word.size() > 1 && std::isalpha(static_cast<unsigned char>(word[1])) != 0 &&
          word.substr(1 + name_length(word.substr(1))).starts_with('/');

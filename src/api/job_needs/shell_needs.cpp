@@ -31,7 +31,6 @@ std::string as_one_line(CommandWords words) {
   return line;
 }
 
-// Empty when the option is not there.
 std::string value_after(std::string_view options, CommandWords words) {
   const auto option = std::ranges::find_if(words, [&](const auto& word) { return is_among(word, options); });
   return words.end() - option > 1 ? option[1] : "";
@@ -46,7 +45,7 @@ bool is_interpreter(const std::string& name) {
   return name.starts_with("python") || is_among(name, " perl ruby node julia Rscript R ");
 }
 
-// `word` is one of the command's arguments.
+// `word` must refer to an element of `words` after the first, because its address is used.
 PathAccess access_to(const std::string& word, CommandWords words) {
   if (is_among(words[0], " mkdir touch tee rm rmdir mv ") ||
       (is_among(words[0], " cp rsync ln ") && &word == &words.back()))
@@ -58,7 +57,7 @@ PathAccess access_to(const std::string& word, CommandWords words) {
   return suggests_output(option) ? PathAccess::may_be_written : PathAccess::read;
 }
 
-// Whether the command puts other files in the place of those that it names.
+// Whether the command replaces the files that it names, as gzip and `sed -i` do.
 bool rewrites_files(CommandWords words) {
   const auto name = words.empty() ? "" : last_name_of(words[0]);
   const auto has_flag = [&](const char* letters, std::string_view long_ones) {
@@ -76,7 +75,7 @@ bool looks_for_program(CommandWords words) {
   return words.size() > 1 && (is_among(words[0], " which type hash ") || (words[0] == "command" && words[1] == "-v"));
 }
 
-// A step runs one of the rules, and its script does not show which programs that calls.
+// A job that Snakemake submits runs one rule. Its script does not name the rule's programs, so read the Snakefile.
 void note_rules_of_snakemake(CommandWords words, const TextScope& scope, NeedCollector& found) {
   if (last_name_of(words[0]) != "snakemake" && value_after(" -m ", words) != "snakemake") return;
   for (const auto& file : {value_after(" --snakefile -s ", words), "Snakefile"s, "workflow/Snakefile"s})
@@ -126,7 +125,7 @@ class CommandReader {
     found_.note_address(line, scope_);
     read_mounts(line);
     if (command_calls_apptainer(words)) note_apptainer(line, found_);
-    // A launcher's program may be missing on this machine. The line has lost its quotes, so it ends at a separator.
+    // Find a launcher's command in the text: its program may be missing here. Quotes are gone, so stop at a separator.
     if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
       read_software(line.substr(0, line.find_first_of(";&|(\n")));
     if (words[0] == "for" && words.size() > 3) {
@@ -172,7 +171,7 @@ class CommandReader {
     if (name.ends_with("_HOME")) note_caches_of(name, scope_, found_);
   }
 
-  // Of text that may be meant as commands.
+  // Notes the modules and the environment that `text` would load if a shell ran it.
   void read_software(const std::string& text) {
     for (const auto& name : modules_loaded_by(text)) add_module(name, found_.needs.modules);
     const auto words = split_at_any(environment_chosen_by(text), " ");
@@ -189,7 +188,7 @@ class CommandReader {
     }
   }
 
-  // Returns the script's file, if it is one of the folder.
+  // Returns the script's path if the script is sent with the job, else "".
   std::string note_script(const std::string& word) {
     auto file = found_.note_path(word, scope_, PathUse::read);
     if (file.empty()) read_modules_outside(word, scope_, found_);
@@ -217,7 +216,7 @@ class CommandReader {
     return true;
   }
 
-  // Of the commands with which scripts find their folders; else empty.
+  // The output of pwd, dirname and other commands with which scripts find their folders; "" for any other command.
   std::string printed_path(CommandWords words) const {
     if (words[0] == "pwd") return scope_.folder;
     if (as_one_line(words) == "conda info --base") return conda_root(scope_, found_);
@@ -226,7 +225,7 @@ class CommandReader {
     return is_among(words[0], " realpath readlink ") ? scope_.resolve(words.back()) : "";
   }
 
-  // The words from the first program on.
+  // Skips a launcher's options: returns the words from the first one that names a runnable program.
   CommandWords launched(CommandWords words) const {
     const auto is_program = [&](const std::string& word) {
       const auto path = word.find('/') == word.npos ? in_search_path(word) : scope_.search({"."}, word);
@@ -240,7 +239,7 @@ class CommandReader {
     return found_.spend(folders.size()) ? scope_.search(split_at_any(folders, ":"), name) : "";
   }
 
-  // The program's file, if it is one of the folder.
+  // Notes the program that `word` names. Returns its path if it is sent with the job, else "".
   std::string locate(const std::string& word) {
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
     const bool is_path = word.find('/') != word.npos;
@@ -252,7 +251,7 @@ class CommandReader {
     return file;
   }
 
-  // `command` is what remains of `words` behind their launchers.
+  // `command` is `words` without the leading launchers, such as srun, and their options.
   void note_computed_commands(CommandWords words, CommandWords command) {
     if (scope_.is_startup) return;
     const auto name = last_name_of(command.empty() ? words[0] : command[0]);
@@ -270,7 +269,7 @@ class CommandReader {
     if (is_among(name, " echo printf awk sed ")) printed_.append(as_one_line(command.subspan(1))).push_back('\n');
   }
 
-  // Returns the argument that was read as code.
+  // Notes what starting the command needs. Returns the argument that was read as code, such as that of `bash -c`.
   std::string start(CommandWords words) {
     const auto name = last_name_of(words[0]);
     const auto arguments = words.subspan(1);
@@ -311,7 +310,7 @@ class CommandReader {
     return *first;
   }
 
-  // A function is not followed into itself.
+  // If `code` is the body of the exported shell function `function`, recursive calls of that function are not followed.
   void read_code(const std::string& code, const std::string& function = {}) {
     if (code.empty()) return;
     auto child = scope_;
@@ -350,11 +349,11 @@ class CommandReader {
       return read_source(expanded(text), scope_, found_);
     const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
     if (std::ranges::any_of(words, is_shell) || words[0] == "sbatch") return read_code(text);
-    read_software(expanded(text));  // a pipe or a file may lead it to a shell
+    read_software(expanded(text));  // the here-document may reach a shell through a pipe or a file
     for (const auto& line : split_at_any(text, "\n")) read_words(expanded(line), scope_, PathUse::read, found_);
   }
 
-  // The first operand of sed is its program.
+  // Notes the files that the command rewrites. The first operand of sed is its script, not a file.
   void note_rewritten(CommandWords words) {
     const bool is_sed = last_name_of(words[0]) == "sed";
     bool is_first = true;
@@ -367,7 +366,7 @@ class CommandReader {
     scope_.access = PathAccess::read;
   }
 
-  // The first argument is a pattern or a program, in which "..", "~" and "/data/" mean something else.
+  // The first argument of grep, awk or sed is a pattern or a script, in which "..", "~" and "/data/" need not be paths.
   void read_patterns(CommandWords words) {
     bool is_first = true;
     for (const auto& word : words) {
@@ -378,7 +377,7 @@ class CommandReader {
 
   TextScope& scope_;
   NeedCollector& found_;
-  std::vector<std::string> folders_;  // to return to
+  std::vector<std::string> folders_;  // the working directories that popd or the end of a subshell returns to
   std::string printed_;               // texts that the script may later give to a shell
 };
 
@@ -404,7 +403,7 @@ void read_program_text(const std::string& text, TextScope& scope, NeedCollector&
   const auto words = split_at_any(first_line, " \t\r");
   const bool computed_before = found.computes_commands;
   read_command(words, scope, found);
-  found.computes_commands = computed_before;  // this shell runs the text, not its input
+  found.computes_commands = computed_before;  // the shell of the #! line runs this script, not unknown input
   const auto is_shell = [](const std::string& word) { return is_among(last_name_of(word), shell_names); };
   if (words.empty() || std::ranges::any_of(words, is_shell)) {
     if (!words.empty() && is_among(words.back(), " -l --login -le -el ") && !environment_chosen_by(text).empty() &&

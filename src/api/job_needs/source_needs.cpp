@@ -13,13 +13,13 @@ namespace {
 
 struct QuotedText {
   std::string text;
-  bool is_appended = false;  // to something else, by +
+  bool is_appended = false;  // the literal follows a + operator
   bool may_be_path = true;
-  bool goes_on = false;  // with the path before it: by /, or as an argument of join()
+  bool goes_on = false;  // the literal continues the path before it, after a / or as an argument of join()
 };
 
 struct SourceLine {
-  std::string code;  // without comments, and with "" for each text
+  std::string code;  // the line without comments, and with "" in place of each string literal
   std::vector<QuotedText> texts;
 };
 
@@ -33,7 +33,7 @@ std::size_t count_of(std::string_view part, std::string_view text) {
   return count;
 }
 
-// What follows is a message, a pattern or a separator.
+// Whether `code` ends by opening a call whose argument is a message, a pattern or a separator, and so is no path.
 bool ends_with_call_for_text(std::string_view code) {
   constexpr std::string_view calls[] = {"print(", "Error(", "info(",       "warn(",   "warning(",  "route(",
                                         "split(", "swith(", "re.compile(", "re.sub(", "re.match(", "re.search("};
@@ -47,7 +47,6 @@ bool continues_path(std::string_view code) {
   return code.ends_with("join") || code.ends_with("Path") || code.ends_with("path");
 }
 
-// `rest` begins with the quote.
 void take_quoted_text(std::string_view& rest, SourceLine& line) {
   const std::string triple(3, rest.front());
   const auto quote = rest.starts_with(triple) ? triple : triple.substr(2);
@@ -66,7 +65,7 @@ void take_quoted_text(std::string_view& rest, SourceLine& line) {
   rest.remove_prefix(std::min(rest.size(), end + quote.size()));
 }
 
-// It goes on after an opening bracket or a comma.
+// Takes one logical line from `rest`. It continues past a line break that follows an opening bracket or a comma.
 SourceLine take_source_line(std::string_view& rest) {
   constexpr std::size_t code_bytes_max = 1'024;
   SourceLine line;
@@ -95,7 +94,7 @@ PathAccess access_in(const SourceLine& line) {
              : PathAccess::read;
 }
 
-// Where the arguments begin of a call that starts a program; npos if the line has none.
+// If the line has a call that starts a program, returns where the call's arguments begin; else npos.
 std::size_t start_of_command(const std::string& code) {
   for (const auto* call : {"system(", "system2(", "subprocess.", "popen(", "Popen(", "check_call(", "check_output("}) {
     if (const auto at = code.find(call); at != code.npos) return std::min(code.find('(', at), code.size() - 1) + 1;
@@ -103,7 +102,7 @@ std::size_t start_of_command(const std::string& code) {
   return code.find("shell=True") == code.npos ? code.npos : code.find('(') + 1;
 }
 
-// Whether the program comes from a variable or a file.
+// Whether the line starts a program whose name is not a string literal, but comes from a variable or a file.
 bool computes_command(const SourceLine& line) {
   const auto first = line.code.find_first_not_of(" [(", start_of_command(line.code));
   if (first == line.code.npos || line.code[first] == ')') return false;
@@ -145,7 +144,7 @@ class SourceReader {
     read_paths(texts, line);
   }
 
-  // A file that computes a command may make it of any of its texts, or read it from a file that it names.
+  // A source file that builds a command at run time may use any of its string literals, or a file that it names.
   void finish() {
     if (computing_lines_.empty()) return;
     found_.computes_commands = true;
@@ -171,7 +170,7 @@ class SourceReader {
     }
   }
 
-  // The value of a variable for its name, and the home folder for its signs.
+  // Expands a string literal: a variable's name in getenv() and the like becomes its value, and ~ the home folder.
   std::string meaning_of(const QuotedText& quoted, const std::string& code) {
     const auto& text = quoted.text;
     if (!text.empty() && !quoted.goes_on && name_length(text) == text.size() &&
@@ -180,7 +179,7 @@ class SourceReader {
     if (text == "~" && !has_any_of(code, {"expand", "Path(", "setwd", "path"})) return {};
     if (const auto brace = text.find('{');
         brace != text.npos && has_any_of(text, {"environ", "getenv", ".home()", "expanduser"})) {
-      auto inner = scope_;  // code within a formatted text
+      auto inner = scope_;  // the braces of an f-string hold code
       ++inner.depth;
       read_source(text.substr(brace + 1), inner, found_);
     }
@@ -195,7 +194,7 @@ class SourceReader {
     found_.note_path(path, scope_, is_in_folder(path) ? PathUse::written : PathUse::handled);
   }
 
-  // join(home, "data") needs only that folder, not the whole home.
+  // Joins the parts of a path outside the job's folder: join(home, "data") needs only ~/data, not the whole home.
   void join_outer_paths(std::vector<std::string>& texts, const SourceLine& line) const {
     for (std::size_t i = 1; i < texts.size(); ++i) {
       const auto& next = line.texts[i];
@@ -207,7 +206,7 @@ class SourceReader {
 
   void read_paths(const std::vector<std::string>& texts, const SourceLine& line) {
     const auto& code = line.code;
-    std::string up;  // join(here, "..", "..")
+    std::string up;  // collects the steps up in a call such as join(here, "..", "..")
     for (const auto& text : texts) {
       if (!line.texts[&text - texts.data()].may_be_path) continue;
       const bool is_prose = text.find(' ') != text.npos && scope_.resolve(text) != text && !text.starts_with("../");
@@ -231,7 +230,7 @@ class SourceReader {
     read_shell(texts.front(), child, found_);
   }
 
-  // One that a program finds without a text; else empty.
+  // The folder that the code finds without a string literal, as with Path.home() or __file__; else "".
   std::string folder_found_by(const std::string& code) const {
     if (has_any_of(code, {".home()", "homedir()", "Dir.home", "ENV{HOME}", "env.HOME"})) return scope_.variable("HOME");
     const bool of_file = code.find("__file__") != code.npos && knows_own_place_;
@@ -259,10 +258,10 @@ class SourceReader {
   bool starts_programs_;
   std::string computing_lines_;
   std::set<std::string> texts_;
-  std::set<std::pair<std::string, std::string>> assigned_;  // a variable and its text
+  std::set<std::pair<std::string, std::string>> assigned_;  // variable names, each with a literal assigned to it
 };
 
-// Where Python looks before it looks into its own installation.
+// The folders in which Python looks for an import before it looks into its own installation.
 std::vector<std::string> module_folders(std::size_t dots, const TextScope& scope, const NeedCollector& found) {
   auto own = scope.file.empty() ? scope.folder : from_folder + staging::parent_of(scope.file);
   for (auto up = dots; up > 1; --up) own += "/..";

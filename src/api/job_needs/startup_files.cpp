@@ -1,4 +1,4 @@
-// ~/.bashrc and its kin. One that only sets up conda goes along with the environment.
+// Reads ~/.bashrc and the other startup files of a shell. One that only sets up conda is sent with the environment.
 #include <algorithm>
 
 #include "hansa/types/translation.hpp"
@@ -11,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-// The usual ways to end a file in a shell that is not interactive.
+// Whether line `at` begins one of the usual tests that leave the file when the shell is not interactive.
 bool ends_for_scripts(const std::vector<std::string>& lines, std::size_t at) {
   std::string text;
   for (auto i = at; i < std::min(lines.size(), at + 4); ++i) text += lines[i];
@@ -20,14 +20,14 @@ bool ends_for_scripts(const std::vector<std::string>& lines, std::size_t at) {
   return std::ranges::any_of(forms, [&](const char* form) { return text.starts_with(form); });
 }
 
-// A # in quotes begins none.
+// Removes the comment at the end of the line. A # within quotes does not begin a comment.
 std::string without_last_comment(const std::string& line) {
   auto before = line.substr(0, line.find(" # "));
   const auto next = shell_commands(before + "\n:");
   return !next.empty() && next.back().words == std::vector<std::string>{":"} ? before : line;
 }
 
-// Without comments and aliases, which mean nothing to a script and may be private.
+// The part of a startup file that a script runs, without comments and aliases: those do nothing and may be private.
 std::string as_scripts_read_it(const std::string& text) {
   const auto lines = split_at_any(text, "\n");
   std::string kept;
@@ -55,7 +55,7 @@ bool only_sets_up_conda(std::vector<std::string> words, const TextScope& scope, 
   if (name == "eval")
     return operand.find("conda") != operand.npos || operand.find("mamba") != operand.npos ||
            operand.find("MAMBA_EXE") != operand.npos;
-  // Red Hat's reads a folder that few people have.
+  // Red Hat's default .bashrc loops over ~/.bashrc.d, which does nothing if that folder is missing.
   if (name == "for") return words.back() == "~/.bashrc.d/*" && !path_exists(found.around().home + "/.bashrc.d");
   if (!is_among(name, " source . ")) return is_among(name, " : [ [[ test fi done unset shopt conda mamba micromamba ");
   const auto file = scope.path_of(expand_word(operand, scope, found));

@@ -49,13 +49,12 @@ class Reader {
 
   bool at_digit() const { return !rest_.empty() && std::isdigit(static_cast<unsigned char>(rest_.front())) != 0; }
 
-  // What was begun is no time: nothing behind it is read.
+  // Replaces the remaining text with one that no rule accepts, so that the whole parse fails.
   bool fail() {
     rest_ = "?";
     return false;
   }
 
-  // At most so many digits; nothing if there is none.
   std::optional<int> take_number(std::size_t digits_max) {
     std::size_t digits = 0;
     while (digits < std::min(digits_max, rest_.size()) && std::isdigit(static_cast<unsigned char>(rest_[digits])) != 0)
@@ -71,7 +70,7 @@ class Reader {
     return static_cast<std::time_t>(std::stoll(rest_));
   }
 
-  // "", "+2hours", "+ 90", "-5minutes".
+  // Reads an offset from now, such as "", "+2hours", "+ 90" or "-5minutes".
   std::optional<std::time_t> relative() {
     std::erase(rest_, ' ');
     if (rest_.empty()) return now_;
@@ -104,7 +103,7 @@ class Reader {
     return false;
   }
 
-  // "4:05", "16:00:30", "4:00 pm".
+  // Reads a time of day, such as "4:05", "16:00:30" or "4:00 pm".
   bool take_time() {
     const auto colon = rest_.find(':');
     if (!at_digit() || (colon != 1 && colon != 2)) return false;
@@ -129,7 +128,7 @@ class Reader {
     return true;
   }
 
-  // "2026-12-24", "12/24/26", "12.24", "1224".
+  // Reads a date, such as "2026-12-24", "12/24/26", "12.24" or "1224".
   bool take_date() {
     if (!at_digit()) return false;
     if (rest_.size() >= 10 && rest_[4] == '-' && rest_[7] == '-') {

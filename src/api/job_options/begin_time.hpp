@@ -8,7 +8,7 @@
 
 namespace hansa::client {
 
-// In the user's time zone. A time without a date is the next one, and so is a date without a year.
+// Reads `text` in the user's time zone. A time without a date, or a date without a year, means its next occurrence.
 Result<std::time_t> parse_begin_time(std::string_view text, std::time_t now);
 
 }  // namespace hansa::client

@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// Refuses a script whose directives could take more than `memory_bytes`.
+// Refuses a script if parsing its directives could take more memory than `memory_bytes`.
 Result<std::string> describe_script(std::size_t memory_bytes, std::string text);
 
 }  // namespace hansa::client

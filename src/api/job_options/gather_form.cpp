@@ -25,7 +25,7 @@ Status apply_hansa_lines(const std::vector<DirectiveLine>& lines, const std::str
   return success();
 }
 
-// What is wrong there is said in its turn, when the options are applied over those of the script.
+// The options given outside the script. Errors in them are reported later, when they are applied to the real form.
 std::shared_ptr<const SubmitForm> typed_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line) {
   auto typed = std::make_shared<SubmitForm>();
   (void)apply_sbatch_variables(work.environment, *typed);
@@ -33,7 +33,7 @@ std::shared_ptr<const SubmitForm> typed_form(const Work& work, const std::functi
   return typed;
 }
 
-// A script's own lines are in its encoding. What they give only for people to read must not keep it from running.
+// A script may have any encoding. Make its job name and comment valid UTF-8, so that they can't get the job refused.
 void show_labels(SubmitForm& form) {
   form.name = shown_as_utf8(form.name);
   if (auto& comment = form.passed_through.comment) comment = shown_as_utf8(*comment);

@@ -8,10 +8,10 @@
 
 namespace hansa::client {
 
-// #SBATCH lines, then SBATCH_ variables, then #HANSA lines, then what `command_line` adds.
+// Applies #SBATCH lines, then SBATCH_ variables, then #HANSA lines, then `command_line`. Later sources win.
 Result<SubmitForm> gather_form(const Work& work, const std::function<Status(SubmitForm&)>& command_line);
 
-// Before files are packed and sent; the daemon checks again. One file for both is one stream, as it is without --error.
+// Checks the paths of -o and -e before any upload; the daemon checks again. If both name one file, -e is dropped.
 Status check_streams(SubmitForm& form);
 
 }  // namespace hansa::client

@@ -48,7 +48,7 @@ class StepImages {
   bool wants_value_ = false;
 };
 
-// "$HOME/a.sqsh", "${IMAGES}/a.sqsh", "~/a.sqsh"
+// Expands a leading variable or ~, as in "$HOME/a.sqsh", "${IMAGES}/a.sqsh" or "~/a.sqsh".
 std::string with_folder_spelled_out(const std::string& path) {
   const auto slash = path.find('/');
   if (slash == std::string::npos || (!path.starts_with('$') && !path.starts_with("~/"))) return path;
@@ -80,7 +80,7 @@ Status set_setup(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// Scripts also gather srun's options in variables and arrays.
+// Looks at all lines, not only those with srun, because scripts also gather srun's options in variables and arrays.
 bool steps_have_flag(std::string_view script, std::string_view flag) {
   if (script.find(flag) == std::string_view::npos) return false;
   for (const auto& line : split(std::string(script), '\n')) {
@@ -96,7 +96,7 @@ std::string image_of_steps(std::string_view script) {
   if (script.find(pyxis_option) == std::string_view::npos) return {};
   StepImages steps;
   for (const auto& line : split(std::string(script), '\n')) {
-    for (const char* closing : {"", "'", "\""}) {  // of a command that goes on in the next lines
+    for (const char* closing : {"", "'", "\""}) {  // close a quote that continues on the next line
       const auto words = split_words(line + closing);
       if (!words) continue;
       steps.read(*words);
@@ -106,7 +106,7 @@ std::string image_of_steps(std::string_view script) {
   const auto image = with_folder_spelled_out(steps.only_one());
   const auto named = images::parse_reference(image);
   if (!named || image.find('$') != std::string::npos) return {};
-  return named->is_squash_file() && ::access(image.c_str(), R_OK) != 0 ? "" : image;  // the script may make it
+  return named->is_squash_file() && ::access(image.c_str(), R_OK) != 0 ? "" : image;  // the script may create it later
 }
 
 }  // namespace hansa::client

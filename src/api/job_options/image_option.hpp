@@ -25,7 +25,7 @@ Status clear_flag(const std::string&, SubmitForm& form) {
   return success();
 }
 
-// Whether a word of the script, outside its comments, is this flag of srun.
+// Whether the script holds the srun option `flag` anywhere outside its comments.
 bool steps_have_flag(std::string_view script, std::string_view flag);
 
 // The image that the srun lines of a script name, also by a variable that the script sets. Empty unless all name the

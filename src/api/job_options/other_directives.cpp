@@ -19,7 +19,7 @@ struct OtherOption {
   char letter = 0;
   std::string_view name;
   bool has_value = true;
-  std::string_view sbatch = {};  // its option for the same value; empty, without `translate`: sbatch ignores it
+  std::string_view sbatch = {};  // sbatch's option for the same value; with no `translate` either, it is ignored
   void (*translate)(const std::string& value, Words& out) = nullptr;
 };
 
@@ -27,14 +27,13 @@ void add(std::string_view option, std::string_view value, Words& out) {
   out.push_back("--" + std::string(option) + (value.empty() ? "" : "=" + std::string(value)));
 }
 
-// The number at the beginning of "8:mem", else 0.
 std::uint32_t number_at(std::string_view text) {
   std::uint32_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-// "2:ppn=8", "1:ppn=4+2:ppn=8", "node7:gpus=2".
+// Translates the value of PBS's "nodes=", such as "2:ppn=8", "1:ppn=4+2:ppn=8" or "node7:gpus=2".
 void add_pbs_nodes(std::string text, Words& out) {
   std::replace(text.begin(), text.end(), '+', ':');
   std::uint64_t nodes = 0;
@@ -57,7 +56,7 @@ void add_pbs_nodes(std::string text, Words& out) {
 }
 
 struct PbsResource {
-  std::string_view name;  // with its "="
+  std::string_view name;  // includes the "=" at its end
   std::string_view sbatch;
 };
 constexpr PbsResource pbs_resources[] = {
@@ -66,7 +65,7 @@ constexpr PbsResource pbs_resources[] = {
     {"select=", "nodes"},  {"walltime=", "time"},
 };
 
-// What sbatch does not know it ignores.
+// Ignores unknown PBS resources, as sbatch does.
 void add_pbs_resource(std::string_view resource, Words& out) {
   constexpr std::string_view accelerators = "naccelerators=";
   if (resource == "accelerator=true" || resource == "accelerator=True") add("gres", "gpu:1", out);
@@ -113,13 +112,13 @@ void add_bsub_hosts(const std::string& value, Words& out) {
   add("nodelist", hosts, out);
 }
 
-// In KiB, unless it has a unit.
+// The value is in KiB, unless it has a unit.
 void add_bsub_memory(const std::string& value, Words& out) {
   const bool has_unit = value.empty() || std::isdigit(static_cast<unsigned char>(value.back())) == 0;
   add("mem-per-cpu", value + (has_unit ? "" : "K"), out);
 }
 
-// "8", or "4,8": at least and at most.
+// The value is "8", or "4,8" for a minimum and a maximum. The maximum is used.
 void add_bsub_tasks(const std::string& value, Words& out) {
   add("ntasks", value.substr(value.find(',') == std::string::npos ? 0 : value.find(',') + 1), out);
 }

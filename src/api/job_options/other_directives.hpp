@@ -12,8 +12,8 @@
 namespace hansa::client {
 
 struct TranslatedLines {
-  std::vector<DirectiveLine> lines;   // in the words of sbatch
-  std::vector<std::string> left_out;  // "#BSUB -R"
+  std::vector<DirectiveLine> lines;   // translated into options of sbatch
+  std::vector<std::string> left_out;  // the options that could not be translated, such as "#BSUB -R"
 };
 TranslatedLines translate_other_directives(const Directives& directives);
 

@@ -65,7 +65,7 @@ OptionValues repeat_speeds(const JobRequest& request, const JobPayload&) {
   return option_values(speeds);
 }
 
-// Slurm's kind of deadline is left out: no #HANSA line has its meaning.
+// Omits a deadline from `sbatch --deadline`, which cancels a late job: no #HANSA line can express that.
 OptionValues repeat_deadline(const JobRequest& request, const JobPayload&) {
   if (!request.wishes.deadline.known() || request.wishes.start_by.known()) return {};
   return {format_utc_seconds(request.wishes.deadline)};
@@ -110,7 +110,7 @@ OptionValues repeat_output_datasets(const JobRequest& request, const JobPayload&
   return values;
 }
 
-// A data set keeps the version that the job had.
+// A mounted data set is pinned to the version that the original job had.
 OptionValues repeat_mounts(const JobRequest& request, const JobPayload&) {
   OptionValues values;
   for (const auto& mount : request.home->mounts) {

@@ -1,4 +1,4 @@
-// From a job back to the options that submit it again. Each option names its function in submit_options.cpp.
+// Rebuilds the options that would submit a job again. The table in submit_options.cpp names each option's function.
 #pragma once
 
 #include <tuple>
@@ -7,10 +7,10 @@
 
 namespace hansa::client {
 
-// Left out are defaults, what the job's own JSON shows (its size, time limit and image), and what it waited for.
+// Omits default values, the job's dependencies, and what the job's JSON shows anyway: size, time limit and image.
 std::vector<NamedOption> options_to_submit_again(const JobRequest& request, const JobPayload& payload);
 
-// One for each time that the option is given; a flag has an empty one.
+// One value for each time that the option is given. A flag has an empty value.
 using OptionValues = std::vector<std::string>;
 using RepeatOption = OptionValues(const JobRequest& request, const JobPayload& payload);
 

@@ -33,7 +33,7 @@ Status read_layout(std::string_view name, const std::string& value, std::optiona
   return success();
 }
 
-// With a slash the value is the name of a file, which hosts don't have.
+// A value with a slash names a file of node names. Hosts don't have that file, so the option is left out.
 void pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
   const bool is_file = value.find('/') != std::string::npos;
   form.passed_through.words.erase(name);
@@ -75,9 +75,7 @@ void leave_out(const std::string& option, SubmitForm& form) {
     form.left_out.push_back(option);
 }
 
-// --- Nodes ----------------------------------------------------------------------------------------------------------
-
-// "2", "2-4", "-4" or "1,3": the fewest nodes count, and no more are taken than the most.
+// Reads "2", "2-4", "-4" or "1,3". The job asks for the smallest number of nodes; the largest is only an upper limit.
 Status sbatch_nodes(const std::string& value, SubmitForm& form) {
   const auto mark = value.find_first_of("-,");
   const auto fewest = mark == 0 ? Result<std::uint32_t>(1u) : parse_count(value.substr(0, mark));
@@ -101,7 +99,7 @@ std::vector<std::string> listed_nodes(const SubmitForm& form) {
   auto names = expand_host_list(form.passed_through.text("nodelist"));
   if (!names) return {};
   std::vector<std::string> nodes;
-  nodes.reserve(names->size());  // so that the views stay valid
+  nodes.reserve(names->size());  // so that the views in `seen` stay valid
   std::set<std::string_view> seen;
   for (auto& name : *names) {
     if (!seen.insert(nodes.emplace_back(std::move(name))).second) nodes.pop_back();
@@ -126,7 +124,7 @@ Status sbatch_threads(const std::string& value, SubmitForm& form) {
   return read_layout("threads-per-core", value, &SubmitForm::threads_per_core, form);
 }
 
-// "2:8:1"; "*" asks for nothing, and of a range the fewest count.
+// Reads sockets:cores:threads, such as "2:8:1". "*" leaves a part unset, and a range counts as its lower bound.
 Status sbatch_node_info(const std::string& value, SubmitForm& form) {
   constexpr Status (*readers[])(const std::string&, SubmitForm&) = {sbatch_sockets, sbatch_cores, sbatch_threads};
   const auto parts = split(value, ':');
@@ -138,14 +136,14 @@ Status sbatch_node_info(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// 0: all memory of each node.
+// --mem=0 asks for all memory of each node.
 Status sbatch_memory(const std::string& value, SubmitForm& form) {
   if (auto set = set_memory(value, &SubmitForm::memory_bytes, form); !set) return set;
   form.whole_memory = *form.memory_bytes == 0;
   return success();
 }
 
-// Only Slurm knows a node's disk, but a mistake is told at once.
+// Only Slurm knows a node's disk, so the option is passed on. It is parsed here to report a mistake at submission.
 Status sbatch_tmp(const std::string& value, SubmitForm& form) {
   const auto bytes = parse_memory(value);
   if (!bytes) return bytes.error();
@@ -153,7 +151,7 @@ Status sbatch_tmp(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// "user" and "mcs" let some jobs in, of which only Slurm knows.
+// The values "user", "mcs" and "topo" depend on jobs and nodes that only Slurm knows, so they are passed on to it.
 Status sbatch_exclusive(const std::string& value, SubmitForm& form) {
   form.exclusive = value.empty() || is_word(value, "exclusive");
   form.passed_through.words.erase("exclusive");
@@ -176,7 +174,7 @@ Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> Submit
   return success();
 }
 
-// "gpu:a100:2", "gpu:2", "gpu", "gpu:a100:2(S:0)", "npu:2"; other generic resources are passed on.
+// Reads "gpu:a100:2", "gpu:2", "gpu", "gpu:a100:2(S:0)" or "npu:2". Other generic resources are passed on.
 Status sbatch_gres(const std::string& value, SubmitForm& form) {
   std::string others;
   for (auto item : split(value, ',')) {
@@ -216,7 +214,7 @@ std::vector<std::pair<std::string, std::string>> options_for_tres(const std::str
   return options;
 }
 
-// Features that must all be there are labels; choices between them are for Slurm alone.
+// A plain list of required features becomes labels. An expression, such as "a|b", is only passed on to Slurm.
 Status sbatch_constraint(const std::string& value, SubmitForm& form) {
   form.features.clear();
   form.passed_through.words.erase("constraint");
@@ -236,8 +234,6 @@ Status sbatch_partition(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// --- When and where -------------------------------------------------------------------------------------------------
-
 Status sbatch_time(const std::string& value, SubmitForm& form) {
   const auto time = parse_sbatch_time(value);
   if (!time) return time.error();
@@ -253,7 +249,7 @@ Status sbatch_begin(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// "USR1", "10@300", "B:USR1@60", "RB:TERM": hosts are told "B:10@60". R is about reservations.
+// Reads "USR1", "10@300", "B:USR1@60" or "RB:TERM". Hosts get the form "B:10@60", without R, which is for reservations.
 Status sbatch_signal(const std::string& value, SubmitForm& form) {
   constexpr std::uint32_t usual_s = 60;
   constexpr std::uint32_t longest_s = 65'535;
@@ -271,7 +267,7 @@ Status sbatch_signal(const std::string& value, SubmitForm& form) {
   return success();
 }
 
-// slurmctld passes over brackets, blanks and empty items: "[1-4]%2", "1,2,".
+// Like slurmctld, ignores brackets, blanks and empty items, as in "[1-4]%2" and "1,2,".
 Status sbatch_array(const std::string& value, SubmitForm& form) {
   auto text = value;
   std::erase_if(text, [](char c) { return c == '[' || c == ']' || c == ' '; });
@@ -283,7 +279,6 @@ Status sbatch_array(const std::string& value, SubmitForm& form) {
   return set_array(indices + (limit == "%" || limit == "%0" ? "" : limit), form);
 }
 
-// Nothing and 0 mean none.
 Status sbatch_dependency(const std::string& value, SubmitForm& form) {
   form.dependencies.clear();
   if (value.empty() || value == "0") return success();

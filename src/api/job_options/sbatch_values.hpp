@@ -9,10 +9,10 @@
 
 namespace hansa::client {
 
-// "10", "USR1", "SIGUSR1"; less than 1: none.
+// Reads "10", "USR1" or "SIGUSR1". Returns less than 1 if the text names no signal.
 int signal_number(std::string_view text);
 
-// "cpu=2,gres/gpu:a100:1" of --tres-per-task as --cpus-per-task and --gpus-per-task. Other resources keep that option.
+// Turns --tres-per-task=cpu=2,gres/gpu:a100:1 into --cpus-per-task and --gpus-per-task. Other resources stay as given.
 std::vector<std::pair<std::string, std::string>> options_for_tres(const std::string& value);
 Status sbatch_nodes(const std::string& value, SubmitForm& form);
 Status sbatch_node_info(const std::string& value, SubmitForm& form);  // -B sockets:cores:threads
@@ -35,16 +35,16 @@ Status sbatch_array(const std::string& value, SubmitForm& form);
 Status sbatch_dependency(const std::string& value, SubmitForm& form);
 Status sbatch_chdir(const std::string& value, SubmitForm& form);
 
-// "8", "a100:8", "a100". Unlike hansa's own options, Slurm's three ways to ask for accelerators add to each other.
+// Reads "8", "a100:8" or "a100". Unlike hansa's own options, Slurm's three GPU options do not replace each other.
 Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> SubmitForm::*which, SubmitForm& form);
 template <std::optional<std::uint32_t> SubmitForm::*Field>
 Status sbatch_accelerators(const std::string& value, SubmitForm& form) {
   return sbatch_gpus(value, Field, form);
 }
 
-// Only a host that runs Slurm applies this option.
+// Passes the option on to the job's host. Only a host that runs Slurm applies it.
 void give_to_slurm(std::string_view name, const std::string& value, SubmitForm& form);
-// No host applies this option, which is named so: "--mail-type".
+// Records that no host applies this option. `option` includes its dashes: "--mail-type".
 void leave_out(const std::string& option, SubmitForm& form);
 
 }  // namespace hansa::client

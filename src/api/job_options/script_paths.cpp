@@ -21,12 +21,12 @@ std::string without_comments(std::string_view script) {
 
 struct ToolSign {
   const char* tool;
-  std::string_view programs;     // or modules of Python
-  std::string_view later_words;  // of which the same line has one; empty: none is needed
+  std::string_view programs;     // the programs or Python modules that reveal the tool
+  std::string_view later_words;  // one of these must follow on the same line; empty: no such condition
   bool is_step = false;
 };
 
-// For each word, the first that fits counts.
+// The order matters: each word of a script gets the first entry that matches it.
 constexpr ToolSign tool_signs[] = {
     {"dask",
      " dask-worker dask-cuda-worker distributed.cli.dask_worker distributed.cli.dask_spec "
@@ -47,7 +47,7 @@ constexpr ToolSign tool_signs[] = {
      " --cluster --cluster-sync --drmaa --executor -e --profile --slurm --workflow-profile "},
     {"Snakemake", " snakemake ", "", true}};
 
-// From the end of the line, so that each word is looked at once.
+// Scans backwards, so that the `later_words` of a sign are known by the time its program is reached.
 std::vector<const ToolSign*> signs_in(std::string_view line) {
   std::vector<const ToolSign*> found;
   std::set<const ToolSign*> completed;

@@ -9,7 +9,7 @@ namespace hansa::client {
 
 struct WorkflowTool {
   std::string name;
-  bool is_step = false;  // the job only shares files with the tool; else it calls back, or waits for other jobs
+  bool is_step = false;  // true: the job only shares files with the tool; false: it calls back or awaits other jobs
 };
 
 std::optional<WorkflowTool> workflow_tool_of(std::string_view script);

@@ -113,7 +113,7 @@ class ShellSplitter {
   std::string_view rest_;
   std::vector<ShellCommand> commands_;
   ShellCommand current_;
-  std::string document_end_;  // the line that ends the document which begins after this one
+  std::string document_end_;  // the delimiter of the here-document that begins on the next line
   std::size_t document_owner_ = 0;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// How the job's tasks are laid out, its host needs to know: for SLURM_NTASKS, or for sbatch's own options.
+// Adds the layout of the job's tasks, which the host needs to set SLURM_NTASKS or to call its own sbatch.
 PassedOptions passed_on(const SubmitForm& form, const NodeShape& shape) {
   auto passed = form.passed_through;
   auto& words = passed.words;
@@ -27,7 +27,7 @@ PassedOptions passed_on(const SubmitForm& form, const NodeShape& shape) {
   passed.overcommit = form.overcommit;
   if (auto listed = form.tasks == shape.nodes ? listed_nodes(form) : std::vector<std::string>();
       shape.nodes < listed.size()) {
-    listed.resize(shape.nodes);  // as sbatch shortens it
+    listed.resize(shape.nodes);  // sbatch shortens the list in the same way
     words["nodelist"] = compact_host_list(listed);
   }
   if (form.tasks_per_gpu) words["ntasks-per-gpu"] = std::to_string(*form.tasks_per_gpu);
@@ -69,7 +69,7 @@ Json spread_json(const Spread& spread) {
 
 }  // namespace
 
-// A site sends the secrets that HANSA_EXPORT names, so a directive must not put one of the user's there.
+// A site sends even secret variables if HANSA_EXPORT names them. So only a typed --export may add a user's secret.
 std::map<std::string, std::string> variables_to_send(const Work& work, const SubmitForm& form) {
   auto variables = exported(form.export_words, work.environment);
   const auto typed = split(export_marker(form.only_typed().export_words), ',');
@@ -83,7 +83,7 @@ std::map<std::string, std::string> variables_to_send(const Work& work, const Sub
   for (const auto& name : split(export_marker(form.export_words), ',')) {
     if (!is_untyped_secret(name)) marker.append(marker.empty() ? "" : ",").append(name);
   }
-  if (is_untyped_secret("HANSA_TOKEN")) variables.erase("HANSA_TOKEN");  // it would open the user's whole account
+  if (is_untyped_secret("HANSA_TOKEN")) variables.erase("HANSA_TOKEN");  // it gives access to the user's whole account
   if (!marker.empty()) variables["HANSA_EXPORT"] = marker;
   return variables;
 }
@@ -100,7 +100,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
   labels.insert(labels.end(), form.features.begin(), form.features.end());
   std::vector<std::string> images;
   if (!form.image.empty()) images.push_back(form.image);
-  gateway::add_launch_labels(form.passed_through, images, labels);  // an older daemon adds none
+  gateway::add_launch_labels(form.passed_through, images, labels);  // an older daemon does not add them itself
   if (!labels.empty()) json["labels"] = labels;
   if (form.time_s) json["time_limit_s"] = *form.time_s;
   if (form.exclusive) json["exclusive"] = true;
@@ -114,7 +114,7 @@ Json resources_json(const SubmitForm& form, const NodeShape& shape) {
 
 Json placement_json(const SubmitForm& form) {
   Json json = Json::object();
-  if (form.passed_through.chdir) json["prefer"] = "local";  // where that folder is
+  if (form.passed_through.chdir) json["prefer"] = "local";  // the folder of --chdir is known to exist only here
   if (!form.prefer.empty()) json["prefer"] = form.prefer;
   if (!form.speeds.empty()) json["speeds"] = form.speeds;
   if (form.deadline_s > 0) json["deadline_ms"] = form.deadline_s * 1000;
@@ -165,7 +165,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (form.held) json["held"] = true;
   if (!work.script.empty()) gateway::add_script(json, work.script);
   if (!work.arguments.empty()) json["arguments"] = work.arguments;
-  json.get_ref<Json::object_t&>().reserve(json.size() + 16);  // to grow, it would copy script and environment
+  json.get_ref<Json::object_t&>().reserve(json.size() + 16);  // growing would copy the script and the environment
   json["environment"] = variables_to_send(work, form);
   if (!form.variants.empty()) json["variants"] = variants_json(form);
   if (form.travel == "always" || form.travel == "never") json["needs"]["travel"] = form.travel;

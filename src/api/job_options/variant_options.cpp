@@ -9,7 +9,6 @@
 
 namespace hansa::client {
 
-// False for a setting that can't be read.
 static bool set_in_variant(const std::string& setting, VariantForm& variant) {
   const auto equals = setting.find('=');
   if (equals == setting.npos || equals + 1 == setting.size()) return false;

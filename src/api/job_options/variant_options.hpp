@@ -1,4 +1,4 @@
-// --variant and --arch.
+// The options --variant and --arch, for jobs that can run on several accelerator models or processor architectures.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -7,11 +7,11 @@
 
 namespace hansa::client {
 
-// "a100:image=REF", "a100:script=FILE", "a100:env=NAME=VALUE", or a model alone.
+// Reads "a100:image=REF", "a100:script=FILE", "a100:env=NAME=VALUE", or a model alone.
 Status add_variant(const std::string& value, SubmitForm& form);
 Status set_architectures(const std::string& value, SubmitForm& form);
 
-// Without their scripts: only the command may read the user's files.
+// Omits the variants' scripts. The daemon calls this too, and only the `hansa` command may read the user's files.
 nlohmann::ordered_json variants_json(const SubmitForm& form);
 
 }  // namespace hansa::client

@@ -9,14 +9,14 @@
 
 namespace hansa::client {
 
-// A span from now ("8h", "+90m"), a moment in sbatch's words, or a date and time with its zone ("2026-12-24T18:00Z").
+// Reads a span from now ("8h", "+90m"), a time as --begin takes it, or a time with its zone ("2026-12-24T18:00Z").
 Result<std::time_t> parse_deadline(std::string_view text, std::time_t now);
 
 Status set_deadline(const std::string& value, SubmitForm& form);
-// With Slurm's meaning.
+// As in Slurm, a job that can't end by this deadline is cancelled. A deadline from set_deadline() never cancels a job.
 Status sbatch_deadline(const std::string& value, SubmitForm& form);
 Status set_max_cost(const std::string& value, SubmitForm& form);
-// "h800=2.5,v100=0.4"
+// Reads the job's relative speed on each model, such as "h800=2.5,v100=0.4".
 Status add_speeds(const std::string& value, SubmitForm& form);
 
 }  // namespace hansa::client

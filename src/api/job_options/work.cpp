@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t script_bytes_max = 2u << 20;
 
-// What a script may have at most, and a little more when it has more: a pipe doesn't tell its size beforehand.
+// Reads a little past the size limit, so that the caller can detect a script that is too large even in a pipe.
 std::string read_text(std::istream& in) {
   std::string text;
   char bytes[16'384];

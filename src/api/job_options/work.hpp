@@ -13,15 +13,15 @@ struct Work {
   std::string script;  // bytes; empty when a command is run
   std::vector<std::string> arguments;
   std::string default_name;
-  std::string source = "the script";         // names it in what is said of its lines
-  const char* const* environment = environ;  // of whoever submits it
+  std::string source = "the script";         // what messages about the script's lines call it
+  const char* const* environment = environ;  // the variables of the submitting process
 };
 
 Result<Work> read_script(const std::string& path, std::vector<std::string> arguments);
 Result<Work> read_standard_input(const std::string& default_name);
 Error nothing_to_run();
 
-// A Work::source as the value of a message.
+// Turns a Work::source into a Reason, which another message can take as a value.
 Reason script_called(std::string_view source);
 Result<Work> script_of_text(std::string text, Work work);
 Work wrapped_command(const std::string& command);

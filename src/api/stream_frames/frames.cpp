@@ -91,7 +91,7 @@ std::string StreamRequest::to_text() const {
   return text;
 }
 
-// A later release may add names.
+// Unknown names are ignored, so that a later release can add fields.
 std::optional<StreamRequest> StreamRequest::from_text(std::string_view text) {
   StreamRequest request;
   if (text.size() > payload_bytes_max) return std::nullopt;

@@ -18,7 +18,6 @@ inline bool is_port_number(std::string_view text) {
          (text.size() < 5 || (text.size() == 5 && text <= "65535"));
 }
 
-// Empty if the list is invalid.
 inline std::vector<std::string> port_names_in(std::string_view list) {
   std::vector<std::string> names;
   for (std::size_t at = 0; at <= list.size(); at += names.back().size() + 1) {
@@ -29,7 +28,7 @@ inline std::vector<std::string> port_names_in(std::string_view list) {
   return names;
 }
 
-// It holds the port's number. With "_SOCKET" it holds the path of its socket.
+// The variable that tells a job the port's number. The same name plus "_SOCKET" holds the path of the port's socket.
 inline std::string variable_of_port(std::string name) {
   std::transform(name.begin(), name.end(), name.begin(), [](char c) { return c >= 'a' ? c - 'a' + 'A' : c; });
   return "HANSA_PORT_" + name;

@@ -1,6 +1,6 @@
 // SentFrames: the latest frames that one end of a lasting stream has sent, to send them again after a break.
 //
-// An offset counts the bytes of all earlier frames, with their heads.
+// An offset counts the bytes of all earlier frames, headers included.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,6 @@ class SentFrames {
   // Frames before this offset are forgotten.
   std::uint64_t first_offset() const { return begin_; }
 
-  // The frames from `offset` on, as far as they are kept.
   std::string since(std::uint64_t offset) const {
     std::string frames;
     auto at = begin_;
@@ -38,7 +37,7 @@ class SentFrames {
 
  private:
   std::size_t kept_bytes_;
-  std::deque<std::string> pieces_;  // each of whole frames
+  std::deque<std::string> pieces_;  // each piece holds only whole frames
   std::uint64_t begin_ = 0;
   std::uint64_t end_ = 0;
 };

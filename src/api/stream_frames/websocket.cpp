@@ -61,7 +61,7 @@ std::optional<WebSocketReader::Message> WebSocketReader::next_fragment(bool& is_
   const auto head = 2 + size_bytes + (is_masked ? 4 : 0);
   if (rest.size() < head) return std::nullopt;
   const auto size = size_bytes == 0 ? code : number_in(rest.substr(2, size_bytes));
-  const auto opcode = static_cast<Opcode>(first % top_bit);  // with the reserved bits, which make it unknown
+  const auto opcode = static_cast<Opcode>(first % top_bit);  // a reserved bit that is set makes the opcode unknown
   is_final = first >= top_bit;
   is_broken_ = is_masked != (sender_ == Sender::client) || !allows(opcode, is_final, size);
   if (is_broken_ || rest.size() - head < size) return std::nullopt;

@@ -12,7 +12,7 @@ namespace hansa::streams {
 enum class Opcode : std::uint8_t { continuation = 0, binary = 2, close = 8, ping = 9, pong = 10 };
 enum class Sender : std::uint8_t { client, server };
 
-// Each end speaks so often, and takes the other for lost after so long.
+// Each end sends a heartbeat every `websocket_beat`, and gives the other up after `websocket_silence_max` of silence.
 inline constexpr std::chrono::seconds websocket_beat{10}, websocket_silence_max{60};
 
 std::string websocket_message(Sender sender, Opcode opcode, std::string_view payload = {});
@@ -24,16 +24,15 @@ class WebSocketReader {
     Opcode opcode = Opcode::binary;
     std::string payload;
 
-    // Of a binary one.
+    // Only for a binary message.
     Frame frame() const { return {static_cast<FrameKind>(payload.front()), std::string_view(payload).substr(1)}; }
   };
 
   explicit WebSocketReader(Sender sender) : sender_(sender) {}
 
   void add(std::string_view bytes) { bytes_.erase(0, std::exchange(taken_, 0)).append(bytes); }
-  // Nothing until a further one is whole.
   std::optional<Message> next();
-  // By a breach of the framing, by text, or by a message that is empty or too large.
+  // True after a framing error, a text message, or a message that is empty or too large.
   bool is_broken() const { return is_broken_; }
 
  private:
@@ -43,7 +42,7 @@ class WebSocketReader {
   Sender sender_;
   std::string bytes_;
   std::size_t taken_ = 0;
-  std::string begun_;  // the fragments so far
+  std::string begun_;  // the fragments of the unfinished message
   bool has_begun_ = false;
   bool is_broken_ = false;
 };

@@ -15,7 +15,7 @@
 namespace hansa::client {
 namespace {
 
-// None of a text that can't be a mount.
+// Splits at unescaped colons. Returns no fields for a text that is too long, is not UTF-8 or has control characters.
 std::vector<std::string> fields_of_mount(const std::string& text) {
   constexpr std::size_t bytes_max = 2'048;
   if (text.size() > bytes_max || !is_utf8(text) || std::ranges::any_of(text, [](unsigned char c) { return c < ' '; }))
@@ -31,7 +31,7 @@ std::vector<std::string> fields_of_mount(const std::string& text) {
   return std::ranges::count(fields, "") == 0 ? fields : std::vector<std::string>();
 }
 
-// No shell has read a directive.
+// Expands ~, $HOME and $PWD itself, because no shell expands the text of a directive.
 std::string absolute_for_mount(std::string path, const std::string& folder) {
   const auto first = path.substr(0, path.find('/'));
   const auto home = from_environment("HOME");
@@ -61,7 +61,7 @@ bool steps_name_option(const std::string& script, std::string_view option) {
          });
 }
 
-// All steps of a job share one container.
+// All steps of a job share one container, so their mounts at one path are merged, and must have the same source.
 Status add_pyxis_mount(const MountForm& mount, std::vector<MountForm>& mounts) {
   const auto same = std::ranges::find(mounts, mount.path, &MountForm::path);
   if (same == mounts.end()) return mounts.push_back(mount), success();
@@ -80,7 +80,7 @@ Result<MountForm> parse_mount(const std::string& text, const std::string& folder
   const bool says_dataset = fields.size() > 1 && fields[0] == "dataset" && parse_dataset_choice(fields[1]);
   if (says_dataset) fields.erase(fields.begin());
   if (fields.empty() || fields.size() > 2) return unreadable_mount(text);
-  // A bare word there is rather a mistyped flag.
+  // A second field without a slash is more likely a mistyped "rw" or "ro" than a path.
   if (fields.size() == 2 && fields[1].find('/') == std::string::npos) return unreadable_mount(text);
   if (fields.size() == 2) mount.path = absolute_for_mount(fields[1], folder);
   const auto source = absolute_for_mount(fields[0], folder);
