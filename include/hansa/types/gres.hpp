@@ -30,7 +30,7 @@ inline std::vector<std::string_view> split_items(std::string_view text) {
   return items;
 }
 
-// "gpu:a100:8(S:0-1)", "gpu:8", "gpu:a100=2", "gpu".
+// One generic resource, such as "gpu:a100:8(S:0-1)", "gpu:8", "gpu:a100=2" or "gpu".
 struct Gres {
   std::string_view name, type;
   std::uint32_t count = 1;

@@ -17,9 +17,9 @@ class KeyDoubt {
   void note_settled() const { replace_file(path_, "settled\n", {}); }
 
   bool exists() const { return !cause().empty(); }
-  // Some peer accepts the key. Others may still lack it.
+  // True once one peer has accepted the key. Other peers may still lack it.
   bool is_settled() const { return cause() == "settled"; }
-  // Only then a peer's word makes this site change its key.
+  // A restored key may have been replaced since the backup. Only then may a peer's report make the site change it.
   bool may_be_retired() const { return cause() == "restored"; }
 
  private:

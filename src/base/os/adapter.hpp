@@ -1,8 +1,8 @@
 // How plain classes ask an adapter that runs as a supervised actor
 // (docs/contributors/decisions/0020-actors-are-shells.md).
 //
-// Any thread may ask, and never waits. The answer comes once: the adapter's, or an error when that is late or failed.
-// All answers share one thread, so they must be quick. Once the host stops, questions are dropped.
+// Any thread may ask, without blocking. Each call gets one answer: the adapter's, or an error on timeout or failure.
+// All answer callbacks share one thread, so they must be quick. Once the AdapterHost stops, calls are dropped.
 #pragma once
 
 #include <atomic>
@@ -19,7 +19,7 @@ namespace hansa {
 template <class T>
 using AnswerTo = std::function<void(Result<T>)>;
 
-// What an adapter keeps between calls. Its actor alone touches it, and begins with a new one after a failure.
+// What an adapter keeps between calls. Only its actor touches this state, and makes a new one after a failure.
 class AdapterState {
  public:
   virtual ~AdapterState() = default;
@@ -27,7 +27,7 @@ class AdapterState {
   virtual bool tick() = 0;
 };
 
-// With `make_state`, one actor takes the calls in order. Without, each call gets an actor, as `sharing` allows.
+// With `make_state`, one actor handles the calls in order. Otherwise each call gets its own actor, within `sharing`.
 struct AdapterOptions {
   std::string name;
   std::function<std::unique_ptr<AdapterState>()> make_state = {};
@@ -44,17 +44,17 @@ struct AdapterCall {
   using Value = std::shared_ptr<void>;
   std::shared_ptr<const AdapterOptions> adapter;
   std::function<void(AdapterState*, AnswerTo<Value>)> run;
-  AnswerTo<Value> answer = {};  // empty: nobody waits
+  AnswerTo<Value> answer = {};  // empty if the caller wants no answer
   AdapterTimeout timeout = {};
   ShareHolder user = {};
 };
 
-// It stops before anything is destroyed that calls refer to.
+// Runs the adapters' actors. It must be stopped before anything that its calls refer to is destroyed.
 class AdapterHost {
  public:
   virtual ~AdapterHost() = default;
   virtual void call(AdapterCall call) = 0;
-  // The stop waits for calls that run, so long ones watch this.
+  // Stopping waits for the calls that are running, so a long call must check this flag and return early.
   virtual const std::atomic<bool>& stopping() const = 0;
 };
 
@@ -64,7 +64,7 @@ class Adapter {
   Adapter(AdapterHost& host, AdapterOptions options)
       : host_(host), options_(std::make_shared<const AdapterOptions>(std::move(options))) {}
 
-  // `question` may keep its reply, and call it later from any thread.
+  // `question` may keep its reply callback, and call it later from any thread.
   template <class T>
   void ask(AdapterTimeout timeout, std::function<void(State*, AnswerTo<T>)> question, AnswerTo<T> answer,
            ShareHolder user = {}) const {
@@ -79,7 +79,7 @@ class Adapter {
     host_.call({options_, std::move(run), std::move(unpack), std::move(timeout), std::move(user)});
   }
 
-  // For work that blocks. Work that still waits for its turn at the timeout never begins.
+  // Like ask(), for work that blocks. Work that is still queued at the timeout never begins.
   template <class T>
   void ask_for(AdapterTimeout timeout, std::function<Result<T>()> work, AnswerTo<T> answer,
                ShareHolder user = {}) const {
@@ -91,7 +91,7 @@ class Adapter {
     host_.call(
         {options_, [news = std::move(news)](AdapterState* state, const auto&) { news(*static_cast<State*>(state)); }});
   }
-  // Likewise, for what a peer sends: dropped when too much of that peer waits already.
+  // Like tell(), for a message from a peer. The message is dropped if too many from that peer are waiting.
   void offer(const SiteName& from, std::function<void(State&)> news) {
     if (const auto place = offered_.take({.party = from.value}))
       tell([place, news = std::move(news)](State& state) { news(state); });

@@ -33,7 +33,7 @@ EventLoop::EventLoop(const char* name, Tick tick) : EventLoop(name) {
 
 void EventLoop::start(OnReady on_ready) {
   on_ready_ = std::move(on_ready);
-  // Signals are for the program's other threads.
+  // The new thread inherits a mask that blocks all signals, so that the program's other threads handle them.
   sigset_t all, before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -48,7 +48,7 @@ void EventLoop::stop() {
 }
 
 void EventLoop::wake() const {
-  ::eventfd_write(wake_.get(), 1);  // it fails only when full, and so awake already
+  ::eventfd_write(wake_.get(), 1);  // fails only if the counter is full, and then the loop wakes anyway
 }
 
 void EventLoop::add(Task task, std::size_t waiting_max) {
@@ -73,7 +73,7 @@ void EventLoop::unwatch(const Fd& descriptor) {
   ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, descriptor.get(), nullptr);
 }
 
-// -1: no limit. A look between two tasks may have used up the wake-up of a task that waits.
+// The timeout for epoll_wait(); -1: none. Checks the queue, as a look() between tasks may have consumed a wake-up.
 int EventLoop::patience_ms() {
   if (const std::lock_guard lock(mutex_); !tasks_.empty()) return 0;
   auto until = deadline_;
@@ -112,7 +112,7 @@ void EventLoop::run() {
       if (stopping_) return;
       std::exchange(task, {})();
     }
-    // Not before the first task: whoever owns the loop may still be under construction.
+    // Do not tick before the first task has run: the loop's owner may still be under construction.
     if (tick_ && !stopping_ && (deadline_ || !batch.empty())) deadline_ = tick_(loop_time());
   }
 }

@@ -37,7 +37,6 @@ bool FairQueue::push(const ShareHolder& holder, Start start) {
   return true;
 }
 
-// Empty when nothing that waits has room.
 std::function<void()> FairQueue::take_next() {
   std::function<void()> next;
   const std::lock_guard lock(mutex_);

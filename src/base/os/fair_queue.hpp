@@ -1,7 +1,7 @@
 // FairQueue: work that waits for a share of a resource, such as a thread.
 //
 // Holders take turns (turns.hpp), and work starts when its holder's share has room (shares.hpp). So work that is slow
-// or hangs delays only its own party. One person's work starts in the order in which it came. Any thread.
+// or hangs delays only its own party. One person's work starts in the order in which it came. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -24,14 +24,14 @@ using QueueClock = std::chrono::steady_clock;
 struct StalledQueue {
   std::string_view name;
   ShareHolder waiting;
-  std::size_t tasks = 0;  // of that party
+  std::size_t tasks = 0;  // how many tasks of that party are waiting
   QueueClock::duration waited{};
   ShareHolder holds_most;
 };
 
 class FairQueue {
  public:
-  // The work keeps the share until it has ended.
+  // Starts one piece of work, which must keep the Share until it has ended.
   using Start = std::function<void(Share)>;
 
   explicit FairQueue(const SharingRule& rule);
@@ -40,9 +40,9 @@ class FairQueue {
   FairQueue(const FairQueue&) = delete;
   FairQueue& operator=(const FairQueue&) = delete;
 
-  // False when too much work of that party waits already.
+  // Returns false, and queues nothing, if the holder's party already has too much work waiting.
   [[nodiscard]] bool push(const ShareHolder& holder, Start start);
-  // Starts all that has room, on the caller's thread. Call it after each push, and after a share was given back.
+  // Starts all work whose share has room, on the caller's thread. Call it after each push and each release of a share.
   void start_what_fits();
   void clear();
 
@@ -53,7 +53,7 @@ class FairQueue {
   using Party = std::tuple<std::string, std::string, bool>;  // site, name, and whether it is an operator
   struct Waiting {
     std::size_t tasks = 0;
-    QueueClock::time_point since;  // its first push or its last start
+    QueueClock::time_point since;  // when the party began to wait, or when its work last started
   };
   static Party party_key(const ShareHolder& holder) { return {holder.site, holder.party, holder.is_operator}; }
   std::function<void()> take_next();
@@ -65,7 +65,7 @@ class FairQueue {
   std::map<Party, Waiting> waiting_;
 };
 
-// Of all queues in this process. Each queue lists itself, so that no feature can forget to report its own.
+// Covers all queues in this process. Each FairQueue registers itself, so that no feature can forget to report its own.
 std::vector<StalledQueue> stalled_queues(QueueClock::time_point now = QueueClock::now());
 
 }  // namespace hansa

@@ -17,7 +17,7 @@ bool FairWorkers::post(const ShareHolder& holder, Task task) {
   return true;
 }
 
-// Under the mutex.
+// The caller holds mutex_.
 void FairWorkers::assign(Assigned next) {
   assigned_.push_back(std::move(next));
   if (++busy_ > threads_.size()) threads_.emplace_back(named_thread(queue_.name(), [this] { work(); }));

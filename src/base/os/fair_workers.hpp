@@ -16,7 +16,7 @@ class FairWorkers {
  public:
   using Task = std::function<void()>;
 
-  // One holder's turn at workers whose queue has no bound.
+  // Submits tasks for one holder. Use it only if the workers' queue has no limit, since submit() ignores a refusal.
   struct Queue {
     FairWorkers& workers;
     ShareHolder holder;
@@ -28,10 +28,10 @@ class FairWorkers {
   explicit FairWorkers(SharedResource resource) : queue_(rule_of(resource)) {}
   ~FairWorkers() { stop(); }
 
-  // Any thread. False when the party's queue is full, or after stop().
+  // Thread-safe. Returns false if the party's queue is full, or after stop().
   [[nodiscard]] bool post(const ShareHolder& holder, Task task);
   Queue of(ShareHolder holder) { return {*this, std::move(holder)}; }
-  // For the site's own short work.
+  // Runs a task in the operator's share. Use it for the site's own short work.
   void submit(Task task) { (void)post({.is_operator = true}, std::move(task)); }
   // Waits for the tasks that have a thread, and drops the others.
   void stop();
@@ -47,8 +47,8 @@ class FairWorkers {
   std::mutex mutex_;
   std::condition_variable changed_;
   FairQueue queue_;
-  std::deque<Assigned> assigned_;  // until a thread wakes up
-  std::size_t busy_ = 0;           // tasks that are assigned or run
+  std::deque<Assigned> assigned_;  // tasks that have their share, until a thread picks them up
+  std::size_t busy_ = 0;           // the number of tasks that are assigned or running
   bool stopping_ = false;
   std::vector<std::thread> threads_;
 };

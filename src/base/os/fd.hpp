@@ -26,7 +26,7 @@ class Fd {
   bool valid() const { return number_ >= 0; }
   int get() const { return number_; }
   int release() { return std::exchange(number_, -1); }
-  // Closes it. errno stays what it was: callers report the call that failed before.
+  // Closes the descriptor and preserves errno, so that callers can still report an earlier call that failed.
   void reset() {
     if (!valid()) return;
     const int error = errno;
@@ -38,7 +38,6 @@ class Fd {
   int number_ = -1;
 };
 
-// All of the bytes, or false with errno set.
 inline bool write_all(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
     const auto written = ::write(fd, bytes.data(), bytes.size());

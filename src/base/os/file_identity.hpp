@@ -1,4 +1,4 @@
-// What tells a file or folder from another that took its name.
+// An identity that tells a file or folder from another one that was later created under the same name.
 //
 // The inode's number is not enough: a new folder often gets that of the one just removed. The device's number is left
 // out, since it differs between machines and over a reboot.
@@ -29,7 +29,7 @@ inline std::uint32_t file_system_of(int file) {
   return is_known ? static_cast<std::uint32_t>(facts.f_type) : 0;
 }
 
-// It holds the inode's generation. NFS has that, but no time of birth.
+// A hash of the file's handle, which includes the inode's generation. NFS offers handles, but no birth time.
 inline std::string file_handle_text(int file) {
   alignas(file_handle) char room[sizeof(file_handle) + MAX_HANDLE_SZ] = {};
   auto* handle = reinterpret_cast<file_handle*>(room);
@@ -46,7 +46,7 @@ inline Fd open_path_of_folder(const std::string& folder) {
   return Fd(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
 }
 
-// Of an open file: "INODE/METHOD=VALUE". Empty on file systems whose numbers do not last.
+// Returns "INODE/METHOD=VALUE" for an open file, or "" on a file system whose inode numbers change between mounts.
 inline std::string file_identity(int file) {
   struct statx facts {};
   const auto type = file_system_of(file);
@@ -59,7 +59,7 @@ inline std::string file_identity(int file) {
   return head + (handle.empty() ? "=" : "h=" + handle);
 }
 
-// True also when one is unknown. Another machine may have another method. Then only the inode counts.
+// Also true if either identity is unknown. If two machines used different methods, only the inodes are compared.
 inline bool may_be_same_file(std::string_view identity, std::string_view other) {
   const auto agree_up_to = [&](char end) {
     return identity.substr(0, identity.find(end)) == other.substr(0, other.find(end));
@@ -67,7 +67,7 @@ inline bool may_be_same_file(std::string_view identity, std::string_view other) 
   return identity.empty() || other.empty() || identity == other || (agree_up_to('/') && !agree_up_to('='));
 }
 
-// In an overlay, as in a container, a folder is born again at its first change. A chown that changes nothing is one.
+// On overlayfs, a folder gets a new birth time at its first change. A no-op chown forces that change beforehand.
 inline std::string lasting_folder_identity(const std::string& folder) {
   const Fd opened = open_path_of_folder(folder);
   if (file_system_of(opened.get()) == OVERLAYFS_SUPER_MAGIC &&
@@ -76,7 +76,7 @@ inline std::string lasting_folder_identity(const std::string& folder) {
   return file_identity(opened.get());
 }
 
-// Whether the path leads to no folder, or to another than the one of this identity.
+// Whether the folder with this identity was removed, or another one took its path.
 inline bool folder_is_gone(const std::string& folder, std::string_view identity) {
   const Fd opened = open_path_of_folder(folder);
   if (!opened.valid()) return errno == ENOENT || errno == ENOTDIR;

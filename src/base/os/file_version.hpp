@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// Differs once the file was written, replaced or given another mode, also behind a link. Empty without a file.
+// A text that changes when the file is written, replaced or given another mode. Follows links. Empty without a file.
 inline std::string file_version(const std::string& path) {
   struct stat facts {};
   if (::stat(path.c_str(), &facts) != 0) return "";

@@ -1,4 +1,4 @@
-// Other people's programs in a search path, where Hansa's stand-ins may have the same names.
+// Finds another package's program, such as Slurm's sbatch, in a search path where a link to hansa may have its name.
 #pragma once
 
 #include <unistd.h>
@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// The first one that is no link to hansa; empty when there is none.
+// Returns the first match that is not a link to hansa, or "".
 inline std::string find_program(const std::string& name, const std::string& search_path) {
   std::istringstream folders(search_path);
   for (std::string folder; std::getline(folders, folder, ':');) {
@@ -21,7 +21,6 @@ inline std::string find_program(const std::string& name, const std::string& sear
   return {};
 }
 
-// Empty when it is not set.
 inline std::string from_environment(const char* name) {
   const char* value = std::getenv(name);
   return value != nullptr ? value : "";

@@ -17,7 +17,7 @@ namespace hansa {
 using IpAddress = std::array<std::uint8_t, 16>;
 
 inline std::optional<IpAddress> parse_ip_address(std::string_view text) {
-  if (text.find_first_of(".:") == std::string_view::npos) return std::nullopt;  // "db" would pass for ::ffff:db
+  if (text.find_first_of(".:") == std::string_view::npos) return std::nullopt;  // else "db" would parse as ::ffff:db
   const auto as_ipv6 = (text.find(':') == std::string_view::npos ? "::ffff:" : "") + std::string(text);
   IpAddress address{};
   if (text.find('\0') != std::string_view::npos || ::inet_pton(AF_INET6, as_ipv6.c_str(), address.data()) != 1)
@@ -25,7 +25,6 @@ inline std::optional<IpAddress> parse_ip_address(std::string_view text) {
   return address;
 }
 
-// With zeros after the first `bits`.
 inline IpAddress prefix_of(IpAddress address, unsigned bits) {
   for (auto bit = bits; bit < 128; ++bit) address.at(bit / 8) &= static_cast<std::uint8_t>(~(0x80U >> bit % 8));
   return address;
@@ -48,7 +47,7 @@ constexpr IpRange ipv4_range(std::uint32_t first, unsigned bits = 32) {
   return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, byte(24), byte(16), byte(8), byte(0)}, bits + 96};
 }
 
-// Nothing for "10.1.2.3/8", which may mean one address or millions.
+// Refuses a range with host bits set, such as "10.1.2.3/8": its writer may mean one address or millions.
 inline std::optional<IpRange> parse_ip_range(std::string_view text) {
   const auto slash = text.find('/');
   const auto address = parse_ip_address(text.substr(0, slash));

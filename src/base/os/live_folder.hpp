@@ -1,4 +1,4 @@
-// While a guest runs on a disk of its own, others reach its files through a link in the run's folder.
+// While a guest job runs on a disk image of its own, other processes reach its files by a link in the run's folder.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@ namespace hansa {
 
 inline constexpr const char* live_link = "/live";
 
-// The path that the job itself has for its work folder.
+// Turns the outside path of a work folder, ".../live/work", into the path that the job sees, ".../work".
 inline std::string work_folder_in_job(std::string folder) {
   const auto end = std::string(live_link) + "/work";
   if (folder.ends_with(end)) folder.replace(folder.size() - end.size(), end.size(), "/work");

@@ -1,4 +1,4 @@
-// What this machine calls itself.
+// This machine's host name.
 #pragma once
 
 #include <limits.h>
@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// With its domain, if it names one. Empty if it can't be known.
+// The name includes the domain if gethostname() gives one. Empty on failure.
 inline std::string machine_name() {
   char name[HOST_NAME_MAX + 1] = {};
   return ::gethostname(name, HOST_NAME_MAX) == 0 ? name : "";

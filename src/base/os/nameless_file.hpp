@@ -1,4 +1,4 @@
-// A small file without a name, which goes with its last descriptor.
+// A small file without a name, which disappears when its last descriptor is closed.
 #pragma once
 
 #include <fcntl.h>
@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// memfd_create() came with Linux 3.17.
+// Falls back to an unlinked temporary file, because Linux before 3.17 lacks memfd_create().
 inline Fd make_nameless_file() {
   Fd file(::memfd_create("hansa", MFD_CLOEXEC));
   const char* const own_folder = std::getenv("TMPDIR");

@@ -1,11 +1,11 @@
-// Where a folder will be made.
+// Finds the existing folder below which a new one will be made.
 #pragma once
 
 #include <filesystem>
 
 namespace hansa {
 
-// The path itself if it exists, else the nearest above it that does.
+// Returns the path itself if it exists, else its nearest ancestor that does.
 inline std::filesystem::path nearest_existing(std::filesystem::path path) {
   std::error_code error;
   while (!std::filesystem::exists(path, error) && path.has_relative_path()) path = path.parent_path();

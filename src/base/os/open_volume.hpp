@@ -46,8 +46,8 @@ inline std::string acl_to_enter(const std::set<uid_t>& users) {
   return acl;
 }
 
-// `folder` is StagedVolume::folder. On a file system without ACLs only its random name protects it from then on.
-// From one thread at a time. False with errno set.
+// Lets `user` enter the parent of `folder`, a StagedVolume::folder. Without ACLs all users may then enter, and only the
+// folder's random name protects it. Not thread-safe. Returns false with errno set on failure.
 inline bool open_volume_to(const std::string& folder, uid_t user) {
   if (user == ::geteuid()) return true;
   const auto parent = folder.substr(0, folder.rfind('/'));

@@ -26,7 +26,7 @@ void for_each_limit(std::string_view list, Visit visit) {
   }
 }
 
-// `names` as --propagate has them: "STACK,CORE", "ALL" or "NONE".
+// Whether `names` includes `limit`. `names` is a value of --propagate: "STACK,CORE", "ALL" or "NONE".
 inline bool names_limit(std::string_view names, std::string_view limit) {
   bool is_named = false;
   for_each_limit(names, [&](auto name, auto) { is_named = is_named || name == limit || name == "ALL"; });
@@ -50,7 +50,6 @@ inline std::string limits_among(std::string_view limits, std::string_view names)
   return kept;
 }
 
-// No higher than the hard limit.
 inline void set_soft_limit(int what, rlim_t soft) {
   rlimit limit{};
   if (::getrlimit(what, &limit) != 0) return;
@@ -58,7 +57,7 @@ inline void set_soft_limit(int what, rlim_t soft) {
   ::setrlimit(what, &limit);
 }
 
-// Skips what it can't read. Allocates nothing.
+// Skips entries that it can't parse. It allocates no memory, so a child may call it between vfork and exec.
 inline void set_soft_limits(std::string_view text) {
   for_each_limit(text, [](std::string_view name, std::string_view value) {
     rlim_t soft = 0;

@@ -14,7 +14,7 @@
 namespace hansa {
 namespace {
 
-constexpr std::size_t field_bytes_max = 255;  // SOCKS gives a length one byte
+constexpr std::size_t field_bytes_max = 255;  // SOCKS encodes a length in one byte
 constexpr std::size_t response_bytes_max = 16'384;
 
 struct Authority {
@@ -31,7 +31,7 @@ std::string in_case(std::string_view text, int (*convert)(int)) {
   return converted;
 }
 
-// Endpoints come by gossip: none may add a line to a request.
+// Allows only the characters of host names: an endpoint from another site must not inject a line into the request.
 std::optional<Authority> parse_authority(std::string_view text) {
   Authority found;
   if (text.starts_with("tcp://")) text.remove_prefix(6);
@@ -179,7 +179,7 @@ Status ProxyHandshake::read_method() {
   return go_to(Step::login, '\1' + with_length(proxy_.user) + with_length(proxy_.password));
 }
 
-// Version, result, a zero, the type of an address, the address, a port.
+// A SOCKS 5 reply holds the version, the result, a zero, the address type, the address and a port.
 Status ProxyHandshake::read_reply() {
   if (heard_[1] != 0) return refused("SOCKS " + std::to_string(static_cast<unsigned char>(heard_[1])));
   if (heard_.size() < 5) return success();

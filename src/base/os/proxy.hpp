@@ -17,18 +17,18 @@ struct Proxy {
   std::string user, password;
 };
 
-// "http://user:password@host:port", also with socks5 or socks5h. Without a scheme it is HTTP.
+// Reads "http://user:password@host:port". The scheme may also be socks5 or socks5h, and defaults to http.
 std::optional<Proxy> parse_proxy(std::string_view url);
 
 struct Proxies {
   std::optional<Proxy> proxy;
-  std::vector<std::string> exempt;  // names with all below them, addresses, IPv4 ranges, or "*"
+  std::vector<std::string> exempt;  // reached directly: domains with their subdomains, addresses, IPv4 ranges, or "*"
 
-  // Null: "tcp://host:port" is dialled directly.
+  // The proxy to use for the endpoint "tcp://host:port", or null to connect directly.
   const Proxy* to(std::string_view endpoint) const;
 };
 
-// By https_proxy, all_proxy or http_proxy, and no_proxy, also in capitals. Loopback is exempt.
+// Reads https_proxy, all_proxy or http_proxy, and no_proxy, in lower or upper case. Loopback never uses the proxy.
 Result<Proxies> proxies_of_environment();
 
 // Asks a proxy for a connection. The proxy resolves the name: a site behind one often can't.
@@ -36,9 +36,9 @@ class ProxyHandshake {
  public:
   ProxyHandshake(Proxy proxy, std::string_view endpoint);
 
-  // What must be sent before more is read.
+  // Returns the bytes that the caller must send to the proxy before it reads more.
   std::string take_output();
-  // One byte at a time, since the peer's first bytes may follow the proxy's last.
+  // Takes the proxy's reply one byte at a time, so that the caller does not read past it into the peer's data.
   Status hear(char byte);
   bool is_done() const { return step_ == Step::done; }
 

@@ -1,6 +1,6 @@
 // Replaces a file in one step: a draft is written beside it and renamed, so that nobody reads half of it.
 //
-// All functions return false with errno set. They need nothing but libc, so the wrapper uses them too.
+// On failure, all functions return false with errno set. They need nothing but libc, so the wrapper uses them too.
 #pragma once
 
 #include <fcntl.h>
@@ -19,12 +19,12 @@
 namespace hansa {
 
 enum class Draft : std::uint8_t {
-  // NAME.new, made anew. For a file with one writer: the next write removes what a crash left.
+  // The draft is a new NAME.new. For a file with one writer: the next write removes what a crash left.
   fresh,
-  // .tmp-PID-COUNT. For a file that several may write at once.
+  // The draft is .tmp-PID-COUNT. For a file that several threads or processes may write at once.
   unique,
-  // NAME.new, written over, so that a full disk takes it: its room was reserved, or it is the version before the last.
-  // If the folder is another user's, the file itself is written over.
+  // The draft overwrites NAME.new, which was reserved or left by the last write, so that it fits on a full disk.
+  // If the folder is another user's, the file itself is overwritten.
   reserved,
 };
 
@@ -32,7 +32,7 @@ struct ReplaceOptions {
   Draft draft = Draft::fresh;
   mode_t mode = 0600;
   bool ignores_umask = false;
-  bool is_synced = false;  // bytes and name survive a power loss
+  bool is_synced = false;  // fsync the file and its folder, so that both survive a power loss
 };
 
 inline std::string draft_name(const char* name, Draft draft) {
@@ -43,7 +43,7 @@ inline std::string draft_name(const char* name, Draft draft) {
 
 namespace replacing {
 
-// Cuts off what an earlier version left behind the new bytes.
+// Truncates the file at the current offset, to drop the rest of a longer earlier version.
 inline bool end_here(int fd) {
   const auto size = ::lseek(fd, 0, SEEK_CUR);
   return ::lseek(fd, 0, SEEK_END) == size || ::ftruncate(fd, size) == 0;
@@ -55,7 +55,7 @@ bool write_draft(int fd, const ReplaceOptions& options, const Fill& fill) {
   return fill(fd) && (options.draft != Draft::reserved || end_here(fd)) && (!options.is_synced || ::fsync(fd) == 0);
 }
 
-// Before Linux 3.15 it takes three steps, after each of which `name` is a whole file. The C library hides ENOSYS.
+// Linux before 3.15 lacks renameat2(), so three steps do the swap, and `name` stays whole. glibc would hide ENOSYS.
 inline bool exchange_with_draft(int folder, const char* draft, const char* name) {
   if (::syscall(SYS_renameat2, folder, draft, folder, name, RENAME_EXCHANGE) == 0) return true;
   if (errno != ENOSYS) return false;
@@ -66,14 +66,14 @@ inline bool exchange_with_draft(int folder, const char* draft, const char* name)
   return is_replaced;
 }
 
-// The replaced version of a reserved file is the next draft, if it can be written.
+// With Draft::reserved the two files are swapped, so that the old version's disk space serves the next draft.
 inline bool rename_draft(int folder, const char* draft, const char* name, const ReplaceOptions& options) {
   const bool keeps_room = options.draft == Draft::reserved && (options.mode & S_IWUSR) != 0;
   if (keeps_room && exchange_with_draft(folder, draft, name)) return true;
   return ::renameat(folder, draft, folder, name) == 0;
 }
 
-// `fill` writes the bytes to a descriptor.
+// `fill(fd)` writes the new content, and returns false on failure.
 template <class Fill>
 bool replace(int folder, const char* name, const ReplaceOptions& options, const Fill& fill) {
   constexpr int to_write = O_WRONLY | O_CLOEXEC | O_NOFOLLOW;
@@ -96,7 +96,7 @@ bool replace(int folder, const char* name, const ReplaceOptions& options, const 
 
 template <class Fill>
 bool replace(const std::string& path, const ReplaceOptions& options, const Fill& fill) {
-  const auto name_at = path.rfind('/') + 1;  // 0 without a slash
+  const auto name_at = path.rfind('/') + 1;  // npos + 1 is 0, for a path without a slash
   const int access = options.is_synced ? O_RDONLY : O_PATH;
   const Fd folder(::open((path.substr(0, name_at) + ".").c_str(), access | O_DIRECTORY | O_CLOEXEC));
   return folder.valid() && replace(folder.get(), path.c_str() + name_at, options, fill);

@@ -23,12 +23,12 @@ struct ShareHolder {
   bool operator==(const ShareHolder&) const = default;
 };
 
-// All newcomers of a platform count as one party.
+// All platform users who have no approved organisation yet count as one party.
 ShareHolder holder_of_user(const std::string& user);
 ShareHolder holder_of(const Caller& caller);
 ShareHolder holder_of(const JobRequest& request);
 
-// For threads that work on files: root's own work may use those that are reserved for operators.
+// Treats the local root as an operator, so that its file work may use the threads reserved for operators.
 inline ShareHolder root_as_operator(ShareHolder holder) {
   holder.is_operator = holder.party == "root" && holder.site.empty();
   return holder;

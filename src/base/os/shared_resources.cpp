@@ -18,7 +18,7 @@ constexpr ShareLimits with_root(ShareLimits limits) {
   return limits;
 }
 
-// Each other site is counted apart, and the sites together have no limit.
+// Limits each other site separately, and sets no limit for all sites together.
 constexpr ShareLimits for_each_site(std::uint64_t per_site, std::uint64_t percent) {
   return {.total = UINT32_MAX, .per_site = per_site, .percent = percent};
 }
@@ -35,9 +35,9 @@ constexpr SharedResourceRow table[] = {
 
     {uploaded_chunks, {"uploads of input files", with_root({.total = 8, .per_party = 4, .percent = 50})}},
     {run_folders, {"packing and unpacking of jobs' files", with_root(long_work(24, 2))}},
-    // One at a time, in order: two jobs of an account may have changed the same file.
+    // One thread for each party keeps the copies in order: two jobs of an account may have changed the same file.
     {submission_folders, {"copies of submission folders", with_root(long_work(64, 1))}},
-    // Helpers that hang in a file system can't be killed, and keep counting.
+    // A helper process that hangs in a file system can't be killed, and keeps counting against the limit.
     {folder_helpers, {"helpers for submission folders", {.total = 1'024, .per_party = 8, .reserve = 8}}},
     {checkpoints, {"copies of checkpoints", with_root(long_work(16, 1))}},
 
@@ -60,7 +60,7 @@ constexpr SharedResourceRow table[] = {
     {file_reads, {"reads of files of runs", {.total = 4, .per_party = 2, .percent = 50}}},
     {step_requests, {"questions about steps", {.total = 8, .per_party = 4, .percent = 50}}},
     {job_calls, {"calls of jobs to their origins", for_each_site(1'024, 50)}},
-    // Shells and commands. The operator sets the limits of connections to ports (stream_shares.hpp).
+    // Counts streams to shells and commands. Streams to ports have limits that the operator sets (stream_shares.hpp).
     {streams, {"streams", {.total = 1'024, .per_person = 128, .percent = 50}}},
     {stream_openings, {"opening of streams", long_work(32, 4), 4'096}},
 };

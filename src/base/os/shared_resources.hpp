@@ -53,7 +53,7 @@ enum class SharedResource : std::uint8_t {
 struct SharingRule {
   std::string_view name;  // as `hansa status` shows it
   ShareLimits limits;
-  std::size_t waiting_per_party_max = SIZE_MAX;  // without one, the caller bounds what it queues
+  std::size_t waiting_per_party_max = SIZE_MAX;  // by default unlimited: then the caller must bound what it queues
 };
 
 const SharingRule& rule_of(SharedResource resource);

@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// Null with errno set.
+// Returns null with errno set on failure.
 template <class Value>
 std::shared_ptr<Value> share_with_children() {
   static_assert(std::is_trivially_destructible_v<Value>);

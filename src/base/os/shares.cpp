@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint64_t site_percent = 75, person_percent = 75;
 
-// Rounded up, so that the last one can be taken.
+// Rounds up, so that the last free unit can still be taken.
 std::uint64_t percent_of(std::uint64_t amount, std::uint64_t percent) {
   return amount / 100 * percent + (amount % 100 * percent + 99) / 100;
 }

@@ -21,9 +21,9 @@ struct ShareLimits {
   std::uint64_t per_site = UINT64_MAX;
   std::uint64_t per_party = UINT64_MAX;
   std::uint64_t per_person = UINT64_MAX;
-  std::uint64_t reserve = 0;  // of the total, for operators
+  std::uint64_t reserve = 0;  // the part of `total` that only operators may take
   std::uint64_t percent = 100;
-  bool limits_operators = false;  // to `per_party`; otherwise they may take whatever is free
+  bool limits_operators = false;  // true: `per_party` also limits operators; false: they may take whatever is free
 };
 
 // Users share `amount`, and operators have an eighth more. At 50 percent the first greedy party gets a half and the
@@ -32,15 +32,15 @@ constexpr ShareLimits shared_by_users(std::uint64_t amount, std::uint64_t percen
   return {.total = amount + amount / 8, .reserve = amount / 8, .percent = percent};
 }
 
-// What was taken. Its last copy gives it back, on any thread, and may outlive the Shares.
+// A handle for an amount taken. Destroying its last copy, on any thread, gives it back. It may outlive the Shares.
 using Share = std::shared_ptr<const void>;
 
-// Any thread.
+// Thread-safe.
 class Shares {
  public:
   explicit Shares(ShareLimits limits);
 
-  // Null when the amount would pass a limit.
+  // Returns null if the amount would exceed a limit.
   [[nodiscard]] Share take(const ShareHolder& holder, std::uint64_t amount = 1);
   // The site and name of the party that holds the most. Both are empty when no user holds anything.
   ShareHolder largest_party() const;

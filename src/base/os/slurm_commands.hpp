@@ -1,4 +1,4 @@
-// Slurm's commands that hansa stands in for. CMake reads the list too, for their links.
+// The Slurm commands that hansa imitates. CMake reads this list too, to create a link to hansa for each.
 #pragma once
 
 #include <array>

@@ -11,12 +11,12 @@
 
 namespace hansa {
 
-// It lies beside the socket, and holds the machine's name on one line.
+// The file beside the socket that holds the name of the listening machine, on one line.
 inline std::string machine_file_of(const std::string& socket) {
   return socket + ".host";
 }
 
-// Empty if it is this machine, or not known.
+// The name of the machine that listens at the socket; empty if that is this machine, or unknown.
 inline std::string other_machine_of(const std::string& socket) {
   const Fd file(::open(machine_file_of(socket).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   char text[HOST_NAME_MAX + 1] = {};

@@ -11,8 +11,8 @@
 
 namespace hansa {
 
-// As chattr +T. ext4 then puts them in different block groups, and does not search one crowded group for each new file.
-// Other file systems refuse it.
+// Does what `chattr +T` does. ext4 then puts the subfolders in different block groups, and need not search one crowded
+// group for each new file. Other file systems refuse the flag, which is harmless.
 inline void spread_folders_in(const std::string& path) {
   const Fd folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   int flags = 0;

@@ -11,14 +11,14 @@
 
 namespace hansa {
 
-// Else the next file or socket would get the number of a closed stream, and what is printed. Writes fail as before.
+// Fills closed standard streams, or a new file or socket would get their number and output. Writes to them still fail.
 inline void reserve_standard_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(stream, F_GETFD) < 0) (void)::open("/dev/null", O_RDONLY);
   }
 }
 
-// For the end of a main() that prints with stdio.
+// Call at the end of a main() that prints with stdio. Turns exit code 0 into 1 if the output could not be written.
 inline int exit_code_after_output(const char* program, int code) {
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
   std::fprintf(stderr, "%s: the answer could not be written to standard output: %s\n", program, std::strerror(errno));

@@ -14,7 +14,7 @@ inline Fd open_folder_of_socket(std::filesystem::path socket) {
   return Fd(::open(socket.replace_filename(".").c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 }
 
-// The mark lasts as long as the descriptor. Where it can't be set, commands only give up sooner.
+// The lock lasts while the returned descriptor is open. If locking fails, commands merely stop waiting sooner.
 inline Fd mark_daemon_as_starting(const std::filesystem::path& socket) {
   auto folder = open_folder_of_socket(socket);
   struct flock lock = {.l_type = F_RDLCK};

@@ -14,8 +14,8 @@ namespace hansa {
 namespace {
 
 constexpr std::size_t step_field_bytes_max = 256;
-constexpr off_t step_log_bytes_max = 1 << 20;                        // read from its end
-constexpr Duration step_cpu_max = forever / (2 * logged_steps_max);  // their sum must fit into a message
+constexpr off_t step_log_bytes_max = 1 << 20;                        // only this much of the log's end is read
+constexpr Duration step_cpu_max = forever / (2 * logged_steps_max);  // the sum over all steps must fit into a message
 constexpr std::int64_t step_time_ms_max = std::int64_t{1} << 43;
 
 std::string as_step_field(std::string_view text) {
@@ -51,7 +51,7 @@ std::optional<RunStep> read_step_line(std::string_view line) {
   return step;
 }
 
-// Neither a link nor a pipe in its place may mislead or block a daemon.
+// The job's user may replace the log with a link or a pipe, which must not mislead or block the daemon.
 std::string tail_of_step_log(const std::string& log) {
   const Fd file(::open(log.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   struct stat facts {};

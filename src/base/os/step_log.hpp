@@ -12,19 +12,18 @@ namespace hansa {
 
 inline constexpr std::size_t logged_steps_max = 256;
 
-// In a run's temporary folder: what its steps share, as $HANSA_STEPS, and the log beside it.
+// The file in a run's temporary folder that its steps share; $HANSA_STEPS names it. The log lies beside it.
 inline constexpr const char* steps_file = "/.steps";
 inline std::string step_log_beside(const std::string& steps) {
   return steps + ".log";
 }
 
 std::string steps_as_text(const RunSteps& steps);
-// By their numbers. Of several lines for one step the last counts.
+// Returns the steps sorted by number. If a step has several lines, the last one counts.
 RunSteps steps_in_text(std::string_view text);
 
-// A step runs also if this fails.
+// Ignores errors: a step must run even if it can't be logged.
 void log_step(const std::string& log, const RunStep& step);
-// The latest steps, `logged_steps_max` at most.
 RunSteps read_step_log(const std::string& log);
 // A step whose srun was killed has no end in the log, so the caller says which steps run.
 RunSteps with_ended_steps(RunSteps running, const std::string& log);

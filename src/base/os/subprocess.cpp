@@ -22,7 +22,7 @@ struct Child {
   volatile int error = 0;
 };
 
-// All lower numbers are taken.
+// Makes `number` a copy of `source`. All lower descriptors are in use, so open() returns `number` for /dev/null.
 bool place_descriptor(int source, int number) {
   if (source != null_stream && source != number) return ::dup2(source, number) == number;
   if (source == number && ::fcntl(number, F_SETFD, 0) == 0) return true;
@@ -35,7 +35,7 @@ bool place_descriptors(std::vector<int>& sources) {
   for (int number = 0; number < count; ++number) {
     int& source = sources[number];
     if (source == null_stream || source >= number) continue;
-    source = ::fcntl(source, F_DUPFD, count);  // else it would be overwritten before its turn
+    source = ::fcntl(source, F_DUPFD, count);  // move it up, or an earlier dup2() would overwrite it
     if (source < 0) return false;
   }
   for (int number = 0; number < count; ++number) {
@@ -66,15 +66,14 @@ void reset_signals(bool stay_blocked) {
   ::_exit(127);
 }
 
-// Not inlined: the child runs on this frame.
+// Must not be inlined: the vfork child runs on this stack frame, and must not overwrite the caller's variables.
 [[gnu::noinline]] pid_t start_child(Child& child) {
-  const pid_t pid = ::vfork();  // posix_spawn sets no limits
+  const pid_t pid = ::vfork();  // not posix_spawn(), which can't set resource limits
   if (pid == 0) become(child);
   if (pid < 0) child.error = errno;
   return pid;
 }
 
-// Takes all that the pipe holds.
 void read_stream(Fd& stream, std::string& text) {
   constexpr std::size_t kept_bytes = 2u << 20;
   if (text.size() > 2 * kept_bytes) text.erase(0, kept_bytes);
@@ -93,11 +92,11 @@ bool reap(pid_t pid, int flags, SubprocessEnd& end) {
   return true;
 }
 
-// Until the process ends: an agent that it leaves behind may keep its streams open. False if it is to be stopped.
+// Reads until exit, not EOF: a daemon left behind may keep the pipes open. Returns false if `goes_on` says to stop.
 bool follow(pid_t pid, Fd& out, Fd& err, const std::function<bool(pid_t)>& goes_on, SubprocessEnd& end) {
   constexpr int period_ms = 100;
   auto asked = Steady::now();
-  for (int pause_ms = 1;;) {  // short after the streams have ended, since the process is about to
+  for (int pause_ms = 1;;) {  // polls quickly after output or EOF, since the process may be about to exit
     const bool is_over = reap(pid, WNOHANG, end);
     pollfd streams[] = {{out.get(), POLLIN, 0}, {err.get(), POLLIN, 0}};
     pause_ms = ::poll(streams, 2, is_over ? 0 : pause_ms) > 0 ? 1 : std::min(2 * pause_ms, period_ms);
@@ -110,7 +109,7 @@ bool follow(pid_t pid, Fd& out, Fd& err, const std::function<bool(pid_t)>& goes_
   }
 }
 
-// With WNOHANG, a killed process is given up after a second.
+// With WNOHANG in `reap_flags`, stops waiting for a killed process after a second.
 SubprocessEnd run(Subprocess program, const std::function<bool(pid_t)>& goes_on, int reap_flags) {
   Pipe out, err;
   if (!out.read.valid() || !err.read.valid()) return {.start_error = EMFILE};
@@ -123,7 +122,7 @@ SubprocessEnd run(Subprocess program, const std::function<bool(pid_t)>& goes_on,
   SubprocessEnd end;
   if (follow(pid, out.read, err.read, goes_on, end)) return end;
   end.was_stopped = true;
-  ::kill(-pid, SIGKILL);  // it is not reaped yet, so the number is still its own
+  ::kill(-pid, SIGKILL);  // the child is not reaped yet, so its pid can't have been reused
   for (int turn = 0; turn < 100 && !reap(pid, reap_flags, end); ++turn) ::poll(nullptr, 0, 10);
   return end;
 }

@@ -10,8 +10,7 @@
 
 namespace hansa {
 
-// Syncs the names in the folder of `path`: without it a power loss can take the name of a file whose bytes were synced.
-// False with errno set.
+// Syncs the folder that holds `path`. Returns false with errno set on failure.
 inline bool sync_folder_of(const std::string& path) {
   const auto slash = path.rfind('/');
   const auto folder = slash == std::string::npos ? std::string(".") : path.substr(0, slash + 1);

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// The file with the certificates that this machine trusts. The archive's OpenSSL knows only Debian's place for it.
+// The file of CA certificates that this machine trusts. The OpenSSL in Hansa's release knows only Debian's path for it.
 inline const char* system_authorities() {
   if (const char* chosen = std::getenv("SSL_CERT_FILE")) return chosen;
   constexpr const char* debian = "/etc/ssl/certs/ca-certificates.crt";

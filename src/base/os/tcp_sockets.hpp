@@ -26,7 +26,7 @@ struct TcpSocket {
     std::array<std::uint32_t, 4> address{};  // in the network's byte order; IPv4 has the first word
     std::uint16_t port = 0;
 
-    // Of "0100007F:1F90".
+    // Parses an address and port as /proc/net/tcp writes them: "0100007F:1F90".
     static End from(const std::string& text) {
       const auto colon = text.find(':');
       End end{.is_v6 = colon == 32, .port = static_cast<std::uint16_t>(std::strtoul(&text[colon + 1], nullptr, 16))};
@@ -45,10 +45,10 @@ struct TcpSocket {
 
   End local, remote;
   uid_t user = 0;
-  std::uint64_t inode = 0;  // 0: no process has it any more
+  std::uint64_t inode = 0;  // 0 if no process has the socket open any more
 };
 
-// By sock_diag(7). False where the kernel or a sandbox does not offer it.
+// Asks the kernel through sock_diag(7). Returns false if the kernel or a sandbox does not offer that.
 inline bool ask_for_tcp_sockets(std::uint8_t family, bool only_listeners, std::vector<TcpSocket>& sockets) {
   struct {
     nlmsghdr head;
@@ -72,7 +72,7 @@ inline bool ask_for_tcp_sockets(std::uint8_t family, bool only_listeners, std::v
   return false;
 }
 
-// Takes milliseconds, since the kernel walks its whole table of connections. It lists listeners first.
+// Reads a table in /proc/net, where listeners come first. Takes milliseconds, as the kernel walks all connections.
 inline void read_tcp_sockets(const Fd& process, const char* path, bool only_listeners,
                              std::vector<TcpSocket>& sockets) {
   const std::unique_ptr<FILE, int (*)(FILE*)> table(::fdopen(::openat(process.get(), path, O_RDONLY | O_CLOEXEC), "r"),

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// Linux keeps the first 15 bytes.
+// Linux keeps only the first 15 bytes of the name.
 inline void name_this_thread(std::string_view name) {
   ::prctl(PR_SET_NAME, std::string(name).c_str());
 }

@@ -35,7 +35,7 @@ class Throttle {
     all_.take(1);
     return true;
   }
-  // Gives it a full burst again.
+  // Resets the limit of this address, so that it may send a full burst again.
   void forgive(const std::string& address) { addresses_.erase(address); }
 
  private:

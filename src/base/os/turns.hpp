@@ -15,7 +15,7 @@ class Turns {
  public:
   using Line = std::list<Item>;
 
-  // A holder that has no line yet gets its turn last. Do not leave the line empty.
+  // A holder that has no line yet gets a new one, whose turn comes last. The caller must not leave the line empty.
   Line& line_of(const ShareHolder& holder) {
     auto& person = root_.child(holder.site).child(party_name(holder)).child(holder.person);
     person.holder = holder;
@@ -37,7 +37,7 @@ class Turns {
   bool empty() const { return root_.is_empty(); }
 
  private:
-  // An operator's token may have the name of a user.
+  // An operator's token may have the same name as a user, so a suffix keeps the two parties apart.
   static std::string party_name(const ShareHolder& holder) {
     return holder.is_operator ? holder.party + '\n' : holder.party;
   }
@@ -71,7 +71,7 @@ class Turns {
 
     std::string name;
     std::list<Node> children;  // the first has the next turn
-    ShareHolder holder;        // this and the line only for a person
+    ShareHolder holder;        // `holder` and `line` are set only in a leaf, which stands for a person
     Line line;
   };
 

@@ -12,7 +12,7 @@
 
 namespace hansa {
 
-// `use` is bind or connect. A name that begins with '@' is in no file system. Invalid with errno set.
+// `use` is bind or connect. A leading '@' means an abstract socket. On failure, the Fd is invalid and errno is set.
 template <class Use>
 Fd unix_socket_at(std::string path, Use use) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
@@ -31,7 +31,7 @@ Fd unix_socket_at(std::string path, Use use) {
   return socket;
 }
 
-// One byte and room for one descriptor. Allocates nothing.
+// A message for sendmsg() or recvmsg(), with one byte of data and room for one descriptor. It allocates no memory.
 struct DescriptorMessage {
   char byte = 0;
   iovec part{&byte, 1};
@@ -39,7 +39,7 @@ struct DescriptorMessage {
   msghdr head{.msg_iov = &part, .msg_iovlen = 1, .msg_control = room, .msg_controllen = sizeof room};
 };
 
-// -1 is passed as none.
+// If `descriptor` is -1, sends a message without a descriptor.
 inline bool send_descriptor(int socket, int descriptor) {
   DescriptorMessage message;
   auto* passed = CMSG_FIRSTHDR(&message.head);

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Valid while `texts` is unchanged.
+// The pointers stay valid only while `texts` is unchanged.
 inline std::vector<char*> c_strings(const std::vector<std::string>& texts) {
   std::vector<char*> list;
   list.reserve(texts.size() + 1);

@@ -24,7 +24,7 @@ std::string to_base64(const Bytes& bytes, Base64 form = Base64::padded) {
   return text;
 }
 
-// The characters of `skipped` may stand anywhere.
+// The characters in `skipped`, such as line breaks, are ignored wherever they appear.
 inline std::optional<std::string> from_base64(std::string_view text, Base64 form, const char* skipped = nullptr) {
   std::string bytes(text.size(), '\0');
   std::size_t size = 0;

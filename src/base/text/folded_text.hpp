@@ -1,4 +1,4 @@
-// Texts that differ only in their spelling. Users of this header link utf8proc.
+// Normalises Unicode text, so that different spellings of a name compare equal. Users of this header link utf8proc.
 #pragma once
 
 #include <utf8proc.h>
@@ -11,7 +11,7 @@ namespace hansa {
 
 enum class LetterCase : bool { kept, folded };
 
-// Unicode's NFKC, without invisible characters. Bytes that are not UTF-8 stay as they are.
+// Applies Unicode's NFKC, and removes invisible characters. Text that is not UTF-8 is returned unchanged.
 inline std::string folded_text(const std::string& text, LetterCase letters = LetterCase::folded) {
   const int options = UTF8PROC_COMPOSE | UTF8PROC_COMPAT | UTF8PROC_IGNORE |
                       (letters == LetterCase::folded ? UTF8PROC_CASEFOLD : UTF8PROC_STABLE);

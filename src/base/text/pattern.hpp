@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// One group of each match. Letter case does not count, and no match spans lines.
+// Returns the capture group `group` of each match. Letter case is ignored, and no match spans lines.
 inline std::vector<std::string> find_matches(const std::string& pattern, const std::string& text, std::size_t group) {
   std::vector<std::string> found;
   regex_t compiled;

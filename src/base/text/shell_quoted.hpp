@@ -1,4 +1,4 @@
-// Any text as one word of a shell.
+// Quotes any text so that a shell reads it as one literal word.
 #pragma once
 
 #include <string>

@@ -7,7 +7,6 @@
 
 namespace hansa {
 
-// The text without the ASCII white space at its start and its end.
 std::string_view trimmed(std::string_view text);
 std::string_view trimmed_at_end(std::string_view text);
 

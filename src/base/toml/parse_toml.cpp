@@ -32,7 +32,6 @@ std::size_t length_of_string(std::string_view text) {
   return text.size();
 }
 
-// The length of the string, the comment or the single character at the front of `text`.
 std::size_t length_of_token(std::string_view text) {
   if (text.front() == '"' || text.front() == '\'') return length_of_string(text);
   if (text.front() == '#') return std::min(text.find('\n'), text.size());

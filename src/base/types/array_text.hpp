@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// Fails as parse_array does, and takes no longer for a million tasks than for one.
+// Reports the same errors as parse_array(), but takes no longer for a million tasks than for one.
 Status check_array_text(std::string_view text);
 
 }  // namespace hansa

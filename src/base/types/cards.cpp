@@ -1,4 +1,4 @@
-// The rules are NVIDIA's. docs/contributors/internals/accelerators.md names their sources.
+// NVIDIA's rules on drivers, CUDA versions and card memory. Sources: docs/contributors/internals/accelerators.md.
 #include "hansa/types/cards.hpp"
 
 #include <algorithm>
@@ -52,7 +52,7 @@ Alternative read_alternative(std::string_view text) {
 
 }  // namespace
 
-// Cards without memory of their own for error correction give up a sixteenth for it.
+// The advertised memory of a card. Some cards report a sixteenth less, because they use that part for ECC.
 std::uint64_t nominal_gib(std::uint64_t measured_mib) {
   const auto whole_gib = [](std::uint64_t mib) { return mib / 1'024 + (mib % 1'024 > 0 ? 1 : 0); };
   const auto plain = whole_gib(measured_mib), with_ecc = whole_gib(measured_mib + measured_mib / 15);

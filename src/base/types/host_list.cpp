@@ -23,7 +23,7 @@ std::string with_zeros(unsigned long number, std::size_t width) {
   return std::string(width - std::min(width, text.size()), '0') + text;
 }
 
-// `bytes_left` bounds time and memory: brackets behind others are read again for each of their numbers.
+// `bytes_left` bounds time and memory: in "a[1-9]b[1-9]", the second range is read again for each number of the first.
 bool expand_host(std::string done, std::string_view rest, std::vector<std::string>& hosts, std::size_t& bytes_left) {
   if (done.size() + rest.size() > bytes_left) return false;
   bytes_left -= done.size() + rest.size();

@@ -17,7 +17,7 @@ bool is_user_of(const Caller& caller, const std::string& user, const JobHome& ho
       return !home.by_token;
     case UserKind::namesake:
       return home.by_token;
-    case UserKind::token:  // jobs of earlier releases, and those that an operator submitted for it, have no mark
+    case UserKind::token:  // older jobs, and those that an operator submitted for a token's user, lack by_token
       return home.by_token || home.account != user;
     case UserKind::by_name:
       break;
@@ -26,7 +26,8 @@ bool is_user_of(const Caller& caller, const std::string& user, const JobHome& ho
 }
 
 bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request) {
-  if (caller.job.number != 0 && is_of_service(request)) return id == caller.job;  // its host can use a job's socket
+  // A replica may act only on itself, not on its whole service, because its host can use the replica's socket.
+  if (caller.job.number != 0 && is_of_service(request)) return id == caller.job;
   if (caller.is_operator || administers(caller, request.user)) return true;
   if (!is_user_of(caller, request.user, *request.home)) return false;
   return !caller.family_only || id.number == caller.job.number || request.home->parent == caller.job.number;

@@ -16,7 +16,7 @@ void restate(Outcome& outcome, Reason own) {
   outcome.reason.coded = std::move(own);
 }
 
-// A folder stands for its files that stayed.
+// An entry for a folder that came home only in part counts once for each of its missing files.
 std::uint64_t files_named_by(const MissingResult& one) {
   const auto* value = one.why.coded->code == ReasonCode::folder_partly_home ? one.why.coded->find("count") : nullptr;
   const auto* count = value != nullptr ? std::get_if<double>(&value->value) : nullptr;

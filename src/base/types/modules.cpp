@@ -29,7 +29,7 @@ ModuleWords from_program_on(ModuleWords words) {
   return words;
 }
 
-// A word that came from a variable may hold a list or an array. `ml -gcc` unloads.
+// Splits words again, as a variable's value may be a list. Skips words with a leading '-', since `ml -gcc` unloads.
 std::vector<std::string> module_operands(ModuleWords words) {
   constexpr const char* marks = " \t\r\n()\"'\\";
   std::vector<std::string> operands;
@@ -53,7 +53,7 @@ void add_by_verb(ModuleWords operands, bool is_ml, std::vector<std::string>& mod
   for (const auto& word : operands.subspan(has_verb ? 1 : 0)) add_module(word, modules);
 }
 
-// Holds one command at a time. A quote ends with its line, so that an apostrophe in a here-document hides nothing.
+// Scans command by command. An open quote ends with its line, so that an apostrophe in a here-document hides nothing.
 class CommandScanner {
  public:
   explicit CommandScanner(std::string_view text) : rest_(text) {}
@@ -118,7 +118,7 @@ std::string program_named_by(const std::string& word) {
   return word.substr(word.rfind('/') + 1);
 }
 
-// The programs behind `module` take the shell's name first. Scripts often call them by a variable, such as $LMOD_CMD.
+// modulecmd and lmod take a shell's name as their first argument. Scripts often call them by a variable: $LMOD_CMD.
 bool calls_module_program(ModuleWords words) {
   const auto program = program_named_by(words[0]);
   if (is_listed_in(" modulecmd modulecmd.tcl lmod ", program)) return true;
@@ -126,7 +126,7 @@ bool calls_module_program(ModuleWords words) {
          (is_module_name(words[2]) || words[2].starts_with("--"));
 }
 
-// Follows which environments a script makes, and which it takes.
+// Finds the first command that activates an environment which the script has not created itself.
 class EnvironmentChoice {
  public:
   void read(ModuleWords words) {
@@ -151,7 +151,7 @@ class EnvironmentChoice {
     return std::ranges::any_of(words, [&](const auto& word) { return is_listed_in(list, word); });
   }
 
-  // Empty when a file or a path names it: then it may be any.
+  // The environment's name after -n or --name. Empty if a file or a path names it instead, so that it could be any.
   static std::string name_in(ModuleWords words) {
     const auto option = std::ranges::find_if(words, [](const auto& word) { return is_listed_in(" -n --name ", word); });
     return words.end() - option > 1 ? option[1] : "";

@@ -9,11 +9,11 @@ namespace {
 constexpr std::array system_trees{"/bin",     "/boot",     "/dev",     "/etc",     "/lib",      "/lib32", "/lib64",
                                   "/libx32",  "/proc",     "/run",     "/sbin",    "/sys",      "/usr",   "/var/cache",
                                   "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/spool"};
-// People keep their own folders within these.
+// Users keep their own folders below these system folders.
 constexpr std::array system_parents{"/home", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp", "/var/tmp"};
 
 bool is_shortest_absolute(std::string_view path) {
-  constexpr std::size_t bytes_max = 2'048;  // leaves room for what the wrapper puts before it
+  constexpr std::size_t bytes_max = 2'048;  // leaves room within PATH_MAX for the prefix that the wrapper adds
   if (!path.starts_with('/') || path.size() > bytes_max || path.find('\0') != std::string_view::npos) return false;
   const auto closed = std::string(path) + "/";
   const auto has = [&](const char* part) { return closed.find(part) != std::string::npos; };

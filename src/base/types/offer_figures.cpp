@@ -5,12 +5,12 @@
 namespace hansa {
 namespace {
 
-// A site that can't say when counts as a year away: bad, but still comparable.
+// Caps a duration at a year, so that an offer with an unknown start ranks badly but can still be compared.
 Duration within_a_year(Duration duration) {
   return std::clamp<Duration>(duration, Duration{0}, std::chrono::days(365));
 }
 
-// A start in a queue may slip by a quarter before it counts as a broken promise.
+// A queued job may start a quarter of its wait later than offered before the host has broken its promise.
 Duration latest_end(const Option& option, Duration run) {
   const auto start = within_a_year(option.start);
   return start + (option.deferred ? Duration{0} : start / 4) + within_a_year(option.transfer) +

@@ -1,4 +1,4 @@
-// What releases 0.2.0 and 0.1.0 stored and sent. Their journals and daemons are out there: never reword an entry.
+// The reason texts that releases 0.2.0 and 0.1.0 stored and sent. Those are still read, so never reword an entry.
 #include "hansa/types/old_sentences.hpp"
 
 namespace hansa {

@@ -10,15 +10,15 @@ namespace hansa {
 namespace sentences {
 namespace {
 
-// Sentences within sentences: texts of peers may go on for ever.
+// Limits how deeply sentences may nest, because a peer could send a text that nests without end.
 constexpr int depth_max = 3;
-constexpr std::size_t bytes_max = 8'192;  // bounds what a peer's frame can cost
+constexpr std::size_t bytes_max = 8'192;  // bounds the time spent on parsing a peer's text
 
 using Tables = std::initializer_list<std::span<const OldSentence>>;
 
 Reason parse(std::string_view text, Tables tables, int depth);
 
-// Only what is written again as it was read counts.
+// Accepts a number only if formatting it again gives exactly `text`, so that parsing never changes a sentence.
 std::optional<ReasonValue> read_number(const Slot& slot, std::string_view text) {
   double number = 0;
   const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -38,7 +38,7 @@ std::optional<ReasonValue> read_value(const Slot& slot, std::string_view text, T
   return ReasonValue(slot.name, text);
 }
 
-// Takes off `text` what stands in the slot; `rest` is the sentence after it.
+// Takes the slot's value off the front of `text`. `rest` is the part of the sentence's template after the slot.
 std::optional<std::string_view> take_value(const Slot& slot, std::string_view rest, std::string_view& text) {
   const auto next = rest.starts_with("{?") ? std::string_view(": ") : rest.substr(0, rest.find('{'));
   auto end = next.empty() ? text.size() : text.find(next);

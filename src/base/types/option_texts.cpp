@@ -58,7 +58,7 @@ std::uint64_t PassedOptions::count(const std::string& name) const {
   return number;
 }
 
-// A text that its field would not give back ("018", "many") also stays among the words.
+// A value that its typed field can't reproduce exactly, such as "018" or "many", is also kept as text in `words`.
 PassedOptions passed_options_in(OptionTexts texts) {
   PassedOptions options;
   PassedOptions::visit_options(options, [&](const char* name, auto& field, auto... flag_text) {

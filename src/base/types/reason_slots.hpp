@@ -12,12 +12,11 @@ struct Slot {
   bool optional = false;
 };
 
-// Takes the next slot off a sentence that begins with one.
 Slot take_slot(std::string_view& sentence);
 
 std::string number_text(double number, std::string_view format);
 
-// The largest number that is read from outside. Every format can show it.
+// The largest number that is accepted in a reason from a peer or the store. Every format can show it.
 inline constexpr double number_max = 1e15;
 
 }  // namespace hansa::sentences

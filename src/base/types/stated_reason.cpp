@@ -33,7 +33,7 @@ void pack_into(std::string& out, const ReasonValue& value) {
   }
 }
 
-// No reader takes a local code, so its sentence stands for it.
+// Codes from first_local_code on may not be stored or sent, so such a reason is packed as its finished sentence.
 Reason as_sentence(const Reason& local) {
   auto alone = local;
   std::erase_if(alone.values, [](const ReasonValue& value) { return value.name == Reason::also; });

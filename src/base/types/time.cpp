@@ -16,7 +16,7 @@ std::optional<std::uint64_t> whole_count(std::string_view text) {
   return number;
 }
 
-// Days, then up to three numbers parted by colons, whose meaning depends on how many there are.
+// Reads Slurm's [days-]a[:b[:c]] as seconds. What a, b and c mean depends on how many parts there are.
 std::optional<std::uint64_t> slurm_time(std::string_view text) {
   std::uint64_t days = 0;
   const auto dash = text.find('-');
@@ -46,7 +46,7 @@ std::optional<std::uint64_t> slurm_time(std::string_view text) {
   return parts[0] * 3'600 + parts[1] * 60 + parts[2];
 }
 
-// "1h30m": numbers with units, one after the other.
+// Reads a sequence of numbers with units, such as "1h30m", as seconds.
 std::optional<std::uint64_t> units_of_time(std::string_view text) {
   constexpr std::string_view units = "dhms";
   constexpr double unit_s[] = {86'400, 3'600, 60, 1};

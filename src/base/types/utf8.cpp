@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// Of the character that begins with this byte; 0 when none does.
+// The length in bytes of the UTF-8 character that begins with `lead`; 0 if no character begins with that byte.
 std::size_t bytes_of_character(unsigned char lead) {
   if (lead < 0x80) return 1;
   if (lead >= 0xc2 && lead < 0xe0) return 2;
@@ -14,13 +14,13 @@ std::size_t bytes_of_character(unsigned char lead) {
   return 0;
 }
 
-// The ranges that a second byte may not have: overlong forms, surrogates, beyond U+10FFFF.
+// Whether the second byte makes the character invalid: an overlong form, a surrogate, or a code beyond U+10FFFF.
 bool bad_second(unsigned char lead, unsigned char second) {
   return (lead == 0xe0 && second < 0xa0) || (lead == 0xed && second >= 0xa0) || (lead == 0xf0 && second < 0x90) ||
          (lead == 0xf4 && second >= 0x90);
 }
 
-// Of the character at the front of a text that is not empty; 0 when it is none.
+// The length in bytes of the first character of `text`, which must not be empty; 0 if it is not valid UTF-8.
 std::size_t first_character(std::string_view text) {
   const auto lead = static_cast<unsigned char>(text.front());
   const auto size = bytes_of_character(lead);
@@ -63,7 +63,7 @@ bool is_second_half(char32_t unit) {
   return unit >= 0xDC00 && unit < 0xE000;
 }
 
-// Half a character becomes the replacement character.
+// An unpaired surrogate becomes the replacement character, U+FFFD.
 std::string from_utf16(std::string_view bytes, bool big_endian) {
   const auto unit_at = [&](std::size_t at) -> char32_t {
     if (at + 1 >= bytes.size()) return 0;

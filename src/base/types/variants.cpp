@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// A variant's own image takes the place of the job's, and an image that of an environment.
+// A variant's own image replaces the job's image, and any image replaces the job's software environments.
 static void keep_volumes_for(const std::string& model, std::string_view architecture, std::vector<Volume>& volumes) {
   const auto has_image = [&](const std::string& of) {
     return std::ranges::any_of(volumes, [&](const Volume& v) { return v.kind == VolumeKind::image && v.model == of; });
@@ -49,7 +49,8 @@ void apply_variant(const JobRequest& request, JobPayload& payload) {
   if (!own->script.empty()) payload.script = own->script;
   for (const auto& [name, value] : own->environment) {
     payload.environment[name] = value;
-    payload.environment[export_variable].append(",").append(name);  // so that neither host nor image replaces it
+    // Mark the variable as named by --export, so that neither the host nor the image overrides it.
+    payload.environment[export_variable].append(",").append(name);
   }
 }
 
