@@ -32,7 +32,7 @@ struct JobSum {
 };
 
 struct SiteSums {
-  JobSum own, hosted;  // the jobs of its users, and those that ran there
+  JobSum own, hosted;  // the jobs of the site's users, and the jobs that ran at the site
   double earned = 0, paid = 0, bytes_received = 0;
 };
 
@@ -150,7 +150,7 @@ Json Accounts::by_user() const {
 struct AccountColumn {
   const char* title;
   const char* key;
-  int digits = 0;  // below 0: a length of time
+  int digits = 0;  // decimals to print; if negative, the value is printed as a duration
   bool is_of_isolated = false;
   double scale = 1;
 };
@@ -163,7 +163,7 @@ client::Cell account_cell(const Json& value, const AccountColumn& column) {
                                   : fmt::format("{:.{}f}", column.scale * value.get<double>(), column.digits));
 }
 
-// All modes have the same rows. A column without any figure is left out.
+// `rows` and `isolated` list the same things in the same order. A column without any figure is left out.
 client::Table account_table(const Json& rows, const Json* isolated, const std::vector<AccountColumn>& columns) {
   client::Table table;
   table.rows.resize(rows.size());

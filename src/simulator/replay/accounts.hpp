@@ -5,10 +5,10 @@
 
 namespace hansa::replay {
 
-// Fields for the figures of one mode, as means over its repeats. What the trace does not tell is null.
+// The accounts of one mode, as means over its repeats. A figure that the trace has no data for is null.
 Json accounts_of(const Trace& trace, const std::vector<Replayed>& runs, Mode mode);
 
-// With their titles. `isolated` gives columns to compare with, unless it is the mode that is shown.
+// Returns each table with its title. `isolated` adds columns to compare with, unless it is the mode that is shown.
 std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json& shown, const Json& isolated,
                                                                       std::size_t users_max);
 

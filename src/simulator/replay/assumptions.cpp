@@ -15,7 +15,7 @@ namespace {
 
 constexpr int drawn_users = 20;
 
-// Of "patient=0.5" or "patient=50%". No wish: reclaimable, which goes with any of them.
+// Parses "patient=0.5" or "patient=50%". "reclaimable=0.5" returns no Wish, since it combines with any of them.
 std::pair<std::optional<Wish>, double> share_in(const std::string& text) {
   const auto wish = wish_called(text.substr(0, text.find('=')));
   auto amount = text.substr(text.find('=') + 1);
@@ -28,7 +28,7 @@ std::pair<std::optional<Wish>, double> share_in(const std::string& text) {
   return {wish, share};
 }
 
-// Each with the sum of the shares up to its own.
+// Returns each wish of --wish with its cumulative share, so that one random number can pick a wish.
 std::vector<std::pair<Wish, double>> shares_of(const client::Args& args, double& reclaimable, std::string& method) {
   std::vector<std::pair<Wish, double>> shares;
   double sum = 0;

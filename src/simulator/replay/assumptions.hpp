@@ -1,5 +1,5 @@
-// What a trace does not say and options or a seed decide: users, time limits and wishes.
-// `method` gets a sentence on each.
+// Fills in what a trace lacks, from options or at random: users, time limits and placement preferences.
+// Each function appends a sentence on its assumptions to `method`, which the report prints.
 #pragma once
 
 #include "hansa/types/rng.hpp"
@@ -8,9 +8,9 @@
 
 namespace hansa::replay {
 
-// No job reaches its limit on any model.
+// Gives each job a time limit that is long enough for the slowest accelerator model that it may run on.
 void set_limits(Trace& trace, const std::optional<std::string>& limits, Rng rng, std::string& method);
-// For jobs without a wish of their own, once they have limits.
+// Draws a wish for each job that has none. Call it after set_limits(), because deadlines depend on the time limits.
 void draw_wishes(Trace& trace, const client::Args& args, Rng rng, std::string& method);
 
 }  // namespace hansa::replay

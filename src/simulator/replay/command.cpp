@@ -39,7 +39,6 @@ std::uint64_t count_option(const client::Args& args, const char* name, std::uint
   return count;
 }
 
-// Nothing for all.
 std::optional<Mode> mode_option(const client::Args& args) {
   const auto word = args.last("mode").value_or("all");
   const auto* found = std::find(std::begin(mode_words), std::end(mode_words), word);
@@ -48,7 +47,7 @@ std::optional<Mode> mode_option(const client::Args& args) {
   return std::nullopt;
 }
 
-// One replay on each core. `all_firm` gets those that a trace with lending is compared to.
+// Runs the replays in parallel. If the trace lends, `all_firm` gets the baseline replays without reclaimable jobs.
 Replays replay_all(const Trace& trace, const std::vector<ReplayOptions>& wanted, Replays& all_firm) {
   std::vector<Replayed> results(wanted.size());
   std::atomic<std::size_t> next = 0, progress = 0;
@@ -77,7 +76,7 @@ void write_output(const std::string& path, const std::string& text, std::ios::op
   if (!(file << text).flush()) throw BadInput(tr("{} can't be written: {}", path, std::strerror(errno)));
 }
 
-// Not NAME.csv, which may be the trace.
+// Uses NAME.waits.csv, because NAME.csv may be the trace, which must not be overwritten.
 std::string csv_beside(const std::string& report) {
   return std::filesystem::path(report).replace_extension(".waits.csv");
 }
@@ -108,7 +107,7 @@ void simulate(const client::Args& args) {
     throw BadInput(tr("--explain: the trace has no job '{}'", *explain));
   const auto other = args.has("compare") ? read_text_file(*args.last("compare"), FileOf::jobs) : TextFile{};
   for (const auto& path : {csv, report}) {
-    if (path) write_output(*path, "", std::ios::app);  // fails before the long work
+    if (path) write_output(*path, "", std::ios::app);  // report an unwritable file before the long replay
   }
   const auto read = summary_of(trace);
   if (!args.has("json")) client::print(summary_sentence(read) + "\n" + summary_table(read).text(false) + "\n");

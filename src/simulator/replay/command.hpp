@@ -6,7 +6,6 @@
 
 namespace hansa::replay {
 
-// Returns the exit code.
 int run_command(const std::vector<std::string>& words);
 
 }  // namespace hansa::replay

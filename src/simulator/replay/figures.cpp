@@ -25,7 +25,7 @@ double mean_wait_over_users(const Json& users) {
   return part_of(sum, count);
 }
 
-// By where they stand in the JSON.
+// Returns the figures of one replay, each with its path in the JSON output.
 std::vector<std::pair<const char*, double>> measure(const Trace& trace, const Replayed& run, const Replayed* isolated) {
   double slowdown = 0, away = 0, waited = 0, late = 0, moved = 0, moves = 0, moves_max = 0, worse = 0;
   std::vector<double> delays;

@@ -1,4 +1,4 @@
-// What replays come to, in numbers.
+// The summary statistics of replays.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 namespace hansa::replay {
 
 using Json = nlohmann::ordered_json;
-using Replays = std::map<Mode, std::vector<Replayed>>;  // with their repeats
+using Replays = std::map<Mode, std::vector<Replayed>>;  // each mode has one entry for each repeat
 
 // A wait that differs by more than this counts as a gain or a loss.
 inline constexpr double noticeable_s = 600;
@@ -19,11 +19,11 @@ inline double part_of(double some, double all) {
   return all > 0 ? some / all : 0;
 }
 
-// Of the jobs that ran, ascending.
+// The waits in seconds of the jobs that ran, in ascending order.
 std::vector<double> waits_of(const Replayed& run);
 // Means over the repeats; docs/contributors/internals/simulator.md names the fields.
 Json figures_of(const Trace& trace, const Replays& replays, Mode mode);
-// A column for each of a list of such figures.
+// `figures` is a list of results of figures_of(). The table has a column for each.
 client::Table table_of(const Json& figures);
 
 }  // namespace hansa::replay

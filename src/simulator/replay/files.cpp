@@ -72,7 +72,7 @@ std::pair<Cache::Entry&, bool> Cache::use(const SiteName& origin, const Volume& 
   return {entry, is_new};
 }
 
-// What is on its way stays.
+// Evicts the least recently used volumes, but never one that is still being transferred.
 void Cache::make_room(std::uint64_t bytes) {
   const auto age = [](const auto& entry) { return std::pair(!entry.second.is_whole, entry.second.used); };
   while (bytes_ + bytes > config_.cache_bytes_max) {

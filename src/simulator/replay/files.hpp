@@ -1,7 +1,7 @@
 // Files: inputs, images, data sets and outputs on their way between simulated sites.
 //
 // The transfers from one site to another share that link equally. Inputs travel for each run. A host keeps images and
-// data sets by their origin and name, and drops those that it has not used for longest.
+// data sets by their origin and name, and evicts the least recently used ones.
 #pragma once
 
 #include <deque>
@@ -15,7 +15,7 @@
 
 namespace hansa::replay {
 
-// One direction between two sites.
+// The simulated network link from one site to another, in one direction.
 class Link {
  public:
   using Done = std::function<void(double bytes_per_second)>;
@@ -24,7 +24,7 @@ class Link {
 
   // Returns a key for cancel().
   double send(double bytes, Done done);
-  // Returns the bytes that had not been sent.
+  // Stops the transfer, and returns how many of its bytes had not been sent.
   double cancel(double key);
 
  private:
@@ -33,9 +33,9 @@ class Link {
 
   sim::Timeline& timeline_;
   double bytes_per_second_;
-  double sent_each_ = 0;  // by a transfer that had been there all the time
+  double sent_each_ = 0;  // the bytes that a transfer would have sent by now if it had run since the start
   Instant counted_at_;
-  std::map<double, std::function<void()>> transfers_;  // by the sent_each_ at which they end
+  std::map<double, std::function<void()>> transfers_;  // keyed by the value of sent_each_ at which each ends
   std::uint64_t version_ = 0;
 };
 
@@ -51,7 +51,7 @@ class Cache final : public VolumeEstimator {
   explicit Cache(const VolumesConfig& config) : config_(config) {}
 
   Result<VolumeEstimate> estimate(const SiteName& origin, const std::vector<Volume>& volumes) const override;
-  // True if the entry is new: the caller fills it.
+  // Returns the volume's entry, and true if the entry is new, so that the caller must fetch the volume.
   std::pair<Entry&, bool> use(const SiteName& origin, const Volume& volume, Instant now);
   void measured(const SiteName& origin, double bytes_per_second);
 
@@ -66,7 +66,7 @@ class Cache final : public VolumeEstimator {
   std::map<SiteName, double> speeds_;
 };
 
-// Sites go by their place in the trace.
+// Simulates the file transfers of all sites. A site is given by its index in Trace::sites.
 class Files {
  public:
   using Tell = std::function<void(std::size_t site, StagingEvent event)>;
@@ -74,9 +74,9 @@ class Files {
   Files(const Trace& trace, sim::Timeline& timeline, Tell tell);
 
   const Cache& cache(std::size_t site) const { return caches_[site]; }
-  // Returns the bytes that must travel.
+  // Returns how many bytes must be transferred; volumes that the host has cached count for nothing.
   std::uint64_t fetch(std::size_t host, std::size_t origin, const FetchInputs& command, std::uint64_t input_bytes);
-  // Its inputs travel no further; its volumes do.
+  // Cancels the transfer of the run's inputs. Transfers of its volumes continue.
   void drop(std::size_t host, const RunKey& run);
   void collect(std::size_t host, const CollectOutputs& command, std::uint64_t output_bytes);
   void pull(std::size_t origin, std::size_t host, const RunKey& run, std::uint64_t output_bytes);
@@ -89,7 +89,7 @@ class Files {
   struct Fetch {
     std::size_t origin = 0;
     std::size_t parts_missing = 0;
-    std::optional<double> inputs;  // their transfer
+    std::optional<double> inputs;  // the Link's key for the transfer of the inputs
   };
   using Place = std::pair<std::size_t, RunKey>;
 

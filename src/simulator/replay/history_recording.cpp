@@ -23,7 +23,7 @@ HistoryRecording::HistoryRecording(const std::string& path, const Trace& trace, 
   for (const auto& site : trace.sites) currencies_[site.name] = site.config.billing.currency;
 }
 
-// A call to the site would be an event, and would change the course of the replay.
+// Reads the membership directly: an API call to the site would be an event, and would change the course of the replay.
 void HistoryRecording::sample(const Membership& membership) {
   SiteList list;
   const auto note = [&](const SiteRecord& record, const CapacityDigest& digest, MemberState state) {
@@ -37,7 +37,7 @@ void HistoryRecording::sample(const Membership& membership) {
   add(std::move(list));
 }
 
-// The central site has the pools of all sites in their order.
+// The digest of the central site lists the pools of all sites, in the order of the trace.
 void HistoryRecording::sample_central(const CapacityDigest& digest) {
   SiteList list;
   auto told = digest.pools.begin();

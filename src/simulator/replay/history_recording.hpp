@@ -13,12 +13,12 @@ class Membership;
 
 namespace hansa::replay {
 
-// It covers the time from the first submission to the last, and is moved so that it ends at `now`. Throws BadInput.
+// Records from the first submission to the last, with times shifted so that the history ends at `now`. Throws BadInput.
 class HistoryRecording {
  public:
   HistoryRecording(const std::string& path, const Trace& trace, WallTime now);
 
-  // In seconds of the trace.
+  // When the next sample is due, in seconds since the trace's first submission.
   double next_sample_s() const { return static_cast<double>(next_s_); }
   void sample(const Membership& membership);
   void sample_central(const CapacityDigest& digest);
@@ -32,7 +32,7 @@ class HistoryRecording {
   const Trace& trace_;
   history::HistoryStore store_;
   std::map<std::string, std::string> currencies_;  // by site
-  std::int64_t first_s_;                           // since 1970
+  std::int64_t first_s_;                           // when the history begins, in Unix time
   std::int64_t next_s_ = every_s / 2;
 };
 

@@ -8,7 +8,7 @@
 
 namespace hansa::replay {
 
-// `whole_s`: what all of the job takes on the model of its next run.
+// How long the job's next run takes. `whole_s` is the time that the whole job would take on that run's model.
 inline double rest_s(const Fate& fate, double whole_s) {
   double done = 0;
   for (const auto& part : fate.parts) done += part.share_done;

@@ -8,7 +8,7 @@
 namespace hansa::replay {
 namespace {
 
-// A spreadsheet would run what begins like a formula.
+// Puts an apostrophe before a text that a spreadsheet would otherwise run as a formula.
 std::string inert(const std::string& text) {
   return text.find_first_of("=+-@\t\r") == 0 ? "'" + text : text;
 }

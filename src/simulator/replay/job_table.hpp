@@ -7,7 +7,7 @@ namespace hansa::replay {
 
 std::string jobs_csv(const Trace& trace, const Replays& replays);
 
-// With the lines of the same mode, or of the only one that the file has: counts, and the largest changes.
+// Compares the jobs' waits with `other`, an earlier --csv file: with its lines of `mode`, or of its only mode.
 Json compare_jobs(const Trace& trace, const Replayed& run, Mode mode, const TextFile& other);
 std::string comparison_text(const Json& comparison);
 

@@ -14,7 +14,6 @@ double unit_hours_of(const TraceJob& job, double length_s) {
   return (job.gpus > 0 ? job.gpus : std::max(1.0, job.cpus)) * length_s / 3'600;
 }
 
-// Over the jobs that ran and count.
 template <class Counts, class Figure>
 double mean_over(const Trace& trace, const std::vector<Replayed>& runs, Counts counts, Figure figure) {
   double sum = 0, jobs = 0;
@@ -39,7 +38,7 @@ double sum_over_parts(const Trace& trace, const std::vector<Replayed>& runs, Fig
   return sum / static_cast<double>(runs.size());
 }
 
-// Its own users' reclaimable jobs chose their wait, and are left out.
+// The mean waits omit the site's own reclaimable jobs, because their users chose to wait longer.
 Json owners_report(const Trace& trace, const std::vector<Replayed>& runs, const std::vector<Replayed>& without,
                    std::size_t site) {
   const auto lent_here = [&](auto figure) {

@@ -1,4 +1,4 @@
-// Reclaimable jobs in a replay: what is assumed of them, and what lending came to.
+// Reclaimable jobs in a replay: the assumptions about them, and the figures on what lending achieved.
 #pragma once
 
 #include "hansa/types/rng.hpp"
@@ -7,14 +7,14 @@
 namespace hansa::replay {
 
 // Traces say nothing of checkpoints. A job saves at its notice, and its next run loads that before it works.
-inline constexpr double saving_s = 120;  // or all of a shorter notice
+inline constexpr double saving_s = 120;  // or the whole notice period, if that is shorter
 inline constexpr double loading_s = 60;
 inline constexpr double checkpoint_gb = 10;
 
-// Draws that share of the long jobs. Sites without a rule for lending get the usual one.
+// Makes a random `share` of the long jobs reclaimable. Sites without a rule for lending get a default rule.
 void draw_reclaimable(Trace& trace, double share, Rng rng, std::string& method);
 
-// Means over the repeats. `without`: the same replays with all jobs firm.
+// The figures of lending, as means over the repeats. `without` holds the same replays with no reclaimable jobs.
 Json lending_of(const Trace& trace, const std::vector<Replayed>& runs, const std::vector<Replayed>& without);
 
 }  // namespace hansa::replay

@@ -14,7 +14,7 @@ char other_mark(char mark) {
   return mark == '.' ? ',' : '.';
 }
 
-// Nothing unless all groups of thousands have three digits.
+// Parses `text` with this decimal mark. Fails if a group of thousands does not have exactly three digits.
 std::optional<double> number_with(char decimal_mark, std::string text) {
   const char group_mark = other_mark(decimal_mark);
   for (const std::string_view space : {" ", "\u00a0", "\u202f", "\u2009", "'"}) {
@@ -33,7 +33,7 @@ std::optional<double> number_with(char decimal_mark, std::string text) {
   return number_in(text);
 }
 
-// 0 if the cell can be read with both marks, or with neither.
+// Returns '.' or ',' if the cell is a number with only that decimal mark; 0 if it is one with both, or with neither.
 char decimal_mark_of(const std::string& cell) {
   const bool with_point = number_with('.', cell).has_value(), with_comma = number_with(',', cell).has_value();
   return with_point == with_comma ? '\0' : with_point ? '.' : ',';

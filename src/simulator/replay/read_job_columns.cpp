@@ -25,7 +25,7 @@ bool has_digits(const std::string& text) {
   return text.find_first_of("0123456789") != std::string::npos;
 }
 
-// "7.batch", and in sacct's column also "7_2.0": other programs write the number 7 as 7.0.
+// "7.batch" is a job step. "7_2.0" is one only in sacct's output, since other programs write the job id 7 as 7.0.
 bool is_step(const std::string& id, bool is_of_sacct) {
   const auto point = id.find('.');
   const auto step = point == std::string::npos ? "" : id.substr(point + 1);
@@ -33,7 +33,7 @@ bool is_step(const std::string& id, bool is_of_sacct) {
          (is_of_sacct && number_in(step.substr(0, step.find('+'))));
 }
 
-// Of "mem=62.50G" in GiB, and of "cpu=2K" in cores.
+// Returns the amount of a TRES item: GiB for "mem=62.50G", and a count for "cpu=2K".
 double tres_amount(std::string_view item) {
   const bool is_memory = item.starts_with("mem=");
   item.remove_prefix(item.find('=') + 1);
@@ -94,7 +94,7 @@ JobColumns::JobColumns(Records& table) : table_(table) {
   need(submit_.has_value(), tr("submit_s or Submit"));
   need(run_ || (start_ && end_), tr("run_s or Elapsed"));
   need(tres_ || gres_ || gres_per_node_ || gpus_ || cpus_, tr("gpus, cpus or AllocTRES"));
-  table.column({"State"});  // every job that ran counts, however it ended
+  table.column({"State"});  // marks the column as used: every job that ran counts, however it ended
   if (table.separator() == '|' || table.separator() == ' ') table.allow_free_text(name_);
 }
 
@@ -105,8 +105,8 @@ bool JobColumns::never_ran() const {
                           (!run_ && !has_digits(table_.text(end_))));
 }
 
-// "cpu=8,gres/gpu:a100=2,gres/gpu=2,mem=62.50G,node=1" or "gpu:a100:2". Returns the accelerators: a count without a
-// model is that of all models together.
+// Reads "cpu=8,gres/gpu:a100=2,gres/gpu=2,mem=62.50G,node=1" or "gpu:a100:2". Returns the number of accelerators. A
+// count without a model is the total of all models.
 double JobColumns::read_resources(Column column, TraceJob& job) {
   const auto cell = table_.text(column);
   if (cell.ends_with('+')) table_.fail(column, tr("whole: sacct cut it off; add --parsable2"));
@@ -116,7 +116,7 @@ double JobColumns::read_resources(Column column, TraceJob& job) {
     auto* field = key == "cpu" ? &job.cpus : key == "node" ? &job.nodes : key == "mem" ? &job.memory_gb : nullptr;
     const bool is_gres = item.starts_with("gres/") || item.starts_with("gres:");
     const auto gres = slurm::parse_gres(is_gres ? (key == item ? item : key).substr(5) : item);
-    // Older releases print the number by which Slurm knows "gpu".
+    // Older Slurm releases print 7696487, their internal id for "gpu".
     const bool is_accelerator = slurm::is_accelerator(in_lower_case(gres.name)) || gres.name == "7696487";
     if (field == nullptr && !is_accelerator) {
       if ((is_gres || column != tres_) && !gres.name.empty() && other_gres_.size() < 10) other_gres_.emplace(gres.name);
@@ -177,7 +177,7 @@ TraceJob JobColumns::read(std::size_t number) {
 }
 
 void JobColumns::finish(const std::vector<TraceJob>& jobs, Notes& notes) const {
-  // A spreadsheet counts days from 1900: these are the years 1982 to 2064.
+  // A spreadsheet counts days from 1900, so 30,000 to 60,000 are the years 1982 to 2064.
   const auto is_day_number = [](const TraceJob& job) { return job.submit_s > 30'000 && job.submit_s < 60'000; };
   if (!in_seconds_ && !jobs.empty() && std::all_of(jobs.begin(), jobs.end(), is_day_number))
     throw BadInput(

@@ -8,7 +8,7 @@
 namespace hansa::replay {
 namespace {
 
-using Columns = std::vector<Records::Column>;  // by site
+using Columns = std::vector<Records::Column>;  // each site's column in the table, by the site's index
 
 Columns columns_of_names(const Records& line, const std::vector<TraceSite>& sites) {
   Columns columns(sites.size());
@@ -30,7 +30,7 @@ bool is_all_figures(const Records& line) {
   return true;
 }
 
-// Rows without names stand in the order of the columns.
+// Reads a matrix with site names in its header. Rows without a name are taken to be in the order of the columns.
 Matrix named_matrix(Records& table, const std::vector<TraceSite>& sites, double most) {
   const auto columns = columns_of_names(table, sites);
   table.take_as_header();

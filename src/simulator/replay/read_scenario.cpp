@@ -14,7 +14,7 @@ namespace {
   throw BadInput(tr("{}, line {}: {}", file.name, fmt::to_string(at.line), why));
 }
 
-// A site's own value, else that of the whole file.
+// Reads one site of a scenario. A key that the site does not set is taken from the top level of the file.
 class ScenarioSite {
  public:
   ScenarioSite(const TextFile& file, const toml::table& all, const toml::table& own)

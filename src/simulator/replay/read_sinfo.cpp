@@ -1,4 +1,4 @@
-// A site from what sinfo printed. A line tells what each of its nodes has, and a node stands in each of its partitions.
+// Reads a site from sinfo's output. A line's figures are per node, and a node is listed in each of its partitions.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <algorithm>
@@ -19,7 +19,7 @@ class SinfoLines {
  public:
   explicit SinfoLines(Records& table);
 
-  // The nodes of this line that no earlier line named.
+  // Returns a pool of those nodes of the current line that no earlier line named.
   Pool read();
   void finish(Notes& notes) const;
 
@@ -36,9 +36,9 @@ class SinfoLines {
   Records::Column cpus_ = table_.column({"CPUS"}), cpu_states_ = table_.column({"CPUS(A/I/O/T)"});
   Records::Column layout_ = table_.column({"S:C:T"}), memory_ = table_.column({"MEMORY"});
   Records::Column gres_ = table_.column({"GRES"}), partition_ = table_.column({"PARTITION"});
-  std::map<std::string, std::string> partition_of_;  // by node; without names, by kind of node
+  std::map<std::string, std::string> partition_of_;  // by node name, or by kind of node if the table has no names
   std::set<std::string> other_gres_;
-  std::string cut_gres_;  // one that may have gone on with another model
+  std::string cut_gres_;  // a GRES cell that sinfo cut off, so that models may be missing
   std::size_t named_ = 0;
   bool has_least_values_ = false;
 };
@@ -49,7 +49,6 @@ SinfoLines::SinfoLines(Records& table) : table_(table) {
   table.allow_free_text(table.column({"REASON"}));
 }
 
-// The total of "allocated/idle/other/total".
 double SinfoLines::sum_of_states(Records::Column column) const {
   const auto parts = split(table_.text(column), '/');
   const auto total = parts.size() == 4 ? number_in(parts.back()).value_or(-1) : -1;
@@ -67,7 +66,7 @@ double SinfoLines::cores(double nodes) const {
   return product;
 }
 
-// "gpu:a100:4(S:0,1),shard:8"
+// Reads a cell such as "gpu:a100:4(S:0,1),shard:8".
 void SinfoLines::read_gres(Pool& pool) {
   const auto cell = table_.text(gres_);
   if (cell.ends_with(',') || std::ranges::count(cell, '(') > std::ranges::count(cell, ')')) cut_gres_ = cell;
@@ -99,7 +98,7 @@ double SinfoLines::count_new(const std::vector<std::string>& hosts) {
   return count;
 }
 
-// Without names, only nodes that differ are surely not the same.
+// Without node names, equal nodes in two partitions may be the same machines. Refuse them, or they would count twice.
 void SinfoLines::refuse_overlap(const Pool& pool) {
   const auto partition = table_.text(partition_);
   const auto kind = fmt::format("{} {}", pool.per_node.accelerators, pool.model);
@@ -122,7 +121,7 @@ Pool SinfoLines::read() {
   const auto stated = has_count      ? table_.number(nodes_, pool_nodes_max)
                       : node_states_ ? sum_of_states(node_states_)
                                      : named;
-  // A list that was cut off does no harm where each node stands only once.
+  // A node list that sinfo cut off matters only if the table has partitions, since a node may then be listed twice.
   const bool is_whole = hosts && named == stated;
   if (names_ && !is_whole && stated != 0 && partition_)
     table_.fail(names_,

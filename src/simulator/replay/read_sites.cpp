@@ -1,4 +1,4 @@
-// Sites from CSV and from hansa sites, and which format a file of sites has.
+// Detects the format of a file of sites, and reads CSV and the output of `hansa sites --json`.
 #include <fmt/format.h>
 #include <algorithm>
 
@@ -37,13 +37,13 @@ class SiteColumns {
  private:
   bool has(Records::Column column) const { return !table_.text(column).empty(); }
 
-  // A pool that is free by mistake would draw every job that looks at prices. A column without any price is unused.
+  // If any line has a price, all must: a pool that is free by mistake would attract every job that looks at prices.
   double read_price() const {
     const auto is_filled = [](const std::string& cell) { return cell.empty() ? '\0' : 'y'; };
     return price_ && table_.habit_of(*price_, is_filled) != 0 ? table_.stated_number(price_, 1e9) : 0;
   }
 
-  // Cores and memory are those of the whole line.
+  // The columns for cpus and memory give the totals of all nodes of the line.
   Pool read_pool() const {
     const auto all_gpus = table_.number(gpus_, trace_count_max);
     auto gpus = table_.number(gpus_per_node_, node_gpus_max);
@@ -79,7 +79,7 @@ class SiteColumns {
   Records::Column cache_ = table_.column({"cache_gb"});
 };
 
-// Peak TFLOPS promise no speed, so they are left out.
+// Derives no speeds of models from the pools, because peak TFLOPS do not predict how fast a job runs.
 void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
   using namespace client;
   const auto answer = nlohmann::json::parse(file.text, nullptr, false);

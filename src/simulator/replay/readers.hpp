@@ -17,14 +17,14 @@ inline constexpr const char* how_to_get_jobs =
 inline constexpr const char* how_to_get_sites =
     N_("; write the columns site,nodes,gpus_per_node,cpus, or use: sinfo --Node --format '%N|%D|%c|%m|%G'");
 
-// Whether it found a header with the time of submission.
+// Looks for a header with a column for the time of submission, and returns whether it found one.
 bool find_job_header(Records& table);
 std::vector<TraceJob> jobs_by_header(Records& table, Notes& notes);
 void sites_of_sinfo(Records& table, const std::string& site, Trace& trace);
 
-// Equal nodes without a pool's name are one pool.
+// Adds the pool to the site `name`, which is created if needed. Unnamed pools with equal nodes are merged.
 TraceSite& add_pool(std::vector<TraceSite>& sites, const std::string& name, Pool pool);
-// Throws unless the factor is from 0.01 to 100.
+// Throws BadInput unless the factor is from 0.01 to 100.
 void set_speed(Speeds& speeds, const std::string& model, double factor, const std::string& where);
 
 }  // namespace hansa::replay

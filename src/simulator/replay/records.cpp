@@ -21,7 +21,7 @@ std::string plain_word(std::string_view text) {
   return word;
 }
 
-// Up to the end of the line. Slurm quotes nothing, so its quotes are text.
+// Slurm separates cells by '|' and does not quote them, so there a quote is plain text unless the header is quoted.
 void Records::read_cells() {
   const auto before = rest_;
   auto record = take_csv_record(rest_, separator_, separator_ != '|' || header_.empty() || is_header_quoted_);

@@ -25,16 +25,16 @@ class Records {
   // The header decides what separates cells: | , ; a tab, or else spaces.
   explicit Records(const TextFile& file) : name_(file.name), rest_(file.text), body_(file.text) {}
 
-  // Skips empty lines, comments behind # or ;, and repeats of the header. Refuses a line whose cells have shifted.
+  // Goes to the next line. Skips empty lines, # and ; comments, and repeated headers. Throws if cells have shifted.
   bool next();
-  // Goes on to the first line that `is_it` accepts: a title may stand above it. Stays here if none of the next does.
+  // Skips up to 20 title lines to reach one that `is_it` accepts. Returns false, without moving, if there is none.
   bool skip_to(const std::function<bool(Records&)>& is_it);
-  // The same for a header that has one of these columns. If there is none, this line is the header.
+  // Skips to a header that has one of these columns. If there is none, takes the current line as the header.
   bool find_header(const Names& names);
   void take_as_header();
   // The first of these names that the header has. Case, spaces and punctuation don't count.
   Column column(const Names& names);
-  // Its text may hold the separator, as Slurm quotes nothing.
+  // Lets this column's cells contain the separator, because Slurm's commands do not quote their output.
   void allow_free_text(Column column) { free_text_ = column; }
   void note_unused_columns(Notes& notes) const;
 
@@ -42,11 +42,11 @@ class Records {
   char separator() const { return separator_; }
   std::size_t size() const { return cells_.size(); }
   std::string text(Column column) const { return column && *column < size() ? cells_[*column] : ""; }
-  // From 0 to `most`; an empty cell is 0. Whether 3.600 has decimals or thousands follows from its column.
+  // Reads a number from 0 to `most`, or 0 if empty. The column's other cells decide whether 3.600 means 3.6 or 3600.
   double number(Column column, double most) const;
-  // The same where 0 means something, so that an empty cell is refused.
+  // Like number(), but refuses an empty cell. For columns in which 0 has a meaning.
   double stated_number(Column column, double most) const;
-  // The first answer other than 0 that `tells` gives for a cell of this column, in any line. It is remembered.
+  // Detects a column's convention, such as its decimal mark: the first nonzero result of `tells` for any cell. Cached.
   char habit_of(std::size_t column, char (*tells)(const std::string& cell)) const;
   [[noreturn]] void fail(const std::string& why) const;
   [[noreturn]] void fail(Column column, const std::string& wanted) const;

@@ -29,7 +29,7 @@ class World {
       : trace_(trace), options_(options), progress_(progress), rng_(options.seed) {}
 
   Replayed run() {
-    // Until every round trip is measured.
+    // The first job is submitted only after the sites have had time to measure every round trip.
     begin_ = Instant{} + probe_period * static_cast<int>(trace_.sites.size() + 2);
     build();
     for (const auto& job : trace_.jobs)
@@ -45,7 +45,7 @@ class World {
       timeline_.pass_to(at);
       submit(job);
     }
-    // A policy may open once a week, or never.
+    // Give up 8 days after the last activity: a policy may admit a job only once a week, or never.
     while (open_ > 0 && timeline_.step(files_.is_busy() ? end_of_time : busy_until_ + 8 * 24h)) ++result_.events;
     const auto outputs_asked_for = timeline_.now() + (awaits_charges_ ? 1min : 0min);
     while (awaits_charges_ && timeline_.step(outputs_asked_for)) ++result_.events;
@@ -109,7 +109,7 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
                      .gossip_fanout = gossip.gossip_fanout,
                      .message_bytes_max = gossip.message_bytes_max,
                      .push_pull_every = probe_period};
-  if (options_.mode != Mode::federated) {  // nobody to tell or to ask
+  if (options_.mode != Mode::federated) {  // sites exchange no jobs, so announce and retry rarely
     if (options_.recording == nullptr) core.publisher = {24h, 24h, 24h};
     core.market.look_again = 24h;
   }
@@ -186,7 +186,7 @@ void World::submit(std::size_t job) {
   const auto& wanted = trace_.jobs[job];
   auto& site = sites_[options_.mode == Mode::central ? 0 : wanted.home];
   auto request = request_of(trace_, job, site.clock().both().wall);
-  if (options_.mode == Mode::central) {  // it is everywhere, and has all files
+  if (options_.mode == Mode::central) {  // the central site is in every region, and has all files
     request.wishes.region.clear();
     request.volumes.clear();
     request.bundle_bytes = 0;
@@ -215,8 +215,8 @@ void World::carry(const SiteName& from, const SiteName& to, Message message) {
   if (std::holds_alternative<CallForBids>(message)) ++result_.calls;
   if (const auto* award = std::get_if<Award>(&message)) result_.awards += award->tasks.size();
   auto a = index_.at(from), b = index_.at(to);
-  // A trace may name its sites as no signed list can. Hosts would send such a list for ever, so it is acknowledged
-  // here.
+  // A trace may have site names that are invalid in a signed list of charges. Hosts would resend such a list for ever,
+  // so the simulator acknowledges it here.
   if (const auto* ask = std::get_if<AskCharges>(&message);
       ask != nullptr && !(parse_site_name(from.value) && parse_site_name(to.value))) {
     message = ChargesAck{.heads = ask->heads, .over = ask->runs};
@@ -227,7 +227,7 @@ void World::carry(const SiteName& from, const SiteName& to, Message message) {
                   [this, a, b, sent = std::move(message)] { sites_[b].receive(sites_[a].name(), sent); });
 }
 
-// A moment later: a job's first records are on disk before its submission is answered.
+// Handles records in a later event, because a job's first records are stored before its submission is answered.
 void World::watch(const SiteName& at, const StoreRecord& record) {
   if (const auto* note = std::get_if<PutNote>(&record); note != nullptr && !options_.explain.empty())
     timeline_.after({}, [this, kept = *note] { tell_choice(jobs_.at(kept.job), kept.text); });
@@ -280,7 +280,7 @@ void World::started(const SiteName& at, const StartRun& command) {
   ++progress_;
 }
 
-// Of a reclaimable job. Its record is written again with each acknowledgement.
+// Ends a run of a reclaimable job. It may be called again, since each acknowledgement rewrites the run's record.
 void World::finished(const RunRecord& run) {
   const auto job = jobs_.at(run.key.job);
   auto& fate = result_.fates[job];
@@ -305,7 +305,7 @@ void World::charged(const Charge& charge) {
   fate.parts.back().energy = charge.energy;
 }
 
-// Its site and its place there. The central site has the pools of all in their order.
+// Returns the indexes in the trace of the pool's site and of the pool. The central site has all pools in that order.
 std::pair<std::size_t, std::size_t> World::pool_called(std::size_t at, const std::string& name) const {
   const auto& pools = sites_[at].pools();
   auto place = static_cast<std::size_t>(std::ranges::find(pools, name, &Pool::name) - pools.begin());
@@ -325,7 +325,7 @@ sim::RunPlan World::plan(std::size_t at, const RunKey& run) const {
           .saves_for = lasting(saving_s)};
 }
 
-// A moment later, as in watch().
+// Handles the command in a later event, because the job's submission may not have been answered yet.
 void World::stage(const SiteName& name, const StagingCommand& command) {
   timeline_.after({}, [this, at = index_.at(name), command] {
     if (const auto* drop = std::get_if<DropRunFiles>(&command)) files_.drop(at, drop->run);

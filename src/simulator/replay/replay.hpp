@@ -1,7 +1,6 @@
 // One replay of a trace on the production core of every site, under virtual time.
 //
-// Nothing fails. So sites keep no copies of records, and probe each other only every ten
-// minutes.
+// No site or link fails in a replay. So sites keep no copies of records, and probe each other only every ten minutes.
 #pragma once
 
 #include <atomic>
@@ -13,7 +12,7 @@
 
 namespace hansa::replay {
 
-// central: one site that has the pools of all.
+// In the mode `central`, a single site has the pools of all sites.
 enum class Mode : std::uint8_t { isolated, federated, central };
 inline constexpr const char* mode_words[] = {"isolated", "federated", "central"};
 
@@ -22,9 +21,9 @@ class HistoryRecording;
 struct ReplayOptions {
   Mode mode = Mode::federated;
   std::uint64_t seed = 1;
-  double moved_s_max = 0;  // of submissions
-  std::string explain;     // a job's id
-  bool lends = false;      // else all jobs are firm
+  double moved_s_max = 0;  // each submission is delayed by a random time up to this
+  std::string explain;     // the id of the job whose events go into Replayed::story
+  bool lends = false;      // if false, no job is reclaimable
   HistoryRecording* recording = nullptr;
 };
 
@@ -33,26 +32,26 @@ struct JobPart {
   std::size_t host = 0, pool = 0;
   Epoch epoch{};
   double start_s = 0, run_s = 0;
-  double lost_s = 0;  // of run_s, to saving and loading
+  double lost_s = 0;  // the part of run_s that was spent on saving and loading checkpoints
   double share_done = 0;
   double cost = 0;
   Energy energy{};
   bool is_lent = false, is_over = false, is_reclaimed = false;
 };
 
-// Start, host and queues are those of its first run.
+// What became of one job. If the job ran several times, start, host and queues describe its first run.
 struct Fate {
   double submit_s = 0;
-  double start_s = -1;     // never: no site could or would run it
+  double start_s = -1;     // -1 if no site could or would run the job
   double promised_s = -1;  // the start that its first queue expected
-  double run_s = 0;        // on the model that it got
+  double run_s = 0;        // the run time on the accelerator model that the job got
   std::size_t host = 0, pool = 0;
-  std::uint32_t queues = 0;  // that it stood in
+  std::uint32_t queues = 0;  // in how many queues the job waited
   bool has_deadline_promised = false;
   double cost = 0;  // as its host charged it; the central site charges nothing
   Energy energy;
-  double end_s = -1;             // never: also of a job that found no place after a notice
-  std::vector<JobPart> parts{};  // none for a firm job
+  double end_s = -1;             // -1 if the job never ended, as when it was reclaimed and not placed again
+  std::vector<JobPart> parts{};  // empty unless the job is reclaimable
 
   bool ran() const { return end_s >= 0; }
   double delay_s(const TraceJob& job) const { return end_s - submit_s - job.run_s; }
@@ -71,13 +70,13 @@ struct Fate {
 };
 
 struct Replayed {
-  std::vector<Fate> fates;  // as the trace has its jobs
+  std::vector<Fate> fates;  // in the order of Trace::jobs
   std::uint64_t calls = 0, awards = 0, events = 0;
-  std::vector<double> bytes_received;  // by each site from others
+  std::vector<double> bytes_received;  // what each site received from other sites
   std::vector<std::string> story;
 };
 
-// Counts each job that has started in `progress`.
+// Adds 1 to `progress` for each job that starts.
 Replayed replay(const Trace& trace, const ReplayOptions& options, std::atomic<std::size_t>& progress);
 
 }  // namespace hansa::replay

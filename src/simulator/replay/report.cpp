@@ -37,7 +37,7 @@ std::string html_of(std::string_view text) {
   return html;
 }
 
-// With `most`, cells are counts, shaded up to that.
+// If `most` is given, the table is a heat map: each cell is shaded by its count, and darkest at `most`.
 std::string table_html(const client::Table& table, double most = 0) {
   std::string html = "<div class=wide tabindex=0><table><thead><tr>";
   for (const auto& head : table.header) html += head.empty() ? "<td>" : "<th>" + html_of(head);
@@ -76,7 +76,7 @@ std::string plot_html(const std::string& title, const Curves& curves, const Mark
   return html + "</svg></figure>\n";
 }
 
-// Both axes are logarithmic: from 1 s to a million, and over four powers of ten.
+// Plots the share of jobs that waited longer than x. Both axes are logarithmic: 1 to 10^6 s, and 0.01 to 100 %.
 std::string waits_html(const Replays& replays) {
   Curves curves;
   for (const auto& [mode, runs] : replays) {

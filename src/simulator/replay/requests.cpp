@@ -7,7 +7,7 @@
 namespace hansa::replay {
 namespace {
 
-// On as few of its home's largest nodes as it needs. A gang of accelerators takes whole nodes.
+// Fits the job on as few of its home site's largest nodes as possible. A GPU job of several nodes takes whole nodes.
 ResourceRequest resources_of(const TraceJob& job, const std::vector<Pool>& pools) {
   double gpus = 0, cores = 1;
   ResourceRequest request{.models = job.models, .time_limit = lasting(job.limit_s)};
@@ -34,7 +34,7 @@ double speed_of(const Speeds& speeds, const Pool& pool) {
   return 1;
 }
 
-// "a100" and "nvidia-a100" are one model.
+// The speed of the model on which the trace's job ran. Names match loosely: "a100" finds "nvidia-a100".
 double traced_speed(const Speeds& speeds, const TraceJob& job) {
   for (const auto& [model, factor] : speeds) {
     if (!job.model.empty() && names_model(job.model, {.model = model})) return factor;
@@ -46,7 +46,6 @@ bool is_of_its_kind(const Pool& pool, const TraceJob& job) {
   return pool.has_accelerators() == (job.gpus > 0);
 }
 
-// Of the models that the job may take.
 std::vector<ModelSpeed> stated_speeds(const Trace& trace, const TraceJob& job) {
   std::vector<ModelSpeed> stated;
   for (const auto& speed : trace.speeds) {
@@ -61,7 +60,7 @@ std::vector<ModelSpeed> stated_speeds(const Trace& trace, const TraceJob& job) {
   return stated;
 }
 
-// A volume without a name is the job's alone.
+// A volume without a name gets a unique one, so that no other job finds it in a cache.
 void add_volume(VolumeKind kind, const TraceVolume& volume, std::size_t job, JobRequest& request) {
   if (volume.gb == 0) return;
   request.volumes.push_back({.kind = kind,

@@ -8,7 +8,7 @@ namespace hansa::replay {
 
 Duration lasting(double amount_s);
 std::uint64_t bytes_of(double gb);
-// What a site does not tell holds up no job.
+// Gives a pool whose cores or memory are unknown a huge amount of them, so that they never limit a job.
 Pool completed(Pool pool);
 
 JobRequest request_of(const Trace& trace, std::size_t index, WallTime now);

@@ -30,7 +30,7 @@ T or_throw(Result<T> result) {
   return std::move(*result);
 }
 
-// Each value of an option, behind the site that it is for; that is empty for all.
+// Returns each value of an option, given as [SITE=]VALUE, as a pair of site and value. An empty site means all sites.
 std::vector<std::pair<std::string, std::string>> by_site(const client::Args& args, std::string_view option,
                                                          char mark = '=') {
   std::vector<std::pair<std::string, std::string>> values;
@@ -104,7 +104,7 @@ std::string sites_text(const Trace& trace) {
   return names.substr(2) + (trace.sites.size() > 8 ? ", …" : "");
 }
 
-// A scenario that it extends comes first.
+// If the file extends another scenario, that one is read first, so that this file can override it.
 void add_scenario(Trace& trace, const std::filesystem::path& path, int depth = 0) {
   if (depth > 8) throw BadInput(tr("{}: scenarios extend each other more than 8 times", path.string()));
   const auto file = read_text_file(path, FileOf::sites);
@@ -136,7 +136,7 @@ Matrix matrix_of(const Trace& trace, OfPair figure) {
   return rows;
 }
 
-// Without a table, two sites meet in the middle of the network, and the slower link counts.
+// Without a matrix, the round trip between two sites is the sum of their rtt_ms, and the bandwidth the lower of theirs.
 void add_links(Trace& trace, const client::Args& args) {
   const auto rtt = args.last("rtt"), bandwidth = args.last("bandwidth");
   trace.rtt_ms =
@@ -172,14 +172,14 @@ void add_speeds(Trace& trace, const client::Args& args) {
   }
 }
 
-// In seconds, when the site's clock shows `local_s`.
+// The site's offset from UTC in seconds, at the moment when its local clock shows `local_s`.
 double offset_of_clock(const TraceSite& site, double local_s) {
   if (site.rules.time_zone.empty()) return 60.0 * site.config.billing.utc_offset_minutes;
   const auto local_ms = static_cast<std::int64_t>(local_s * 1'000);
   return 60.0 * offset_at(site.rules, {local_ms - offset_at(site.rules, {local_ms}) * std::int64_t{60'000}});
 }
 
-// A date without a zone is by the clock of its job's site. Seconds from 0 begin at the first site's midnight.
+// Makes times relative to the first job. A zoneless date is local to the job's site, plain seconds to the first site.
 void count_from_first(Trace& trace) {
   for (auto& job : trace.jobs) {
     if (job.is_local_time) {

@@ -6,7 +6,7 @@
 
 namespace hansa::replay {
 
-// `method` gets sentences on what was assumed or left out.
+// Appends sentences on what was assumed or left out to `method`, which the report prints.
 Trace scenario_of(const client::Args& args, std::uint64_t seed, std::string& method);
 
 }  // namespace hansa::replay

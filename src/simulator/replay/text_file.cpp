@@ -51,7 +51,7 @@ class LineLimits {
   }
 
  private:
-  // It passes over byte-order marks, and over the zeros of UTF-16.
+  // Finds the first character that is not white space, a byte-order mark or a zero byte of UTF-16.
   void find_first_mark(std::string_view piece) {
     using namespace std::string_view_literals;
     const auto at = piece.find_first_not_of(" \t\r\n\0\xef\xbb\xbf\xfe\xff"sv);

@@ -7,7 +7,7 @@
 
 namespace hansa::replay {
 
-// One sentence that names the file and the line, or the option.
+// A mistake in the user's input. Its message is one sentence that names the file and the line, or the option.
 struct BadInput : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -16,13 +16,13 @@ struct TextFile {
   std::string name;
   std::string text;
 
-  char first_mark() const;  // that is no white space
+  char first_mark() const;  // the first character that is not white space
 };
 
 // A list of jobs may have 1 GiB, a table of sites or links 64 MiB, and a policy 1 MiB, each after unpacking.
 enum class FileOf { jobs, sites, policy };
 
-// Also gzipped, or in UTF-16. Unless the file is JSON, it may have 20 million lines of 1 MiB each.
+// Also reads gzip and UTF-16. Unless the file is JSON, it may have at most 20 million lines of 1 MiB each.
 TextFile read_text_file(const std::string& path, FileOf kind);
 
 }  // namespace hansa::replay

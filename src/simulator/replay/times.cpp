@@ -22,14 +22,14 @@ void skip_all(std::string_view& text, const char* marks) {
   text.remove_prefix(std::min(text.find_first_not_of(marks), text.size()));
 }
 
-// `text` reaches to the end of a string, so a NUL follows it.
+// `text` must end where a std::string ends, because strptime() needs a NUL after it.
 bool take_form(std::string_view& text, const char* form, std::tm& fields) {
   const char* end = strptime(text.data(), form, &fields);
   if (end != nullptr) text.remove_prefix(static_cast<std::size_t>(end - text.data()));
   return end != nullptr;
 }
 
-// "T15:04:05.250+08:00", " 3:04 PM"
+// Adds a time of day, such as "T15:04:05.250+08:00" or " 3:04 PM", to the start of the day `day_s`.
 std::optional<Moment> with_time_of_day(double day_s, std::string_view text) {
   std::tm fields{};
   skip_all(text, " T,_");
@@ -67,7 +67,7 @@ std::optional<Moment> month_first(const std::string& cell) {
   return date_by({"%m/%d/%Y", "%m-%d-%Y"}, cell);
 }
 
-// 0 if the cell can be read in both orders, or in neither.
+// Returns 'd' or 'm' if the date is valid only with the day or only with the month first; otherwise 0.
 char first_part_of(const std::string& cell) {
   const bool day = day_first(cell).has_value(), month = month_first(cell).has_value();
   return day == month ? '\0' : day ? 'd' : 'm';

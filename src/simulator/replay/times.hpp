@@ -7,12 +7,12 @@ namespace hansa::replay {
 
 struct Moment {
   double unix_s = 0;
-  bool is_local = false;  // a date that names no zone; unix_s takes it for UTC
+  bool is_local = false;  // the date names no zone; unix_s then treats it as UTC
 };
 
-// A number of seconds, or a date with a time of day. Whether 01/02/2026 is in January follows from its column.
+// Reads seconds, or a date with a time of day. The column's other cells decide whether 01/02/2026 is in January.
 Moment moment_in(const Records& table, Records::Column column);
-// Seconds of "3600", "1-02:00:00" or "1h 30m".
+// Reads a duration such as "3600", "1-02:00:00" or "1h 30m", in seconds.
 double length_in(const Records& table, Records::Column column, double most_s);
 
 }  // namespace hansa::replay
