@@ -36,9 +36,9 @@ struct PlatformAccess {
   bool is_url_configured = false;
 
   platform::Credentials* credentials = nullptr;
-  platform::Provider* provider = nullptr;  // null: links of invitation sign in
+  platform::Provider* provider = nullptr;  // null: people sign in without an identity provider
   platform::Directory* directory = nullptr;
-  platform::Passwords* passwords = nullptr;  // null: switched off
+  platform::Passwords* passwords = nullptr;  // null: passwords are switched off
   bool takes_applications = false;
   std::function<void(const std::string& organisation)> approved = [](const std::string&) {};
   std::function<void(const AccountChange&)> account_changed = [](const AccountChange&) {};
@@ -46,10 +46,10 @@ struct PlatformAccess {
   bool sandboxing_hosts_only = false;
   bool separate_networks_only = false;
 
-  TemplateAccess* templates = nullptr;  // also without platform.enabled
-  MachineAccess* machines = nullptr;    // likewise
-  ServiceAccess* services = nullptr;    // likewise
-  // Likewise. Known while a restored site has not learnt what was revoked since its backup. Newer tokens are sound.
+  TemplateAccess* templates = nullptr;  // these three are set even without platform.enabled
+  MachineAccess* machines = nullptr;
+  ServiceAccess* services = nullptr;
+  // The time of a restore, until the site has learnt what was revoked since its backup. Only newer tokens are trusted.
   std::function<WallTime()> in_doubt_before = [] { return WallTime{}; };
 };
 

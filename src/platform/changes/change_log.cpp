@@ -8,9 +8,9 @@ namespace {
 
 using sealed::Kind;
 
-// The SQL below has the numbers of sealed::Kind and of OrgState.
+// The SQL below writes sealed::Kind and OrgState as their numbers.
 //
-// Rows from before the log get the lowest version: they may be those of a backup, which every change must outrank.
+// Rows that are older than this log get the lowest version: they may come from a backup, and every change must win.
 constexpr const char* change_tables = R"(
 CREATE TABLE changes (
   kind INTEGER NOT NULL, id TEXT NOT NULL, version INTEGER NOT NULL, is_sent INTEGER NOT NULL, PRIMARY KEY (kind, id));
@@ -40,7 +40,7 @@ constexpr const char* former_member_changes = R"(
 CREATE TRIGGER name_kept AFTER INSERT ON former_members BEGIN INSERT INTO changed VALUES (4, new.user); END;
 )";
 
-// A newcomer's row is not sent, but the end of its password is: as the person's id and the last letters of the hash.
+// A newcomer's row is not sent to peers. A replaced password always is, as the person's id and the end of the old hash.
 constexpr const char* password_triggers = R"(
 CREATE TRIGGER password_changed AFTER UPDATE OF email, password_hash ON people BEGIN
   INSERT INTO changed SELECT 1, new.id FROM organisations WHERE id = new.organisation AND state IN (1, 3);
@@ -49,7 +49,7 @@ CREATE TRIGGER password_changed AFTER UPDATE OF email, password_hash ON people B
 END;
 )";
 
-// Each in the form that sealed::read_batch() reads. The row of what was removed is null.
+// Selects each change in the form that sealed::read_batch() reads. A removed record has null as its row.
 constexpr const char* unsent_changes = R"(
 SELECT json_array(kind, id, version, json(CASE kind
   WHEN 4 THEN (SELECT json_array(name) FROM former_members WHERE user = changes.id)
@@ -127,7 +127,7 @@ Result<sealed::Batch> ChangeLog::next_batch() const {
   });
 }
 
-// The end of a credential or link is final, and needs no version.
+// Removals of credentials and links can't be undone, so their versions need not be kept once they are sent.
 Status ChangeLog::mark_sent(const sealed::Batch& batch) {
   return store_.transact([&](Transaction& db) {
     for (const auto& change : batch) {

@@ -1,9 +1,9 @@
 // ChangeLog: the changes of a platform's records that must outlive a restore from an older backup.
 //
-// These are decided organisations, their members, and the removals of people, sign-ins, tokens and links. Triggers note
-// each in the transaction that makes it. A batch holds the present rows, each with a version that grows with time, so
-// batches may return in any order and more than once. A member's row has the hash of the password. New sign-ins and
-// tokens do not return.
+// These are approved or rejected organisations, their members, and the removals of people, sign-ins, tokens and links.
+// Triggers note each change in its own transaction. A batch holds the current rows, each with a version that grows
+// with time, so peers may send batches back in any order and more than once. A member's row has the password's hash.
+// A restore does not bring back sign-ins and tokens that are newer than the backup.
 #pragma once
 
 #include <memory>
@@ -18,14 +18,14 @@ class PlatformStore;
 
 class ChangeLog final : public sealed::ChangeSource {
  public:
-  // After the directory and the credentials.
+  // Open the Directory and the Credentials first: the triggers are set on their tables.
   static Result<std::unique_ptr<ChangeLog>> open(PlatformStore& store);
 
-  // Organisations and people come first.
+  // Changes of organisations and people come before those of other kinds.
   Result<sealed::Batch> next_batch() const override;
   Status mark_sent(const sealed::Batch& batch) override;
   Status apply(const sealed::Batch& batch) override;
-  // Each unknown one becomes a suspended organisation, so that an operator can reach its money.
+  // Adds each unknown id as a suspended organisation, so that an operator can reach its money.
   Status add_unknown(const std::vector<std::string>& organisations);
 
  private:

@@ -35,8 +35,6 @@ std::string choice_text(const LimitChoice& choice, Duration time) {
 
 }  // namespace
 
-// --- Looking --------------------------------------------------------------------------------------------------------
-
 const char* DevMachines::Machine::state() const {
   if (is_started()) return job->state == "PENDING" || job->state == "CONFIGURING" ? "starting" : "running";
   return job && job->state == "COMPLETING" ? "saving" : "stopped";
@@ -72,7 +70,7 @@ ApiReply DevMachines::ask(const Caller& caller, ApiCall call) const {
   return unreachable({ReasonCode::site_not_ready, {{"site", around_.site.value}}});
 }
 
-// An operator too has only its own machines.
+// Lists only the caller's own machines, even for an operator.
 std::vector<Workspace> DevMachines::workspaces_with_machines(Caller caller) const {
   caller.is_operator = false;
   auto all = around_.volumes.list_workspaces(caller, false);
@@ -116,8 +114,6 @@ Result<std::string> DevMachines::list(const Caller& caller) {
   return to_text({{"machines", std::move(rows)}});
 }
 
-// --- Changing -------------------------------------------------------------------------------------------------------
-
 Status DevMachines::act(const Caller& caller, JobAct act, std::uint64_t job) const {
   const auto reply = ask(caller, ActOnJob{.act = act, .job = {around_.site, job}});
   return reply ? success() : Status(reply.error());
@@ -140,7 +136,7 @@ Result<LimitChoice> DevMachines::quote(const Caller& caller, const Submission& j
   });
 }
 
-// A run ends only for a start that can follow it, with its files.
+// A restart cancels the running job, so first make sure that a site offers to run the next, and that files are saved.
 Status DevMachines::check_restart(const Caller& caller, const std::string& name, const LimitChoice& choice) const {
   if (choice.for_limit.lines.empty()) return refusal({ReasonCode::machine_not_restarted, {{"machine", name}}});
   const auto saved = around_.volumes.save_workspace(caller, name);
@@ -148,7 +144,7 @@ Status DevMachines::check_restart(const Caller& caller, const std::string& name,
                : refusal({ReasonCode::machine_not_saved, {{"machine", name}, {"why", reason_of(saved.error())}}});
 }
 
-// A new job waits for the workspace by itself, until the former one has saved it.
+// Checks that a new job may start, and on a restart cancels the old one. The new job waits for the workspace by itself.
 Status DevMachines::make_way(const Caller& caller, const std::string& name, bool restarts) const {
   const auto before = find(caller, name);
   if (!before && before.error().kind != ErrorKind::not_found) return before.error();

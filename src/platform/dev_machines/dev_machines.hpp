@@ -16,7 +16,7 @@ namespace hansa::dev_machines {
 class DevMachines final : public MachineAccess {
  public:
   explicit DevMachines(Surroundings around) : around_(std::move(around)) {}
-  // Once the controller runs.
+  // Call this once the controller runs.
   void begin_watching() const { watch_.begin(); }
 
   Result<std::string> list(const Caller& caller) override;
@@ -28,14 +28,14 @@ class DevMachines final : public MachineAccess {
   struct Machine {
     Workspace workspace;
     MachineRecord record;
-    std::optional<JobView> job;  // its latest, while the site remembers it
-    std::string unsaved_job{};   // that one or the one before, if its files could not be saved at its end
+    std::optional<JobView> job;  // the latest job, unless the site has forgotten it
+    std::string unsaved_job{};   // the id of the latest job or the one before, if it could not save its files
 
     const char* state() const;
     bool is_started() const { return job && !job->outcome && job->state != "COMPLETING"; }
-    // The number of its latest job that has started.
+    // The number of the machine's latest job that has started.
     std::uint64_t last_run() const { return job && job->started.known() ? record.job : record.former_job; }
-    // What its job has set aside in that budget, and not used.
+    // The money that the machine's job has set aside in `budget` and not spent yet.
     Amount unused_in(const std::string& budget) const;
     nlohmann::ordered_json to_json() const;
   };
@@ -54,7 +54,7 @@ class DevMachines final : public MachineAccess {
 
   const Surroundings around_;
   const MachineWatch watch_{around_};
-  std::mutex mutex_;  // from a look at a machine's job to the change that depends on it
+  std::mutex mutex_;  // held from reading a machine's state until the change that depends on that state
 };
 
 }  // namespace hansa::dev_machines

@@ -21,8 +21,8 @@ struct MachineStart {
 };
 
 struct MachineTime {
-  std::optional<std::uint64_t> time_s;  // from the machine's start; nothing: as before
-  std::optional<std::uint64_t> more_s;  // is added to that
+  std::optional<std::uint64_t> time_s;  // the new running time, from the machine's start; unset: as before
+  std::optional<std::uint64_t> more_s;  // is added to the running time
 };
 
 class MachineAccess {

@@ -8,7 +8,7 @@ namespace {
 using std::chrono::minutes;
 
 constexpr Duration longest_limit = std::chrono::hours(24);
-constexpr Duration same_start = std::chrono::seconds(30);  // estimates differ so much from one quote to the next
+constexpr Duration same_start = std::chrono::seconds(30);  // start estimates vary this much between quotes
 constexpr int quotes_max = 5;
 
 Duration limit_within_budget(const Quote& quote, const QuoteLine& offer) {
@@ -29,7 +29,7 @@ Quote with_only(Quote quote, const QuoteLine& offer) {
 
 }  // namespace
 
-// The site chose among the offers that the budget covers now.
+// The site chose its offer by what the budget covers now, so choose again with the larger amount.
 Quote with_freed(Quote quote, Amount freed) {
   if (freed.is_zero() || quote.lines.empty()) return quote;
   quote.available.amount += freed;
@@ -54,7 +54,7 @@ Result<LimitChoice> choose_limit(Duration time, const AskForQuote& ask) {
   auto limit = limit_within_budget(*first, *chosen);
   for (int asked = 0; asked < quotes_max && limit > time; ++asked, limit = std::chrono::floor<minutes>(limit / 2)) {
     const auto longer = ask(limit);
-    if (!longer) continue;  // as when no pool allows so long a job
+    if (!longer) continue;  // for example, no pool allows a job this long
     const auto offer = std::ranges::find_if(longer->lines, is_as_good);
     if (offer != longer->lines.end()) return LimitChoice{*first, limit, with_only(*longer, *offer)};
   }

@@ -14,10 +14,10 @@ namespace hansa::dev_machines {
 struct LimitChoice {
   Quote for_time;  // the offers for the time that the user chose
   Duration limit{0};
-  Quote for_limit;  // the offer that allows the limit; without any offer, no line
+  Quote for_limit;  // only the offer that allows `limit`; it has no lines if no site offers
 };
 
-// The quote as it will be when the budget has got `freed` back, from the run that the new one replaces.
+// Returns the quote as it will be once the run that a restart replaces has given `freed` back to the budget.
 Quote with_freed(Quote quote, Amount freed);
 
 using AskForQuote = std::function<Result<Quote>(Duration time_limit)>;

@@ -44,7 +44,7 @@ const gateway::FormField<StartRequest> start_fields[] = {
     {"restart", [](const json& v, StartRequest& r) { return gateway::read_flag(v, r.restarts); }},
 };
 
-// Cores and memory were the share of the former card, so they go with it.
+// When the user picks another card or none, drop the remembered cores and memory too: they were sized for the old card.
 void forget_former_card(const Options& given, Options& remembered) {
   const auto count = given.contains("gpus") ? given.at("gpus") : "";
   if (!given.contains("gpu") && count != "0" && count.find(':') == std::string::npos) return;
@@ -101,7 +101,7 @@ Result<std::string> job_of(const std::string& name, const Settings& settings, co
   const auto form = form_of(name, settings);
   const auto shape = form ? client::shape_of(*form) : form.error();
   if (!shape) return shape.error();
-  // An image's own values come first. Without the second one, Debian's pip refuses to install into the home.
+  // An image's own values override these. Debian's pip needs PIP_BREAK_SYSTEM_PACKAGES to install into the home.
   const char* const variables[] = {"LANG=C.UTF-8", "PIP_BREAK_SYSTEM_PACKAGES=1", "PYTHONUNBUFFERED=1", nullptr};
   auto job = client::job_json({.script = machine_script, .environment = variables}, *form, *shape);
   job["passed_through"]["chdir"] = workspace_path;

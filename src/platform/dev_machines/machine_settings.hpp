@@ -14,7 +14,7 @@
 namespace hansa::dev_machines {
 
 struct Settings {
-  std::map<std::string, std::string> options;  // of hansa submit, by their names
+  std::map<std::string, std::string> options;  // options of `hansa submit`, by name
   std::vector<std::string> datasets;
 
   nlohmann::ordered_json to_json() const;
@@ -23,9 +23,9 @@ struct Settings {
 
 // The body of POST /v1/machines/NAME/start.
 struct StartRequest {
-  std::optional<std::map<std::string, std::string>> options;  // an empty value removes a remembered one
+  std::optional<std::map<std::string, std::string>> options;  // an empty value removes a remembered option
   std::optional<std::vector<std::string>> datasets;
-  std::uint64_t limit_s = 0;  // from a quote; 0: the site chooses it
+  std::uint64_t limit_s = 0;  // the job's time limit, as a quote gave it; 0: the site chooses it
   std::string max_run_cost;
   bool restarts = false;
 
@@ -33,7 +33,7 @@ struct StartRequest {
   Settings applied_to(Settings remembered) const;
 };
 
-// A body for POST /v1/jobs. Its time limit is the time that the user chose.
+// Returns the body for POST /v1/jobs that starts the machine. Its time limit is the time that the user chose.
 Result<std::string> job_of(const std::string& name, const Settings& settings, const std::string& max_run_cost);
 
 }  // namespace hansa::dev_machines

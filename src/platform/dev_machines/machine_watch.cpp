@@ -10,21 +10,21 @@ namespace hansa::dev_machines {
 namespace {
 
 constexpr std::int64_t look_again_ms = 2'000;
-constexpr std::int64_t rest_ms_max = 60'000;  // the job may end by itself, and the clock may be set
-// A run is charged until its host has stopped it, and its user pays for no more than the chosen time.
+constexpr std::int64_t rest_ms_max = 60'000;  // check this often: the job may end early, or the clock may jump
+// Cancel this early: a run is charged until its host has stopped it, and the user must not pay beyond the chosen time.
 constexpr std::int64_t stop_lead_ms = 5'000;
 
 Caller owner_of(const JobView& job) {
   return {.user = job.user, .kind = job.request->home->by_token ? UserKind::token : UserKind::local};
 }
 
-// As `wall` does. The sentences hold no quotation mark.
+// A shell line that prints the warning on the user's terminals, like `wall`. The warning must hold no single quote.
 std::string line_that_tells_terminals(const Reason& warning) {
   return R"(for t in /dev/pts/[0-9]*; do [ -O "$t" ] && printf '\r\nhansa: %s\r\nhansa: %s\r\n' ')" +
          to_text(warning, Language::en) + "' '" + to_text(warning, Language::zh) + R"(' >"$t"; done)";
 }
 
-// Then the host warns of it, as for any session.
+// If the machine stops at its job's time limit, the host warns the user, so the watch sends no second warning.
 bool stops_at_its_limit(const MachineRecord& machine, const JobView& job) {
   return std::chrono::seconds(machine.time_s) >= job.time_limit &&
          std::ranges::count(job.request->resources.labels, idle_stop_label) > 0;
@@ -69,7 +69,7 @@ class MachineWatch::Timers final : public AdapterState {
     MachineRecord machine;
     std::int64_t due_ms = 0;
     bool has_warned = false;
-    Fd warning{};  // closing the stream would end the command that writes it
+    Fd warning{};  // the stream that prints the warning; closing it would end that command
   };
 
   void answered(std::uint64_t number, const ApiReply& reply) {

@@ -9,7 +9,7 @@
 
 namespace hansa::dev_machines {
 
-// All that is referred to outlives the adapters.
+// Everything that these members refer to must outlive the actors of `adapters`.
 struct Surroundings {
   SiteName site;
   ApiHandler& api;
@@ -20,18 +20,18 @@ struct Surroundings {
   std::function<void(const JobView&)> mail_warning;
 };
 
-// A restored site may have given the number in a machine's record to another job.
+// Checks owner and workspace: after a restore, the job number in a machine's record may belong to another job.
 bool is_job_of(const Workspace& machine, const JobView& job);
-// Unknown until the job has started.
+// When the machine is to stop. The time is unknown until its job has started.
 WallTime stop_of(const MachineRecord& machine, const JobView& job);
 
 class MachineWatch {
  public:
   explicit MachineWatch(const Surroundings& around);
 
-  // Once the controller runs.
+  // Call this once the controller runs.
   void begin() const;
-  // After each change of a machine's record.
+  // Call this after each change of a machine's record.
   void follow(const Workspace& machine) const;
 
  private:

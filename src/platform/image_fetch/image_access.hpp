@@ -11,11 +11,11 @@
 
 namespace hansa {
 
-// It comes from a registry, or else from the only file of an upload.
+// The image comes from a registry (`reference`), or else from the only file of `upload`.
 struct ImageToSave {
   std::string name;
   std::string reference;
-  std::string user;  // the login serves this one fetch, and is not kept
+  std::string user;  // the login at the registry is used for this one fetch, and is not kept
   std::string password;
   UploadName upload;
 };
@@ -23,14 +23,14 @@ struct ImageToSave {
 class ImageAccess {
  public:
   virtual ~ImageAccess() = default;
-  // Volumes that the caller may name. Any thread; it may wait for minutes. `overloaded`: the fetch goes on, ask again.
+  // Fetches the image, and returns volumes that the caller's job may name. Any thread; it may wait for minutes.
+  // The error `overloaded` means that the fetch goes on: ask again.
   virtual Result<std::vector<Volume>> fetch(const Caller& caller, const std::string& reference, bool for_quote) = 0;
 
-  // Begins the work or joins it, and waits a second for its end.
+  // Starts saving the image, or joins a save under way. Returns `storing` if that takes more than another second.
   virtual Result<UploadState> save(const Caller& caller, const ImageToSave& image) = 0;
   virtual std::map<std::string, std::vector<Volume>> saved(const Caller& caller) = 0;
   virtual Status remove(const Caller& caller, const std::string& name) = 0;
-  // From which the site fetches.
   virtual std::vector<std::string> registries() = 0;
 };
 

@@ -13,7 +13,7 @@
 namespace hansa {
 namespace {
 
-// Less long than the gateway waits for an answer.
+// Gives up before the gateway's own timeout, so that the caller still gets an answer and can ask again.
 template <class Future>
 bool is_ready_in_time(const Future& future, const std::atomic<bool>& stopping) {
   const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(4);
@@ -37,7 +37,7 @@ std::set<std::string> architectures_in(const Result<ApiAnswer>& answer) {
   return architectures;
 }
 
-// The logins of the daemon's own user are not for the site's users.
+// The site's users must not fetch with the registry logins of the daemon's account, so HOME points elsewhere.
 std::vector<std::string> environment_without_logins(const std::string& home) {
   std::vector<std::string> variables{"HOME=" + home, "XDG_RUNTIME_DIR=" + home};
   for (const char* name : {"PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
@@ -103,7 +103,7 @@ ImageFetcher::Fetched ImageFetcher::fetch_now(const Caller& caller, images::Refe
   const auto sink = sink_for(caller);
   auto fetched = for_quote ? images::describe_image(image, *options) : images::fetch_image(image, *options, sink);
   if (!fetched) return fetched;
-  for (auto& volume : *fetched) volume.name.replace(0, image.repository().size(), repository);  // not the mirror's
+  for (auto& volume : *fetched) volume.name.replace(0, image.repository().size(), repository);  // hide any mirror
   return fetched;
 }
 
@@ -135,7 +135,7 @@ ImageFetcher::Fetched ImageFetcher::fetch(const Caller& caller, const std::strin
                          : reference;
   const auto image = named ? images::parse_reference(*named) : named.error();
   if (!image) return image.error();
-  if (caller.family_only)  // another site's machine must not use this site's logins
+  if (caller.family_only)  // a job that another site can control must not use this site's registry logins
     return refusal({ReasonCode::image_registry_not_listed, {{"repository", image->repository()}}});
   const auto fetched = start_or_join(caller, *image, for_quote);
   if (is_ready_in_time(fetched, stopping_) && !found_no_room(fetched.get())) return fetched.get();

@@ -19,7 +19,7 @@ namespace hansa {
 
 class ImageFetcher final : public ImageAccess {
  public:
-  // All that is referred to outlives it.
+  // Everything that is passed by reference must outlive this object.
   ImageFetcher(const SiteConfig& config, const ActivePolicy& policy, ApiHandler& api, VolumeService& volumes,
                const templates::Catalogue& catalogue, AdapterHost& adapters)
       : config_(config),
@@ -48,7 +48,7 @@ class ImageFetcher final : public ImageAccess {
   Fetched fetch_now(const Caller& caller, images::Reference image, bool for_quote, const std::string& logins = {});
   Result<images::FetchOptions> options_for(const Caller& caller, const ImageRules& rules);
   std::shared_future<Fetched> start_or_join(const Caller& caller, const images::Reference& image, bool for_quote);
-  // In image_saving.cpp, as is save().
+  // These three and save() are defined in image_saving.cpp.
   Result<UploadState> save_now(const Caller& caller, const ImageToSave& image);
   Fetched fetch_with_login(const Caller& caller, const ImageToSave& image, const std::string& work);
   Fetched take_upload(const Caller& caller, const ImageToSave& image, images::FetchOptions options);
@@ -61,9 +61,9 @@ class ImageFetcher final : public ImageAccess {
   std::atomic<bool> stopping_ = false;
   std::mutex mutex_;
   std::map<std::string, std::shared_future<Fetched>> running_;             // by user and image
-  std::map<std::string, std::shared_future<Result<UploadState>>> saving_;  // until the answer is fetched
+  std::map<std::string, std::shared_future<Result<UploadState>>> saving_;  // kept until save() has returned the result
   const Adapter<> fetches_;
-  const Adapter<> quotes_;  // they read a manifest, and must not wait behind a fetch
+  const Adapter<> quotes_;  // a quote only reads a manifest, and must not wait behind a fetch
 };
 
 }  // namespace hansa

@@ -14,7 +14,7 @@
 namespace hansa {
 namespace {
 
-// Empty until it has arrived whole.
+// The path of the upload's only file. It is empty until the whole file has arrived.
 std::string uploaded_file(const staging::UserVolumes& store, const UploadName& upload) {
   std::string file;
   const auto folder = store.selection_folder(upload);
@@ -24,7 +24,7 @@ std::string uploaded_file(const staging::UserVolumes& store, const UploadName& u
 
 // A small file can unpack to any size. Like an upload, the work takes at most half of the room on the disk.
 Status check_opened_size(const images::FetchOptions& options) {
-  constexpr std::uint64_t copies_max = 4;  // as it came, uncompressed, unpacked, and as a layout
+  constexpr std::uint64_t copies_max = 4;  // the image as uploaded, uncompressed, unpacked, and as an OCI layout
   const auto bytes = staging::tree_bytes(options.cache);
   if (bytes / copies_max > options.bytes_max)
     return refusal({ReasonCode::image_unpacks_too_large, {{"most_bytes", options.bytes_max}}});

@@ -13,8 +13,9 @@
 
 namespace hansa {
 
-// A round tells of the jobs that ended between the last round's edge and its own. The edge is stored, so a restart
-// neither repeats nor skips one. Rounds are a third of the notice apart: a person gets one mail a day at most.
+// Warns of results that will expire. Each round covers the jobs that ended since the last round's cut-off time, which
+// is stored, so a restart neither repeats nor skips a job. Rounds are a third of the notice apart: with the full
+// notice of 72 hours, a person gets one mail a day at most.
 class PlatformMail::Expiry final : public AdapterState {
  public:
   explicit Expiry(const PlatformMail& site) : site_(site) {}
@@ -85,8 +86,8 @@ class PlatformMail::Expiry final : public AdapterState {
   std::map<std::string, Due> due_;  // by user
 };
 
-// A notebook's tab shows neither log nor terminal. The log is the one way from a wrapper to its origin that all
-// backends have, so each round reads what is new in it.
+// Mails the warnings that a session will stop, since a notebook's user sees neither log nor terminal. Only the log
+// carries a wrapper's warning to the origin on every backend, so each round reads the new part of each session's log.
 class PlatformMail::IdleSessions final : public AdapterState {
  public:
   explicit IdleSessions(const PlatformMail& site) : site_(site) {}
@@ -101,16 +102,16 @@ class PlatformMail::IdleSessions final : public AdapterState {
 
  private:
   static constexpr std::uint64_t log_bytes_max = 64u << 20, reads_max = 32;
-  static constexpr Duration mails_apart = std::chrono::minutes(10);  // a job can print the warning by itself
+  static constexpr Duration mails_apart = std::chrono::minutes(10);  // a job could fake the warning in a loop
   static constexpr std::string_view idle_warning = "hansa: this session is idle";
   static constexpr std::string_view limit_warning = "hansa: this session reaches its time limit";
 
   struct Session {
     JobView job;
-    bool is_new_log = false;  // else an earlier daemon may have read it
+    bool is_new_log = false;  // if false, an earlier daemon may already have mailed the log's warnings
     std::uint64_t round = 0, offset = 0;
     std::string tail{};
-    WallTime next_mail{};  // of the idle stop
+    WallTime next_mail{};  // the earliest time for another mail about idleness
     bool has_told_limit = false;
   };
 
@@ -146,7 +147,7 @@ class PlatformMail::IdleSessions final : public AdapterState {
     list(page);
   }
 
-  // The site follows only so many logs for its operators.
+  // Reads only a few logs at once, because the site limits how many logs its operators may read at a time.
   void read_some() {
     for (; !unread_.empty() && open_questions_ < reads_max; unread_.pop_front()) read(unread_.front());
   }
@@ -245,7 +246,7 @@ void PlatformMail::machine_ending(const JobView& job) const {
       [this, job](Expiry&) { tell_of_session(job, ReasonCode::mail_ending_subject, ReasonCode::mail_ending); });
 }
 
-// Administrators top the balance up, so they too are told of money.
+// A mail about money also goes to the administrators, because they top up the balance.
 void PlatformMail::about_service(const serving::Mail& letter) const {
   adapter_.tell([this, letter](Expiry&) {
     const auto organisation = organisation_id_of(letter.user);

@@ -24,9 +24,9 @@ class PlatformMail {
     std::function<WallTime()> clock;
     std::function<bool(const JobId&)> is_discarded;
     AskController controller;
-    std::function<ApiHandler&()> api;  // asked once the controller runs
+    std::function<ApiHandler&()> api;  // called only after the controller has started
   };
-  // All that is referred to outlives the adapters.
+  // Everything that is passed by reference must outlive the actors of `adapters`.
   static Result<std::unique_ptr<PlatformMail>> open(Options options, platform::PlatformStore& store,
                                                     const JobMail& mailer, AdapterHost& adapters);
 
@@ -35,7 +35,7 @@ class PlatformMail {
   void account_changed(const AccountChange& change) const;
   void machine_ending(const JobView& job) const;
   void about_service(const serving::Mail& letter) const;
-  // Once the controller runs.
+  // Call this once the controller runs.
   void watch_jobs() const;
 
  private:
@@ -43,7 +43,7 @@ class PlatformMail {
   class IdleSessions;
   PlatformMail(Options options, platform::PlatformStore& store, const JobMail& mailer, AdapterHost& adapters);
   void tell_of_session(const JobView& job, ReasonId subject, ReasonId text) const;
-  // Without a member: to the administrators.
+  // An empty `member` sends the mail to the organisation's administrators.
   void send(const std::string& organisation, const std::string& member, const Reason& subject, const Reason& text,
             const std::string& links) const;
   void send_to(const std::set<std::string>& addresses, const std::string& organisation, const Reason& subject,
@@ -52,7 +52,7 @@ class PlatformMail {
   const Options options_;
   platform::PlatformStore& store_;
   const JobMail& mailer_;
-  const Duration notice_;  // before results expire
+  const Duration notice_;  // how long before results expire their owner is told
   const Adapter<Expiry> adapter_;
   const Adapter<IdleSessions> sessions_;
 };

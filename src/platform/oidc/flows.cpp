@@ -21,7 +21,7 @@ std::string sha256_text(const std::string& text) {
   return to_base64(hash, Base64::url);
 }
 
-// Only the browser that began the sign-in knows the verifier. So the site need not remember the nonce.
+// The nonce is derived from the PKCE verifier, which only the signing-in browser knows, so the site need not store it.
 std::string nonce_of(const std::string& verifier) {
   return sha256_text("nonce " + verifier);
 }
@@ -90,7 +90,7 @@ class Step {
     if (given("tenants").empty()) throw Failure("it serves many tenants: list yours in platform.oidc_tenants");
   }
 
-  // Also when the provider has no such list.
+  // A provider that publishes no such list is assumed to support the item.
   bool supports(const char* list_name, const std::string& item) const {
     const auto list = provider_.value(list_name, json());
     return list.empty() || std::find(list.begin(), list.end(), item) != list.end();
@@ -110,7 +110,7 @@ class Step {
     return http_.ask({url_in(provider_, endpoint), form, in_header ? url_escaped(id) + ':' + url_escaped(secret) : ""});
   }
 
-  // A person signs in without a name or mail address too.
+  // Errors are ignored: a person may sign in even if the provider gives no name or mail address.
   json ask_profile(const json& tokens, const std::string& subject) try {
     const auto about =
         http_.ask({.url = url_in(provider_, "userinfo_endpoint"), .bearer = text_in(tokens, "access_token")});
@@ -158,13 +158,14 @@ class Step {
     return identify(post_as_client("token_endpoint", form), nonce_of(given("verifier")));
   }
 
-  // Keycloak may demand it. Google announces it, but documents none for devices.
+  // Keycloak may demand PKCE in the device flow. Google announces PKCE, but does not document it for that flow.
   bool takes_pkce_from_devices() const {
     const char* list = "code_challenge_methods_supported";
     return provider_.contains(list) && supports(list, "S256") && given("issuer") != google_issuer;
   }
 
-  // Dex reads the secret only from the form, and says so only to the browser. Those that want the header refuse now.
+  // Send the client secret in the form first: Dex reads it only there, and reports its absence only to the browser.
+  // A provider that wants the secret in the header refuses at once, and is asked again.
   json ask_for_device_code(const Form& form) try {
     return without_error(post_as_client("device_authorization_endpoint", form, true));
   } catch (const Failure& failure) {
@@ -172,7 +173,7 @@ class Step {
     return without_error(post_as_client("device_authorization_endpoint", form));
   }
 
-  // The verifier travels in the device code, so the site keeps nothing, and released commands return it.
+  // The PKCE verifier is put in front of the device code. So the site stores nothing, and any client sends it back.
   json begin_device() {
     const auto verifier = takes_pkce_from_devices() ? random_token() : "";
     Form form{{"scope", scopes()}};
@@ -205,7 +206,7 @@ class Step {
   json provider_;
 };
 
-// It may quote the provider, and goes to terminals and logs.
+// An error text may quote the provider and ends up in terminals and logs, so keep it short and in printable ASCII.
 std::string short_and_plain(std::string text) {
   text = cut_to_bytes(text, 300);
   const auto is_odd = [](unsigned char c) { return c < ' ' || c > '~'; };

@@ -5,7 +5,7 @@
 //   begin-code     redirect_uri                  -> url, state, verifier
 //   finish-code    redirect_uri, code, verifier  -> issuer, subject, name, email
 //   begin-device                                 -> device_code, user_code, url, expires_s, interval_s
-//   finish-device  device_code                   -> the same; or, while it is pending, slow_down
+//   finish-device  device_code                   -> as finish-code; or, while it is pending, slow_down
 // A step that fails gives problem and why (answers.hpp). Nothing is cached, so a rotated key counts at once.
 #pragma once
 
@@ -13,7 +13,7 @@
 
 namespace hansa::oidc {
 
-// JSON in, JSON out. Blocks.
+// Runs one step. The request and the result are JSON texts. Blocks.
 std::string run_step(const std::string& request);
 
 }  // namespace hansa::oidc

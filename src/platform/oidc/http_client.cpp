@@ -25,7 +25,7 @@ const char* or_null(const std::string& text) {
 
 void prepare(CURL* curl, const HttpClient::Request& request) {
   curl_easy_setopt(curl, CURLOPT_URL, request.url.c_str());
-  curl_easy_setopt(curl, CURLOPT_PROXY, request.url.starts_with("http:") ? "" : nullptr);  // it stays on this machine
+  curl_easy_setopt(curl, CURLOPT_PROXY, request.url.starts_with("http:") ? "" : nullptr);  // plain http is local only
   curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
   if (!request.form.empty()) curl_easy_setopt(curl, CURLOPT_COPYPOSTFIELDS, form_text(request.form).c_str());
   curl_easy_setopt(curl, CURLOPT_HTTPAUTH, request.bearer.empty() ? CURLAUTH_BASIC : CURLAUTH_BEARER);

@@ -13,21 +13,21 @@ using Form = std::map<std::string, std::string>;
 std::string url_escaped(const std::string& text);
 std::string form_text(const Form& form);
 
-// https, or http on this machine.
+// True for https, and for plain http to this machine.
 bool is_protected_url(const std::string& url);
 
 class HttpClient {
  public:
-  // Without a file it trusts what the system trusts.
+  // With an empty `ca_file`, the client trusts the system's certificate authorities.
   explicit HttpClient(const std::string& ca_file);
 
   struct Request {
     std::string url;
-    Form form = {};           // with one it is a POST
+    Form form = {};           // a non-empty form makes the request a POST
     std::string login = {};   // "name:password"
     std::string bearer = {};  // a token
   };
-  // The object that it answers, which may be an OAuth error.
+  // Returns the JSON object of the response, which may be an OAuth error.
   json ask(const Request& request);
 
  private:

@@ -17,7 +17,7 @@ void require(bool holds, const std::string& otherwise) {
   if (!holds) throw Failure("its ID token " + otherwise);
 }
 
-// Neither "none" nor a shared secret.
+// Excludes "none" and the algorithms with a shared secret, with which others than the provider could make a token.
 bool is_public_key_algorithm(const std::string& name) {
   return std::set<std::string>{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"}
       .contains(name);
@@ -62,7 +62,7 @@ json signed_claims(const std::string& text, const json& keys, bool has_tenants) 
   return claims;
 }
 
-// Google may leave the scheme out.
+// Google may name its issuer without "https://".
 bool is_from(const json& claims, const std::string& issuer) {
   const auto named = text_in(claims, "iss");
   return named == issuer_of_tenant(issuer, text_in(claims, "tid")) ||
@@ -73,7 +73,7 @@ bool is_for(const json& claims, const Expected& expected) {
   const auto is_ours = [&](const json& name) {
     return name == expected.client_id || (name.is_string() && expected.audiences.contains(name.get<std::string>()));
   };
-  const auto audience = claims.value("aud", json());  // a text iterates as a list of one
+  const auto audience = claims.value("aud", json());  // a single string iterates like a list of one
   if (audience.is_object() || std::none_of(audience.begin(), audience.end(), is_ours)) return false;
   return claims.contains("azp") ? is_ours(claims["azp"]) : std::all_of(audience.begin(), audience.end(), is_ours);
 }

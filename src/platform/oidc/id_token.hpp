@@ -12,19 +12,19 @@ namespace hansa::oidc {
 inline constexpr std::string_view google_issuer = "https://accounts.google.com";
 inline constexpr std::string_view tenant_slot = "{tenantid}";
 
-// Entra names one issuer for all tenants, with a slot. Any other stays as it is.
+// Microsoft Entra names one issuer for all tenants, with `tenant_slot` in it. This fills the slot, if there is one.
 std::string issuer_of_tenant(std::string issuer, const std::string& tenant);
 
 struct Expected {
   std::string issuer;
   std::string client_id;
-  std::string nonce;  // empty: none, as in the device flow
+  std::string nonce;  // empty if none was sent, as in the device flow
   std::time_t now = 0;
-  std::set<std::string> tenants;    // empty: any
+  std::set<std::string> tenants;    // empty: any tenant is accepted
   std::set<std::string> audiences;  // further names of the client
 };
 
-// Its claims. Throws Failure. `key_set` is what the provider publishes at its jwks_uri.
+// Returns the token's claims, or throws Failure. `key_set` is what the provider publishes at its jwks_uri.
 json check_id_token(const std::string& token, const json& key_set, const Expected& expected);
 
 }  // namespace hansa::oidc

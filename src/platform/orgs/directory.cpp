@@ -22,7 +22,7 @@ CREATE INDEX links_by_organisation ON links (organisation);
 CREATE TABLE recent_registrations (person TEXT NOT NULL, at INTEGER NOT NULL);
 )";
 
-// Charges name users (platform_user.hpp), and outlast their membership. 1 and 3 are the states after an approval.
+// Charges refer to users (platform_user.hpp) who may have left, so keep their names. States 1, 3: approved, suspended.
 constexpr const char* former_member_tables = R"(
 CREATE TABLE former_members (user TEXT PRIMARY KEY, name TEXT NOT NULL);
 CREATE TRIGGER member_left AFTER DELETE ON people
@@ -33,7 +33,7 @@ END;
 )";
 
 // The people who came by an operator's link. Their registrations have limits of their own, which visitors can't use up.
-// Before this table, only a link could add a person who had neither a provider nor an organisation.
+// The INSERT covers older stores: there, a person without provider and organisation can only have come by a link.
 constexpr const char* invited_people_table = R"(
 CREATE TABLE invited_people (person TEXT PRIMARY KEY REFERENCES people ON DELETE CASCADE);
 INSERT INTO invited_people SELECT id FROM people WHERE issuer = '' AND organisation IS NULL;

@@ -28,7 +28,7 @@ struct DirectoryOptions {
   std::int64_t pending_max = 200;
   std::int64_t registrations_per_hour_max = 60;
   std::int64_t members_max = 200;       // of one organisation; also its open links
-  std::int64_t newcomers_max = 10'000;  // people without an organisation; the oldest uninvited one makes room
+  std::int64_t newcomers_max = 10'000;  // people without an organisation; the oldest uninvited one is dropped first
 };
 
 class Directory {
@@ -36,36 +36,35 @@ class Directory {
   static Result<std::unique_ptr<Directory>> open(PlatformStore& store, DirectoryOptions options);
 
   // --- people.cpp
-  // Finds or adds the person.
   Result<Person> sign_in(const Identity& identity);
   Result<Person> person(const std::string& id) const;
   Result<std::vector<Person>> members(const std::string& organisation) const;
-  // Their names, by user.
+  // Maps the user name of each former member to the person's name.
   Result<std::map<std::string, std::string>> former_members(const std::string& organisation) const;
   // Both refuse to leave an organisation without an administrator. Only an operator may remove the last one.
   Status set_administrator(const std::string& id, bool is_administrator);
   Status remove(const std::string& id, bool by_operator = false);
-  // Gives a platform user its present name and role. Fails for a person who was removed.
+  // Fills in a platform user's current user name and role. Fails for a person who was removed.
   Status complete(Caller& caller) const;
 
   // --- organisations.cpp
-  // The person becomes its administrator. It replaces the person's pending or rejected registration.
+  // The person becomes the administrator. The new registration replaces the person's pending or rejected one.
   Result<Organisation> register_organisation(const std::string& person_id, const Registration& form);
   Result<Organisation> organisation(const std::string& id) const;
   Result<std::vector<Organisation>> organisations() const;
   Result<Organisation> decide(const std::string& id, OrgState state, const std::string& reason);
-  // Of one that was approved; any other registers again.
+  // Only for an organisation that was approved. Any other changes its number by registering again.
   Result<Organisation> set_registry_number(const std::string& id, const std::string& number);
 
   // --- links.cpp
-  // Adds id, expiry and secret.
+  // Stores the link, and returns it with its id, expiry and secret filled in.
   Result<Link> make_link(Link link, Duration valid_for);
-  // The open ones of an organisation, or those for newcomers.
+  // The unused links of an organisation. An empty `organisation` selects the links for newcomers.
   Result<std::vector<Link>> links(const std::string& organisation) const;
   Status withdraw_link(const std::string& organisation, const std::string& id);
-  // Leaves the link unused. Refuses one of a suspended organisation.
+  // Does not use the link up. Refuses the link of a suspended organisation.
   Result<Link> find_link(std::string_view secret) const;
-  // Uses the link up for a person who is signed in. Without one it adds a person, called `name` or as the link says.
+  // Uses the link up for `person_id`. If that is empty, adds a new person, called `name` or else as the link says.
   Result<Person> redeem(std::string_view secret, const std::string& person_id = {}, const std::string& name = {});
 
  private:
@@ -80,7 +79,7 @@ class Directory {
 
 inline constexpr std::string_view link_prefix = "invite_";
 
-// The gateway completes it at each request.
+// A caller without an organisation yet. The gateway adds that at each request, by Directory::complete().
 Caller caller_of_person(const std::string& id);
 
 }  // namespace hansa::platform

@@ -1,4 +1,3 @@
-// Directory: registrations, and the operator's decisions on them.
 #include "hansa/types/platform_user.hpp"
 #include "messages/platform.hpp"
 #include "src/base/keys/key_text.hpp"
@@ -28,7 +27,7 @@ std::vector<Organisation> organisations_where(Transaction& db, const std::string
   return found;
 }
 
-// Only approval takes a name: a registration neither blocks one nor learns who is a customer.
+// Only approved organisations hold a name, so a registration can neither block a name nor find out who is a customer.
 Status check_name_is_free(Transaction& db, const std::string& name) {
   for (const auto& row :
        db.rows("SELECT name FROM organisations WHERE state NOT IN (?, ?)", {pending_state, rejected_state})) {
@@ -66,7 +65,7 @@ Status Directory::give_up_registration(const Person& who) {
   });
 }
 
-// Invited people and visitors are counted apart.
+// Invited people and visitors have separate limits, so that a flood of visitors can't block the invited.
 Status Directory::admit_registration(const Person& who) {
   return store_.transact([&](Transaction& db) -> Status {
     const auto now = options_.clock();
@@ -125,7 +124,7 @@ Result<Organisation> Directory::decide(const std::string& id, OrgState state, co
   });
 }
 
-// The log of changes follows updates of the state.
+// "state = state" fires the ChangeLog's trigger, which watches only that column.
 Result<Organisation> Directory::set_registry_number(const std::string& id, const std::string& number) {
   return store_.transact([&](Transaction& db) -> Result<Organisation> {
     if (const auto found = organisation(id); found && !found->was_approved())

@@ -1,4 +1,3 @@
-// Directory: people, and their roles.
 #include <algorithm>
 
 #include "hansa/types/api.hpp"
@@ -26,7 +25,7 @@ std::vector<Person> people_where(Transaction& db, const std::string& condition, 
   return people;
 }
 
-// A provider's name for a person may be anything, and is no reason to refuse the person.
+// A provider may give any text as a person's name. Clean it up, since an odd name is no reason to refuse the person.
 std::string one_short_line(const std::string& name) {
   auto line = cut_to_bytes(name, name_bytes_max);
   line.resize(utf8_length(line));
@@ -108,7 +107,8 @@ Status Directory::remove(const std::string& id, bool by_operator) {
   });
 }
 
-// A job keeps its user's name and has no role. It may submit only while that user may.
+// A caller that is a job keeps its user name and gets no role. It counts as suspended unless its user is a member of
+// the same, active organisation.
 Status Directory::complete(Caller& caller) const {
   return store_.transact([&](Transaction&) -> Status {
     const auto who = person(person_id_of(caller.user));

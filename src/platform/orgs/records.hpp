@@ -27,21 +27,21 @@ struct Registration {
 struct Organisation : Registration {
   std::string id;
   OrgState state = OrgState::pending;
-  std::string reason;  // the operator's, for a rejection or suspension
+  std::string reason;  // why the operator rejected or suspended it
   WallTime registered;
   std::int64_t members = 0;
 
   bool was_approved() const { return state == OrgState::approved || state == OrgState::suspended; }
 };
 
-// Who somebody is, by the word of a provider.
+// A person as an identity provider describes them.
 struct Identity {
-  std::string issuer;  // empty: this site, by a link
+  std::string issuer;  // empty for a person who came by a link, without a provider
   std::string subject;
-  std::string name;  // only shown
+  std::string name;  // for display only
 };
 
-// One who gave no name has the id as the name.
+// A person who gave no name has the id as the name.
 struct Person : Identity {
   std::string id;
   std::string organisation;  // its id; empty: none
@@ -49,7 +49,7 @@ struct Person : Identity {
   WallTime since;
 };
 
-// newcomer: to register an organisation. sign_in: for a person without a provider who has signed out.
+// A newcomer link lets a person register an organisation. A sign_in link lets a person without a provider back in.
 enum class LinkKind : std::uint8_t { newcomer, member, administrator, sign_in };  // stored by number
 constexpr std::string_view to_word(LinkKind kind) {
   constexpr std::string_view words[] = {"newcomer", "member", "administrator", "sign_in"};
@@ -61,12 +61,12 @@ struct Link {
   std::string id;
   LinkKind kind = LinkKind::newcomer;
   std::string organisation;
-  std::string person;   // whom it signs in
-  std::string name;     // for whom it is meant
-  std::string made_by;  // a person, with whose role it ends; empty: an operator
-  std::string token;    // the id of the maker's token, with which a sign-in by the link ends; empty: none
+  std::string person;   // the person whom a sign_in link signs in
+  std::string name;     // the name of the invited person
+  std::string made_by;  // the person who made it; it ends with that person's role. Empty: an operator
+  std::string token;    // the id of the token that made the link, if any; a sign-in by the link ends with it
   WallTime expires;
-  std::string secret;  // only of a link that was just made
+  std::string secret;  // set only in a link that was just made
 };
 
 }  // namespace hansa::platform

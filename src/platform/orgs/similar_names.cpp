@@ -17,7 +17,7 @@ constexpr std::pair<std::u32string_view, std::u32string_view> same_shapes[] = {
     {U"αικνορυχγϳ", U"aikvopuxyj"},                          // Greek small letters
     {U"օոսհՕՍ", U"onuhOU"},                                  // Armenian
     {U"ᎪᏴᏟᎠᎬᏀᎻᎫᏦᏞᎷᏢᏚᎢᏙᎳᏃ", U"ABCDEGHJKLMPSTVWZ"},            // Cherokee
-    {U"ーエカタトニハロ囗〇", U"一工力夕卜二八口口O"},       // Katakana, and Chinese characters that differ by a hair
+    {U"ーエカタトニハロ囗〇", U"一工力夕卜二八口口O"},       // Katakana, and Chinese characters of nearly equal shape
 };
 
 utf8proc_int32_t usual_shape(utf8proc_int32_t letter) {
@@ -28,7 +28,7 @@ utf8proc_int32_t usual_shape(utf8proc_int32_t letter) {
   return letter;
 }
 
-// Letters, marks and numbers.
+// Only the Unicode categories of letters, marks and numbers count.
 bool tells_names_apart(utf8proc_int32_t letter) {
   return std::string_view("LMN").find(utf8proc_category_string(letter)[0]) != std::string_view::npos;
 }
@@ -48,7 +48,7 @@ std::u32string shape_of(const std::string& name, LetterCase letters) {
 
 }  // namespace
 
-// Twice, because "I" is like both "i" and "l", which are not like each other.
+// Compares with and without case folding: "I" looks like both "i" and "l", but those two do not look alike.
 bool look_alike(const std::string& one, const std::string& other) {
   return shape_of(one, LetterCase::folded) == shape_of(other, LetterCase::folded) ||
          shape_of(one, LetterCase::kept) == shape_of(other, LetterCase::kept);

@@ -9,7 +9,7 @@ static Amount day_at(const Terms& terms) {
 }
 
 std::optional<Money> cost_of_day(const Quote& quote, std::uint32_t replicas) {
-  std::vector<QuoteLine> offers;  // the best of each site
+  std::vector<QuoteLine> offers;  // the best offer of each site
   for (const auto& offer : timely_offers(quote)) {
     if (std::ranges::count(offers, offer.site, &QuoteLine::site) == 0) offers.push_back(offer);
   }
@@ -36,7 +36,7 @@ std::optional<Money> cost_of_day(const Service& service) {
   if (sum.amount.is_zero()) return std::nullopt;
   const Amount mean{sum.amount.millionths / priced};
   Money day{{}, sum.currency};
-  // After a broken update, the older version may go on with more.
+  // After a failed update, the older version may keep more replicas running than the newest one asks for.
   const auto replicas = std::max<std::size_t>(service.newest().array.replicas, service.count(&Replica::stays_ready));
   for (std::size_t i = 0; i < replicas; ++i) day.amount += mean;
   return day;

@@ -8,9 +8,9 @@ namespace hansa::serving {
 
 inline constexpr double days_of_warning = 3;
 
-// Before it starts: the replicas take the timely offers in turn. Nothing without an offer that has a price.
+// An estimate before the start, with the replicas spread over timely_offers(). Nothing if no offer has a price.
 std::optional<Money> cost_of_day(const Quote& quote, std::uint32_t replicas);
-// At the mean price of its replicas. Nothing while none has a price.
+// The cost of a running service, at the mean price of its replicas. Nothing while no replica has a price.
 std::optional<Money> cost_of_day(const Service& service);
 
 // Sets `days_left` of each service. Those that share a budget use it up together.

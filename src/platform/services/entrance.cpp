@@ -13,7 +13,7 @@ void Entrance::connect(const ServiceName& service, AnswerTo<ReplicaStream> reply
   try_next(around_.clock().instant, last_request_);
 }
 
-// A replica that will be ended soon comes last, since its end would cut the request. Equal ones take turns.
+// A replica that will end soon is chosen last, since its end would cut the request. Equally busy replicas take turns.
 Replica* Entrance::choose(Instant now, const Request& request) {
   const auto service = services_.find(request.service);
   if (service == services_.end()) return nullptr;
@@ -76,7 +76,7 @@ void Entrance::refuse(std::uint64_t number) {
                                          : unreachable(ReasonCode::service_not_ready));
 }
 
-// A host that has just gone silent would keep a request waiting for half a minute.
+// Try another replica after a second: a host that has just gone silent would keep the request waiting for 30 s.
 bool Entrance::tick(Instant now) {
   std::vector<std::uint64_t> slow;
   for (const auto& [number, request] : requests_) {

@@ -20,7 +20,7 @@ class Entrance {
       : around_(around), services_(services), post_(std::move(post)) {}
 
   void connect(const ServiceName& service, AnswerTo<ReplicaStream> reply);
-  // False when no request waits.
+  // Tries another replica for each request that has waited too long. Returns false when no request waits.
   bool tick(Instant now);
 
  private:
@@ -28,7 +28,7 @@ class Entrance {
     ServiceName service;
     AnswerTo<ReplicaStream> reply;
     std::set<JobId> tried{};
-    std::map<JobId, Share> opening{};  // the places that it holds meanwhile
+    std::map<JobId, Share> opening{};  // the replicas being connected to, which count as busy meanwhile
     Instant last_try{};
     bool met_full_replica = false;
   };

@@ -1,4 +1,4 @@
-// FailureMail: reads the log of a replica that failed, and mails its end to the service's submitter.
+// FailureMail: reads the log of a replica that failed, and mails the end of that log to the service's submitter.
 #pragma once
 
 #include "src/platform/services/surroundings.hpp"
@@ -9,7 +9,7 @@ class FailureMail {
  public:
   FailureMail(JobView replica, Instant now) : replica_(std::move(replica)), begun_(now) {}
 
-  // False once the mail is sent. After a minute it goes with what has been read.
+  // Returns false once the mail is sent. After a minute, the mail is sent with as much of the log as has been read.
   bool tick(Instant now, const Surroundings& around);
 
  private:

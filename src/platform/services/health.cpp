@@ -16,7 +16,7 @@ constexpr Duration check_time_max = 10s;
 constexpr unsigned failed_checks_max = 3;
 constexpr std::size_t status_line_bytes = std::string_view("HTTP/1.1 200").size();
 
-// 0 if that is not HTTP.
+// Returns 0 if the response is not HTTP.
 unsigned status_in(std::string_view response) {
   unsigned status = 0;
   if (response.starts_with("HTTP/1.") && response.size() >= status_line_bytes)
@@ -58,7 +58,7 @@ void Health::follow(Instant now, const std::string& path) {
   end_check(now, has_passed ? Reason() : Reason(ReasonCode::replica_unhealthy, {{"status", status}}));
 }
 
-// A replica whose connections are all taken is busy, and not broken.
+// A replica whose connections are all taken is only busy, so that check does not count as failed.
 void Health::end_check(Instant now, Reason problem) {
   check_.reset();
   if (problem.code == ReasonCode::stream_too_many) {

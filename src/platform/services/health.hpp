@@ -11,16 +11,16 @@ class Health {
 
   // Begins or continues a check. Without a `path`, any response below 500 to "/" counts as ready.
   void tick(Instant now, const std::string& path, const Connect& connect);
-  // A request could not reach the server. It gets none until it has passed a check.
+  // Call this when a request could not reach the server. The replica gets no requests until it has passed a check.
   void doubt(Instant now, Reason why);
 
   bool is_ready() const { return is_ready_; }
   bool was_ready() const { return last_ready_.has_value(); }
-  // Ready before, but not for a minute now.
+  // True if the replica was once ready, but has not been for a minute.
   bool is_failing(Instant now) const;
-  // Ready before, and without any response for five minutes.
+  // True if the replica was once ready, but has given no response at all for five minutes.
   bool is_dead(Instant now) const;
-  // Empty while it is ready.
+  // Why the replica is not ready; empty while it is.
   const Reason& problem() const { return problem_; }
 
  private:

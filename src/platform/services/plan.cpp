@@ -12,7 +12,7 @@ std::size_t count_ready(const std::vector<PlannedReplica>& replicas, bool are_le
   return static_cast<std::size_t>(std::ranges::count_if(replicas, counts));
 }
 
-// Of those that stay and of those that leave, the ready ones are kept first, then the started ones, then the oldest.
+// Staying and leaving replicas are counted apart. In each group, keep the ready first, then the started, then the old.
 VersionPlan plan_version(std::vector<PlannedReplica> replicas, std::size_t needed) {
   const auto rank = [](const PlannedReplica& each) { return std::tuple(!each.is_ready, !each.has_started, each.id); };
   std::ranges::sort(replicas, {}, rank);
@@ -39,7 +39,7 @@ Quote within_budget(Quote quote) {
 
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions) {
   std::vector<VersionPlan> plans(versions.size());
-  std::size_t covered = 0;  // by newer versions
+  std::size_t covered = 0;  // the ready replicas of newer versions
   bool is_newer_running = false;
   bool needs_fallback = versions.back().is_on_trial;
   for (auto i = versions.size(); i-- > 0;) {

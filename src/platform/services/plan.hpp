@@ -18,33 +18,33 @@ struct PlannedReplica {
 // One array of the service. An update adds another.
 struct PlannedVersion {
   std::uint32_t wanted = 0;
-  bool may_work = false;  // a replica of it has been ready, or that is not known
+  bool may_work = false;  // one of its replicas has been ready, or may have been before the daemon restarted
   std::vector<PlannedReplica> replicas;
-  bool is_on_trial = false;  // it has not yet served for long enough to do without the version before it
-  bool is_failing = false;   // a replica has failed, and none has lasted since
+  bool is_on_trial = false;  // it has not served for long enough yet to drop the version before it
+  bool is_failing = false;   // a replica has failed, and no replica has stayed ready for long since
 };
 
 struct VersionPlan {
   bool starts_one = false;
-  bool is_replaced = false;  // it ends when its replicas have
+  bool is_replaced = false;  // the version is to be cancelled once its last replica has ended
   std::vector<JobId> surplus;
 };
 
-// For each version, the oldest first. An older version gives up one replica for each ready one of a newer version.
+// Returns a plan for each version, oldest first. An older version gives up one replica for each ready newer replica.
 // While the newest is on trial, one older version is kept without replicas. It starts again if the newest fails.
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions);
 
-// When each replica needs its successor. `ends` has the ends of their terms in ascending order. Replicas that would end
-// together are renewed one after the other, so that the service needs only one spare place.
+// When each replica needs its successor. `ends` has the ends of their time limits (`term`), ascending. Replicas that
+// would end together are renewed one after the other, so that the service needs room for only one more replica.
 std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term);
 
-// The sites that a new replica should keep away from, given the number of its siblings at each. It shares a site only
-// with as few as the offers allow that would start it soon, and that its budget can pay.
+// The sites that a new replica should avoid, given how many of its siblings run at each. Among the sites that could
+// start it soon and within its budget, find the lowest number of siblings. Every site with more is avoided.
 std::vector<SiteName> sites_to_avoid(const Quote& quote, const std::map<SiteName, unsigned>& siblings);
 // The offers within --max-cost that start at most a quarter of an hour after the earliest, the best first.
 std::vector<QuoteLine> timely_offers(const Quote& quote);
 
-// How long a version waits with its next start after so many failures in a row.
+// How long a version waits before it starts another replica, after `failures` failures in a row.
 Duration pause_after(unsigned failures);
 inline constexpr unsigned failures_until_pause = 3;
 

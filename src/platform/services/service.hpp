@@ -9,12 +9,12 @@ namespace hansa::serving {
 
 struct Replica {
   JobView job;
-  Instant first_seen{};            // in this run of its job
-  std::optional<Instant> started;  // or when this daemon first saw it run
-  Instant ends = end_of_time;      // its term
+  Instant first_seen{};            // when the current run of its job was first listed
+  std::optional<Instant> started;  // when this daemon first saw it run
+  Instant ends = end_of_time;      // when its time limit is reached
   Health health;
   bool is_leaving = false;         // it needs a successor
-  std::optional<Instant> retired;  // it gets no more requests
+  std::optional<Instant> retired;  // since when it gets no more requests
   Instant next_cancel{};
   bool has_lasted = false;  // it was ready for long enough to count as a good start
   std::uint64_t last_turn = 0;
@@ -36,14 +36,14 @@ struct Version {
   std::optional<std::int32_t> next_task;
 
   Awaited<ApiAnswer> list;
-  std::optional<JobView> view;  // of the array, from the latest list
-  Awaited<ApiAnswer> quote;     // for the next start
+  std::optional<JobView> view;  // the array as the latest list showed it
+  Awaited<ApiAnswer> quote;     // the offers for the next replica
   Awaited<ApiAnswer> start;
-  bool is_list_outdated = true;  // a replica has started since it was asked for
+  bool is_list_outdated = true;  // the array was changed after the latest list was asked for
 
   unsigned failures = 0;  // in a row
   std::string last_failure;
-  std::map<SiteName, Instant> failed_at;  // the latest at each site
+  std::map<SiteName, Instant> failed_at;  // when a replica last failed at each site
   Instant next_start{};
 };
 
@@ -51,10 +51,10 @@ struct Service {
   std::map<std::uint64_t, Version> versions;  // by the number of the array; never empty
   std::shared_ptr<Traffic> traffic = std::make_shared<Traffic>();
   std::optional<FailureMail> failure_mail;
-  std::optional<double> days_left;  // that its budget pays for
+  std::optional<double> days_left;  // for how many more days its budget can pay
   bool is_warned_of_money = false;
-  bool is_suspended = false;          // its organisation
-  std::optional<Instant> last_ready;  // nothing again once its users are told that it is down
+  bool is_suspended = false;          // its organisation is suspended
+  std::optional<Instant> last_ready;  // reset when the mail that the service is down is sent
 
   const Version& newest() const { return versions.rbegin()->second; }
   const JobRequest& request() const { return *newest().array.request; }

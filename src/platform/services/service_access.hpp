@@ -18,7 +18,7 @@ struct ServiceName {
   std::string party;  // an organisation, or a user who has none
   std::string name;
 
-  // "/serve/OWNER/NAME". Two owners may look the same in it; the key tells their services apart.
+  // Returns "/serve/OWNER/NAME". Two owners may get the same path; a request's key then decides which service is meant.
   std::string path() const;
   auto operator<=>(const ServiceName&) const = default;
 };
@@ -26,7 +26,7 @@ struct ServiceName {
 ServiceName service_of(const JobRequest& request);
 ServiceName service_of(const Caller& caller, const std::string& name);
 
-// How one request went, for the service's figures.
+// How one request went, for the service's statistics.
 struct ServedRequest {
   bool has_failed = false;
   std::optional<Duration> delay;  // until the head of the response
@@ -50,19 +50,19 @@ class ServiceAccess {
 
   // The service that the key opens. An error of kind `refused` means that the key is not valid.
   virtual Result<ServiceName> open_with(std::string_view key) const = 0;
-  // To the least busy replica that is ready.
+  // Opens a stream to the least busy replica that is ready.
   virtual void connect(const ServiceName& service, AnswerTo<ReplicaStream> answer) = 0;
 
-  // Whether the caller may submit this array. Returns the replicas of the service that it updates, or 0 for a new one.
+  // Fails unless the caller may submit this array. Returns the replica count of the service that it updates, or else 0.
   virtual Result<std::uint32_t> may_submit(const Caller& caller, const JobRequest& request) const = 0;
   // The arrays of one of the caller's services, the oldest first.
   virtual Result<std::vector<JobName>> arrays_of(const Caller& caller, const std::string& name) const = 0;
-  // As JSON.
+  // Answers with the caller's services as JSON.
   virtual void list(const Caller& caller, AnswerTo<std::string> answer) = 0;
-  // About what these offers would charge for a day of the array's replicas. Nothing without an offer that has a price.
+  // Estimates what these offers would charge for a day of `replicas` replicas. Nothing if no offer has a price.
   virtual std::optional<Money> cost_of_day(const Quote& quote, std::uint32_t replicas) const = 0;
 
-  // These may wait for the disk.
+  // The calls about keys may wait for the disk.
   virtual Result<nlohmann::ordered_json> create_key(const Caller& caller, const NewServiceKey& key) = 0;
   virtual nlohmann::ordered_json list_keys(const Caller& caller) const = 0;
   virtual Status revoke_key(const Caller& caller, const std::string& id) = 0;

@@ -9,7 +9,7 @@ namespace {
 constexpr Duration without_end = std::chrono::days(36'500);
 constexpr std::size_t keys_per_party_max = 200;
 
-// In the book, a key's account is the name of its service, a space, and its own name.
+// A key is stored as a Token, whose `account` holds the service's name, a space, and the key's name.
 ServiceKey key_of(const Token& token) {
   const auto space = std::min(token.account.find(' '), token.account.size());
   const bool ends = std::chrono::milliseconds(token.expires.unix_ms - token.created.unix_ms) < without_end;

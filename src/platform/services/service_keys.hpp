@@ -1,4 +1,4 @@
-// ServiceKeys: the keys that open services. They have a book of their own, so no route of the API knows them.
+// ServiceKeys: the keys that open services. They have their own TokenBook, so the API never accepts one as a token.
 //
 // A key belongs to the organisation or user whose service it opens. It outlasts the service and the person who made it.
 // Any thread.
@@ -15,16 +15,16 @@ struct ServiceKey {
   std::string maker;
   std::string name;
   WallTime created;
-  WallTime expires;  // not known: never
+  WallTime expires;  // unknown if the key never expires
 };
 
 class ServiceKeys {
  public:
   explicit ServiceKeys(TokenBook& book) : book_(book) {}
 
-  // With the text that its holder sends.
+  // Returns the key's record, and the secret that its holder sends with each request.
   Result<std::pair<ServiceKey, std::string>> create(const Caller& caller, const NewServiceKey& key);
-  // The caller's own, and for an administrator those of the organisation.
+  // The caller's own keys. An administrator gets all keys of the organisation.
   std::vector<ServiceKey> list(const Caller& caller) const;
   bool has_keys_of_others(const Caller& caller, const ServiceName& service) const;
   Status revoke(const Caller& caller, const std::string& id);

@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// After an administrator's update, the person who submitted the older version still has a say until that has ended.
+// After an administrator's update, the submitter of the older version may act on the service until that version ends.
 bool has_a_say(const Caller& caller, const std::vector<RunIndex::ServiceArray>& arrays) {
   return std::ranges::any_of(arrays, [&](const auto& each) { return speaks_for(caller, each.id, *each.request); });
 }

@@ -14,7 +14,7 @@ class Services final : public ServiceAccess {
  public:
   explicit Services(Surroundings around);
 
-  // Once the controller runs, and when a service has been submitted.
+  // Makes the supervisor read the services' arrays. Call it once the controller runs, and after each submission of one.
   void look() const;
 
   Result<ServiceName> open_with(std::string_view key) const override;

@@ -10,10 +10,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration start_time_max = 20min;  // until a replica that runs is ready
+constexpr Duration start_time_max = 20min;  // a running replica must become ready within this time
 constexpr Duration good_start = 10min;      // a replica that ends sooner has failed
 constexpr Duration drain_time_max = 15min;
-constexpr Duration wait_apart_max = 20min;  // of a replica that keeps away from the sites of its siblings
+constexpr Duration wait_apart_max = 20min;  // how long a replica may wait for a site without siblings
 
 void update(Now now, const JobView& job, Replica& replica) {
   if (job.epoch != replica.job.epoch || replica.job.state.empty()) {
@@ -46,7 +46,7 @@ void mark_leaving(Instant now, Version& version) {
     running[i]->is_leaving = running[i]->is_leaving || now >= renewals[i] || running[i]->has_notice();
 }
 
-// After a restart, a silent host has a minute to be heard again.
+// The host of a replica in state UNKNOWN gets a minute to answer, since it may only be this daemon that has restarted.
 bool is_lost(Instant now, const Replica& replica) {
   const bool is_unheard = replica.job.state == "UNKNOWN" && !replica.health.is_ready();
   return replica.health.is_failing(now) || (is_unheard && now > replica.first_seen + 1min);
@@ -64,7 +64,7 @@ PlannedVersion planned(Instant now, const Version& version) {
   return planned;
 }
 
-// A site at which a replica has just failed counts as fuller than any other. Otherwise it would get every next one.
+// A site where a replica failed in the last hour counts as full. Otherwise, being empty, it would get each new replica.
 std::map<SiteName, unsigned> siblings_by_site(Instant now, const Version& version) {
   std::map<SiteName, unsigned> siblings;
   for (const auto& [site, failed] : version.failed_at) {
@@ -77,7 +77,7 @@ std::map<SiteName, unsigned> siblings_by_site(Instant now, const Version& versio
   return siblings;
 }
 
-// The next replica can keep away from it only when it has a site.
+// The next start waits up to 5 s until each replica has a host, because only then can it avoid those hosts.
 bool is_being_placed(Instant now, const Version& version) {
   return std::ranges::any_of(version.replicas, [now](const auto& each) {
     return each.second.job.host.empty() && now < each.second.first_seen + 5s;
@@ -131,7 +131,7 @@ bool Supervisor::tick() {
   return entrance_.tick(now.instant) || !services_.empty() || has_stray_replicas_ || !stopped_.empty();
 }
 
-// An array that is older than this supervisor may have served well.
+// An array that is found at the first look may have served well before the restart, so it counts as `may_work`.
 void Supervisor::look_at_arrays() {
   std::set<JobId> arrays;
   for (auto& array : around_.jobs.service_arrays()) {
@@ -156,8 +156,8 @@ void Supervisor::forget_versions_except(const std::set<JobId>& arrays) {
   std::erase_if(services_, [](const auto& each) { return each.second.versions.empty(); });
 }
 
-// They would cost money, and nobody could reach them. A cancel of only the pending jobs leaves such replicas, and so
-// does a restore from a backup that is older than their array.
+// Cancels replicas whose array is gone: they cost money, and nobody can reach them. They are left by a cancel of only
+// the pending jobs, or by a restore from a backup that is older than their array.
 void Supervisor::end_stray_replicas(Instant now) {
   if (!has_stray_replicas_ || now < next_stray_cancel_) return;
   next_stray_cancel_ = now + 10s;
@@ -168,7 +168,7 @@ void Supervisor::end_stray_replicas(Instant now) {
   }
 }
 
-// A list that was asked for before a start was answered lacks the new replica, so it is dropped.
+// Drops a list of tasks that was asked for before a start was answered, because it lacks the new replica.
 void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool asks) {
   if (version.start.take()) version.list = {};
   if (version.start.is_open()) return;
@@ -179,7 +179,7 @@ void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool 
   around_.controller(submitter_of(*version.array.request), tasks, version.list.ask());
 }
 
-// A replica may have ended before any list shows it. The number of the array's waiting task tells that it existed.
+// A replica may end before any list shows it. Every task below the array's waiting task has existed, so add those.
 void Supervisor::add_new_replicas(const JobView& array, Version& version) const {
   const auto waiting = parse_array(array.array_waiting);
   if (!waiting || waiting->empty()) return;
@@ -219,7 +219,7 @@ void Supervisor::check_replicas(Instant now, Service& service, Version& version)
   for (auto& [id, replica] : version.replicas) {
     if (replica.retired) end_retired(now, version, replica);
     if (is_ending(replica)) continue;
-    if (service.is_suspended) replica.retired = now;  // its address is closed, so it would cost money for nothing
+    if (service.is_suspended) replica.retired = now;  // it gets no requests, but would still cost money
     const bool waits_apart = replica.job.request->wishes.excluded != request.wishes.excluded && !replica.started;
     if (waits_apart && replica.job.state == "PENDING" && now > replica.first_seen + wait_apart_max)
       replica.retired = now;
@@ -265,7 +265,7 @@ void Supervisor::follow_plan(Instant now, Service& service) {
   }
 }
 
-// With siblings, a quote first shows whether another site can start it.
+// If the replica has siblings, a quote is fetched first, to see whether a site without them could start it.
 void Supervisor::start_replica(Instant now, Version& version) {
   const bool is_free_to_start = version.view->reason.code == ReasonCode::array_task_limit;
   if (version.is_list_outdated || !is_free_to_start || now < version.next_start || is_being_placed(now, version))
@@ -284,7 +284,7 @@ void Supervisor::start_replica(Instant now, Version& version) {
                      version.start.ask());
 }
 
-// A replica under notice is left to its host: a run that the host ends costs less than one that is cancelled.
+// A replica that is being reclaimed is left to its host: a run that the host ends costs less than a cancelled one.
 void Supervisor::end_retired(Instant now, const Version& version, Replica& replica) const {
   if (now < replica.next_cancel || replica.job.state == "COMPLETING") return;
   if (now < *replica.retired + drain_time_max && (replica.open_requests() > 0 || replica.has_notice())) return;
@@ -310,7 +310,7 @@ void Supervisor::tell_if_down(Instant now, Service& service) const {
                 .is_about_money = lacks_money});
 }
 
-// An array shows only the counts of its tasks, so the operator's reason is read from a replica.
+// Mails the reason for which an operator stopped a service. Only a replica has that reason; its array has just counts.
 void Supervisor::tell_of_operators_stops() {
   for (auto& stopped : stopped_) {
     const auto answer = stopped.take();
@@ -324,7 +324,7 @@ void Supervisor::tell_of_operators_stops() {
   std::erase_if(stopped_, [](const auto& each) { return !each.is_open(); });
 }
 
-// A warning comes again only after the budget has lasted for a day longer than it warns of.
+// Warns once when a budget runs low. It warns again only after the budget was a full day above the threshold.
 void Supervisor::follow_budgets(Instant now) {
   if (const auto answer = budgets_.take(); answer && *answer) {
     note_days_left(std::get<BillingAnswer>(**answer).report->budgets, services_);

@@ -14,7 +14,7 @@ class Supervisor final : public AdapterState {
   Supervisor(const Surroundings& around, Entrance::Post post);
 
   bool tick() override;
-  // Learns of the arrays that have come, changed or gone.
+  // Reads the services' arrays from the job index, to find those that are new, changed or gone.
   void look_at_arrays();
 
   const ServiceMap& services() const { return services_; }

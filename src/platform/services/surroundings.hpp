@@ -1,4 +1,4 @@
-// What services need of the daemon around them. All that is referred to outlives the adapters.
+// What services need of the daemon around them. Everything referred to here must outlive the actors of `adapters`.
 #pragma once
 
 #include <future>
@@ -40,7 +40,7 @@ inline Caller submitter_of(const JobRequest& request) {
   return {.user = request.user, .account = home.account, .kind = kind};
 }
 
-// An answer that an actor looks for at its next ticks. This object may be destroyed before the answer comes.
+// An answer that an actor polls for at each tick. This object may be destroyed before the answer comes.
 template <class T>
 class Awaited {
  public:
@@ -51,7 +51,7 @@ class Awaited {
     answer_ = told_->get_future();
     return [told = told_](Result<T> result) { told->set_value(std::move(result)); };
   }
-  // Nothing until it has come.
+  // Returns the answer once, and nothing while it has not come.
   std::optional<Result<T>> take() {
     if (!is_open() || answer_.wait_for(Duration{0}) != std::future_status::ready) return std::nullopt;
     return answer_.get();

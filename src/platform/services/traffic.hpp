@@ -1,4 +1,4 @@
-// Traffic: what a service has been asked since the daemon started. Any thread.
+// Traffic: counts a service's requests and errors since the daemon started. Any thread.
 #pragma once
 
 #include <mutex>
@@ -13,7 +13,7 @@ class Traffic {
   struct Figures {
     std::uint64_t requests = 0;
     std::uint64_t errors = 0;
-    std::optional<Duration> delay;  // the median of the latest thousand
+    std::optional<Duration> delay;  // the median of the latest 1,000 requests
   };
 
   void count(const ServedRequest& request);

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view token_prefix = "hansap_";
 constexpr std::string_view sign_in_prefix = "hansas_";
-constexpr std::size_t id_size = 12;  // an operator's token has 8
+constexpr std::size_t id_size = 12;  // longer than the 8 characters of an operator's token id
 
 constexpr const char* schema = R"(
 CREATE TABLE credentials (
@@ -35,7 +35,7 @@ CREATE TRIGGER sponsor_demoted AFTER UPDATE OF is_administrator ON people WHEN N
   BEGIN DELETE FROM credentials WHERE sponsor = new.id; END;
 )";
 
-// A part of its own, so that 0.3.0 can still open the store.
+// These columns are a separate migration, so that release 0.3.0 can still open the store.
 constexpr const char* password_columns = R"(
 ALTER TABLE people ADD COLUMN reset_by TEXT NOT NULL DEFAULT '';
 ALTER TABLE people ADD COLUMN email TEXT NOT NULL DEFAULT '';
@@ -62,7 +62,7 @@ std::vector<Credential> valid_where(Transaction& db, WallTime now, const std::st
   return found;
 }
 
-// An administrator who makes a link for a colleague could be the one who uses it.
+// An administrator could use a colleague's sign-in link in person, so that sign-in must end with the maker's role.
 std::string sponsor_of(const Link& link) {
   const bool is_for_colleague = link.kind == LinkKind::sign_in && link.made_by != link.person;
   return is_for_colleague ? link.made_by : std::string();
@@ -109,7 +109,7 @@ Result<Credential> Credentials::add(Transaction& db, Credential made) {
   return made;
 }
 
-// A sign-in with the maker's rights and expiry, not stored yet.
+// Returns a sign-in with the maker's rights and expiry, without storing it.
 Result<Credential> Credentials::child_of(Transaction& db, const std::string& maker_id, const std::string& name) const {
   const auto found = with_id(db, maker_id);
   if (!found) return found.error();
@@ -136,7 +136,7 @@ Result<Credential> Credentials::sign_in(const std::function<Result<Person>()>& i
       made.expires = std::min(made.expires, tokens.front().expires);
     }
     auto added = add(db, made);
-    // The member must notice a reset that somebody else has opened.
+    // End the member's other sign-ins, so that the member notices if somebody else has opened the reset link.
     if (added && added->resets) end_other_sign_ins(db, *added);
     return added;
   });

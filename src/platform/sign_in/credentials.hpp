@@ -26,49 +26,50 @@ struct Credential {
   std::string name;       // what it is for, in its maker's words
   bool is_token = false;  // else a sign-in
   bool reads_only = false;
-  std::string parent;   // the token that it ends with; empty: none
-  std::string sponsor;  // the administrator whose link it stems from, and with whose role it ends; empty: none
+  std::string parent;   // the id of the token with which this credential ends; empty: none
+  std::string sponsor;  // the administrator whose link it stems from, if any; it ends when that person loses the role
   WallTime created;
   WallTime expires;
-  std::string secret;   // only of one that was just made
-  bool resets = false;  // it came by another's sign-in link, and has set no password yet
+  std::string secret;   // set only in a credential that was just made
+  bool resets = false;  // it came by a sign-in link that another person made, and has set no password yet
 };
 
 inline constexpr Duration token_life_usual = std::chrono::hours(24 * 30);
-// Of one person: tokens, direct sign-ins, and sign-ins by each token. The oldest sign-in makes room.
+// The limit per person, counted apart for tokens, direct sign-ins and each token's sign-ins. The oldest sign-in yields.
 inline constexpr std::int64_t credentials_max = 20;
 
 class Credentials {
  public:
-  // After the Directory, whose table of people it refers to.
+  // Open the Directory first: the credentials refer to its table of people.
   static Result<std::unique_ptr<Credentials>> open(PlatformStore& store, std::function<WallTime()> clock);
   static bool is_secret(std::string_view text);
 
-  // For the person whom a provider or a link names. What `identify` changes in the store is undone if this fails, so
-  // that a full disk uses no link up.
+  // Signs in the person whom `identify` returns. If the sign-in fails, what `identify` changed in the store is undone,
+  // so that a full disk does not use a link up.
   Result<Credential> sign_in(const std::function<Result<Person>()>& identify, const std::string& name, Duration life,
                              const Link& link = {});
-  // A further sign-in, which expires with its maker.
+  // Makes another sign-in from the credential `maker_id`. Both expire together.
   Result<Credential> sign_in_with(const std::string& maker_id, const std::string& name);
-  // Without a life: the usual one, or what the maker allows.
+  // Without `life`, the token lasts for token_life_usual, or less if it stems from a token that expires sooner.
   Result<Credential> make_token(const std::string& maker_id, const std::string& name, bool reads_only,
                                 std::optional<Duration> life);
 
-  // Link::token of a sign-in link that is made with this credential. Refuses one that would outlast a sponsor.
+  // Returns Link::token for a sign-in link made with this credential. Refuses a credential that has a sponsor, since
+  // the link would outlast the sponsor's role.
   Result<std::string> token_for_link(const std::string& id) const;
 
   Result<Credential> find(std::string_view secret) const;
-  // The newest first. Without a person: the newest 1,000 tokens of all people, and as many sign-ins.
+  // The newest first. An empty `person` lists the newest 1,000 tokens of all people, and as many sign-ins.
   Result<std::vector<Credential>> list(const std::string& person) const;
-  // The newest 1,000 tokens and sign-ins of its members.
+  // The newest 1,000 tokens and sign-ins of the organisation's members.
   Result<std::vector<Credential>> list_of_organisation(const std::string& organisation) const;
-  // Without a person: anybody's.
+  // With an empty `person`, the credential may be anybody's.
   Status revoke(const std::string& person, const std::string& id);
-  // Leaves a token as it is.
+  // Deletes a sign-in. Does nothing if `id` is a token.
   Status sign_out(const std::string& id);
-  // Empty when the person has none.
+  // The person's mail address; empty if there is none.
   std::string address_of(const std::string& person) const;
-  // As a provider names it. What is no mail address is ignored.
+  // Stores the mail address that an identity provider gave. A text that is not an address is ignored.
   Status note_address(const std::string& person, const std::string& address);
 
  private:

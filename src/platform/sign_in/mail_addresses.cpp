@@ -18,7 +18,7 @@ std::string mail_address(const std::string& typed) {
   return is_whole && text.size() <= 254 && text.find('.', at + 2) != text.npos ? text : "";
 }
 
-// A contact may also have a name and a phone number.
+// An organisation's contact is free text, which may also hold a name and a phone number.
 static std::string first_address_in(const std::string& contact) {
   const auto text = folded_text(contact);
   const auto at = text.find('@');

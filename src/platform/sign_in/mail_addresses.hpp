@@ -1,4 +1,3 @@
-// The mail addresses of a platform's people.
 #pragma once
 
 #include <set>
@@ -8,11 +7,11 @@ namespace hansa::platform {
 
 class PlatformStore;
 
-// In small letters of the usual width, without spaces around it. Empty unless it is one address, which no mailer takes
-// for an option, a file or a command.
+// Returns the address trimmed, in lower case and without full-width letters. Returns "" unless the text is exactly one
+// address that no mailer could take for an option, a file or a command.
 std::string mail_address(const std::string& typed);
 
-// The member's own. Without one: those of the organisation's administrators, and the first in its contact.
+// The member's address. If there is none: the administrators' addresses, and the first in the organisation's contact.
 std::set<std::string> addresses_of(PlatformStore& store, const std::string& organisation,
                                    const std::string& member = {});
 

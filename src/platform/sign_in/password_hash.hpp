@@ -1,5 +1,4 @@
-// Passwords under libsodium's Argon2id: each hash takes 64 MiB and two passes. The width of letters makes no
-// difference.
+// Hashes passwords with libsodium's Argon2id: 64 MiB and two passes each. Full-width letters count as ordinary ones.
 #pragma once
 
 #include <string>
@@ -9,9 +8,9 @@
 namespace hansa::platform {
 
 Status check_new_password(const std::string& password, const std::string& email);
-// With its salt and its costs.
+// The returned text includes the salt and the cost parameters.
 Result<std::string> hash_password(const std::string& password);
-// Takes as long without a hash, so that the time does not tell who has an account.
+// Takes just as long for an empty `hash`, so that the timing does not tell who has an account.
 bool matches_hash(const std::string& password, const std::string& hash);
 
 }  // namespace hansa::platform

@@ -11,7 +11,7 @@ namespace hansa::platform {
 namespace {
 
 constexpr Duration life_by_password = std::chrono::hours(24 * 30);
-constexpr std::int64_t reset_ms_max = 3'600'000;  // after that, a browser that was left open resets nothing
+constexpr std::int64_t reset_ms_max = 3'600'000;  // a reset link's sign-in may skip the old password for this long
 
 ThrottleOptions attempts(double burst, double per_minute) {
   return {burst, per_minute, 600, 600, 16'384};
@@ -37,7 +37,7 @@ Status store_password(Transaction& db, const Credential& by, const std::string& 
 
 }  // namespace
 
-// One source alone can't use an account's attempts up, and so can't lock its owner out.
+// One source's limit for an account (`pairs_`) is below the account's own, so one attacker can't lock the owner out.
 Passwords::Passwords(PlatformStore& store, Credentials& credentials, std::function<Instant()> clock,
                      AdapterHost& adapters)
     : store_(store),
@@ -134,7 +134,7 @@ void Passwords::set(const std::string& credential, const PasswordForm& form, con
   if (!before->may_set) return done(before->may_set);
   if (auto sound = check_new_password(form.password, form.email); !sound) return done(sound);
   const auto work = [this, before, form] { return replace(*before, form); };
-  // Apart from the attempts of visitors, who could otherwise keep people from setting a password.
+  // Changes have their own throttle, so that visitors' failed sign-ins can't keep people from setting a password.
   if (!admits(changes_, before->credential.person)) return done(overloaded(ReasonCode::password_attempts));
   run<Unit>(form, work, done);
 }

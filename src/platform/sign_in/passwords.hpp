@@ -1,8 +1,8 @@
-// Passwords: how people without an identity provider come back.
+// Passwords: how people without an identity provider sign in again.
 //
-// A password never gives more than the sign-in that set it: nothing that stems from a token sets one, and one that
-// stems from a colleague's link ends with that colleague's role. Any thread. A call with `done` never blocks, and
-// answers within 15 s. Two hashes run at once, outside any transaction.
+// A password never gives more than the sign-in that set it. So a token, or a sign-in made with one, can't set a
+// password, and a password set through an administrator's link ends with that administrator's role. Any thread. A call
+// with `done` never blocks, and answers within 15 s. Two hashes run at once, outside any transaction.
 #pragma once
 
 #include <mutex>
@@ -18,10 +18,10 @@ struct PasswordForm {
   std::string password;
   std::string current;  // the password that it replaces
   std::string device;
-  std::string source;  // whose attempts count together: a network address, or a person
+  std::string source;  // the key for rate limits: a network address, or a person
 };
 
-// Of a person, as one of its credentials sees it.
+// A person's password, and whether `credential` may change it.
 struct PasswordState {
   Credential credential;
   std::string email;
@@ -35,7 +35,7 @@ class Passwords {
   Passwords(PlatformStore& store, Credentials& credentials, std::function<Instant()> clock, AdapterHost& adapters);
 
   void sign_in(const PasswordForm& form, const AnswerTo<Credential>& done);
-  // Signs in the person whom `enrol` adds. What that changes is undone if this fails.
+  // Signs in the person whom `enrol` adds, with this password. If that fails, the changes of `enrol` are undone.
   void apply(const PasswordForm& form, const std::function<Result<Person>()>& enrol, const AnswerTo<Credential>& done);
   // A replacement or reset ends the person's other sign-ins, and open sign-in links. Tokens stay.
   void set(const std::string& credential, const PasswordForm& form, const AnswerTo<Unit>& done);
@@ -57,7 +57,7 @@ class Passwords {
   PlatformStore& store_;
   Credentials& credentials_;
   const std::function<Instant()> clock_;
-  std::mutex mutex_;  // of the throttles
+  std::mutex mutex_;  // guards the throttles
   Throttle sources_, pairs_, accounts_, applications_, changes_;
   const Adapter<> adapter_;
 };

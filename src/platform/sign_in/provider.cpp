@@ -16,13 +16,13 @@
 namespace hansa::platform {
 namespace {
 
-constexpr auto step_time_max = std::chrono::seconds(15);  // the page waits for 20
+constexpr auto step_time_max = std::chrono::seconds(15);  // the web page waits for 20 s
 
 Error helper_failure(const Reason& why) {
   return internal_error({ReasonCode::sign_in_helper_failed, {{"why", why}}});
 }
 
-// The socket becomes its standard input and output.
+// The socket becomes the standard input and output of hansa-oidc.
 Result<pid_t> start_helper(const Fd& socket) {
   const pid_t pid = start_subprocess(
       {.words = {helper_path("hansa-oidc")}, .descriptors = {socket.get(), socket.get(), STDERR_FILENO}});
@@ -64,7 +64,7 @@ Provider::Answer Provider::run(const Fields& fields, Deadline deadline) const {
   const Fd ours(ends[0]);
   const auto pid = start_helper(Fd(ends[1]));
   if (!pid) return pid.error();
-  // A few kB, which the socket's buffer takes.
+  // The request has only a few kB and fits into the socket's buffer, so this write does not block.
   write_all(ours.get(), nlohmann::json(fields).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   ::shutdown(ours.get(), SHUT_WR);
   auto answer = read_answer(ours.get(), deadline);

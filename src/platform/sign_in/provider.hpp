@@ -21,7 +21,7 @@ class Provider {
   using Fields = std::map<std::string, std::string>;
   using Answer = Result<nlohmann::json>;
 
-  // `client` goes with each step.
+  // The fields of `client` are added to the request of each step.
   Provider(std::string title, Fields client, AdapterHost& adapters)
       : title_(std::move(title)),
         client_(std::move(client)),
@@ -40,7 +40,7 @@ class Provider {
   const std::string title_;
   const Fields client_;
   const std::atomic<bool>& stopping_;
-  const Adapter<> adapter_;  // shared by step: a flood of one kind leaves room for the others
+  const Adapter<> adapter_;  // each kind of step has its own share, so a flood of one leaves room for the others
 };
 
 }  // namespace hansa::platform

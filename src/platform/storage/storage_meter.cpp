@@ -24,7 +24,7 @@ class StorageMeter::Readings final : public AdapterState {
   }
 
  private:
-  // Without a price, an organisation may still owe for earlier days.
+  // Reports 0 bytes while storage is free, and not nothing: an organisation may still owe for earlier days.
   void measure(const SellingPrices& prices) {
     rests_ = !prices.changed.known();
     if (rests_) return;

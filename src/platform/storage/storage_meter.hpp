@@ -14,11 +14,11 @@ class Directory;
 
 class StorageMeter {
  public:
-  // All that is referred to outlives the adapters.
+  // Everything that is passed by reference must outlive the actors of `adapters`.
   StorageMeter(AskController controller, const platform::Directory& directory, VolumeHandler& volumes,
                AdapterHost& adapters);
 
-  // Once the controller runs, and whenever its prices may have changed.
+  // Call this once the controller runs, and whenever the selling prices may have changed.
   void read_prices() const;
 
  private:

@@ -47,8 +47,6 @@ Result<std::string> read_small_file(const std::string& path) {
   return staging::read_file(path, file_bytes_max);
 }
 
-// --- Keys -----------------------------------------------------------------------------------------------------------
-
 bool take_scalar(const toml::node& node, std::string& into) {
   const auto number = node.is_number() ? node.value<double>() : std::nullopt;
   into = number ? decimal_text(*number) : node.value_or(std::string());
@@ -103,8 +101,6 @@ keys::Key tables_key(const char* name) {
   return {name, ReasonCode::allows_tables, &toml::node::is_array_of_tables};
 }
 
-// --- Tables ---------------------------------------------------------------------------------------------------------
-
 class CatalogueReader {
  public:
   explicit CatalogueReader(const std::string& path) : path_(path) {}
@@ -120,7 +116,7 @@ class CatalogueReader {
   }
 
  private:
-  // Adds the place of that key to a mistake.
+  // If `status` is an error, adds the file and line of `key` to it.
   Status at(const toml::table& table, const std::string& key, const Status& status) const {
     if (status) return status;
     return keys::mistake(path_, table.contains(key) ? *table.get(key) : table, concerning(key, status.error()));

@@ -1,5 +1,4 @@
-// Reads the operator's templates and images from TOML. A mistake names file and line, and nothing of such a file is
-// taken.
+// Reads the operator's templates and images from TOML. An error names file and line, and rejects the whole catalogue.
 #pragma once
 
 #include "src/platform/templates/template_job.hpp"
@@ -11,7 +10,7 @@ struct ListedImage {
   std::string name;
   Translated title;
   std::string reference;
-  std::vector<std::string> models;  // it suits the cards whose model has one of these words; empty: all
+  std::vector<std::string> models;  // the image suits cards whose model has one of these words; empty: all cards
 };
 
 struct CatalogueContent {
@@ -21,7 +20,7 @@ struct CatalogueContent {
 
 // Also reads the files that the templates name, relative to the folder of `path`.
 Result<CatalogueContent> parse_templates(std::string_view text, const std::string& path);
-// None for an empty path.
+// An empty path gives an empty catalogue.
 Result<CatalogueContent> load_templates(const std::string& path);
 
 }  // namespace hansa::templates

@@ -39,7 +39,7 @@ bool is_interpreter(const Argument& argument) {
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
 }
 
-// As in "bash -eo pipefail": the next word is not the program yet.
+// Whether the option takes the next word as its value, as in "bash -eo pipefail". That word is then not the program.
 bool takes_setting(const std::string& option) {
   return option.find_last_of("oOWX") == option.size() - 1 || option == "--rcfile" || option == "--init-file";
 }
@@ -91,7 +91,7 @@ Result<Command> parse_command(const std::vector<std::string>& words, const std::
   return command;
 }
 
-// Only the host knows the path of a data set. A script then appends that variable to its argument.
+// Only the host knows a data set's path. So a command with data sets runs in a script that reads each from a variable.
 client::Work fill_command(const Command& command, const Values& values) {
   client::Work work;
   std::string line;

@@ -12,13 +12,13 @@ namespace hansa::templates {
 
 struct Argument {
   std::string text;
-  std::optional<Field> field{};  // whose value follows the text
+  std::optional<Field> field{};  // its value is appended to `text`
 };
 
 using Command = std::vector<Argument>;
-using Values = std::map<std::string, std::string>;  // checked, by the field's name
+using Values = std::map<std::string, std::string>;  // checked values, by the field's name
 
-// A field stands as "{name}" or "--option={name}". Refuses a text in the place of a program.
+// A field is written "{name}" or "--option={name}". Only a choice field may stand where the program to run is named.
 Result<Command> parse_command(const std::vector<std::string>& words, const std::vector<Field>& fields);
 // A field without a value adds nothing to its argument.
 client::Work fill_command(const Command& command, const Values& values);

@@ -1,4 +1,3 @@
-// The fields of a template, and the values that each takes.
 #pragma once
 
 #include <cstdint>
@@ -35,11 +34,11 @@ struct Field {
   bool is_numeric() const { return type == FieldType::integer || type == FieldType::number; }
 };
 
-// The shortest text that means it, without an exponent.
+// The shortest decimal text that reads back as the same number, without an exponent.
 std::string decimal_text(double number);
-// A text, or a number as a text.
+// Returns a JSON string as it is, and a JSON number as its decimal text.
 Result<std::string> scalar_text(const nlohmann::json& value);
-// The value as the program gets it.
+// Checks what the user typed against the field, and returns the value as the program gets it.
 Result<std::string> checked_value(const Field& field, const std::string& typed);
 
 }  // namespace hansa::templates

@@ -11,14 +11,14 @@ namespace hansa {
 
 struct TemplateJob {
   std::string body;                   // for POST /v1/jobs
-  std::vector<std::string> chunks{};  // of the files that it names, to be stored first
+  std::vector<std::string> chunks{};  // the contents of the job's files, to be stored before it is submitted
 };
 
 class TemplateAccess {
  public:
   virtual ~TemplateAccess() = default;
   virtual std::string list() const = 0;         // as JSON
-  virtual std::string list_images() const = 0;  // likewise
+  virtual std::string list_images() const = 0;  // as JSON
   virtual Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote) const = 0;
 };
 

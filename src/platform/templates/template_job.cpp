@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-// Of hansa submit: where, when and from which budget, but not what runs.
+// The options of `hansa submit` that a template's user may set: where, when and from which budget, but not what runs.
 constexpr std::string_view users_options[] = {"name",      "account", "time",  "prefer",  "deadline",
                                               "max-cost",  "region",  "sites", "pool",    "gpu",
                                               "workspace", "idle",    "serve", "replicas"};
@@ -23,7 +23,7 @@ constexpr std::string_view users_options[] = {"name",      "account", "time",  "
 struct Typed {
   Values values;
   Values options;
-  std::string max_run_cost;  // checked with the job
+  std::string max_run_cost;  // checked later, when the job is submitted
 };
 
 Reason unknown_name(const std::string& name) {
@@ -104,7 +104,7 @@ Result<std::string> job_of(const Template& chosen, const json& request, bool is_
   const auto form = values ? form_with(chosen, *values, typed.options) : values.error();
   const auto shape = form ? client::shape_of(*form) : form.error();
   if (!shape) return shape.error();
-  // From this variable the page fills in the form again. The daemon's own variables stay here.
+  // The web page reads HANSA_TEMPLATE to fill in the form again. The job gets none of the daemon's own variables.
   const auto origin =
       "HANSA_TEMPLATE=" + gateway::to_text({{"name", chosen.name}, {"values", *values}, {"options", typed.options}});
   // Without PYTHONUNBUFFERED, the page would show an empty log while a Python program runs.

@@ -16,7 +16,7 @@ struct Template {
   std::map<std::string, std::string> files;  // contents, by their name in the job's folder
 };
 
-// From {"values": …, "options": …} to a body for POST /v1/jobs. A quote needs no values.
+// Turns a request {"values": …, "options": …} into a body for POST /v1/jobs. A quote needs no values.
 Result<std::string> job_of(const Template& chosen, const nlohmann::json& request, bool is_quote);
 
 }  // namespace hansa::templates
