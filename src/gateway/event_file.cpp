@@ -15,7 +15,7 @@
 namespace hansa::gateway {
 namespace {
 
-// The user, the account and the token's mark decide who sees the event (is_user_of).
+// The user, the account and `by_token` are saved too, because they decide who may see the event (is_user_of).
 std::string saved_event_line(const NumberedEvent& saved) {
   constexpr std::size_t saved_text_bytes_max = 1'000;
   const auto& event = saved.event;
@@ -43,7 +43,6 @@ std::optional<NumberedEvent> read_saved_event(const std::string& line) {
   return saved;
 }
 
-// Returns how many events the file holds.
 std::size_t restore_saved_events(const std::string& path, EventRing& ring) {
   std::ifstream file(path);
   std::size_t lines = 0;
@@ -95,10 +94,10 @@ EventFile::~EventFile() {
 }
 
 void EventFile::save_soon() {
-  if (!is_due_.exchange(true)) adapter_.tell([](AdapterState&) {});  // a tick follows each call
+  if (!is_due_.exchange(true)) adapter_.tell([](AdapterState&) {});  // the tick that follows saves
 }
 
-// What a full disk refuses is still in the ring, and is tried again with the next event.
+// If the write fails, as on a full disk, the events are still in the ring and are tried again with the next event.
 void EventFile::save() {
   is_due_ = false;
   const auto events = ring_.since(saved_);

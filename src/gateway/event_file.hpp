@@ -17,7 +17,7 @@ class EventFile {
  public:
   // Restores the saved events into `ring`, which is still empty and outlives this object.
   EventFile(std::string path, EventRing& ring, AdapterHost& host);
-  // Saves what is left. The host has stopped by then.
+  // Saves the remaining events. The AdapterHost must have stopped by then.
   ~EventFile();
   EventFile(const EventFile&) = delete;
   EventFile& operator=(const EventFile&) = delete;

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// Completes the request's JobHome, and returns notes for its user. Without one, no job has a submission folder.
+// Completes the request's JobHome, and returns notes for its user. If this is unset, no job has a submission folder.
 // For a job with a folder it may wait some seconds for a file system. Any thread.
 using SettleHome = std::function<Result<std::vector<std::string>>(const Caller&, JobRequest&, ScriptNeeds&)>;
 

@@ -28,16 +28,16 @@ struct PageAccess {
   std::string session_key;  // a secret that outlasts the daemon; empty: sessions end with it
   std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
-  std::function<std::vector<NamedOption>(const JobRequest&, const JobPayload&)> options_of;  // to submit it again
+  std::function<std::vector<NamedOption>(const JobRequest&, const JobPayload&)> options_of;  // to repeat a job
   std::function<std::vector<LoadSample>()> load;
-  // As audit::read_backwards.
+  // Reads the audit log from its end; see audit::read_backwards().
   std::function<Status(std::uint64_t before, const std::function<bool(std::uint64_t, std::string_view)>&)> read_audit;
-  std::shared_ptr<FrontPage> front;  // null: it is turned off
+  std::shared_ptr<FrontPage> front;  // null: the front page is turned off
   bool faces_public = false;         // callers without a token learn nothing of peers, budgets or faults
-  std::string sign_outs_file = {};   // empty: they are kept in memory only
+  std::string sign_outs_file = {};   // empty: sign-outs are kept in memory only
   std::function<void(const SignOut&)> on_sign_out = [](const SignOut&) {};
   std::string apps_domain = {};
-  std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // the latest; it never blocks
+  std::function<std::optional<RunKey>(const JobName&)> run_of = {};  // a job's latest run; never blocks
   std::function<Result<std::string>(const history::Question&)> capacity_report = {};
   std::function<std::string(bool with_money)> capacity_metrics = [](bool) { return std::string(); };  // never blocks
 };

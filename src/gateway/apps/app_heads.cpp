@@ -17,7 +17,7 @@ std::string in_small_letters(std::string_view text) {
   return in_lower_case(std::string(text));
 }
 
-// Of "a=1; b=2".
+// Splits a text such as "a=1; b=2" at its semicolons.
 std::vector<std::string_view> cookie_parts(std::string_view text) {
   std::vector<std::string_view> parts;
   for (auto at = text.find_first_not_of("; \t"); at != text.npos; at = text.find_first_not_of("; \t", at)) {
@@ -40,12 +40,12 @@ bool is_of_connection(std::string_view name) {
          name.starts_with("proxy-");
 }
 
-// One request a connection: a proxy in front must never send another person's request to this job.
+// Each connection serves one request, so that a proxy in front never sends another person's request to this job.
 const char* end_of_head(bool is_websocket) {
   return is_websocket ? "Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n" : "Connection: close\r\n\r\n";
 }
 
-// It would act on other origins, open the job's own to them, or command a proxy in front. Both are in lower case.
+// Whether a response header affects other origins, opens the job's to them, or controls a proxy. Pass lower case.
 bool reaches_beyond_origin(std::string_view name, std::string_view value) {
   if (name == "set-cookie") {
     const auto attributes = cookie_parts(value.substr(std::min(value.find(';'), value.size())));
@@ -57,7 +57,7 @@ bool reaches_beyond_origin(std::string_view name, std::string_view value) {
          name.starts_with("access-control-") || name.starts_with("x-accel-");
 }
 
-// A browser keeps these for the whole origin, or sends a request because of them.
+// A browser applies these response headers to the whole origin, or sends a request because of them.
 bool acts_on_origin(std::string_view name) {
   constexpr std::string_view names[] = {"set-cookie", "set-cookie2",         "service-worker-allowed",
                                         "refresh",    "www-authenticate",    "strict-transport-security",
@@ -142,7 +142,7 @@ std::string_view AppRequest::cookie() const {
   return {};
 }
 
-// A proxy in front may have dropped the port from Host.
+// Host names are compared without their ports, because a proxy in front may have dropped the port from Host.
 bool AppRequest::is_foreign() const {
   const auto name_in = [](std::string_view address) {
     address.remove_prefix(address.rfind('/') + 1);
@@ -184,7 +184,7 @@ std::optional<AppResponse> response_for_browser(std::string_view head) {
       "Cross-Origin-Resource-Policy: same-origin\r\nOrigin-Agent-Cluster: ?1\r\nCache-Control: private\r\n");
 }
 
-// A client repeats its key when it follows a redirect within the origin, so a path stays below the service's address.
+// Redirects are kept below the service's own path, because a client sends its key again to any path of the same origin.
 std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix) {
   const auto filter = [&](const std::string& name, const std::string& value) -> std::optional<std::string> {
     if (acts_on_origin(name)) return std::nullopt;

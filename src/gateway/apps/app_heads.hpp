@@ -1,4 +1,4 @@
-// What of a request's head a job gets, and what of its response's head a browser gets. The job is not trusted.
+// Filters the HTTP headers that pass between a client and a server in a job, in both directions. Jobs are not trusted.
 #pragma once
 
 #include <optional>
@@ -16,19 +16,19 @@ inline constexpr std::size_t app_head_bytes_max = 32u << 10;
 struct AppRequest {
   std::string method;
   std::string target;
-  bool is_old = false;  // HTTP/1.0, which takes no chunks
+  bool is_old = false;  // the request is HTTP/1.0, which has no chunked encoding
   std::vector<std::pair<std::string, std::string>> fields = {};
 
-  // The first; empty without one. `name` is in lower case.
+  // The value of the first header called `name` (in lower case); empty if there is none.
   std::string_view field(std::string_view name) const;
   bool wants_websocket() const;
-  // The value of the gateway's own.
+  // The value of the gateway's own cookie, `app_cookie_name`.
   std::string_view cookie() const;
-  // Sent by a page of another origin. Following a link is allowed: the other page learns nothing by it.
+  // Whether a page of another origin sent the request. Following a link does not count: that page learns nothing by it.
   bool is_foreign() const;
-  // Without the gateway's cookie.
+  // The head to send to a job. It lacks the gateway's cookie.
   std::string head_for_job() const;
-  // Without any key, token or cookie, and without `prefix`, with which the target begins.
+  // The head to send to a service. It lacks all keys, tokens and cookies, and `prefix` is cut from the target's start.
   std::string head_for_service(std::string_view prefix) const;
   BodyEnd body() const;
 };
@@ -36,12 +36,12 @@ struct AppRequest {
 struct AppResponse {
   unsigned status = 0;
   std::string head;
-  BodyEnd body;  // unless the request's method is HEAD
+  BodyEnd body;  // does not apply to the response to a HEAD request
 };
 
-// Of a head up to its empty line. Nothing if that is not HTTP.
+// Filters the head of a job's response, given up to its empty line. Returns nothing if that is not HTTP.
 std::optional<AppResponse> response_for_browser(std::string_view head);
-// Likewise. A service shares the origin of the site's page, so its response may not act there.
+// The same for a service. It shares the web page's origin, so headers that affect the whole origin are dropped too.
 std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix);
 
 }  // namespace hansa::gateway

@@ -1,6 +1,6 @@
 // AppOrigins: a web origin for each port of each run, and the tickets and cookies that let a browser in. Any thread.
 //
-// A cookie holds its user's token, sealed. So it outlasts a restart, and each request is checked as that token's.
+// A cookie holds its user's token, encrypted. So it outlasts a restart, and each request is checked against that token.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,7 @@ inline constexpr std::string_view app_ticket_path = "/.hansa/enter?ticket=";
 struct AppGrant {
   std::string job;
   std::string port;
-  std::string authorization;  // the header
+  std::string authorization;  // the value of the Authorization header
 
   bool operator==(const AppGrant&) const = default;
 };
@@ -32,16 +32,16 @@ class AppOrigins {
 
   // `domain` is apps_domain, with or without a port.
   AppOrigins(const std::string& domain, const std::string& secret);
-  // Before any request.
+  // Call this before the first request.
   void listens_at(std::uint16_t port, bool with_tls);
   bool are_served() const { return !scheme_.empty(); }
 
-  // The first part of the origin's name.
+  // The first DNS label of the host name under which this port of this run is served.
   std::string label_of(const RunKey& run, const std::string& port) const;
-  // Of "NAME" or "NAME:PORT". Empty: it is not of a job.
+  // The label in a Host header ("NAME" or "NAME:PORT"). Empty if the host is not that of a job.
   std::string label_in(std::string_view host) const;
 
-  // An address that works once, within 30 s. It replaces that origin's last one.
+  // Returns a URL that works once, within 30 s. It replaces the previous ticket for that label.
   std::string make_ticket(const std::string& label, const AppGrant& grant, Time now);
   // Returns the cookie's value.
   std::optional<std::string> use_ticket(const std::string& label, std::string_view ticket, Time now);

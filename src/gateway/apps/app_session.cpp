@@ -48,7 +48,7 @@ class AppSession final : public ProxySession {
                        "; Path=/; Secure; HttpOnly; SameSite=Lax\r\n"});
   }
 
-  // Its token must still be one that would get a ticket for this very origin.
+  // The cookie's token must still have the right to get a ticket for this same origin.
   Result<Caller> check_grant() {
     const auto name = parse_job_name(grant_.job);
     const auto run = name ? server().options().page.run_of(*name) : std::nullopt;

@@ -8,7 +8,7 @@ namespace hansa::gateway {
 
 class BodyEnd {
  public:
-  // The body ends with its connection.
+  // For a body that has no length and no chunks, and so ends when its connection closes.
   BodyEnd() = default;
   static BodyEnd after(std::uint64_t bytes) { return {bytes == 0 ? Part::end : Part::counted, bytes}; }
   static BodyEnd after_chunks() { return {Part::size, 0}; }

@@ -9,7 +9,7 @@ namespace hansa::gateway {
 namespace {
 
 constexpr std::size_t proxy_piece_bytes = 32u << 10;
-constexpr auto proxy_silence_max = std::chrono::minutes(15);  // a model may think for long before its first word
+constexpr auto proxy_silence_max = std::chrono::minutes(15);  // a language model may take long to begin its answer
 
 std::string as_chunk(const std::string& bytes) {
   char size[16];
@@ -51,7 +51,6 @@ void ProxySession::pass_on(PortStream stream, const std::string& head) {
   write(socket, from_job_, &ProxySession::read_head);
 }
 
-// Appends to `bytes`.
 void ProxySession::read(GatewayServer::Socket& from, std::string& bytes, Step next, Step at_end) {
   const auto kept = bytes.size();
   bytes.resize(kept + proxy_piece_bytes);
@@ -62,7 +61,7 @@ void ProxySession::read(GatewayServer::Socket& from, std::string& bytes, Step ne
                        });
 }
 
-// A job may answer without reading the whole request, so only a read tells of its end.
+// A failed write to the job is ignored: the job may have answered without reading the whole request.
 void ProxySession::write(GatewayServer::Socket& to, std::string& bytes, Step next) {
   boost::asio::async_write(to, boost::asio::buffer(bytes), [own = self(), &to, next](Code error, std::size_t) {
     own->go_on(error && &to == &own->socket ? &ProxySession::close : next);
@@ -79,7 +78,7 @@ void ProxySession::read_client() {
   read(socket, received, &ProxySession::write_job, &ProxySession::close);
 }
 
-// What follows the request is not for the job: another request would show it the client's key.
+// Bytes after the end of the request are dropped: a second request would reach the job unfiltered, with the key in it.
 void ProxySession::write_job() {
   if (!is_websocket_) received.resize(request_body_.take(received));
   write(job_, received, &ProxySession::read_client);
@@ -90,7 +89,7 @@ void ProxySession::read_head() {
   take_head();
 }
 
-// An interim response is dropped: behind it, the client would take a head that was not looked at.
+// Interim (1xx) responses are dropped. If one were passed on, the final head would follow it unfiltered.
 void ProxySession::take_head() {
   for (auto end = from_job_.find("\r\n\r\n"); end != std::string::npos; end = from_job_.find("\r\n\r\n")) {
     auto response = response_for_client(std::string_view(from_job_).substr(0, end + 4));
@@ -123,7 +122,7 @@ void ProxySession::send_piece(const std::string& head) {
   write(socket, from_job_, response_body_.is_reached() ? &ProxySession::linger : &ProxySession::read_job);
 }
 
-// A client of HTTP/1.0 takes no chunks. Only a reset tells it that its response is cut.
+// An HTTP/1.0 client gets no chunks, so only a TCP reset can tell it that the response is truncated.
 void ProxySession::end_with_job() {
   const bool is_whole = !response_body_.is_marked() && *was_closed_by_job_;
   on_response_end(is_whole);
@@ -136,7 +135,7 @@ void ProxySession::end_with_job() {
   write(socket, from_job_, &ProxySession::linger);
 }
 
-// Closing with unread bytes would take the response back.
+// Waits 2 s before closing: a close with unread input sends a TCP reset, which can discard the response at the client.
 void ProxySession::linger() {
   Code ignored;
   socket.shutdown(boost::asio::socket_base::shutdown_send, ignored);

@@ -1,7 +1,7 @@
 // ProxySession: passes one HTTP request on to a job's port, and the response back. It never reaches the API.
 //
-// Each direction holds one piece, and reads the next when that is written. A response that is cut is an error at the
-// client: one whose end only the connection would mark is sent in chunks.
+// Each direction holds one piece, and reads the next when that is written. A client must notice a truncated response,
+// so a response that has neither a length nor chunks is passed on in chunks.
 #pragma once
 
 #include <boost/asio/post.hpp>
@@ -17,7 +17,7 @@ struct AppConnection {
   GatewayServer::Socket socket;
   ConnectionSlot slot;
   AppRequest request;
-  std::string received;  // behind the request's head
+  std::string received;  // the bytes that were read after the request's head
 };
 
 class ProxySession : public Session, protected AppConnection {
@@ -25,7 +25,7 @@ class ProxySession : public Session, protected AppConnection {
   ProxySession(GatewayServer& server, AppConnection connection)
       : AppConnection(std::move(connection)), server_(server) {}
 
-  // With the gateway's own words, in place of the job's response.
+  // Sends a response of the gateway's own, in place of the job's.
   void answer(HttpResponse response) final;
   void tell_news() final {}
   void beat() final {}
@@ -34,17 +34,17 @@ class ProxySession : public Session, protected AppConnection {
 
  protected:
   virtual std::optional<AppResponse> response_for_client(std::string_view head) = 0;
-  // The job has sent no valid head.
+  // Called when the job has sent no valid response head.
   virtual void refuse_response() = 0;
-  // Asked every few seconds while the request lasts.
+  // Called every few seconds while the request lasts.
   virtual bool is_still_allowed() = 0;
-  // Once, unless the client leaves first.
+  // Called once, unless the client leaves first.
   virtual void on_response_end(bool /*is_whole*/) {}
 
   GatewayServer& server() const { return server_; }
   void pass_on(PortStream stream, const std::string& head);
 
-  // For an answer that comes from another thread, which must not be the last to hold this session.
+  // Returns a callback that runs `step` on the loop. It holds the session weakly, so no other thread destroys that.
   template <class Own, class T>
   AnswerTo<T> on_loop(void (Own::*step)(Result<T>&)) {
     return [server = server_.shared_from_this(), loop = socket.get_executor(), step,

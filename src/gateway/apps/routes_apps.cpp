@@ -22,7 +22,7 @@ std::vector<std::string> named_ports_of(const JobPayload& source) {
   return names;
 }
 
-// A cookie stands for a token, and a caller at the socket has none.
+// An app's cookie holds the caller's token, so a caller at the Unix socket, who has no token, can't open apps.
 bool serves_apps_to(const RouteContext& context, const HttpRequest& request) {
   return context.apps != nullptr && context.apps->are_served() && !request.authorization.empty();
 }

@@ -19,7 +19,7 @@ constexpr std::ptrdiff_t codes_per_user_max = 256;
 
 }  // namespace
 
-// BLAKE2b with the key in front is a MAC.
+// BLAKE2b resists length extension, so hashing the key in front of the claims gives a secure MAC.
 std::string SignIns::seal(std::string_view claims) const {
   return "session_" + to_hex(content_hash(key_ + '\n' + std::string(claims))) + "_" + std::string(claims);
 }
@@ -42,7 +42,7 @@ Result<Caller> SignIns::use_code(std::string_view code) {
 
 SignIns::Secret SignIns::begin(const Caller& caller) const {
   const WallTime expires{clock_().unix_ms + session_life_ms};
-  // What only root may do, it does at the socket.
+  // A session never carries the account root: what only root may do needs the Unix socket.
   const auto account = caller.account == "root" ? "" : caller.account;
   std::string claims;
   nlohmann::json::to_msgpack({expires.unix_ms, caller.user, caller.is_operator, caller.reads_only, caller.token,

@@ -1,7 +1,7 @@
 // SignIns: short sessions of the web page, and the one-time codes that `hansa web` signs in with.
 //
 // A session's token says who its holder is and until when, under a keyed hash. So sessions cost no memory and outlast a
-// restart. Codes are kept in memory. Used on the gateway's thread, but for end().
+// restart. Codes are kept in memory. Only end() may be called outside the gateway's thread.
 // The people of a platform have stored sign-ins instead of these sessions (platform/sign_in/credentials.hpp).
 #pragma once
 
@@ -17,7 +17,7 @@ namespace hansa::gateway {
 
 class SignIns {
  public:
-  // A session that began with a token of `tokens` ends with it.
+  // A session that was begun with one of `tokens` ends when that token does.
   SignIns(std::string key, const TokenBook* tokens, std::function<WallTime()> clock)
       : key_(std::move(key)), tokens_(tokens), clock_(std::move(clock)) {}
 

@@ -57,7 +57,7 @@ Status SignOuts::restore(const SignOut& sign_out) {
   return save();
 }
 
-// With `writing_` held.
+// The caller must hold `writing_`.
 Status SignOuts::save() const {
   std::string text;
   for (const auto& [hash, entry] : entries_)

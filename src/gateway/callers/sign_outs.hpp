@@ -16,9 +16,9 @@ class SignOuts {
  public:
   using Listener = std::function<void(const SignOut&)>;
 
-  // Before any other call. Without a path they are kept in memory only. The listener hears of each add().
+  // Call this first. With an empty path, sign-outs are kept in memory only. The listener is called for each add().
   Status load(std::string path, Listener listener = {});
-  // On disk when it returns. If the disk fails, the session stays ended until the daemon stops.
+  // The sign-out is on disk when this returns. If the disk fails, the session still stays ended until the daemon stops.
   Status add(std::string_view session, std::string_view user, WallTime until, WallTime now);
   Status restore(const SignOut& sign_out);
   bool contains(std::string_view session) const;
@@ -33,7 +33,7 @@ class SignOuts {
 
   std::string path_;
   Listener listener_;
-  std::mutex writing_;  // apart, so that no request waits for the disk
+  std::mutex writing_;  // separate from mutex_, so that contains() never waits for the disk
   mutable std::mutex mutex_;
   std::map<std::string, Entry> entries_;  // by the session's hash
 };

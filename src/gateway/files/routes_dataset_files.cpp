@@ -46,7 +46,7 @@ struct OwnDataset {
     return not_found({ReasonCode::dataset_not_found, {{"dataset", staging::shown_path(which, 80)}}});
   }
 
-  // Until `visit` returns false. `start` is the entry's place in the bytes of its part.
+  // walk() visits each entry until `visit` returns false. `start` is the entry's offset in the bytes of its part.
   using Visit = std::function<bool(const staging::VolumePart&, const staging::VolumeEntry&, std::uint64_t start)>;
   Status walk(const std::string& which, const Visit& visit) {
     if (auto found = find(which); !found) return found;
@@ -64,7 +64,7 @@ struct OwnDataset {
     return success();
   }
 
-  // No further than to the end of a chunk.
+  // Reads at most to the end of one chunk, so it may return fewer than `count` bytes.
   Result<std::string> read(const staging::VolumePart& part, std::uint64_t start, std::uint64_t count) const {
     for (const auto& chunk : part.chunks) {
       if (start < chunk.bytes) {

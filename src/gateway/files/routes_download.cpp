@@ -1,4 +1,4 @@
-// A job's results as they are: one file, or a tar archive of all. An array's archive has a folder for each task.
+// Downloads of a job's results: one plain file, or a tar archive of all. An array's archive has a folder for each task.
 #include <algorithm>
 
 #include "messages/transfers.hpp"
@@ -11,7 +11,7 @@
 namespace hansa::gateway {
 namespace {
 
-constexpr std::size_t array_archive_entries_max = 100'000;  // their headers wait in memory
+constexpr std::size_t array_archive_entries_max = 100'000;  // all tar headers are held in memory
 
 // Holds one chunk at a time, and reads the next when the client has taken it.
 class Download {

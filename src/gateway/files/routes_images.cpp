@@ -1,4 +1,4 @@
-// Saved images. These routes block, on the workers of volumes.
+// The routes of saved images. They block, so route_runner.cpp runs them on the workers for volumes.
 #include "hansa/types/datasets.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_volume.hpp"

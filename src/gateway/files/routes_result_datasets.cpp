@@ -1,5 +1,5 @@
-// A job's results as a data set: a volume of the same chunks. Each request copies some seconds' worth of those that
-// are missing. So the quota of uploads holds, and the work goes on after a restart.
+// Turns a job's results into a data set: a volume of the same chunks. Each request copies missing chunks for a few
+// seconds, and the client asks again. So the quota of uploads applies, and the work goes on after a restart.
 #include <algorithm>
 #include <future>
 #include <nlohmann/json.hpp>
@@ -19,8 +19,8 @@
 namespace hansa::gateway {
 namespace {
 
-// In a volume's order: each folder directly before what it holds.
-// Empty folders stay out: results also list those of unchanged inputs.
+// Sorts the results as a volume needs them: each folder directly before its contents. Empty folders are left out,
+// because results also list the folders of unchanged inputs.
 std::map<std::string, ManifestEntry> results_by_place(const Manifest& results) {
   const auto place_of = [](std::string path) {
     std::ranges::replace(path, '/', '\0');
@@ -38,8 +38,8 @@ std::map<std::string, ManifestEntry> results_by_place(const Manifest& results) {
 
 struct ResultsVolume {
   staging::VolumeIndex index;
-  std::vector<ContentHash> chunks;           // the last is the index
-  std::map<ContentHash, std::string> lists;  // the chunks that are no file's
+  std::vector<ContentHash> chunks;           // the last chunk is the index
+  std::map<ContentHash, std::string> lists;  // the chunks that hold the volume's parts and index
 
   explicit ResultsVolume(const Manifest& results) {
     for (const auto& [place, entry] : results_by_place(results)) add(entry);
@@ -49,7 +49,7 @@ struct ResultsVolume {
 
  private:
   void add(const ManifestEntry& entry) {
-    constexpr std::size_t items_max = 256;  // they fit into a chunk with the longest paths and the largest file
+    constexpr std::size_t items_max = 256;  // this many fit into a chunk, even with the longest paths and largest file
     const bool is_executable = entry.kind == EntryKind::file && (entry.mode & 0111) != 0;
     part_.entries.push_back(
         {entry.path, entry.kind, is_executable, entry.size_bytes, entry.modified_ns.value_or(0), entry.target});
@@ -82,7 +82,7 @@ class ResultsCopy {
   ResultsCopy(const RouteContext& context, const Caller& caller, JobName job)
       : context_(context), caller_(caller), job_(std::move(job)) {}
 
-  // It tries to add the version first, so that a wrong name is refused before anything is copied.
+  // Tries to add the data set's version first, so that a wrong name is refused before anything is copied.
   Result<UploadState> go_on(const std::string& dataset) const {
     const auto outputs = answer_to<JobOutputs>(
         [&](auto tell) { context_.handler.output_manifest(caller_, job_, OutputsWish::final, tell); });

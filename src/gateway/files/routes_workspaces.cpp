@@ -27,7 +27,7 @@ Result<std::map<std::string, std::string>> names_in_organisation(const RouteCont
   return names;
 }
 
-// `given` is a user, a person's id or a name.
+// `given` is a user name, a person's id, or a person's name.
 Result<std::string> workspace_owner(const RouteContext& context, const Caller& caller, const std::string& given) {
   if (given.empty() || !is_platform_user(caller.user)) return given;
   const auto names = names_in_organisation(context, caller);

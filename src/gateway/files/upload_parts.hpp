@@ -10,7 +10,7 @@
 
 namespace hansa::gateway {
 
-// Holds the beginnings in memory. When it is full, the person who has the most loses the oldest. Safe on any thread.
+// Holds unfinished chunks in memory. When it is full, the person with the most uploads loses the oldest. Any thread.
 class UploadParts {
  public:
   static constexpr std::size_t uploads_max = 16;
@@ -23,9 +23,9 @@ class UploadParts {
     std::string_view bytes;
   };
 
-  // A part may come again, and then replaces all from its offset on.
+  // A part may be sent again. It then replaces all bytes from its offset on.
   Status keep(const Part& part);
-  // The whole chunk, which is then forgotten.
+  // Adds the last part, returns the whole chunk, and forgets the upload.
   Result<std::string> finish(const Part& last);
 
  private:

@@ -35,7 +35,7 @@ bool gzip(std::string& text, int level) {
   return is_whole;
 }
 
-// Anybody may ask for a constant body, so it is packed once, and well.
+// Even unknown visitors may ask for a constant body, so it is compressed only once, at the best level, and cached.
 bool gzip_body(HttpResponse& response, const std::string& tag) {
   if (!response.is_constant) return gzip(response.body, Z_BEST_SPEED);
   thread_local std::map<std::string, std::string> packed;

@@ -9,7 +9,7 @@
 
 namespace hansa::gateway {
 
-// Completes the response to a GET that came with these two headers.
+// Adds security and caching headers to the response to a GET. It may also compress the body, or answer 304 instead.
 void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, std::string_view if_none_match);
 
 // Against DNS rebinding: whether a Host header is a numeric address, localhost, the command's "hansa" or one of

@@ -6,7 +6,7 @@
 
 namespace hansa::gateway {
 
-// A proxy may ask for one user after another on the same connection.
+// The holder can change, because a proxy may send the requests of several users over one connection.
 bool Connections::Slot::charge_to(const ShareHolder& holder) {
   if (share_ && holder == holder_) return true;
   auto share = all_.shares_.take(holder, weight_);
@@ -48,7 +48,7 @@ void Connections::evict() {
   });
   auto& oldest = *most->second.front().slot;
   remove_anonymous(oldest);
-  if (const auto close = std::move(oldest.close)) close();  // which may destroy the slot
+  if (const auto close = std::move(oldest.close)) close();  // this call may destroy the slot
 }
 
 }  // namespace hansa::gateway

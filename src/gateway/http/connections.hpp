@@ -1,8 +1,8 @@
 // Whose connections are open, and whether there is room for another. Lives on the gateway's loop.
 //
 // A connection counts against its user's share. Over TCP the user is unknown until a token is shown, and a refusal
-// could hit an operator. So a new connection always gets in. When too many are anonymous, the address that has the most
-// loses its oldest.
+// could hit an operator. So a new TCP connection is always accepted. When too many are anonymous, the address with the
+// most of them loses its oldest.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,7 @@ namespace hansa::gateway {
 
 class Connections {
  public:
-  // Counts as long as it exists.
+  // A connection is counted for as long as its slot exists.
   class Slot {
    public:
     Slot(Connections& all, std::uint64_t weight) : all_(all), weight_(weight) {}
@@ -30,23 +30,23 @@ class Connections {
     bool charge_to(const ShareHolder& holder);
 
     std::function<void()> close;  // set by the owner of the socket
-    std::string peer;             // its address; empty at the Unix socket
+    std::string peer;             // the client's address; empty at the Unix socket
 
    private:
     friend class Connections;
     Connections& all_;
     const std::uint64_t weight_;
-    std::optional<std::string> address_;  // while it is anonymous
+    std::optional<std::string> address_;  // set while the connection's user is unknown
     ShareHolder holder_;
     Share share_;
   };
 
-  // It outlives its slots.
+  // This object must outlive its slots.
   Connections(ShareLimits limits, std::size_t anonymous_max) : shares_(limits), anonymous_max_(anonymous_max) {}
 
   // Null when the holder's share is used up.
   std::shared_ptr<Slot> open(const ShareHolder& holder);
-  // Once its user is known, it counts as `weight` connections.
+  // Once its user is known, the connection counts as `weight` connections against that user's share.
   std::shared_ptr<Slot> open_anonymous(const std::string& address, std::uint64_t weight);
 
  private:

@@ -8,9 +8,9 @@ namespace hansa::gateway {
 namespace {
 
 constexpr std::size_t json_depth_max = 64;
-constexpr std::size_t block_overhead_bytes = 32;  // of malloc
+constexpr std::size_t block_overhead_bytes = 32;  // what malloc adds to each block
 
-// What nlohmann::json takes for a text, at most. Of a malformed text it reads only the well-formed beginning.
+// An upper bound on the memory that nlohmann::json needs to parse a text. The parser stops at the first syntax error.
 class JsonCost {
  public:
   explicit JsonCost(std::string_view text) {
@@ -28,13 +28,13 @@ class JsonCost {
   std::size_t bytes() const { return tree_bytes_ + 9 * std::max(token_bytes_, longest_token_bytes_); }
 
  private:
-  static constexpr std::size_t item_bytes = 48;    // 16, in a vector that grows and is copied when it is freed
-  static constexpr std::size_t member_bytes = 64;  // beside its name
+  static constexpr std::size_t item_bytes = 48;    // 16 bytes, times 3 for a vector that grows and is copied
+  static constexpr std::size_t member_bytes = 64;  // of an object's member, without its name
   static constexpr std::size_t string_bytes = 48;
   static constexpr std::size_t object_bytes = 64;
   static constexpr std::size_t array_bytes = 32;
 
-  // Returns the place of the closing quote.
+  // Returns the position of the closing quote.
   std::size_t add_string(std::string_view text, std::size_t begin) {
     auto end = begin + 1;
     while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;
@@ -58,7 +58,7 @@ class JsonCost {
     }
   }
 
-  std::string open_;  // brackets
+  std::string open_;  // the brackets that are open
   std::size_t tree_bytes_ = 0;
   std::size_t token_bytes_ = 0;
   std::size_t longest_token_bytes_ = 0;

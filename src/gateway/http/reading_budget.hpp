@@ -16,11 +16,11 @@ class ReadingBudget {
  public:
   ReadingBudget(std::size_t body_bytes, std::size_t base_bytes);
 
-  // Before a JSON text is parsed. The text before it must have been freed.
+  // Call this before parsing a JSON text. The previously parsed text must have been freed.
   Status admit_json(std::string_view text);
-  // Likewise for a policy.
+  // Call this before parsing a policy's TOML.
   Status admit_toml(std::string_view text);
-  // For a job that is kept until the request is answered.
+  // Counts a job that stays in memory until the request is answered.
   Status keep(const Submission& job);
 
  private:

@@ -1,4 +1,3 @@
-// The body of a request, read as a form.
 #pragma once
 
 #include "messages/requests.hpp"
@@ -7,7 +6,7 @@
 
 namespace hansa::gateway {
 
-// An empty body is an empty form. `form` has the values of the fields that the body leaves out.
+// An empty body counts as "{}". `form` gives the defaults for the fields that the body leaves out.
 template <class Form, std::size_t Size>
 Result<Form> form_in(const HttpRequest& request, const FormField<Form> (&fields)[Size], Form form = {},
                      std::initializer_list<const char*> required = {}) {

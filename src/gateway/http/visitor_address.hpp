@@ -9,7 +9,7 @@
 
 namespace hansa::gateway {
 
-// Of IPv6 only the first 64 bits count, since one machine may have all addresses behind them.
+// Of an IPv6 address only the first 64 bits count, since one machine may own a whole /64.
 std::string network_of(std::string_view address);
 
 // `forwarded` is the value of X-Forwarded-For. Each proxy appends the address that it saw, so only the end of the list

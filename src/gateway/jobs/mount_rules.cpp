@@ -20,13 +20,13 @@ std::string home_variable_of(const JobPayload& payload) {
   return found == payload.environment.end() || found->second.size() > bytes_max ? "" : found->second;
 }
 
-// What a run names by ~ lies in its temporary home.
+// In a run, ~ expands to a temporary home. This maps a path in there to the same path in the user's real home.
 std::string as_of_user(const std::string& path, const std::string& own_home, const JobHome& parent) {
   const bool is_in_home = own_home.size() > 1 && path_is_within(path, own_home) && path.size() >= own_home.size();
   return is_in_home ? parent.users_home + path.substr(own_home.size()) : path;
 }
 
-// It gets no files of its own: it shows a part of what the job has anyway.
+// A mount that a confined run asks for brings no new files: it must be a data set, or lie within an inherited mount.
 Status add_part_of_inherited(Mount asked, JobHome& home) {
   const auto same = std::ranges::find(home.mounts, asked.path, &Mount::path);
   const bool is_new = same == home.mounts.end();
@@ -44,7 +44,7 @@ Status add_part_of_inherited(Mount asked, JobHome& home) {
   return success();
 }
 
-// The site has only the volumes of a remote job.
+// If the parent was submitted from another machine, this site lacks its copied mounts, so those are not inherited.
 void take_mounts_of(const JobHome& parent, JobHome& home) {
   home.mounts = parent.mounts;
   if (parent.is_remote) std::erase_if(home.mounts, std::mem_fn(&Mount::is_copied));
@@ -72,7 +72,8 @@ void require_dataset(const std::string& which, PlacementWishes& wishes) {
   wishes.datasets.push_back({which, true});
 }
 
-// A run in its user's own files needs no mount for a path that is there anyway.
+// A run that sees its user's files needs no mount for a path that is already there, so then only other hosts need to
+// support mounts.
 void require_mounting_hosts(JobRequest& request) {
   const auto& home = *request.home;
   const bool is_met_at_home = home.sees_users_files() && std::ranges::all_of(home.mounts, &Mount::is_own_path);

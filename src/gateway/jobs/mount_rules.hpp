@@ -1,14 +1,13 @@
-// What a site makes of the mounts of a new job.
 #pragma once
 
 #include "src/api/json/json_job.hpp"
 
 namespace hansa::gateway {
 
-// Before the job's account is settled. A run that lacks its user's rights passes on its own mounts, and no others.
+// Call this before the job's account is settled. A job submitted by a confined run gets only that run's own mounts.
 Status inherit_mounts(const Caller& caller, JobForm& form);
 
-// Afterwards: keeps the job to sites that can and may show them.
+// Call this after the account is settled. It restricts the job to sites that can and may provide its mounts.
 Status settle_mounts(const SiteName& site, JobForm& form);
 
 }  // namespace hansa::gateway

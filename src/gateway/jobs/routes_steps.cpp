@@ -1,4 +1,4 @@
-// The steps of a job, its use, and signals to it.
+// The routes for a job's steps, its use of resources, and signals to it.
 #include <nlohmann/json.hpp>
 
 #include "messages/requests.hpp"
@@ -40,7 +40,7 @@ HttpResponse show_steps(const RunSteps& steps) {
   return {.body = to_text({{"steps", running}, {"ended", ended}})};
 }
 
-// Nothing when it is right.
+// Returns the error response, or nothing if the parameters are valid.
 std::optional<HttpResponse> read_signal(const HttpRequest& request, RunSignal& signal) {
   if (!read_number(request, "signal", signal.number) || !signal.is_valid())
     return bad_parameter("signal", must_be_count(1, RunSignal::number_max));

@@ -40,7 +40,7 @@ std::string authorization_in_protocols(std::string_view protocols) {
   return authorization;
 }
 
-// The session takes a request for a WebSocket itself. Any other comes here.
+// session.cpp handles WebSocket upgrades itself. A plain request comes here, and only learns whether it has the right.
 void open_stream(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));
@@ -68,7 +68,7 @@ void StreamSocket::read_client() {
                           });
 }
 
-// After the end the client is still heard out: closing with unread bytes could take back the exit code.
+// Keep reading after the stream's end: closing with unread bytes sends a TCP reset, which can lose the exit code.
 void StreamSocket::take_from_client(std::string_view bytes) {
   using streams::Opcode;
   heard_ = std::chrono::steady_clock::now();
@@ -135,7 +135,7 @@ void StreamSocket::end() {
   send(websocket_message(streams::Sender::server, streams::Opcode::close, normal_closure));
 }
 
-// While the job takes no input the client is not read, so neither its silence nor its end would show.
+// While the job takes no input, the client is not read and seems silent. So poll for its hang-up instead of timing out.
 void StreamSocket::sweep(Time now) {
   pollfd hangup{.fd = client_.native_handle(), .events = POLLRDHUP, .revents = 0};
   if (to_stream_.empty() ? now - heard_ > streams::websocket_silence_max : ::poll(&hangup, 1, 0) > 0) return close();

@@ -21,7 +21,7 @@ class StreamSocket : public std::enable_shared_from_this<StreamSocket> {
 
   StreamSocket(GatewayServer::Socket client, Fd stream, std::function<void()> on_closed);
 
-  // `key` is the request's Sec-WebSocket-Key, and `early` what came behind the request.
+  // `key` is the request's Sec-WebSocket-Key. `early` holds the bytes that were already read after the request.
   void start(std::string_view key, bool names_protocol, std::string_view early);
   // Ends the stream at once, and tells the client why.
   void fail(ReasonId why);

@@ -6,7 +6,7 @@
 namespace hansa::gateway {
 namespace {
 
-// The option that its user wrote. Null if there is none.
+// Returns the option that can't be combined with a workspace copy, as its user wrote it, or null if there is none.
 const char* option_against_copy(const JobForm& form) {
   const auto& request = form.request;
   if (workspace_in(request.volumes) != nullptr) return "--workspace";

@@ -55,7 +55,7 @@ void put_credits_and_lists(const BillingReport& report, MetricText& out) {
   out.sample(forked);
 }
 
-// A site that can't answer yet has no figures.
+// An error, as from a site that is still starting, gives no metrics instead of failing the whole response.
 HttpResponse figures_of(const ApiReply& reply, void (*put)(const BillingReport&, MetricText&)) {
   MetricText out;
   if (const auto* answer = reply ? std::get_if<BillingAnswer>(&*reply) : nullptr) put(*answer->report, out);

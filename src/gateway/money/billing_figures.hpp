@@ -5,7 +5,7 @@
 
 namespace hansa::gateway {
 
-// Responds with these figures behind the response's own.
+// Wraps `respond`, so that the billing metrics are appended to the body of the response.
 Respond with_billing_figures(const RouteContext& context, const Caller& caller, Respond respond);
 
 }  // namespace hansa::gateway

@@ -9,7 +9,7 @@
 
 namespace hansa::gateway {
 
-// Marks each row of the list, so that no client takes its price for a real one.
+// Adds "price_hidden" to each row of the list, so that no client takes the 0 for a real price.
 inline void note_hidden_prices(const Caller& caller, const char* list, const char* price,
                                nlohmann::ordered_json& answer) {
   auto& rows = answer[list];

@@ -55,7 +55,7 @@ Result<billing::Customer> customer_of(const RouteContext& context, const std::st
   return customer;
 }
 
-// By user name or id, or else by a name that only one member has.
+// Finds a member by user name, by id, or else by a name that only one member has.
 Result<std::string> budget_member(const billing::Customer& customer, const std::string& given) {
   std::vector<std::string> namesakes;
   for (const auto& [user, name] : customer.members) {

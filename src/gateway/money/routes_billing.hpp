@@ -1,4 +1,3 @@
-// The routes about money, and what they share.
 #pragma once
 
 #include <optional>
@@ -12,15 +11,15 @@
 
 namespace hansa::gateway {
 
-// A decimal string or a whole number. A fraction in JSON may have been rounded already.
+// Accepts a decimal string or a whole number. A JSON number with a fraction is refused: it may have been rounded.
 Complaint read_money(const json& value, Amount& into);
-// Without the blanks that are pasted with it, which would make it count twice.
+// Trims the blanks that get pasted with a payment's reference. Otherwise the same payment could be booked twice.
 Complaint read_reference(const json& value, std::string& into);
-// "2026-03"
+// Reads a month such as "2026-03".
 Complaint read_month(const json& value, Month& into);
 Complaint read_site(const json& value, SiteName& into);
 
-// For a worker that goes on to read the journal, which the thread that answers must not.
+// Blocks for the answer. It is for workers that then read the journal, which a callback on the controller must not do.
 Result<BillingReport> await_billing(const RouteContext& context, const Caller& caller, ApiCall call);
 
 using ShowReport = std::function<nlohmann::ordered_json(const BillingReport&)>;

@@ -85,7 +85,7 @@ bool has_period(const ChargeQuery& query) {
   return query.from.known() || query.until.known();
 }
 
-// The answer repeats the period, because older daemons pass over it, and a client must be able to tell.
+// The answer repeats the period. Older daemons ignore that parameter, and a client must be able to notice this.
 HttpResponse with_period(nlohmann::ordered_json answer, const ChargeQuery& query) {
   if (has_period(query)) answer["period"] = {{"from_ms", query.from.unix_ms}, {"until_ms", query.until.unix_ms}};
   return {.body = to_text(answer)};

@@ -1,4 +1,3 @@
-// /v1/rentals: whole nodes by the day.
 #include "protocol/billing/records/contract.hpp"
 #include "src/gateway/money/routes_billing.hpp"
 

@@ -89,7 +89,7 @@ struct Earned {
 };
 
 nlohmann::ordered_json earnings_json(const RouteContext& context, Month wanted) {
-  std::map<std::tuple<Month, std::string, std::string>, Earned> sums;  // those of all organisations have no id
+  std::map<std::tuple<Month, std::string, std::string>, Earned> sums;  // an empty id: all organisations
   const ChargeFilter filter{.origin = context.site, .first_month = wanted, .last_month = wanted};
   for (const auto& sum : context.billing.charges->usage(filter, {.month = true, .host = true, .user = true})) {
     const auto organisation = organisation_id_of(sum.user);

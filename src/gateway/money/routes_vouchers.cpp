@@ -50,7 +50,7 @@ Result<AddVoucher> read_new_voucher(const RouteContext& context, const HttpReque
   return AddVoucher{*voucher};
 }
 
-// A month, a year, or else this year.
+// The claim covers the parameter "month", or else the parameter "year", or else the current year.
 Status read_claim_months(const HttpRequest& request, Month now, billing::Claim& claim) {
   const auto month = request.parameter("month");
   const auto this_year = std::to_string(billing::year_of(now));

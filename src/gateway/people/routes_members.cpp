@@ -103,7 +103,7 @@ void set_member_role(const RouteContext& context, HttpRequest request, const Pat
   respond({.body = to_text(org_member_json(*who))});
 }
 
-// Every member may leave.
+// Administrators and operators may remove anybody. An ordinary member may only leave.
 void remove_member(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto& caller = request.caller;
   if (caller.org_role == OrgRole::member && person_id_of(caller.user) != arguments.back())

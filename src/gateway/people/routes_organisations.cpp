@@ -14,7 +14,7 @@ using platform::Registration;
 
 constexpr std::size_t purpose_bytes_max = 1'500;
 
-// Without the spaces around it, also those of a Chinese keyboard.
+// Trims the spaces around the text, including no-break spaces and the wide spaces of a Chinese keyboard.
 Complaint read_typed_line(const json& value, std::string& into, std::size_t bytes_max = platform::name_bytes_max) {
   if (auto complaint = read_word(value, into, bytes_max); !complaint.empty()) return complaint;
   for (auto before = std::string::npos; std::exchange(before, into.size()) != into.size();) {
@@ -87,7 +87,7 @@ nlohmann::ordered_json with_membership(nlohmann::ordered_json me, const RouteCon
   if (directory == nullptr) return me;
   me["platform"] = true;
   const auto who = directory->person(person_id_of(caller.user));
-  if (!who || caller.job.number != 0) return me;  // a job's host is told no names
+  if (!who || caller.job.number != 0) return me;  // a job gets no names, since its host could read them
   me["person"] = {{"id", who->id}, {"name", who->name}};
   me["organisation"] = nullptr;
   if (const auto own = directory->organisation(who->organisation)) {

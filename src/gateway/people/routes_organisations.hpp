@@ -10,7 +10,7 @@
 
 namespace hansa::gateway {
 
-// The platform's part of GET /v1/me.
+// Adds the caller's person and organisation to the answer of GET /v1/me.
 nlohmann::ordered_json with_membership(nlohmann::ordered_json me, const RouteContext& context, const Caller& caller);
 
 Reason read_registration(const nlohmann::json& value, platform::Registration& into);

@@ -1,4 +1,4 @@
-// Who am I, and signing in and out of the web page.
+// GET /v1/me, and the routes that sign in and out of the web page.
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/job_rights.hpp"
@@ -13,7 +13,7 @@
 namespace hansa::gateway {
 namespace {
 
-// Else a session could make itself last for ever.
+// A session may not begin another session, or it could renew itself for ever.
 HttpResponse no_renewal() {
   return problem(403, "refused", ReasonCode::session_from_session);
 }
@@ -58,7 +58,7 @@ void end_session(const RouteContext& context, HttpRequest request, const PathArg
   respond(ended ? HttpResponse{.status = 204} : problem(ended.error()));
 }
 
-// The connection has taken note of it (session.cpp).
+// Nothing is left to do: session.cpp has already marked the connection as relayed, so that it needs a token from now.
 void begin_relay(const RouteContext&, HttpRequest, const PathArguments&, Respond respond) {
   respond({.status = 204});
 }

@@ -18,7 +18,7 @@ namespace hansa::gateway {
 namespace {
 namespace signing {
 
-// A provider is asked again soon, since it may have closed the account. A link can't be used again.
+// A provider's sign-in is short, as the provider may close the account. A link's is long, as the link works only once.
 constexpr Duration life_by_provider = std::chrono::hours(24 * 7);
 constexpr Duration life_by_link = std::chrono::hours(24 * 90);
 
@@ -57,7 +57,7 @@ Result<platform::Link> link_in(const RouteContext& context, const Result<Form>& 
   return context.platform.directory->find_link(form->at("secret"));
 }
 
-// People who came by a link before there was a provider keep their way in.
+// A sign-in link works even where there is a provider, so that people who joined before the provider can still get in.
 bool needs_provider(const RouteContext& context, const platform::Link& link) {
   return context.platform.provider != nullptr && link.kind != platform::LinkKind::sign_in;
 }
@@ -102,10 +102,10 @@ bool has_foreign_redirect(const PlatformAccess& access, const Form& form) {
   const auto given = form.find("redirect_uri");
   if (given == form.end() || !access.is_url_configured) return false;
   const auto page = given->second.substr(0, given->second.find_last_not_of('/') + 1);
-  return ::strcasecmp(page.c_str(), access.url.c_str()) != 0;  // browsers write a host in small letters
+  return ::strcasecmp(page.c_str(), access.url.c_str()) != 0;  // browsers write the host in lower case
 }
 
-// `respond` keeps the context alive.
+// The callback may use `context` later, because `respond` keeps it alive.
 void take_step(const RouteContext& context, const char* step, Result<Form> form, const Respond& respond) {
   if (context.platform.provider == nullptr) return respond(problem(not_found(ReasonCode::no_provider)));
   if (!form) return respond(problem(form.error()));
@@ -137,7 +137,7 @@ void report_account_change(const RouteContext& context, AccountChange::What what
                    .text = address_before.empty() ? "" : "instead of " + address_before});
     if (!address_before.empty()) what = AccountChange::What::address_changed;
   }
-  // Anybody can become a newcomer, and could then send these mails to any address.
+  // Only members get this mail. Anybody can become a newcomer, and could otherwise have it sent to any address.
   const auto who = context.platform.directory->person(person);
   if (who && !organisation_id_of(user).empty())
     context.platform.account_changed({what, who->organisation, who->name, {address_before, address}});

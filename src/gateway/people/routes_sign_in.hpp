@@ -1,4 +1,4 @@
-// The routes by which the people of a platform sign in, and what those of sessions and tokens share with them.
+// The routes by which the people of a platform sign in, and helpers that the routes of sessions and tokens use too.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -8,24 +8,24 @@
 
 namespace hansa::gateway {
 
-// The user name that the person has now.
+// The person's current user name, which changes when the person joins an organisation.
 std::string user_of_person(const RouteContext& context, const std::string& person);
-// The person who has this sign-in or token.
+// Returns the person whose sign-in or token has this secret.
 Result<Caller> authenticate_person(const RouteContext& context, std::string_view secret);
 // Mails a member of an approved organisation at the address from before the change, and at the present one. Audits a
 // change of the address.
 void report_account_change(const RouteContext& context, AccountChange::What what, const std::string& person,
                            const std::string& address_before);
-// Audits it too.
+// Makes the response to an attempt to sign in, and writes the attempt to the audit log.
 HttpResponse sign_in_response(const RouteContext& context, const char* way, const Result<platform::Credential>& made);
 // Fails while a restored site can't know whether the caller's token was revoked since the backup.
 Status check_not_in_doubt(const RouteContext& context, const Caller& caller);
-// POST /v1/sessions by such a person.
+// Answers POST /v1/sessions for a person of the platform.
 HttpResponse begin_further_sign_in(const RouteContext& context, const HttpRequest& request);
 
 Reason read_token_life(const nlohmann::json& value, Duration& into);
 Result<nlohmann::json> create_own_token(const RouteContext& context, const HttpRequest& request);
-// Adds a person's own to "tokens" and "sign_ins"; for an operator, all people's tokens.
+// Adds the caller's credentials to the lists "tokens" and "sign_ins". An operator gets those of all people.
 Status add_credentials(const RouteContext& context, const Caller& caller, nlohmann::json& lists);
 
 }  // namespace hansa::gateway

@@ -27,7 +27,7 @@ std::optional<HttpResponse> check_organisation(const PlatformAccess& access, con
   return found ? std::nullopt : std::optional(problem(found.error()));
 }
 
-// act_on_jobs checks its act itself. A token or password may have been stolen, so it can always be revoked.
+// act_on_jobs decides by itself which acts are allowed. Tokens and passwords can always be revoked, in case of theft.
 bool is_open_while_suspended(const Route& route) {
   return (route.method == "GET" && route.run != open_stream) || route.path == "/v1/tokens/{}" ||
          route.path == "/v1/me/password" || route.run == cancel_job || route.run == hold_job ||

@@ -7,10 +7,10 @@
 
 namespace hansa::gateway {
 
-// Gives a platform user its present name and role. Nothing when the platform knows the person.
+// Fills in a platform user's current user name and role. Returns an error response if the person is unknown.
 std::optional<HttpResponse> complete_person(const PlatformAccess& access, Caller& caller);
 
-// Another organisation gets the same answer as one that does not exist.
+// Refuses a path that names another's organisation as if that did not exist, so that nobody can probe for ids.
 std::optional<HttpResponse> check_organisation(const PlatformAccess& access, const Caller& caller,
                                                const RouteMatch& match);
 

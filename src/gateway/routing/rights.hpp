@@ -10,10 +10,10 @@
 
 namespace hansa::gateway {
 
-// Needs no token over TCP.
+// Whether the route may be called over TCP without a token.
 bool is_public(const Route& route);
 
-// Nothing when the caller may make this request. `match` has a route.
+// Returns the refusal, or nothing if the caller may make this request. `match` must have a route.
 std::optional<HttpResponse> check_rights(const RouteContext& context, const Caller& caller, const RouteMatch& match);
 
 }  // namespace hansa::gateway

@@ -9,18 +9,18 @@ namespace {
 
 struct LongRoute {
   RouteFunction* run;
-  bool checks_json = false;  // its body is checked here before the route parses it
+  bool checks_json = false;  // check the body against the ReadingBudget before the route parses it
 };
 
-// All of these block, and have workers of their own.
+// These routes all block, so they run on workers of their own.
 bool is_about_volumes(const Route& route) {
   return route.path.starts_with("/v1/volumes") || route.path.starts_with("/v1/datasets") ||
          route.path.starts_with("/v1/workspaces") || route.path.starts_with("/v1/uploads") ||
          route.path.starts_with("/v1/images");
 }
 
-// Reading one small job takes less than waking a thread, unless it has an array, volumes, or a folder whose file system
-// may hang. An escape could spell such a name.
+// Reading one small job takes less than waking a worker, unless it has an array, volumes, or a folder whose file system
+// may hang. A body with a "\u00" escape goes to a worker too, since escapes could hide those keys from this search.
 bool is_one_small_job(const HttpRequest& request) {
   constexpr std::size_t bytes_max = 16u << 10;
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
@@ -29,7 +29,7 @@ bool is_one_small_job(const HttpRequest& request) {
          !has("workspace\"") && !has("workspace_copy\"") && !has("image\"") && !has("\\u00");
 }
 
-// For an image to be fetched, or a workspace to be saved. "image" is the field, not the value of a volume's kind.
+// A submission may wait for an image fetch or a workspace save. The colon tells the key "image" from a volume's kind.
 bool may_wait_for_minutes(const Route& route, std::string_view body) {
   const auto has = [&](std::string_view text) { return body.find(text) != std::string_view::npos; };
   if (route.run != submit_jobs) return route.run == submit_template || route.run == start_machine;

@@ -19,10 +19,10 @@ inline ShareHolder holder_of_request(const HttpRequest& request) {
 
 class RouteRunner {
  public:
-  // The context outlives it.
+  // The context must outlive this object.
   explicit RouteRunner(const RouteContext& context) : context_(context) {}
 
-  // `memory` is that of the body. It stays taken while the request waits for a worker.
+  // `memory` accounts for the request's body. It stays taken while the request waits for a worker.
   void run(const RouteMatch& match, HttpRequest request, Share memory, Respond respond);
   // Waits for the routes that run, and drops those that wait.
   void stop() {
@@ -37,7 +37,7 @@ class RouteRunner {
   const RouteContext& context_;
   FairWorkers workers_{SharedResource::long_requests};
   FairWorkers volume_workers_{SharedResource::volume_requests};
-  FairWorkers image_workers_{SharedResource::image_requests};  // they wait for registries
+  FairWorkers image_workers_{SharedResource::image_requests};  // for requests that may wait minutes for a registry
 };
 
 }  // namespace hansa::gateway

@@ -28,7 +28,7 @@ HttpResponse service_acknowledged() {
   return {.body = R"({"acknowledged":true})"};
 }
 
-// A service has several arrays while it is updated. One may end meanwhile, so one success is enough.
+// During an update a service has several arrays, and one may end just now. So the act succeeds if it does on any array.
 void act_on_service(const RouteContext& context, const Caller& caller, const std::string& name, ActOnJob call,
                     Respond respond) {
   if (context.platform.services == nullptr) return respond(no_services_here());

@@ -18,7 +18,7 @@ bool lies_below(std::string_view target, const std::string& path) {
 class ServiceSession final : public ProxySession {
  public:
   using ProxySession::ProxySession;
-  // A client that leaves early is no error of the service.
+  // If the client left before the response ended, count the request, but not as an error of the service.
   ~ServiceSession() override { count(false); }
 
   void start() override {
@@ -33,7 +33,7 @@ class ServiceSession final : public ProxySession {
  private:
   ServiceAccess& services() const { return *server().options().platform.services; }
 
-  // OpenAI's clients send the first header, and Anthropic's the second.
+  // OpenAI's clients send the key in Authorization, and Anthropic's clients in X-Api-Key.
   Result<ServiceName> check_key() const {
     auto key = bearer_token(request.field("authorization"));
     if (key.empty()) key = request.field("x-api-key");
@@ -72,7 +72,7 @@ class ServiceSession final : public ProxySession {
     if (error.kind == ErrorKind::refused) return refuse(401, reason_of(error));
     refuse(error.kind == ErrorKind::overloaded ? 429 : 503, reason_of(error));
   }
-  // In the form that OpenAI's clients read.
+  // The error has the JSON form that OpenAI's clients understand.
   void refuse(unsigned status, const Reason& why) {
     const auto* type = status == 401 ? "authentication_error" : status == 429 ? "rate_limit_error" : "server_error";
     const nlohmann::ordered_json error{{"message", hansa::to_text(why)}, {"type", type}, {"code", to_word(why.code)}};

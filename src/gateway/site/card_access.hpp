@@ -12,7 +12,7 @@ namespace hansa {
 
 struct CardAccess {
   std::function<std::vector<CardState>()> list = [] { return std::vector<CardState>(); };
-  // May wait for the disk.
+  // Records the result of `hansa check` for a pool. May wait for the disk.
   std::function<Status(const std::string& pool, bool has_passed)> note_check = [](const std::string&, bool) {
     return success();
   };

@@ -40,7 +40,7 @@ std::string label_behind(const SiteView& site, std::string_view prefix, const st
   return otherwise;
 }
 
-// This site comes first.
+// Returns this site first, then the sites that are connected and answer.
 std::vector<const SiteView*> sites_in_reach(const SiteList& list) {
   std::vector<const SiteView*> sites;
   for (const auto& site : list.sites) {
@@ -69,7 +69,7 @@ nlohmann::ordered_json front_totals(const std::vector<const SiteView*>& sites) {
   return rows;
 }
 
-// A site without a currency is paid in this site's own, as its bids are.
+// The prices of a site that names no currency are shown in this site's currency, in which its bids are paid too.
 nlohmann::ordered_json front_prices(const std::vector<const SiteView*>& sites, const std::string& currency) {
   auto rows = nlohmann::ordered_json::array();
   for (const auto* site : sites) {

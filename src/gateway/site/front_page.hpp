@@ -1,4 +1,4 @@
-// What a platform tells anybody. Another site counts in the totals only, unless it consents by a label.
+// The public front page of a platform. Other sites appear only in its totals, unless they consent by `consent_label`.
 #pragma once
 
 #include <chrono>

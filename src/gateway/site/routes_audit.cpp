@@ -16,9 +16,9 @@ constexpr std::uint64_t audit_lines_read_max = 50'000;
 constexpr std::uint64_t audit_number_max = 253'402'300'799'000;  // as a time, the year 9999
 
 struct AuditSearch {
-  std::map<std::string, std::string> parts;  // by field
+  std::map<std::string, std::string> parts;  // the text to search for, by field
   std::optional<bool> allowed;
-  std::string from;  // as lines write their time
+  std::string from;  // in the time format of the log's lines
   std::string until;
   std::uint64_t before = 0;
   std::uint64_t limit = 0;
@@ -59,7 +59,7 @@ bool is_sought(const AuditSearch& search, const json& line) {
     const auto text = audit_field(line, field);
     if (std::search(text.begin(), text.end(), part.begin(), part.end(), alike) == text.end()) return false;
   }
-  if (!line.contains("actor")) return false;  // a seal
+  if (!line.contains("actor")) return false;  // a seal (signature) is no entry
   if (search.allowed && line.value("allowed", json()) != json(*search.allowed)) return false;
   const auto at = audit_field(line, "at");
   return at >= search.from && at <= search.until;

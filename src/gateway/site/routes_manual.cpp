@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t public_piece_bytes = 64u << 10;  // what a slow download keeps in memory
 constexpr std::uint64_t public_page_bytes_max = 4u << 20;
 
-// Null for what a browser saves.
+// Returns null for any other file, which is then sent as a download.
 const char* type_of_public_file(std::string_view path) {
   constexpr std::pair<std::string_view, const char*> types[] = {{".html", "text/html; charset=utf-8"},
                                                                 {".js", "text/javascript; charset=utf-8"},
@@ -34,7 +34,7 @@ HttpResponse no_public_file() {
   return problem(not_found(ReasonCode::public_file_not_found));
 }
 
-// The file stays open, so an upgrade does not disturb its download.
+// The file is kept open, so an upgrade that replaces it does not disturb a running download.
 HttpResponse public_download(Fd opened, std::uint64_t bytes) {
   auto more = [file = std::make_shared<Fd>(std::move(opened)), at = std::uint64_t{0}](const Respond& respond) mutable {
     std::string piece;
@@ -52,7 +52,7 @@ HttpResponse public_file(std::string path) {
   Fd file(::open((helper_path("public") + path).c_str(), O_RDONLY | O_CLOEXEC));
   struct stat about {};
   if (!file.valid() || ::fstat(file.get(), &about) != 0) return no_public_file();
-  if (S_ISDIR(about.st_mode))  // relative, since a proxy may serve the site below a path
+  if (S_ISDIR(about.st_mode))  // redirect relatively, since a proxy may serve the site below a path
     return {.status = 301, .headers = "Location: " + path.substr(path.rfind('/') + 1) + "/\r\n"};
   const auto bytes = static_cast<std::uint64_t>(about.st_size);
   const auto* type = type_of_public_file(path);

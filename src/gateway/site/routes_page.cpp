@@ -31,7 +31,7 @@ const char* type_of_file(std::string_view path) {
   return path.ends_with(".svg") ? "image/svg+xml" : "text/html; charset=utf-8";
 }
 
-// Without the options, the answer is a body for POST /v1/jobs.
+// Apart from its "options", the answer can be sent as the body of POST /v1/jobs.
 HttpResponse show_source(const JobRequest& request, const JobPayload& source,
                          const decltype(PageAccess::options_of)& options_of) {
   nlohmann::ordered_json answer{
@@ -53,7 +53,7 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
   respond({.content_type = type_of_file(request.path),
            .body = std::string(file->second),
            .is_constant = true,
-           .has_inline_styles = request.path == "/terminal"});  // xterm.js writes them
+           .has_inline_styles = request.path == "/terminal"});  // xterm.js needs inline styles
 }
 
 static bool is_about_setup(ReasonId code) {
