@@ -16,7 +16,7 @@ export class Problem extends Error {
   }
 }
 
-// What a proxy says in the site's place has no code.
+// The message for an error without a reason code, which comes from a proxy or the network and not from the site.
 function withoutCode(status: number): string {
   if (status === 413) return t("proxyTooLarge");
   return status === 0 || status >= 500 ? t("noAnswer") : t("proxyRefuses", status);
@@ -39,7 +39,7 @@ export async function request(path: string, options: RequestInit = {}): Promise<
     redraw();
   }
   if (response?.ok) return response;
-  // A used code, or a proxy's own 401, says nothing about the session.
+  // Sign out only if the site refused the session's own token. A used one-time code or a proxy may also cause a 401.
   if (status === 401 && problem?.code && token && headers.Authorization === `Bearer ${state.token}`) setToken(null);
   throw new Problem(problem?.code ? sentence(problem.code, problem.values) : withoutCode(status), status, problem?.code);
 }
@@ -61,7 +61,7 @@ export async function post<T>(
   return (await request(path, { method: "POST", body: JSON.stringify(body), headers, signal })).json();
 }
 
-// Changes something, says `done`, and renews the screen.
+// Sends a request that changes something, shows the message `done`, and reloads the screen's data.
 export async function change<T>(method: string, path: string, body?: unknown, done = ""): Promise<T> {
   const answer = await (await request(path, { method, body: JSON.stringify(body) })).text();
   if (done) tell(done);
@@ -69,7 +69,7 @@ export async function change<T>(method: string, path: string, body?: unknown, do
   return JSON.parse(answer || "null");
 }
 
-// For long work, of which the site answers within seconds how far it is.
+// Repeats a request for long work until that is done. The site answers each one within seconds, with the work's state.
 export async function untilStored(path: string, body = {}): Promise<void> {
   while ((await post<{ state: string }>(path, body, {}, fetchingMs)).state === "storing") await pause(100);
   refresh();
@@ -89,7 +89,7 @@ export function save(content: Blob, name: string): void {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-// A link can't carry the token.
+// Downloads through fetch, because a plain link can't carry the Authorization header.
 export async function download(path: string, name: string): Promise<void> {
   save(await (await request(path, { signal: null })).blob(), name);
 }
@@ -100,12 +100,12 @@ export interface Answer<T> {
   key?: string;
 }
 
-// Asked when `key` has stayed the same for `delay`, and at each refresh. The last value stays until the next one comes.
+// Calls `ask` once `key` has been stable for `delay` ms, and at each refresh. The old value stays until the next comes.
 export function useAnswer<T>(key: string | null, ask: (key: string) => Promise<T> = get, delay = 0): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T>>({});
   useEffect(() => {
     if (key === null) return;
-    // An answer counts unless a later one is shown. A slow site may never answer before it is asked again.
+    // Show any answer that is newer than the one shown: on a slow site, each request may be overtaken by the next.
     let asked = 0;
     let shown = 0;
     const renew = () => {

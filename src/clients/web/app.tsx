@@ -72,7 +72,7 @@ function switchTheme(): void {
 async function readSite(token: string): Promise<void> {
   const me = await get<Me>("me");
   const sites = roleOf(me) === "newcomer" ? [] : (await get<{ sites: Site[] }>("sites")).sites;
-  // A site that reaches nobody accuses nobody.
+  // An isolated site marks no peer as failed, so show an "alive" peer without a connection as unreached.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
   if (token !== state.token) return;
   state.me = me;
@@ -100,7 +100,7 @@ function Links({ title, screens, current }: Group & { current?: Screen }) {
   );
 }
 
-// Beside the content on a desk. On a phone it is a bar, whose button unfolds the rest.
+// A sidebar on a wide screen. On a phone it is a bar at the top, whose button unfolds the navigation.
 function Header({ groups, current }: { groups: Group[]; current?: Screen }) {
   const { me } = state;
   const [isOpen, setOpen] = useState(false);
@@ -154,7 +154,7 @@ function Content({ screen, id }: { screen?: Screen; id?: string }) {
   return id && screen.Detail ? <screen.Detail key={id} id={id} /> : <screen.View />;
 }
 
-// Many texts tell a company to ask the operator.
+// Shows the operator's contact to visitors and companies, since many messages tell them to ask the operator.
 function Contact() {
   const contact = (!state.me || state.me.person) && state.front?.contact;
   return contact ? <p class="faint written">{t("labelled", t("contactUs"), contact)}</p> : null;

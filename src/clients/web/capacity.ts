@@ -1,4 +1,3 @@
-// Sums over sites and their pools.
 import { state } from "./state";
 import { amount, t } from "./text";
 import type { Job, Pool, Site } from "./types";

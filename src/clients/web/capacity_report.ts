@@ -36,7 +36,7 @@ export function percent(share: number | null): string {
 export const day = { month: "short", day: "numeric" } as const;
 export const hour = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
 
-// A report's days are those of the site's bills, wherever its reader is.
+// Formats a time in the zone of the site's bills, by which a report's days are cut, and not in the reader's zone.
 export function siteTime(report: Report, at: number, parts: Intl.DateTimeFormatOptions): string {
   return new Date(at + report.utc_offset_minutes * 60_000).toLocaleString(language, { ...parts, timeZone: "UTC" });
 }

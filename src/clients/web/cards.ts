@@ -5,20 +5,20 @@ import { state } from "./state";
 import type { Pool } from "./types";
 
 export interface Card {
-  model: string; // empty: a core
-  pool?: string; // where only its name tells the memory: the job asks for it in place of the model
-  gigabytes?: string; // on the card
-  isMeasured?: boolean; // then the job asks for that size
+  model: string; // empty for a CPU core
+  pool?: string; // set if only the pool's name tells the card's memory; the job then asks for the pool, not the model
+  gigabytes?: string; // the card's memory
+  isMeasured?: boolean; // the site announced `gigabytes`, so the job can ask for that size
   perNode: number;
-  cores: number; // of one unit, as is `mib`
+  cores: number; // `cores` and `mib` are the share of one card or core
   mib: number;
   currency?: string;
-  price: number; // the lowest of its pools
-  isFrom?: boolean; // others are dearer
+  price: number; // the lowest price among the pools that have this card
+  isFrom?: boolean; // some pools are dearer than `price`
   free: number;
 }
 
-// For a site that does not announce a card's memory: the sizes in which its maker sells it.
+// Models by their memory in GB, as their makers sell them. Used for sites that don't announce a card's memory.
 const modelsBySize = {
   "16": "t4",
   "24": "a10 a30 l4 3090 4090",
@@ -33,7 +33,7 @@ const modelsBySize = {
 
 const sizeInName = /[-_](\d+)gb?\b/i;
 
-// A name such as "a100-80g" knows better.
+// Prefers the announced memory, then a size in a name such as "a100-80g", then the model's usual size.
 function gigabytesOf({ pool, model, accelerator_gb }: Pool): string | undefined {
   if (accelerator_gb) return String(accelerator_gb);
   const words = model.toLowerCase().split(/[-_ ]|rtx|ascend/);
@@ -41,7 +41,7 @@ function gigabytesOf({ pool, model, accelerator_gb }: Pool): string | undefined 
   return `${model} ${pool}`.match(sizeInName)?.[1] ?? sold?.[0];
 }
 
-// Accelerators first, the cheapest first.
+// Lists accelerators before cores, and within each group the cheapest first.
 export function cardsOnOffer(): Card[] {
   const cards = new Map<string, Card>();
   for (const { pools, currency } of [...state.sites.values()].filter(takesJobs)) {
@@ -84,14 +84,14 @@ export function optionsFor(card: Card, count: string): Record<string, string> {
   return { [countOption(card)]: count, ...shareOf(card, Number(count)) };
 }
 
-// The card whose share the script asks for.
+// Finds the card whose share of cores and memory is exactly what the script's options ask for.
 export function cardIn(script: string, cards: Card[]): Card | undefined {
   if (!option(script, "cpus") && !option(script, "mem")) return undefined;
   const isWritten = ([name, value]: string[]) => option(script, name) === value;
   return cards.find((card) => Object.entries(optionsFor(card, option(script, countOption(card)))).every(isWritten));
 }
 
-// "NVIDIA A100", "Huawei Ascend 910B"
+// Spells a model for display, as in "NVIDIA A100" or "Huawei Ascend 910B".
 export function modelName(model: string): string {
   const cased = (word: string) =>
     /\d|^(nvidia|amd|rtx|dcu|mlu)$/.test(word) ? word.toUpperCase() : word[0].toUpperCase() + word.slice(1);

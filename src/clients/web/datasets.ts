@@ -7,25 +7,25 @@ import type { Schemas } from "./types";
 
 export type Dataset = Schemas["Dataset"];
 
-// The newest version of each name first.
+// Sorted by name, and within a name the newest version first.
 export async function readDatasets(): Promise<Dataset[]> {
   const { datasets } = await get<{ datasets: Dataset[] }>("datasets");
   return datasets.sort((a, b) => a.name.localeCompare(b.name) || b.version - a.version);
 }
 
-// For a data set or an image. The same text always gives the same name.
-// Empty where letters would be lost, as Chinese ones: then the person names it.
+// Derives a name for a data set or an image from a text. The same text always gives the same name. Returns "" if
+// letters would be lost, such as Chinese ones; the person must then type a name.
 export function shortName(text: string): string {
   const own = plain(text).toLowerCase();
   return /(?![a-z])\p{L}/u.test(own) ? "" : (own.match(/\w+/g) ?? []).join("-").slice(0, 50);
 }
 
-// An operator sees those of all users.
+// The list that an operator gets has the data sets of all users, so it needs this filter.
 export function isOwn(dataset: Dataset): boolean {
   return state.me!.role !== "operator" || dataset.owner === state.me!.user;
 }
 
-// Values and texts for a list to pick from. What is `chosen` stays in it.
+// The [value, text] pairs of a drop-down list. `chosen` is included even if no such data set is listed.
 export function datasetChoices(all: Dataset[], chosen: string): string[][] {
   const choices = all.filter(isOwn).map(({ name, version, bytes: size }, i, own) => {
     const value = own[i - 1]?.name === name ? `${name}@${version}` : name;

@@ -16,9 +16,9 @@ export interface Draft {
     workdir?: string;
   };
   singleFiles?: string[]; // the inputs that came without a folder
-  originalBase64?: string; // of a script that is not UTF-8
+  originalBase64?: string; // the bytes of a script that is not UTF-8
   folder?: string; // the repeated job ran in this folder, whose files the page can't send
-  original?: string; // the repeated job
+  original?: string; // the id of the job that this draft repeats
   archive?: Archive;
 }
 
@@ -38,7 +38,7 @@ export function setDraft(draft: Draft): void {
   try {
     sessionStorage.setItem(current!.key, JSON.stringify(draft));
   } catch {
-    sessionStorage.removeItem(current!.key); // too large to keep: no older draft may come back in its place
+    sessionStorage.removeItem(current!.key); // too large to store; remove the older draft, or a reload shows that
   }
   redraw();
 }
@@ -48,7 +48,7 @@ export function forgetDrafts(): void {
   sessionStorage.clear();
 }
 
-// The entries replace the files and folders of these names. By their time the host tells that they did not change.
+// Replaces the inputs called `names` with `added`. Each input has a time, by which the host sees if the job changed it.
 export function setFiles(names: Set<string>, added: Entry[] = []): void {
   const draft = theDraft();
   const { entries, modified } = draft.fields.inputs;
@@ -62,7 +62,7 @@ export function setFiles(names: Set<string>, added: Entry[] = []): void {
   setDraft({ ...draft, fields: { ...draft.fields, inputs } });
 }
 
-// The site keeps the text of an array unless it is very long; then its tasks are listed.
+// Returns the job's --array value. The site does not keep a very long one, so that is rebuilt from the list of tasks.
 async function arrayOf(job: Job): Promise<string> {
   if (job.task !== null) return String(job.task);
   if (!job.array_counts) return "";
@@ -76,7 +76,7 @@ async function arrayOf(job: Job): Promise<string> {
   return [...tasks, job.array_waiting].filter((each) => each !== "").join(",");
 }
 
-// Only where the script's own lines ask for something else.
+// Returns the options for the job's size, but only those in which the job differs from its script's own lines.
 async function sizeOf(job: Job, script: string): Promise<Record<string, string>> {
   const own = (await readScript(script)).job.resources;
   const { nodes, cores_per_node, accelerators_per_node, memory_bytes_per_node } = job.request;
@@ -92,7 +92,7 @@ async function sizeOf(job: Job, script: string): Promise<Record<string, string>>
 
 type Source = With<Reply<"get_source">, "options">;
 
-// What the job's command line had added to its script becomes lines of the script.
+// Makes a draft that repeats a job. Options from the job's command line become #HANSA lines of the script.
 export async function draftOf(id: string): Promise<Draft> {
   const [job, { script, script_base64, outputs, options, ...fields }] = await Promise.all([
     get<Job>(`jobs/${id}`),
@@ -114,7 +114,7 @@ export async function draftOf(id: string): Promise<Draft> {
     ...(await sizeOf(job, text)),
   });
   const results = parts(sized)[0].includes("#HANSA --output") ? [] : outputs.filter((pattern) => pattern !== "*");
-  // A deadline of the script, such as "8h", counts anew. The site knows only the moment that it meant then.
+  // Prefer the script's own deadline, such as "8h", which counts from now. The site has only the old absolute time.
   const wishes = options.filter(({ name }) => name !== "deadline" || !/^#HANSA .*--deadline/m.test(parts(sized)[0]));
   return {
     script: withWords(sized, [...wishes, ...results.map((value) => ({ name: "output", value }))]),

@@ -5,12 +5,12 @@ import { t } from "./text";
 export interface RemoteFile {
   name: string;
   size: number;
-  read: (most: number) => Promise<Blob>; // from its beginning
+  read: (most: number) => Promise<Blob>; // reads at most `most` bytes from the file's start
 }
 
 const sliceBytes = 1 << 20;
 
-// These routes write %XX for a percent sign, and for bytes that are not UTF-8.
+// The file routes escape "%" and bytes that are not UTF-8 as %XX. Only "%" is restored for display.
 export function shownPath(path: string): string {
   return path.replaceAll("%25", "%");
 }
@@ -52,7 +52,7 @@ async function sliceAtHost(job: string, path: string, offset: number) {
   return { size: Number(file_bytes), changed: changed_ns, content: new Blob([all.subarray(end)]) };
 }
 
-// A job that runs may write the file meanwhile.
+// A running job may write the file while it is read in slices, so fail if its time of change differs between them.
 export function hostFile(job: string, path: string, size: number): RemoteFile {
   const read = async (most: number) => {
     const first = await sliceAtHost(job, path, 0);
@@ -65,7 +65,7 @@ export function hostFile(job: string, path: string, size: number): RemoteFile {
   return { name: shownPath(path), size, read };
 }
 
-// Undefined for what is no text. The bytes may end within a character.
+// Returns undefined for binary data. The bytes may end in the middle of a character.
 export function decodedText(bytes: Uint8Array): string | undefined {
   const marked = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.subarray(0, 2).join()];
   if (!marked && bytes.includes(0)) return undefined;

@@ -6,11 +6,11 @@ import { bytes, t } from "./text";
 import { mayPass, partBytesMax, partBytesMin } from "./upload";
 import type { Reply } from "./types";
 
-const lanes = 3; // of the six connections that a browser opens to a host
+const lanes = 3; // parallel requests; a browser opens only six connections to a host
 const piecesMax = 200;
 const requestMs = 120_000;
 const roundsMax = 5;
-const requestsPerGrowth = 16; // parts that a bad moment made small grow again
+const requestsPerGrowth = 16; // after this many good requests, a reduced part size is doubled again
 
 export type Quota = Reply<"get_volume_quota">;
 
@@ -26,7 +26,7 @@ export function pathInFolder(file: File): string {
   return file.webkitRelativePath.replace(/^[^/]*\//, "") || file.name;
 }
 
-// 64 bits in the manner of FNV. A page without TLS has no crypto.subtle.
+// A 64-bit hash in the manner of FNV, because a page without TLS has no crypto.subtle.
 function fingerprint(lines: string[]): string {
   let [low, high] = [0x811c9dc5, 0x9e3779b9];
   for (const line of lines) {
@@ -58,7 +58,7 @@ export class FolderUpload {
   phase: "comparing" | "sending" | "storing" = "comparing";
   arrived = 0;
   stored = 0;
-  obstacle = ""; // for which it waits
+  obstacle = ""; // the transient error that the upload is waiting out
   isStopped = false;
   readonly size: number;
   readonly user = state.me!.user;
@@ -80,7 +80,7 @@ export class FolderUpload {
     this.selection = fingerprint(facts.sort());
   }
 
-  // It tries to finish first: after a reload the site may have all, or be storing it.
+  // Tries to finish first, because after a reload the site may already have all files, or be storing them.
   async run(): Promise<void> {
     for (let round = 0; !(await this.finish()); round++) {
       if (round === roundsMax) throw new Error(t("uploadDisturbed"));
@@ -128,7 +128,7 @@ export class FolderUpload {
       ({ received } = await (await request(`uploads/${this.upload}/pieces?selection=${this.selection}`, ask)).json());
       if (++this.answered % requestsPerGrowth === 0) this.partBytes = Math.min(partBytesMax, 2 * this.partBytes);
     } catch (error) {
-      await body.arrayBuffer().catch(() => Promise.reject(new Error(t("uploadUnreadable")))); // fetch does not tell
+      await body.arrayBuffer().catch(() => Promise.reject(new Error(t("uploadUnreadable")))); // fetch hides the cause
       if (body.size <= partBytesMin || !(await isTooLarge(error, attempt))) throw error;
       this.partBytes = Math.max(partBytesMin, Math.min(this.partBytes, body.size >> 1));
     } finally {
@@ -141,7 +141,7 @@ export class FolderUpload {
     }
   }
 
-  // Repeats a request for as long as its failure may pass.
+  // Repeats a request for as long as its failure is transient.
   private async persist<T>(ask: (attempt: number) => Promise<T>): Promise<T> {
     for (let attempt = 1; !this.isStopped && state.me?.user === this.user; attempt++) {
       try {
@@ -159,13 +159,13 @@ export class FolderUpload {
   }
 }
 
-// 0 also for a timeout, and for an answer that broke off.
+// Returns 0 for a network error, a timeout or a truncated answer, and undefined if the request did not cause the error.
 function statusOf(error: unknown): number | undefined {
   if (error instanceof Problem) return error.status;
   return error instanceof DOMException || error instanceof TypeError ? 0 : undefined;
 }
 
-// A proxy may also refuse a body by closing the connection, and a slow link by a timeout. Small requests then pass.
+// A body may be too large without a 413: a proxy closes the connection, or a slow link times out. Test a small request.
 async function isTooLarge(error: unknown, attempt: number): Promise<boolean> {
   const smallOnePasses = () => get("version").then(Boolean, () => false);
   return statusOf(error) === 413 || (statusOf(error) === 0 && attempt > 1 && smallOnePasses());

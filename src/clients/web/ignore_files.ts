@@ -84,7 +84,7 @@ async function readRules(file: File): Promise<Rule[]> {
   return text.split(/[\r\n]/).flatMap(parseLine);
 }
 
-// The last rule that matches decides, and the rules of an inner folder come last. Nothing returns from an ignored folder.
+// As in git, the last matching rule wins, inner folders' rules come last, and "!" can't reach into an ignored folder.
 export async function ignoredBy(files: File[]): Promise<(file: File) => boolean> {
   const rules = new Map<string, Rule[]>();
   for (const file of files.filter((each) => each.webkitRelativePath && each.name === ignoreFileName))

@@ -15,7 +15,7 @@ function failureIn(payload: Uint8Array): Error {
 }
 
 export class JobStream {
-  // The command's exit code. It fails if the stream ends in any other way.
+  // Resolves to the command's exit code. Rejects if the stream ends in any other way.
   readonly ended: Promise<number>;
 
   private constructor(
@@ -55,7 +55,7 @@ export class JobStream {
     this.send(kinds.resize, encoded(`${rows}x${columns}`));
   }
 
-  // Reads no faster than the job takes it. Input that breaks off must not pass for whole, so it ends the stream.
+  // Reads `input` no faster than the job takes it. A read error closes the stream, so the job sees no normal end.
   async writeAll(input?: ReadableStream<Uint8Array>): Promise<void> {
     const isOpen = () => this.socket.readyState === WebSocket.OPEN;
     const reader = input?.getReader();

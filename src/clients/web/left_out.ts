@@ -1,10 +1,10 @@
-// What a folder goes without: keys, and what .hansaignore names. A job's also lacks what only works on this machine.
+// Which files are not uploaded: keys, what .hansaignore names, and for a job also what only works on this machine.
 import { credentialNames } from "./generated/credential_names";
 import { ignoredBy } from "./ignore_files";
 import { amount, listed, t } from "./text";
 
 const exceptions = credentialNames.filter((name) => name.startsWith("!")).map((name) => name.slice(1));
-// The page reads no file to look for a password, so git's own files always stay.
+// The page does not search files for passwords, and .git may hold some, so that folder is never uploaded.
 const keyNames = [...credentialNames, "/.git/"];
 const localNames = ["/.venv/", "/.DS_Store/", "/.hansa/", "/__pycache__/"];
 
@@ -16,7 +16,7 @@ function namesAround(path: string, text: string): string {
   return path.slice(path.lastIndexOf("/", at) + 1, path.indexOf("/", at + text.length - 1));
 }
 
-// Gives the name of the key or cache for which a file stays behind, or "".
+// Returns a function that gives the name of the key or cache because of which a file is left out, or else "".
 function guardedNames(files: File[], isForJob: boolean): (file: File) => string {
   const environmentOf = (file: File) => slashed(file).match(/^.+\/(?=pyvenv\.cfg\/|conda-meta\/)/) ?? [];
   const environments = isForJob ? [...new Set(files.flatMap(environmentOf))] : [];
@@ -28,7 +28,7 @@ function guardedNames(files: File[], isForJob: boolean): (file: File) => string 
   };
 }
 
-// Files that were chosen singly all go. The notes say what was left out.
+// Filters a chosen folder; files that were chosen one by one are all kept. The notes say what was left out.
 export async function sortOut(chosen: File[], isForJob: boolean): Promise<{ files: File[]; notes: string[] }> {
   const isIgnored = await ignoredBy(chosen);
   const wanted = chosen.filter((file) => !isIgnored(file));

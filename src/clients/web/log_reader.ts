@@ -11,7 +11,7 @@ async function read(path: string, signal: AbortSignal | null, offset: number, wa
   return { bytes: await response.arrayBuffer(), complete: response.headers.get("X-Hansa-Complete") === "true" };
 }
 
-// A host does not say how long a log is: steps double until one is too long, and then halve.
+// Finds an offset near the log's end by doubling and then halving a step, since a host does not tell a log's length.
 async function nearEnd(path: string, signal: AbortSignal, offset: number): Promise<number> {
   for (let step = tailBytes, grows = true; step >= tailBytes; step = grows ? step * 2 : step / 2) {
     if ((await read(path, signal, offset + step + tailBytes)).bytes.byteLength > 0) offset += step;
@@ -48,7 +48,7 @@ export async function follow(path: string, signal: AbortSignal, show: (tail: Tai
   }
 }
 
-// All that the job has written until now. A short piece is the last, so that a log that keeps growing has an end.
+// Yields all that the job has written so far. It stops at a short piece, so that it ends even if the log keeps growing.
 export async function* piecesOf(path: string, signal: AbortSignal | null, from = 0): AsyncGenerator<ArrayBuffer> {
   for (let offset = from; ; ) {
     const { bytes, complete } = await read(path, signal, offset);
@@ -59,7 +59,7 @@ export async function* piecesOf(path: string, signal: AbortSignal | null, from =
 }
 
 export interface Matches {
-  found: { number: number; text: string }[]; // the first ones
+  found: { number: number; text: string }[]; // the first `matchesMax` matching lines
   count: number;
 }
 

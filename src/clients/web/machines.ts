@@ -1,4 +1,3 @@
-// Development machines: what their screens ask of the site.
 import { change, fetchingMs, get, post, request } from "./api";
 import { runInJob } from "./job_stream";
 import { tell } from "./state";
@@ -8,7 +7,7 @@ import type { Job, Quote, Reply, Schemas } from "./types";
 export type Machine = Schemas["Machine"];
 export type MachineQuotes = Omit<Schemas["MachineQuotes"], "for_time"> & { for_time: Quote };
 
-// What the machine remembers stays unless it is given.
+// The settings to change at a start. The machine keeps its remembered value for each one that is left out.
 export type Wishes = Partial<Pick<Machine, "options" | "datasets">>;
 
 export async function readMachines(): Promise<Machine[]> {
@@ -19,7 +18,7 @@ export function quoteMachine(name: string, wishes: Wishes): Promise<MachineQuote
   return post(`machines/${encodeURIComponent(name)}/start?test_only=1`, wishes, {}, fetchingMs);
 }
 
-// With the limit and the cost that its user was shown.
+// `terms` has the time limit and the cost that the user was shown.
 export function startMachine(name: string, wishes: Wishes, terms: { limit_s: number; max_run_cost?: string; restart?: boolean }) {
   return post<Machine>(`machines/${encodeURIComponent(name)}/start`, { ...wishes, ...terms }, {}, fetchingMs);
 }
@@ -28,7 +27,7 @@ export const stopMachine = (name: string) => change("POST", `machines/${name}/st
 
 export const terminalAddress = (job: Job) => `terminal#${job.id}`;
 
-// Its notebook if it has Jupyter, and else its terminal.
+// The address of the machine's notebook if Jupyter is installed, and else that of its terminal.
 async function addressToOpen(job: Job): Promise<string> {
   const look = 'PATH=$HOME/.local/bin:$PATH; command -v jupyter-lab || command -v jupyter-notebook';
   const [{ in_browser }, { code }] = await Promise.all([get<Reply<"list_ports">>(`jobs/${job.id}/ports`), runInJob(job.id, look)]);
@@ -49,7 +48,7 @@ export async function openMachine(job: Job): Promise<void> {
   }
 }
 
-// Into a folder of their own, so that they replace nothing that was edited meanwhile. Returns that folder.
+// Unpacks a job's results into a new folder of its machine, so that no edited file is replaced. Returns that folder.
 export async function fetchIntoMachine(job: Job): Promise<string> {
   const name = job.request.workspace_copy!;
   const machine = (await readMachines()).find((each) => each.name === name);

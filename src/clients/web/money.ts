@@ -1,4 +1,3 @@
-// What the API says about organisations' money and vouchers.
 import type { Budget, Charge, Schemas, With } from "./types";
 
 export type Voucher = Required<Omit<Schemas["Voucher"], "signed">>;

@@ -6,7 +6,7 @@ import type { Me, News } from "./types";
 
 const eventsKept = 12;
 
-// EventSource can't send a token. The stream begins with the latest events.
+// Reads the event stream with fetch, because EventSource can't send a token. The stream begins with the latest events.
 async function read(signal: AbortSignal, hear: (news: News) => void): Promise<void> {
   for (let last = ""; !signal.aborted; await pause(2000)) {
     try {
@@ -26,7 +26,7 @@ async function read(signal: AbortSignal, hear: (news: News) => void): Promise<vo
         }
       }
     } catch {
-      // request() has shown that the site is lost.
+      // Just try again: request() has already shown that the site is unreachable.
     }
   }
 }
@@ -36,7 +36,7 @@ function notify(news: News): void {
   new Notification(t("ended", news.job, word(news.text)), { tag: news.job.split("_")[0] });
 }
 
-// A visible page asks again every 15 s, and for two seconds after news that concern it. Returns what ends this.
+// Refreshes a visible page every 15 s, and for two seconds after an event that concerns it. Returns a function to stop.
 export function followNews(me: Me): () => void {
   const end = new AbortController();
   const name = `${location.pathname} ${me.role} ${me.user}`;

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// By the path under which they are served.
+// The contents of each file, by the path under which it is served.
 std::map<std::string_view, std::string_view> page_files();
 
 }  // namespace hansa

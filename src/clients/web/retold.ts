@@ -1,4 +1,4 @@
-// Chinese for what the daemon keeps or sends as English text alone, as retold() of the command finds it.
+// Translates into Chinese the texts that the daemon has only in English, by patterns, as the command's retold() does.
 import { remarkSentences } from "./generated/remarks";
 
 function valuesIn(text: string, pattern: string): string[] | undefined {

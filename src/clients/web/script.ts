@@ -4,7 +4,7 @@ import { scriptField, type Original } from "./script_bytes";
 import { asTime } from "./typed";
 import type { Job, JobForm, Quote, Reply } from "./types";
 
-// The comments at its beginning, and its commands.
+// Splits a script into its leading comments and its commands.
 export function parts(script: string): [string, string] {
   const head = script.match(/^(?:\s*#.*\n)*/)![0];
   return [head, script.slice(head.length)];
@@ -30,7 +30,7 @@ export function option(script: string, name: string): string {
   return (found?.[1] ?? found?.[2] ?? (found && alone[name]) ?? "").replaceAll(`'"'"'`, "'");
 }
 
-// An empty value removes its line.
+// Sets each option's #HANSA line. An empty value removes the line.
 export function withOptions(script: string, options: Record<string, string>): string {
   const [head, commands] = parts(script);
   const change = (text: string, [name, value]: [string, string]) => {
@@ -53,7 +53,7 @@ export function withWords(script: string, words: Word[]): string {
   return kept + words.map(({ name, value }) => lineOf(name, value)).join("") + commands;
 }
 
-// Of an option that may come several times.
+// All values of an option that may be given several times.
 export function valuesOf(script: string, name: string): string[] {
   return parts(script)[0].split("\n").map((each) => option(`${each}\n`, name)).filter(Boolean);
 }
@@ -65,7 +65,7 @@ export function withValues(script: string, name: string, values: string[]): stri
 
 const bashIfPresent = '[ -n "$BASH" ] || [ ! -x /bin/bash ] || exec /bin/bash "$0" "$@"\n';
 
-// Small images have no bash.
+// Small images have no bash. So a bash script for an image starts under sh, and switches to bash if that exists.
 export function forAnyShell(script: string): string {
   const [head, commands] = parts(script);
   if (!option(script, "image") || !head.startsWith("#!/bin/bash\n")) return script;
@@ -81,7 +81,7 @@ export function imagesOf(job: Job) {
   return job.request.volumes?.filter((volume) => volume.kind === "image" && !volume.model) ?? [];
 }
 
-// With its digest; empty for a job without one.
+// The name of the job's image, with its digest; empty for a job without an image.
 export function imageOf(job: Job): string {
   return imagesOf(job)[0]?.name ?? "";
 }
@@ -97,10 +97,10 @@ export function readScript(script: string, original?: Original): Promise<Reading
 // An image that came from a file. No name fetches it again, but the site has it.
 export interface Archive {
   volumes: ReturnType<typeof imagesOf>;
-  named?: string; // what the script says in its place
+  named?: string; // the --image value that stands for this archive in the script
 }
 
-// It holds until the script names another image.
+// Makes the job use the archive's volumes, unless the script now names another image.
 export function withArchive(job: JobForm, archive?: Archive) {
   return archive && job.image === archive.named ? { ...job, image: undefined, volumes: archive.volumes } : job;
 }

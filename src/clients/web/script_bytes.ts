@@ -19,7 +19,7 @@ function decoded(bytes: string, encoding: string): string | undefined {
 export function originalOf(base64: string): Original {
   const lines = atob(base64).split("\n");
   const foreign = lines.filter((line) => decoded(line, "utf-8") === undefined).join("\n");
-  // Two Chinese characters in a row; western words don't have four accents in a row.
+  // Four high bytes in a row suggest two Chinese characters: western words don't have four accented letters in a row.
   const isGbk = /[\x81-\xfe]{4}/.test(foreign) && decoded(foreign, "gbk") !== undefined;
   const shown = lines.map((line) => decoded(line, "utf-8") ?? decoded(line, isGbk ? "gbk" : "latin1") ?? line);
   return {

@@ -7,10 +7,10 @@ import type { Reply, Schemas } from "./types";
 
 type Flow = Reply<"begin_code_flow">;
 
-// Also below a path of a proxy. The provider sends people back to it.
+// The page's URL, including any path that a proxy adds. The identity provider redirects people back to it.
 export const pageAddress = () => location.origin + location.pathname;
 
-// What the person's list of sign-ins calls this one.
+// Names this browser and system, for the person's list of sign-ins.
 function device(): string {
   const first = (...names: string[]) => names.find((name) => navigator.userAgent.includes(name));
   const browser = first("Firefox", "Edg", "Chrome", "Safari")?.replace("Edg", "Edge");
@@ -24,12 +24,12 @@ export async function beginSession(path: string, body: object, headers = {}): Pr
   setToken(token);
 }
 
-// With a token, or a one-time code.
+// `secret` is a token or a one-time code.
 export function signInWith(secret: string): Promise<void> {
   return beginSession("sessions", {}, { Authorization: `Bearer ${secret.replace(/[^!-~]/g, "")}` }).catch(report);
 }
 
-// After signing out the provider asks again, so that the next person at this computer can't sign in as the last.
+// After a sign-out, make the provider ask for a login, so that the next person at this computer is not let in.
 export async function goToProvider(): Promise<void> {
   const flow = await post<Flow>("sign-in/code", { redirect_uri: pageAddress() });
   sessionStorage.setItem("sign-in", JSON.stringify({ ...flow, back: location.hash }));
@@ -47,14 +47,14 @@ async function returnFromProvider(answer: URLSearchParams): Promise<void> {
   await beginSession("sign-in/code/finish", body).catch(report);
 }
 
-// Signs in with what the address holds, and takes that out of the history.
+// Signs in with the code in the URL, if there is one, and removes that code from the browser's history.
 export async function takeCode(): Promise<void> {
   const query = new URLSearchParams(location.search);
   if (query.has("state")) return returnFromProvider(query);
   const code = location.hash.match(/^#code=(\w+)/)?.[1];
   if (!code) return;
   history.replaceState(null, "", "#/");
-  // Anybody can send such a link, and a person of the platform may have no way back into the present account.
+  // Confirm first: anybody can send such a link, and a platform's person may have no way back into this account.
   if (state.token?.startsWith("hansas_") && !confirm(t("replacesSignIn"))) return;
   await signInWith(code);
 }

@@ -56,7 +56,7 @@ async function connect(): Promise<void> {
   show(lineOf(t("terminalEnded")));
 }
 
-// The browser then copies the selection and pastes, as in any other page.
+// Keeps Ctrl-V, and Ctrl-C on a selection, from the terminal, so that the browser pastes and copies as on any page.
 function isForTerminal({ ctrlKey, key }: KeyboardEvent): boolean {
   return !(ctrlKey && (key === "v" || (key === "c" && terminal.hasSelection())));
 }
@@ -69,7 +69,7 @@ terminal.onBinary((bytes) => stream?.write(Uint8Array.from(bytes, (byte) => byte
 terminal.onResize(({ rows, cols }) => stream?.resize(rows, cols));
 addEventListener("resize", () => fit.fit());
 addEventListener("hashchange", () => location.reload());
-addEventListener("beforeunload", (event) => stream && event.preventDefault()); // Ctrl-W deletes a word in a shell
+addEventListener("beforeunload", (event) => stream && event.preventDefault()); // Ctrl-W, a shell key, closes the tab
 document.title = `${job} · ${t("terminal")}`;
 fit.fit();
 terminal.focus();

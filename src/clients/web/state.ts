@@ -1,7 +1,7 @@
-// What all screens share. Whatever changes it calls redraw().
+// The state that all screens share. Code that changes it must call redraw().
 import type { Front, Me, News, Site } from "./types";
 
-// A proxy may serve several sites, each below its own path. The terminal's document lies beside the page.
+// The token is stored by path, since a proxy may serve several sites on one host. The terminal shares the page's token.
 export const tokenKey = `token ${location.pathname.replace(/terminal$/, "")}`;
 
 export const state = {
@@ -22,7 +22,7 @@ export function redraw(): void {
   changes.dispatchEvent(new Event("redraw"));
 }
 
-// Asks again for all that is on the screen.
+// Makes every part of the screen fetch its data again.
 export function refresh(): void {
   changes.dispatchEvent(new Event("refresh"));
 }
@@ -37,14 +37,14 @@ export function tellError(text: string): void {
   redraw();
 }
 
-// No cookie: all ports of a host share cookies, and a job may listen on one.
+// The token goes into localStorage and not a cookie: all ports of a host share cookies, and a job may listen on one.
 export function setToken(token: string | null): void {
   if (token) localStorage.setItem(tokenKey, token);
   else if (localStorage.getItem(tokenKey) === state.token) localStorage.removeItem(tokenKey);
   adoptToken(token);
 }
 
-// In this tab alone.
+// Switches the token in this tab only, without storing it for other tabs.
 export function adoptToken(token: string | null): void {
   Object.assign(state, { token, me: null, events: [], message: null });
   redraw();
@@ -57,7 +57,7 @@ export function setSites(sites: Site[]): void {
   state.sites = new Map(sites.map((site) => [site.site, site]));
 }
 
-// "#/jobs?state=FAILED"
+// Parses the URL's fragment, such as "#/jobs?state=FAILED".
 export function place(): { path: string[]; query: URLSearchParams } {
   const [path, query] = location.hash.split("?");
   return { path: path.split("/").slice(1), query: new URLSearchParams(query) };

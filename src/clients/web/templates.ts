@@ -27,7 +27,7 @@ export function sizeOf({ resources, service }: Template): string {
   return t(gpus ? "gpusFor" : "coresFor", nodes * (gpus ?? cores), span(time_limit_s ?? (service ? 86_400 : 3600)));
 }
 
-// Asked for the cheapest, each site offers each of its pools.
+// Asks with prefer=cheapest, because each site then makes an offer for each of its pools.
 export function offersOf(name: string, { values, options }: Partial<Filled> = {}): Promise<Quote> {
   return post(
     `templates/${name}/jobs?test_only=1`,
@@ -41,7 +41,7 @@ export type Measure = (bid: Bid) => number | null | undefined;
 
 export const byRank: Measure = (bid) => bid.rank;
 
-// Among equals the first in the site's order.
+// The offer with the lowest `measure`. Among equal offers, the site's ranking decides.
 export function best(quote: Quote | undefined, measure = byRank): Bid | undefined {
   const measured = quote?.quotes.filter((bid) => bid.offers && typeof measure(bid) === "number");
   return measured?.sort((a, b) => measure(a)! - measure(b)! || a.rank! - b.rank!)[0];
@@ -51,7 +51,7 @@ export function summary(bid?: Bid): string {
   return bid ? t("offer", wait(bid.start_s!), priced(money(bid.price_per_hour!), bid.currency)) : t("noOffer");
 }
 
-// The form keeps what was typed in its address, and so through a reload.
+// The form keeps what was typed in its URL, so that it survives a reload.
 export function addressOf(name: string, filled: Filled, original?: string | null): string {
   const pairs = (["values", "options"] as const).flatMap((part) =>
     Object.entries(filled[part]).map(([key, value]) => [`${part}.${key}`, value]),

@@ -18,7 +18,7 @@ export class Terminal {
   lines: Line[] = [[]];
   private row = 0;
   private column = 0;
-  private returned = false; // the next text replaces its line
+  private returned = false; // after a carriage return: the next text replaces the current line
   private colour = "";
   private bold = false;
   private rest = ""; // the beginning of a sequence whose end has not come

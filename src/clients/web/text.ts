@@ -23,8 +23,8 @@ function fetchSentences(wanted: string): Promise<unknown> {
     .catch(() => (loading = undefined));
 }
 
-// They are a quarter of the page's bytes, and a visitor of the front page reads none.
-// Those about a site's setup come only when one may be needed.
+// Loads the sentences of reasons on demand: they are a quarter of the page's bytes, and the front page needs none.
+// Those about a site's setup are loaded only with `all`.
 export function loadSentences(all = false): Promise<unknown> {
   if (all && onlyCommon) {
     onlyCommon = false;
@@ -41,7 +41,7 @@ export async function speak(wanted: string): Promise<void> {
 
 const han = /\p{Script=Han}/u;
 
-// A Chinese text has spaces around its slots, for numbers and Latin names. Between two Chinese characters they go.
+// Fills a text's slots. Chinese texts have spaces around slots; a space between two Chinese characters is dropped.
 function filled(text: string, valueOf: (slot: string) => string): string {
   const parts = text.split(/\{([^{}]+)\}/).map((part, i) => (i % 2 ? valueOf(part) : part));
   const isHan = (sign = "") => language === "zh" && han.test(sign);
@@ -68,7 +68,7 @@ export function listed(items: string[]): string {
   return items.join(t("listMark"));
 }
 
-// A word of the API; one of a later release stays as it is.
+// Translates a word of the API. An unknown word, as from a later release, stays as it is.
 export function word(name: string): string {
   const key = name.replace(" ", "_");
   return Object.hasOwn(english, key) || Object.hasOwn(areaTexts, key) ? t(key as Text) : name;
@@ -86,7 +86,7 @@ export function priced(sum: string, currency = ""): string {
   return `${sum} ${language === "zh" && currency === "CNY" ? "元" : currency}`.trim();
 }
 
-// An amount of the API, with two decimals. A short run must not look free.
+// Formats an amount with two decimals. A tiny amount becomes "< 0.01", so that a short run does not look free.
 export function cost(sum: string, currency = ""): string {
   const rounded = Math.sign(Number(sum)) * cents(Math.abs(Number(sum)));
   return priced(Number(sum) > 0 && rounded === 0 ? "< 0.01" : money(rounded / 100 || 0), currency);
@@ -107,7 +107,7 @@ export function unitPrice(price: number, currency = ""): string {
   return priced(price.toLocaleString(language, { minimumFractionDigits: 2, maximumFractionDigits: 6 }), currency);
 }
 
-// Three digits of a small number, as the command shows it.
+// Formats an estimate with three significant digits, as the command `hansa` does.
 export function estimate(value?: number | null): string {
   if (typeof value !== "number") return "–";
   if (value > 0 && value < 0.001) return "< 0.001";
@@ -152,24 +152,23 @@ export function moment(time: string | number | null): string {
     : "";
 }
 
-// By its title, unless that is in Chinese for a reader of English.
+// Names a site by its title, unless the title is Chinese and the page is in English.
 export function titled(site: string, title = ""): string {
   return title && (language === "zh" || !han.test(title)) ? title : site;
 }
 
-// A title that two sites have gets the name beside it.
+// If two sites have the same title, the site's name is added to it.
 export function siteName(site: string | null): string {
   const title = titled(site ?? "", state.sites.get(site ?? "")?.title);
   return site && title !== site && state.sharedTitles.has(title) ? t("withRemark", title, site) : title;
 }
 
-// Of an organisation: "3fa91c07:vision", or "vision".
+// The name to show for an organisation's budget, which is given as "3fa91c07:vision" or as "vision".
 export function budgetName(budget: string): string {
   const name = budget.split(":").at(-1)!;
   return name === "main" ? t("budgetMain") : name;
 }
 
-// "3 running"
 export function counted(name: string, count: number): string {
   return t("counted", amount(count), word(name).toLowerCase());
 }
@@ -179,7 +178,7 @@ export function counts(values: Values): string {
   return given.map(([name, count]) => counted(name, Number(count))).join(t("commaMark"));
 }
 
-// An input bears the name of the API's field that it fills.
+// Finds the label that the form shows for a field of the API. An input's `name` is that of the field that it fills.
 function labelOf(field: string): string {
   return document.getElementsByName(field)[0]?.closest("label")?.firstChild?.textContent ?? field;
 }
@@ -187,7 +186,7 @@ function labelOf(field: string): string {
 function shownText(name: string, text: string): string {
   if (name === "resources") return retold(text);
   if (name === "field") return labelOf(text);
-  if (name === "available") return priced(...(text.split(" ") as [string, string])); // exact, so that all can be moved
+  if (name === "available") return priced(...(text.split(" ") as [string, string])); // unrounded, so all can be moved
   if (name === "budget" && state.me?.person) return `“${budgetName(text)}”`;
   if (["site", "host", "origin", "peer", "custodian"].includes(name)) return siteName(text);
   if (["from", "until", "at", "start", "end", "deadline"].includes(name) && Date.parse(text)) return moment(text);
@@ -204,14 +203,14 @@ function shown(name: string, value: Values[string], format = ""): string {
   return ["seconds", "span", "hours"].includes(format) ? span(value) : amount(value, 2);
 }
 
-// A short word of Slurm's kind without a sentence of the page is at least taken apart: "TooLate({at})".
+// Returns the sentence for a reason code. A Slurm-style word such as "TooLate({at})" is split into "too late({at})".
 function patternOf(code: string): string {
   if (loading && onlyCommon && !(code in sentences)) void loadSentences(true).then(redraw);
   const text = ownSentences[code]?.[language === "zh" ? 1 : 0] ?? sentences[code] ?? code.replaceAll("_", " ");
   return text.replace(/^(?:[A-Z][a-z]+)+(?=\(|$)/, (words) => words.replace(/\B[A-Z]/g, " $&").toLowerCase());
 }
 
-// The form asks for "*" when the user names no files. That the job left none is no fault.
+// The form asks for the outputs "*" when the user names none. It is no fault if that matches nothing, so don't say it.
 function isWorthSaying({ code, values }: Reason): boolean {
   return code !== "output_unmatched" || values.pattern !== "*";
 }

@@ -1,6 +1,6 @@
-// What people type into a field, as the daemon reads it.
+// Converts what people type into a field to the form that the daemon reads.
 
-// A Chinese keyboard writes digits, letters and punctuation in full width.
+// Converts the full-width digits, letters and punctuation of a Chinese keyboard to ordinary ones.
 export function plain(text: string): string {
   return text.normalize("NFKC").trim();
 }
@@ -19,7 +19,7 @@ const units: [RegExp, number][] = [
   [/^(秒钟|秒|s|secs?|seconds?)$/, 1],
 ];
 
-// Up to 999: "一百二十".
+// Reads a Chinese numeral up to 999, such as "一百二十".
 function chineseNumber(text: string): number {
   let sum = 0;
   let digit = 0;
@@ -35,7 +35,6 @@ function withDigits(text: string): string {
   return text.toLowerCase().replace(/[零一二两三四五六七八九十百]+/g, (number) => String(chineseNumber(number)));
 }
 
-// "2h", "90m", "45s"
 export function timeWord(seconds: number): string {
   return seconds % 3600 === 0 ? `${seconds / 3600}h` : seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
 }
@@ -57,12 +56,12 @@ export function asTime(typed: string): string {
   return rest.trim() || seconds === 0 ? text : timeWord(Math.ceil(Number(seconds.toFixed(3))));
 }
 
-// "2", "两"
+// Whether the text is a bare number, such as "2" or "两".
 export function lacksUnit(typed: string): boolean {
   return /^\d+(\.\d+)?$/.test(withDigits(plain(typed)));
 }
 
-// 0 for what is no span with a unit, and no "H:MM:SS".
+// Returns 0 unless the text is a duration with a unit, or has the form "H:MM:SS".
 export function secondsIn(typed: string): number {
   const [, count = 0, unit] = asTime(plain(typed).replace(/^(\d+):(\d\d):(\d\d)$/, "$1h$2m$3s")).match(/^(\d+)([hms])$/) ?? [];
   return Number(count) * (unit === "h" ? 3600 : unit === "m" ? 60 : 1);
@@ -74,7 +73,7 @@ const momentWords = new RegExp(
     "(早上|上午|下午|晚上)?\\s*(?:(\\d\\d?)(?::(\\d\\d)|点(?:(半)|(\\d\\d?)分?)?))?$",
 );
 
-// "2026-12-24T18:00+08:00"
+// Writes a time with the reader's zone, as in "2026-12-24T18:00+08:00".
 function momentWord(time: Date): string {
   const east = -time.getTimezoneOffset();
   const clockOf = (minutes: number) => new Date(minutes * 60_000).toISOString();
@@ -82,8 +81,8 @@ function momentWord(time: Date): string {
   return clockOf(time.getTime() / 60_000 + east).slice(0, 16) + zone;
 }
 
-// A span, or a moment such as "07:00", "明天7点" or "2026-12-24 18:00". That is by the reader's clock, and so gets its
-// zone: the daemon's may be another. An hour without a day is the next such hour.
+// Accepts a duration, or a time such as "07:00", "明天7点" or "2026-12-24 18:00". A time gets the reader's zone, since
+// the daemon's may differ. An hour without a day means the next such hour.
 export function asDeadline(typed: string, now = new Date()): string {
   const found = withDigits(plain(typed)).match(momentWords);
   if (!found || !(found[1] || found[2] || found[6])) return asTime(typed);

@@ -8,7 +8,7 @@ type Bodies<Responses> = {
 }[keyof Responses];
 // What an operation answers when it succeeds.
 export type Reply<Id extends keyof operations> = Bodies<operations[Id]["responses"]>;
-// For fields that come only with some requests.
+// Makes `Fields` required, for fields that the API includes only in the answers to some requests.
 export type With<T, Fields extends keyof T> = T & Required<Pick<T, Fields>>;
 
 export type Bill = Schemas["Bill"];

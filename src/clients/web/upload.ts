@@ -9,7 +9,7 @@ const scriptBytesMax = 1 << 20;
 const attemptsMax = 4;
 let partBytes = partBytesMax;
 
-// Whether a request that failed so is worth repeating.
+// Whether a failure with this HTTP status is transient, so that the request is worth repeating.
 export function mayPass(status: number): boolean {
   return [0, 408, 429, 502, 503, 504].includes(status);
 }
@@ -26,7 +26,7 @@ async function sendChunk(chunk: Blob, sent: (bytes: number) => void): Promise<st
   }
 }
 
-// A proxy may also refuse a body by closing the connection. The site answers 404 when it has dropped the first parts.
+// Retries with smaller parts if a proxy refuses the size or closes the connection. A 404 means the site dropped parts.
 async function sendAgainIfNeeded(chunk: Blob, sent: (bytes: number) => void): Promise<string[]> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -42,7 +42,7 @@ async function sendAgainIfNeeded(chunk: Blob, sent: (bytes: number) => void): Pr
   }
 }
 
-// A script with the line ends or the byte order mark of Windows fails with "not found". Any other file is returned itself.
+// Removes Windows line ends and a byte order mark from a script, which would fail with "not found". Other files stay.
 export async function asUnixScript(file: File): Promise<File> {
   if (file.size > scriptBytesMax) return file;
   if (!file.name.endsWith(".sh") && !(await file.slice(0, 5).text()).startsWith("#!")) return file;

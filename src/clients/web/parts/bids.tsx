@@ -26,19 +26,19 @@ function Remark({ bid }: { bid: Bid }) {
   );
 }
 
-// "nvidia-a100", and its pool where that tells a site's offers apart.
+// The offer's model, such as "nvidia-a100". The pool is added if the site offers that model in several pools.
 function whatOf(bid: Bid, offers: Bid[]): string {
   const model = bid.model || t("cores");
   const hasTwin = offers.some((each) => each.site === bid.site && each.model === bid.model && each.pool !== bid.pool);
   return hasTwin ? t("withRemark", model, bid.pool!) : model;
 }
 
-// `unfolds`: the refusals are shown at once when there is no offer.
+// With `unfolds`, the refusals are shown unfolded when there is no offer.
 export function Bids({ bids, unfolds }: { bids: Bid[]; unfolds?: boolean }) {
   const offers = bids.filter((bid) => bid.offers).sort((a, b) => a.rank! - b.rank!);
   const refusals = bids.filter((bid) => !bid.offers);
   const energy = energyColumns(offers);
-  const hasSpeed = offers.some((bid) => bid.at_most && bid.speed !== 1); // else the cost is also the most
+  const hasSpeed = offers.some((bid) => bid.at_most && bid.speed !== 1); // else cost and maximum are equal
   const cells = (bid: Bid) => [
     siteName(bid.site),
     whatOf(bid, offers),

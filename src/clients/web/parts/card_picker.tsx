@@ -1,4 +1,3 @@
-// The cards on offer, by model, memory and price.
 import { useState } from "preact/hooks";
 import { type Card, modelName } from "../cards";
 import { shopPrice } from "../price";

@@ -12,14 +12,14 @@ const minute = 60_000;
 const height = 170;
 const margin = { top: 10, right: 18, bottom: 24, left: 44 };
 
-// From 0, in whole steps of 1, 2 or 5 times a power of ten.
+// The ticks of the value axis: from 0, in whole steps of 1, 2 or 5 times a power of ten.
 export function valueTicks(most: number): number[] {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, most / 4)));
   const step = [1, 2, 5, 10].find((each) => each * power * 4 >= most)! * power;
   return Array.from({ length: Math.max(1, Math.ceil(most / step)) + 1 }, (_, i) => i * step);
 }
 
-// At round times of the reader's day, or of a day that is so many minutes behind UTC.
+// The ticks of the time axis, at round times in a zone `behind` minutes behind UTC: by default the reader's.
 export function timeTicks(begin: number, end: number, most: number, behind = new Date(end).getTimezoneOffset()): number[] {
   const least = (end - begin) / most / minute;
   const step = ([1, 5, 10, 15, 30, 60, 120, 180, 360, 720].find((each) => each >= least) ?? Math.ceil(least / 1440) * 1440) * minute;
@@ -28,7 +28,7 @@ export function timeTicks(begin: number, end: number, most: number, behind = new
   return Array.from({ length: Math.floor((end - first) / step) + 1 }, (_, i) => first + i * step);
 }
 
-// Where the daemon was down, the line has a gap.
+// Splits the points where samples are missing, so that the line has a gap where the daemon was down.
 function stretchesOf(points: Point[]): Point[][] {
   const stretches: Point[][] = [];
   points.forEach((point, i) => {
@@ -42,7 +42,7 @@ interface ChartProps {
   title: string;
   points: Point[];
   limit?: number; // what the count can reach, if that is known
-  isOfRun?: boolean; // its points have no gaps, however far apart they are
+  isOfRun?: boolean; // the points are samples of a run, and are joined however far apart they are
 }
 
 export function Chart({ title, points, limit = 0, isOfRun = false }: ChartProps) {

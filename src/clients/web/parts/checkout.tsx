@@ -8,7 +8,7 @@ import type { Bid, Quote, Submitted } from "../types";
 import { loanText } from "./lending";
 import type { OriginalJob } from "./original";
 
-// The `key` guards a double click. The original goes last, so that a refusal leaves it in its queue.
+// `key` makes a double click submit once. The original job is cancelled last, so it stays queued if this is refused.
 export async function submitJob(path: string, body: unknown, key: string, original: OriginalJob): Promise<void> {
   const answer = await post<Submitted>(path, body, { "Idempotency-Key": key }, fetchingMs);
   const { id, budget_warnings = [], deadline_warnings = [], host_warnings = [] } = answer;
@@ -25,13 +25,13 @@ export function newKey(): string {
 
 interface Props {
   bid?: Bid;
-  limit?: string; // of one run
+  limit?: string; // the most that one run may cost
   budget?: Quote["budget"];
   tasks?: number;
-  day?: Quote["day_cost"]; // of a service
+  day?: Quote["day_cost"]; // the cost of a day, for a service
 }
 
-// A voucher's cap may end within an array, so only a single job shows what is left to pay.
+// A voucher may run out partway through an array, so only a single job shows the split between voucher and own money.
 export function Checkout({ bid, limit, budget, tasks = 1, day }: Props) {
   if (!limit && !budget && !day) return null;
   const total = (each: string) => cost(roundedUp(Number(each) * tasks), bid?.currency);

@@ -76,7 +76,7 @@ function View({ file, asPicture }: { file: RemoteFile; asPicture?: boolean }) {
   );
 }
 
-// Under the heads "file" and "size".
+// The cells of a table's row, for the columns "file" and "size".
 export function fileCells(file: RemoteFile) {
   return [
     <button class="link" title={t("downloadFile")} onClick={() => saveFile(file)}>
@@ -88,7 +88,7 @@ export function fileCells(file: RemoteFile) {
   ];
 }
 
-// The first few small ones.
+// Shows thumbnails of the first four pictures that are small enough.
 export function Pictures({ files }: { files: RemoteFile[] }) {
   const shown = files.filter((file) => pictureType(file) && file.size <= thumbnailBytesMax).slice(0, 4);
   return (

@@ -1,7 +1,7 @@
-// A list's filters are in the address: it can be passed on, and the way back finds them again.
+// A list's filters are kept in the URL, so that a link to the list and the Back button both restore them.
 import { place, redraw } from "../state";
 
-// For a Field or a Choice.
+// Returns the props that bind a Field or a Choice to one parameter of the URL.
 export function filter(name: string, usual = "") {
   const { path, query } = place();
   const set = (value: string) => {
@@ -12,14 +12,14 @@ export function filter(name: string, usual = "") {
   return { value: query.get(name) ?? usual, set };
 }
 
-// As the API takes them. The days "from" and "until" are by the reader's clock.
+// The URL's filters as the API takes them. The days "from" and "until" are in the reader's time zone.
 export function filtersInAddress(): Record<string, string | number> {
   const { from, until, ...others } = Object.fromEntries(place().query);
   const time = (text: string) => Math.max(0, Date.parse(text));
   return { ...others, from_ms: time(`${from}T00:00`), until_ms: time(`${until}T23:59:59.999`) };
 }
 
-// Without the empty ones.
+// Makes a query string of the filters that are not empty.
 export function queryOf(filters: Record<string, string | number>): string {
   const given = Object.entries(filters).filter(([, value]) => value);
   return String(new URLSearchParams(given.map(([name, value]) => [name, String(value)])));

@@ -1,4 +1,4 @@
-// A button that asks first.
+// A button that asks for confirmation in a dialog before it acts.
 import type { ComponentChildren as Children } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ErrorText } from ".";
@@ -54,8 +54,8 @@ export function Dialog(props: Question & Button & { closed: () => void; children
   );
 }
 
-// Its children are the fields of the dialog. Without any, what is carried out is what was asked, even if the screen
-// has changed meanwhile.
+// The children are the dialog's fields. Without children, the dialog keeps the props from the moment of the click, so
+// that it does what it asked about even if the screen has changed since.
 export function Guarded(props: Question & Button & { children?: Children }) {
   const [asked, ask] = useState<typeof props | null>(null);
   return (

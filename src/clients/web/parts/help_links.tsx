@@ -1,4 +1,4 @@
-// The manual, at its reader's first page, and the downloads.
+// Links to the downloads and to the manual, which opens at the first page for the reader's role.
 import { state } from "../state";
 import { t } from "../text";
 import { ManualLink } from "./manual_link";

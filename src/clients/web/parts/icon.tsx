@@ -1,4 +1,4 @@
-// Line drawings on a grid of 24.
+// Icons, as SVG paths on a grid of 24 by 24.
 const drawings = {
   gauge: "M4 18a9 9 0 1 1 16 0zM12 14l4-5",
   person: "M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM4 20c1-4 4-5 8-5s7 1 8 5",

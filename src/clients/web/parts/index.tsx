@@ -19,7 +19,7 @@ export function Panel(props: { title: Text; children: Children; class?: string; 
   );
 }
 
-// It may be empty, so that a screen reader announces a text that comes later.
+// The element is rendered even without a text, because only then does a screen reader announce a text that comes later.
 export function ErrorText({ text }: { text: string }) {
   return (
     <p class="problem" role="alert">
@@ -77,7 +77,7 @@ export function Meter({ value, max }: { value: number; max: number }) {
   );
 }
 
-// For readers who look for free units. The bar shows the busy ones, as every bar does.
+// The caption counts the free units, which readers look for. The bar shows the busy ones, like all other bars.
 export function Occupancy({ free, units }: { free: number; units: number }) {
   return (
     <span>
@@ -108,10 +108,10 @@ function firstText(cell: Children): string {
   return typeof first === "object" ? firstText(first.props.children) : String(first);
 }
 
-// "1,200.00 CNY", "< 0.01 元", "6.80 元/卡时", "12"
+// Whether a column holds amounts, such as "1,200.00 CNY", "< 0.01 元", "6.80 元/卡时" or "12".
 function holdsAmounts(column: Children[]): boolean {
   const all = column.map(firstText);
-  const hasMoney = all.some((text) => /\.\d\d (元|[A-Z]{3})/.test(text)); // then a word may stand for an amount
+  const hasMoney = all.some((text) => /\.\d\d (元|[A-Z]{3})/.test(text)); // if so, ignore cells without digits
   const texts = all.filter((text) => (hasMoney ? /\d/ : /[^–]/).test(text));
   return texts.length > 0 && texts.every((text) => /^(< |[-+−])?[\d,.]+( (元|[A-Z]{3}\b).*)?$/.test(text));
 }
@@ -124,7 +124,7 @@ export function Table<T>(props: {
   cells: (row: T) => Children[];
   id?: (row: T) => string;
   empty?: Text;
-  whole?: boolean; // without pages, for print
+  whole?: boolean; // show all rows on one page, for printing
 }) {
   const [wanted, go] = useState(0);
   const { heads, rows } = props;

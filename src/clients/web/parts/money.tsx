@@ -1,4 +1,3 @@
-// What the screens about money share.
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { Choice, Field, Figure } from ".";

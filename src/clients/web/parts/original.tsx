@@ -1,4 +1,4 @@
-// The job that a form repeats with a change. While it waits, the new job takes its place, so that only one is paid.
+// The original: the job that a form repeats with a change. If it still waits, it is cancelled, so only one job is paid.
 import { useState } from "preact/hooks";
 import { get, post, useAnswer } from "../api";
 import { state } from "../state";
@@ -12,7 +12,7 @@ function isIn(job: Job, states: string[]): boolean {
   return states.some((each) => (job.array_counts ? job.array_counts[each] : job.state === each));
 }
 
-// The site checks the state, so a run that has just started goes on. Returns what the user is told.
+// The site cancels the job only if it still waits, so a run that has just started goes on. Returns a message or "".
 async function cancelWaiting(id: string): Promise<string> {
   try {
     await post(`jobs/${id}/cancel?state=${waiting}`, undefined);
@@ -24,7 +24,7 @@ async function cancelWaiting(id: string): Promise<string> {
   }
 }
 
-// Another person's job stays unless the user says otherwise.
+// By default, only the user's own original is cancelled, and another person's stays.
 export function useOriginal(id?: string | null) {
   const path = id ? `jobs/${encodeURIComponent(id)}` : null;
   const answer = useAnswer<Job>(path);

@@ -5,11 +5,11 @@ import type { Schemas } from "../types";
 
 export type Paper = Schemas["Paper"];
 
-// A stored or rented day has epoch 0, and shows its own last second.
+// A charge for a day of storage or rent has epoch 0 and ends at midnight. Show it a second earlier, within its day.
 export const endOf = ({ ended, epoch }: { ended: string | null; epoch?: number }) =>
   moment(ended && epoch === 0 ? Date.parse(ended) - 1000 : ended);
 
-// Those without a text are left out.
+// A list of labelled values. Entries without a value are left out.
 export function Particulars({ of }: { of: Partial<Record<Text, string | false>> }) {
   return (
     <dl class="particulars">

@@ -1,4 +1,3 @@
-// What the forms with a password share.
 import { useState } from "preact/hooks";
 import { Field } from ".";
 import { useAnswer } from "../api";

@@ -5,7 +5,7 @@ import type { Site } from "../types";
 
 export const ringRadius = 22;
 
-// "6/8 GPUs", or why there is no such figure.
+// The caption of a ring: a load such as "6/8 GPUs", or the reason why the load is not known.
 export function ringCaption(sites: Site[]): string {
   if (!sites.some(takesJobs)) return word(stateOf(sites[0]));
   const { units, text } = loadOf(sites);

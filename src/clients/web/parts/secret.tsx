@@ -10,7 +10,7 @@ interface Props {
 
 export function Copyable({ label, value }: Props) {
   const field = useRef<HTMLInputElement>(null);
-  // A page without TLS has no navigator.clipboard.
+  // Uses execCommand, because a page without TLS has no navigator.clipboard.
   const copy = () => {
     field.current?.select();
     if (document.execCommand("copy")) tell(t("copied"));

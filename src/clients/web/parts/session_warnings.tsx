@@ -7,10 +7,10 @@ import type { Job } from "../types";
 const logBytesMax = 16 << 20;
 const news = /hansa: this session is (idle|in use)/g;
 
-// By run. Each look at a log goes on where the last one ended.
+// How far each run's log has been read, so that the next look goes on from there.
 const logs = new Map<string, { offset: number; tail: string; isIdle: boolean }>();
 
-// The host writes both the warning and its end into the log.
+// The host logs "idle" when it warns, and "in use" when the warning is over. The later of the two counts.
 async function isIdle({ id, epoch }: Job): Promise<boolean> {
   const log = { ...(logs.get(`${id} ${epoch}`) ?? { offset: 0, tail: "", isIdle: false }) };
   if (log.offset > logBytesMax) return false;

@@ -15,7 +15,7 @@ interface TimelineProps {
   caption: (pointed?: Step) => Children;
   draw: (columns: Columns, end: number) => Children;
 }
-// The outline of a column for each step that has a top.
+// Returns an SVG path with one column for each step, leaving out the steps for which `top` gives null.
 type Columns = (top: (step: Step) => number | null) => string;
 
 function Timeline({ report, row, height, caption, draw }: TimelineProps) {
@@ -102,7 +102,7 @@ export function SupplyChart({ report, row, measure }: { report: Report; row: Row
   return <Timeline {...{ report, row, height, caption, draw }} />;
 }
 
-// A column's height is the share of its step in which the model was short.
+// A column's height is the share of its time step in which this model of card was in short supply.
 export function ShortageStrip({ report, row, name }: { report: Report; row: Row; name: string }) {
   const height = 24;
   const top = ({ short_hours }: Step) => (short_hours ? (height - 3) * (1 - (short_hours * 3600) / report.step_s) : null);

@@ -9,7 +9,6 @@ import { Particulars } from "./paper";
 
 type Requests = Schemas["TopUpRequests"];
 
-// For an organisation's administrator.
 export function HowToTopUp({ id }: { id: string }) {
   const path = `organisations/${id}/top-up-requests`;
   const { value } = useAnswer<Requests>(path);
@@ -28,7 +27,7 @@ export function HowToTopUp({ id }: { id: string }) {
       <Particulars of={{ ...account, transferReference: reference }} />
     </Act>
   );
-  // Beside an open request the next reference would be taken for its own.
+  // While a request is open, hide the next reference: the user would mistake it for that of the open request.
   return (
     <Panel title="balanceHow" tools={announce}>
       <p class="faint">{t("topUpSteps")}</p>
@@ -44,7 +43,7 @@ export function HowToTopUp({ id }: { id: string }) {
   );
 }
 
-// For the operator.
+// Shows the operator the transfers that organisations have announced.
 export function TopUpRequests({ organisations }: { organisations: Organisation[] }) {
   const { value } = useAnswer<Requests>("top-up-requests");
   if (!value?.requests.length) return null;

@@ -1,4 +1,4 @@
-// Cancel, hold and release. What can't be undone, and whatever concerns several jobs, asks first.
+// The buttons that cancel, hold and release jobs. Cancelling, and any act on several jobs, needs confirmation.
 import { useState } from "preact/hooks";
 import { post, report } from "../api";
 import { sum } from "../capacity";
@@ -52,7 +52,7 @@ function carryOut(act: Act, counts: Map<string, number>, reason = ""): void {
   }, report);
 }
 
-// Only those that concern one of the jobs.
+// Shows only the buttons that would affect at least one of the jobs.
 export function Actions({ jobs }: { jobs: Job[] }) {
   const [reason, setReason] = useState("");
   const actsForOthers = state.me!.role === "operator" && jobs.some((job) => job.user !== state.me!.user);

@@ -21,7 +21,7 @@ interface Found {
   error?: string;
 }
 
-// The daemon reads a part of the log for each request. This asks until a page is full, and news don't repeat it.
+// The daemon searches only a part of the log per request, so ask until a page is full. A refresh does not search again.
 function useSearch(query: string, start?: number): Found {
   const [shown, show] = useState<Found>({ lines: [] });
   useEffect(() => {

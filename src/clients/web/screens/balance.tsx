@@ -36,7 +36,7 @@ function BudgetForm({ path, people, budget }: { path: string; people: OrgMember[
   );
 }
 
-// The reference stays until the site has answered, so that a second try counts once.
+// Moves money between budgets. The reference is reused until the site has answered, so that a retry is booked once.
 function Move({ path, budgets }: { path: string; budgets: OwnBudget[] }) {
   const reference = useRef("");
   const options = budgets.map(({ name, available, currency }) => [

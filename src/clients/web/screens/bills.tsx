@@ -19,7 +19,7 @@ function signers(bill: Bill): string {
   return listed(sites.map(siteName).filter(Boolean)) || "–";
 }
 
-// The site takes a time to come as now, by its own clock.
+// To close bills "until now", send a future time: the site replaces it with the present by its own clock.
 async function closeBills({ until, ...rest }: Record<string, string>) {
   const { bills } = await change<BillList>("POST", "bills", { ...rest, until_ms: until && Date.now() + 86_400_000 });
   tell(t(bills.length > 0 ? "billsClosed" : "billsNothing", bills.length));
@@ -173,7 +173,7 @@ function BillCharges({ bill, all }: { bill: Bill; all?: Charge[] }) {
   );
 }
 
-// The site reads every charge for it, so it is asked for again only after a signature.
+// The site reads every charge to make the bill's first page, so ask again only when the bill gets a signature.
 function BillPaper({ bill }: { bill: Bill }) {
   const [paper, setPaper] = useState<Paper>();
   useEffect(() => void get<Paper>(`bills/${bill.id}/paper`).then(setPaper, report), [bill.id, signers(bill)]);

@@ -17,7 +17,7 @@ interface Picked {
   user: string;
   name: string;
   files: File[];
-  upload?: FolderUpload; // it goes on while other screens are shown
+  upload?: FolderUpload; // the upload goes on while other screens are shown
   problem?: string;
 }
 
@@ -56,7 +56,7 @@ async function pickFrom(chosen: File[], name?: string): Promise<void> {
   if (notes.length > 0) tell(notes.join(" "));
 }
 
-// With a name it continues that upload.
+// With `name`, the picked folder continues the interrupted upload of that data set.
 function Picker({ label, name }: { label: Text; name?: string }) {
   const pick = ({ currentTarget }: { currentTarget: HTMLInputElement }) => {
     pickFrom([...currentTarget.files!], name).catch(report);

@@ -13,7 +13,7 @@ type Sum = Usage["usage"][number];
 const total = (sums: Sum[], field: "amount" | "runs" | "billed_unit_hours" = "amount") =>
   sums.reduce((sum, each) => sum + Number(each[field]), 0);
 
-// The largest first. Currencies stay apart.
+// A table of sums by name, the largest first. Each currency gets its own row.
 function Ranking(props: { title: Text; head: Text; sums: Sum[]; nameOf: (sum: Sum) => string }) {
   const groups = new Map<string, Sum[]>();
   for (const sum of props.sums) {
@@ -48,7 +48,7 @@ export function Earnings() {
   const answer = useAnswer(wanted, askMonth);
   if (!answer.value) return <Pending answer={answer} />;
   const { month, this_month, names } = answer.value;
-  const usage = answer.value.usage.filter((sum) => sum.runs > 0 || Number(sum.amount) !== 0); // without storage
+  const usage = answer.value.usage.filter((sum) => sum.runs > 0 || Number(sum.amount) !== 0); // drop storage
   const { site } = state.me!;
   const [here, away] = [usage.filter((sum) => sum.host === site), usage.filter((sum) => sum.host !== site)];
   const guests = usage.filter((sum) => sum.origin !== site);

@@ -25,7 +25,7 @@ function nodeOf(region: string, sites: Site[]): Node {
   return { name: sites.length === 1 ? siteName(sites[0].site) : t("siteCount", amount(sites.length)), region, sites };
 }
 
-// One for each site. Where they don't fit, one for each region, at the finest level of the regions' paths that fits.
+// Makes a node for each site. If that gives more than `most`, groups sites by region, at the finest level that fits.
 function nodesOf(sites: Site[], most: number): Node[] {
   const regions = (depth: number) => grouped(sites, (site) => site.region.split("/").slice(0, depth).join("/"));
   if (sites.length <= most) return regions(Infinity).flatMap(([name, all]) => all.map((site) => nodeOf(name, [site])));
@@ -53,7 +53,7 @@ function NamedRing({ node, at: [x, y], above, signs }: { node: Node; at: Place; 
   );
 }
 
-// It bends to its right, so that the two directions lie apart.
+// Each arrow bends to its right, so that the arrows of the two directions do not overlap.
 function Arrow({ from, to, count, kind }: { from: Place; to: Place; count: number; kind: string }) {
   if (count === 0) return null;
   const [dx, dy] = [to[0] - from[0], to[1] - from[1]];
@@ -94,7 +94,7 @@ function Picture({ self, others, jobs }: { self: Site; others: Site[]; jobs: Job
     centre[0] + across * Math.cos(angleOf(i)),
     centre[1] + up * Math.sin(angleOf(i)),
   ];
-  // Along the ellipse, from the first node of a region to its last.
+  // The SVG path of a region's band, along the ellipse from the region's first node to its last.
   const band = (region: string) => {
     const [first, ...rest] = nodes.flatMap((node, i) => (node.region === region ? [i] : []));
     if (first === undefined) return "";

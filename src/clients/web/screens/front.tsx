@@ -31,7 +31,7 @@ function Totals({ sites, totals }: Front) {
   );
 }
 
-// Jobs take no bid in another currency, so such a price is not the lowest.
+// The lowest price is taken in the platform's currency only, because jobs accept no bid in another.
 function Model({ total, front }: { total: Units; front: Front }) {
   const prices = front.prices.filter((row) => nameOf(row) === nameOf(total));
   const [lowest] = prices.filter((row) => row.currency === (front.currency || prices[0].currency)).sort(cheaperFirst);

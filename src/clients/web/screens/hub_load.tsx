@@ -12,7 +12,7 @@ function equipmentOf(site?: Site): number {
   return Math.max(0, ...(site?.pools ?? []).map((pool) => (pool.accelerators_per_node > 0 ? 2 : 1)));
 }
 
-// `hansa init` gives even a hub the cores of its machine, so a hub is known by the accelerators that only others have.
+// A hub is a site that has less equipment than some peer. "No pools" would not do: `hansa init` gives every site cores.
 export function isHub(): boolean {
   const own = equipmentOf(state.sites.get(state.me!.site));
   return [...state.sites.values()].some((site) => equipmentOf(site) > own);

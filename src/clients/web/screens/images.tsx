@@ -16,7 +16,7 @@ import { Progress } from "./datasets";
 export type SavedImages = Schemas["Images"];
 type Added = (name: string) => void;
 
-// It goes on while other screens are shown.
+// The upload is kept outside the component, so that it goes on while other screens are shown.
 let upload: FolderUpload | undefined;
 addEventListener("beforeunload", (event) => upload && event.preventDefault());
 
@@ -34,7 +34,7 @@ async function uploadImage(file: File, name: string, added?: Added): Promise<voi
   refresh();
 }
 
-// A registry refuses in English, with the words of the OCI distribution specification.
+// A registry refuses a login in English, with the words of the OCI specification. Put a translated sentence in front.
 function explainRefusal(error: Problem): never {
   const isRefusal = error.code === "image_not_fetched" && /unauthorized|denied:|is denied/i.test(error.message);
   throw isRefusal ? new Error(`${t("registryRefuses")} ${error.message}`) : error;

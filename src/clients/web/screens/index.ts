@@ -43,12 +43,12 @@ type Role = Me["role"] | "visitor" | "newcomer" | "member" | "administrator";
 export interface Screen {
   path: string;
   title: Text;
-  icon?: IconName; // without one, the navigation leaves it out
+  icon?: IconName; // a screen without an icon is left out of the navigation
   roles: Role[];
-  platform?: boolean; // only where the site is a platform, or only where it is none
+  platform?: boolean; // true: only on a platform; false: only on other sites; unset: on both
   View: FunctionComponent;
   Detail?: FunctionComponent<{ id: string }>; // at #/PATH/ID
-  nameOf?: (id: string) => string; // the heading there
+  nameOf?: (id: string) => string; // the heading of the Detail view
 }
 
 const company: Role[] = ["member", "administrator"];
@@ -157,7 +157,7 @@ export interface Group {
   screens: Screen[];
 }
 
-// The first screen with an icon is where one begins.
+// The screens that this user may open, by group. The first one with an icon is the user's start screen.
 export function screensOf(me: Me | null): Group[] {
   const isOpen = ({ roles, platform }: Screen) => roles.includes(roleOf(me)) && (!me || platform !== !me.platform);
   return Object.entries({ groupSite: site, groupBusiness: business, groupWork: work, groupAccount: account }).map(

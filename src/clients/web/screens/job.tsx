@@ -22,7 +22,7 @@ import { ChangeTimeLimit } from "./time_limit";
 
 const failures = ["FAILED", "TIMEOUT", "OUT_OF_MEMORY", "NODE_FAIL"];
 
-// The jobs of machines and of services are not submitted again one by one.
+// The screen that manages a machine's or a service's job. Such a job is started again there, and not from this screen.
 function ownScreenOf({ request }: Job): "machines" | "services" | undefined {
   return request.dev_machine ? "machines" : request.service ? "services" : undefined;
 }
@@ -70,7 +70,7 @@ function Facts({ job }: { job: Job }) {
   );
 }
 
-// Most remarks explain a wait. That the job's workspace went back in a restore still matters when the job has run.
+// Most remarks explain a wait, and are hidden afterwards. The remark that a restore reset the job's workspace stays.
 function shownRemarks(job: Job): string[] {
   const remarks = job.submission.remarks ?? [];
   return job.state === "PENDING" ? remarks : remarks.filter((each) => each.startsWith("this site was restored"));
@@ -134,7 +134,8 @@ function Tasks({ job }: { job: Job }) {
   );
 }
 
-// A note lists the best offer first if they rank by cost or CO2. It leaves out a cost of 0, as older releases do all.
+// Turns a placement's note into bids. The note has the best offer first if the job prefers low cost or CO2. It omits a
+// cost of 0, and older releases omit every cost, so a missing cost is computed from the price.
 function bidsOf(job: Job, { sites }: NonNullable<Why["note"]>): Bid[] {
   return sites.map((site, i) => ({
     ...site,
@@ -157,7 +158,7 @@ function Placement({ job, note }: Why) {
   );
 }
 
-// A job that may run again has no time of start while it waits, but may have the log and files of an earlier run.
+// A requeued job has no start time while it waits, but may have the log and files of an earlier run.
 function mayHaveRun(job: Job): boolean {
   return job.epoch > 0 && job.request.requeue;
 }

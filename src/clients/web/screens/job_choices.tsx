@@ -38,13 +38,13 @@ export function CardChoice({ script, setScript, reading, timeField = fieldsNamed
   );
 }
 
-// Without a card, any image suits.
+// The listed images that suit the script's card. If the script names no card, all images suit.
 export function imagesThatSuit(script: string, listed: SavedImages["listed"]): SavedImages["listed"] {
   const model = (cardIn(script, cardsOnOffer())?.model ?? option(script, "gpu")).toLowerCase();
   return listed.filter(({ models }) => !model || models.length === 0 || models.some((word) => model.includes(word.toLowerCase())));
 }
 
-// Of an image that the site would fetch.
+// An example of an image's name, from a registry that this site fetches from.
 function exampleOf(registries: string[]): string {
   const hasDockerHub = registries.some((each) => /^docker\.io(\/library)?\/?$/.test(each));
   return t("imageExample", hasDockerHub ? "python:3.12" : `${registries[0]}/…`);
@@ -53,7 +53,7 @@ function exampleOf(registries: string[]): string {
 // An address can be typed only where the site fetches from a registry, or where the script has one already.
 export function ImageChoice(edited: Edited) {
   const { images = [], listed = [], registries } = useAnswer<SavedImages>("images").value ?? {};
-  const latest = useRef(edited); // an upload ends long after it began
+  const latest = useRef(edited); // an upload ends much later, and must then edit the current script
   latest.current = edited;
   const set = (image: string) => latest.current.setScript(withOptions(latest.current.script, { image }));
   const image = option(edited.script, "image");
@@ -74,7 +74,7 @@ export function ImageChoice(edited: Edited) {
   );
 }
 
-// A job has one version of each.
+// A job can use only one version of each data set, so picking another version replaces the first.
 export function DatasetChoice({ script, setScript }: Edited) {
   const chosen = valuesOf(script, "dataset");
   const nameOf = (dataset: string) => dataset.split(/[@:]/)[0];

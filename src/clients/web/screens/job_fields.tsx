@@ -9,13 +9,13 @@ import { span, t, type Text, word } from "../text";
 import { asAmount, asDeadline, asList, asTime, plain } from "../typed";
 
 export interface JobField {
-  option: string; // of hansa submit
+  option: string; // the name of an option of `hansa submit`
   label: Text;
-  min?: number; // makes it a number
-  read?: (typed: string) => string; // what is written into the script
-  usual?: (job: Reading["job"]) => string | number | undefined; // shown while it is empty
-  placeholder?: string; // likewise, if it does not depend on the job
-  choices?: (value: string, script: string) => string[][]; // the first one writes no line
+  min?: number; // if set, the field takes a number
+  read?: (typed: string) => string; // turns the typed text into the option's value
+  usual?: (job: Reading["job"]) => string | number | undefined; // the default, shown in the empty field
+  placeholder?: string; // shown in the empty field, where the default does not depend on the job
+  choices?: (value: string, script: string) => string[][]; // picking the first choice removes the option's line
 }
 
 function models(chosen: string): string[][] {
@@ -34,7 +34,7 @@ function notices(chosen: string): string[][] {
   return [["", t("firmOnly")], ["0s", t("anyNotice")], ...least.map((each) => [each, t("leastNotice", each)])];
 }
 
-// By name or by title.
+// Turns a typed list of sites into their names. The user may type a site's name or its title.
 function asSites(typed: string): string {
   const titled = [...state.sites.values()].filter((site) => site.title);
   const nameOf = (text: string) =>
@@ -42,7 +42,7 @@ function asSites(typed: string): string {
   return asList(plain(typed).split(/[,、]/).map(plain).map(nameOf).join(","));
 }
 
-// The form places these by their names.
+// The form picks these fields by name, with fieldsNamed(), to lay them out.
 const mainFields: JobField[] = [
   {
     option: "gpus",
@@ -85,7 +85,7 @@ export interface Edited {
   reading?: Reading;
 }
 
-// It shows what was typed for as long as that means what the script says.
+// The field keeps showing the text as it was typed, for as long as that text yields the value that the script has.
 function OptionField({ field, script, setScript, reading }: Edited & { field: JobField }) {
   const [typed, type] = useState("");
   const { label, min, choices, read = (text) => text } = field;

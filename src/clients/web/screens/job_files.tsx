@@ -14,13 +14,13 @@ import { asUnixScript, upload } from "../upload";
 const namesShown = 20;
 const lanes = 3;
 
-// It goes on while other screens are shown.
+// The progress is kept outside the component, so that the upload goes on while other screens are shown.
 let uploading: { sent: number; all: number } | null = null;
 addEventListener("beforeunload", (event) => uploading && event.preventDefault());
 
 export const areFilesUploading = () => Boolean(uploading);
 
-// All or none, so that no job starts with half of its code.
+// The draft gets all files or none, so that no job starts with half of its code.
 async function uploadAll(files: File[], progress: { sent: number }) {
   const queue = [...files];
   const entries: Entry[] = [];

@@ -39,7 +39,7 @@ function sizeOf({ request }: Job): string {
   return gpus > 0 ? t("gpusOfJob", amount(gpus)) : t("coresOfJob", amount(request.nodes * request.cores_per_node));
 }
 
-// `below` comes with the list, so that nothing moves.
+// `below` is rendered only once the list has loaded, so that the list does not push it down the page.
 export function JobTable(props: { filters: Record<string, string | number>; below?: ComponentChildren; size?: number }) {
   const { filters, below, size = pageSize } = props;
   const path = jobsPath({ ...filters, limit: size });

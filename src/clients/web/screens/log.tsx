@@ -31,7 +31,7 @@ function Found({ matches, part }: { matches: Matches; part: string }) {
   );
 }
 
-// Runs `task` for each new `key`, and ends the one before.
+// Runs `task` for each new `key`, and aborts the task of the previous key.
 function useTask<T>(key: string | null, task: (signal: AbortSignal, show: (value: T) => void) => Promise<void>) {
   const [shown, show] = useState<{ key: string; value: T }>();
   useEffect(() => {

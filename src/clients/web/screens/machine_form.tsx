@@ -140,7 +140,7 @@ function Form({ machines, images, machine }: { machines: Machine[]; images: Save
   );
 }
 
-// "?name=NAME" starts that machine again.
+// With "?name=NAME" in the URL, the form starts that existing machine again.
 export function MachineForm() {
   const answer = useAnswer("", () => Promise.all([readMachines(), get<SavedImages>("images")]));
   if (!answer.value) return <Pending answer={answer} />;

@@ -1,11 +1,11 @@
-// The two amounts of a machine's start: for the chosen time, and until the limit up to which that can be extended.
+// The two prices of a machine's start: for the chosen time, and for the longest time to which it can be extended.
 import type { MachineQuotes } from "../machines";
 import { Figure } from "../parts";
 import { mostOf, roundedUp, shopPrice, usePrice } from "../price";
 import { state } from "../state";
 import { cost, siteName, span, t, wait } from "../text";
 
-// The job carries the second amount as its limit. That also keeps it from any offer that is dearer an hour.
+// The price for the longest time becomes the job's cost limit. That also rules out offers with a higher hourly price.
 export function useMachinePrice(quotes?: MachineQuotes) {
   const bid = quotes && quotes.for_time.quotes.find((each) => each.chosen);
   const { limit, confirm } = usePrice(quotes?.for_limit.quotes[0], quotes?.for_time.quotes);

@@ -25,7 +25,7 @@ export function MoreTime({ machine }: { machine: Machine }) {
   const [isAsked, setAsked] = useState(false);
   const more = secondsIn(time);
   const restarts = time_s + more > job.time_limit_s;
-  // The time that is left is no part of the question, or the price would vanish each minute.
+  // The key leaves out the remaining time. Otherwise it would change each minute, and the price would vanish each time.
   const question = restarts && isAsked ? `${job.id} ${time_s + more}` : null;
   const quotes = useAnswer(question, () => quoteRestart(machine, more), 300);
   const price = useMachinePrice(quotes.key === question ? quotes.value : undefined);

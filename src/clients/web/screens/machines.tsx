@@ -1,4 +1,3 @@
-// A person's development machines, each with its state, its cost and its buttons.
 import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
 import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
@@ -98,7 +97,7 @@ function Buttons({ machine }: { machine: Machine }) {
   );
 }
 
-// A plain cancellation is the usual end, and needs no word.
+// Says why a machine is not running, unless its job was simply cancelled, which is how machines normally stop.
 function remarkOn({ job, state }: Machine): string {
   return job && state !== "running" && job.reason_code !== "cancelled" ? whyOf(job) : "";
 }

@@ -31,7 +31,7 @@ export function Drain() {
   );
 }
 
-// The answer says which of its two effects the request had.
+// The request either ends a drain or cancels the next maintenance window. The answer says which.
 async function resume(): Promise<void> {
   const { cancelled_window: cancelled } = await change<Reply<"resume_site">>("POST", "site/resume", {});
   tell(cancelled ? t("windowCancelled", moment(cancelled.from)) : t("resumed"));

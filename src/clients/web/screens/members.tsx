@@ -1,4 +1,3 @@
-// The members of an organisation, and links of invitation.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, Table } from "../parts";
@@ -95,7 +94,7 @@ function Invite({ path, isMember, show }: { path: string; isMember: boolean; sho
   );
 }
 
-// Without an organisation: those for newcomers.
+// Without `organisation`, shows the links that invite newcomers.
 export function Invitations({ organisation }: { organisation?: string }) {
   const path = organisation ? `organisations/${organisation}/invitations` : "invitations";
   const answer = useAnswer<{ invitations: Link[] }>(path);

@@ -42,7 +42,7 @@ function BudgetActs(budget: Budget) {
   );
 }
 
-// Those of organisations have a screen of their own.
+// Leaves out the budgets of organisations (those with ":" in the name), which have a screen of their own.
 export function Budgets({ budgets, manages }: { budgets: Budget[]; manages?: boolean }) {
   const heads: Text[] = ["budget", "balance", "setAside", "remaining", "charged", "members"];
   return (

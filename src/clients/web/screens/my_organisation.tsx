@@ -65,7 +65,7 @@ function RegistrationForm({ earlier }: { earlier?: Organisation | null }) {
   );
 }
 
-// A newcomer gets no events, so the page asks for the decision.
+// A newcomer gets no events, so the page polls for the operator's decision on the registration.
 function Waiting({ own }: { own: Organisation }) {
   const [isChanging, setChanging] = useState(false);
   useEffect(() => {

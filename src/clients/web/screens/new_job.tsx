@@ -34,14 +34,14 @@ function KeptArchive({ draft }: { draft: Draft }) {
   );
 }
 
-// A job of a template returns to that template's form.
+// Repeating a job that came from a template opens that template's form instead of this one.
 function begin(draft: Draft): void {
   const origin = JSON.parse(draft.fields.environment?.HANSA_TEMPLATE ?? "null");
   if (origin) location.replace(addressOf(origin.name, origin, draft.original));
   else setDraft(draft);
 }
 
-// A job in the copy of a machine takes nothing over from an earlier draft.
+// Applies the URL's options to the draft. A job in the copy of a machine's workspace starts from a blank draft.
 function withWanted(draft: Draft, wanted: URLSearchParams): Draft {
   const known = [...wanted].filter(([name, value]) => /^[a-z][a-z-]*$/.test(name) && /^[\w.@:/,-]*$/.test(value));
   const before = wanted.has("workspace-copy") ? blank : draft;
@@ -65,7 +65,7 @@ function CopyOfMachine({ name, remove }: { name: string; remove: () => void }) {
   );
 }
 
-// "?again=JOB" begins a draft, and "?gpus=8" changes it. The address then loses it, so a reload keeps later changes.
+// "?again=JOB" begins a draft, and "?gpus=8" changes it. The query is then removed, so that a reload keeps later edits.
 function useBeginning(): boolean {
   const query = String(place().query);
   useEffect(() => {
@@ -95,7 +95,7 @@ async function submit(draft: Draft, key: string, original: OriginalJob, limit?: 
 
 type Offered = Quote & { tasks: number };
 
-// An array that wants the soonest end spreads over all sites, so each of its tasks may go to the dearest.
+// The bid whose price is shown. An array that is ranked by time spreads over all sites, so it shows the dearest bid.
 function pricedBid(quote: Offered): Bid | undefined {
   const spreads = quote.tasks > 1 && quote.ranked_by === "time";
   const dearest = best(quote, (bid) => (bid.above_max_cost ? null : -mostOf(bid)));

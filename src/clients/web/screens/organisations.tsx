@@ -1,4 +1,3 @@
-// The operator's view of all organisations.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
 import { Choice, Field, Pending, State, Table } from "../parts";

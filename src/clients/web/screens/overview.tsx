@@ -33,7 +33,7 @@ function Advice({ reason }: { reason: Reason }) {
   );
 }
 
-// A site that takes no jobs, or soon won't, is not called well.
+// The site is shown as well only if it is not drained and no maintenance is near.
 function Condition({ status }: { status: Status }) {
   const faults = status.problems.filter((each) => !each.warning);
   const isWell = status.well && !status.draining && !status.maintenance;

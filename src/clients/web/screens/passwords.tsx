@@ -1,4 +1,3 @@
-// Setting a password, and applying with one.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
 import { ErrorText, Field, Panel, Pending } from "../parts";

@@ -7,7 +7,7 @@ type Mark = "done" | "current" | "stopped" | "open";
 
 const waitsForFiles = ["staging_in", "bidding", "files_port_closed"];
 
-// The phase that a job is in is named by what happens now: a running job has not "Ended".
+// The label of the job's current phase. It says what happens now, so that a running job is not labelled "Ended".
 function ongoing(job: Job): string {
   const isWaiting = job.state === "PENDING" && job.host && !waitsForFiles.includes(job.reason_code!);
   if (job.outcome) return word("COMPLETING");

@@ -22,7 +22,7 @@ function sizeOf(row: Row, measure: Measure): string {
   return measure === "pflops" && row.pflops ? `${figure(row.pflops)} PFLOPS` : t("planCardCount", figure(row.units));
 }
 
-// Currencies stay apart.
+// The total spending, as one sum for each currency.
 function costOf(spending: Report["spending"]): string {
   const sums = grouped(spending, (each) => each.currency);
   return listed(sums.map(([currency, all]) => cost(String(sum(all, (each) => each.cost)), currency))) || "–";
@@ -136,7 +136,7 @@ function Spending({ spending }: Report) {
   );
 }
 
-// It says whose report this is and of when, also on paper.
+// Names the site and the period of the report, so that a printed copy can be identified.
 function Period(report: Report) {
   const time = (at: number) => siteTime(report, at, { year: "numeric", ...day, ...hour });
   const zone = (report.utc_offset_minutes < 0 ? "" : "+") + amount(report.utc_offset_minutes / 60, 2);
@@ -148,7 +148,7 @@ function Period(report: Report) {
   );
 }
 
-// A federation without accelerators shows its cores, and cards without a stated speed are counted.
+// A federation without accelerators shows its cores. Where no peak speed is known, the chart counts cards, not PFLOPS.
 export function UseOverTime({ report, measure }: { report: Report; measure: Measure }) {
   const row = (!report.total.units && report.models.find((each) => each.model === "cpu")) || report.total;
   return <SupplyChart report={report} row={row} measure={row.pflops ? measure : "cards"} />;

@@ -14,7 +14,7 @@ import { JobTable } from "./jobs";
 import { Budgets } from "./money";
 import { TemplateForm } from "./template_form";
 
-// One after the other, and not at each refresh: a quote asks other sites, and maybe a registry.
+// Asks for the templates' quotes one by one, and not at each refresh: a quote asks other sites, and maybe a registry.
 function useCheapest(names: string[]): Map<string, Bid | undefined> {
   const [bids, setBids] = useState(new Map<string, Bid | undefined>());
   useEffect(() => {

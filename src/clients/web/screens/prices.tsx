@@ -1,4 +1,3 @@
-// The prices of this site's pools, and changing them.
 import { useState } from "preact/hooks";
 import { change, useAnswer } from "../api";
 import { Field, Pending, Table } from "../parts";

@@ -1,4 +1,3 @@
-// Rentals of whole nodes, and how well they are used.
 import { get, useAnswer } from "../api";
 import { Meter, Panel, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";

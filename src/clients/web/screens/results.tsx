@@ -77,7 +77,7 @@ function FetchIntoMachine({ job }: { job: Job }) {
   );
 }
 
-// The log has a panel of its own.
+// Hides the job's stdout and stderr among its results, because the log has a panel of its own.
 function isShown(entry: { kind?: string; path: string }): boolean {
   return entry.kind === "file" && !/^\.hansa\/std(out|err)$/.test(entry.path);
 }

@@ -107,7 +107,7 @@ export function Selling() {
   );
 }
 
-// In cents, the margin is what the two rounded sums leave: the three then add up.
+// The margin is computed from the two rounded sums, so that the three figures add up as they are shown.
 function inCents({ sales, purchases }: Schemas["Earned"]) {
   const shown = (count: number) => (count / 100).toFixed(2);
   return { sales: shown(cents(sales)), purchases: shown(cents(purchases)), margin: shown(cents(sales) - cents(purchases)) };

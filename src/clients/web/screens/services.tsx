@@ -14,7 +14,7 @@ type Service = Schemas["Service"];
 
 type Key = Schemas["ServiceKey"];
 
-// The path is quoted, since its user chose it.
+// The URL is quoted for the shell, because the service's submitter chose the health path.
 function curlLine({ address, health_path: path }: Service): string {
   return `curl -H "Authorization: Bearer $KEY" '${address}${path.replaceAll("'", "%27") || "/"}'`;
 }
@@ -145,7 +145,7 @@ function Row({ service, keys }: { service: Service; keys: Key[] }) {
   );
 }
 
-// Health and traffic change without any event.
+// This screen polls, because a service's health and traffic change without any event.
 export function Services() {
   const answer = useAnswer<Reply<"list_services">>("services");
   const keys = useAnswer<Reply<"list_service_keys">>("service-keys").value?.keys ?? [];

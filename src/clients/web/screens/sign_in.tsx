@@ -74,7 +74,7 @@ export function SignIn() {
   );
 }
 
-// Only the button uses the link up: mail programs open links to look at them.
+// The link is used up only by a click on the button, because mail programs open links to scan them.
 export function Join({ id: secret }: { id: string }) {
   const answer = useAnswer(secret, () => post<Link>("sign-in/link/preview", { secret }));
   const ways = useAnswer<Ways>("sign-in").value;
@@ -92,7 +92,7 @@ export function Join({ id: secret }: { id: string }) {
   const name = typed ?? link.name;
   const isAgain = link.kind === "sign_in";
   const person = isAgain ? null : state.me?.person;
-  // The link is used up before a password can be refused, so the person tries again under My account.
+  // If the password is refused, the link is already used up, so the person must set one later under My account.
   const use = async () => {
     const chosen = chosenPassword(values);
     await (person ? change("POST", "me/join", { secret }) : beginSession("sign-in/link", { secret, name }));
@@ -136,7 +136,7 @@ export function Join({ id: secret }: { id: string }) {
   );
 }
 
-// A person without a password or provider may have no way back.
+// Asks for confirmation if the person has neither a password nor a provider, and so may be unable to sign in again.
 export function SignOut() {
   const ways = useAnswer<Ways>(state.me?.person ? "sign-in" : null).value;
   const own = useOwnPassword(ways);

@@ -13,7 +13,7 @@ import { Drain, Maintenance } from "./maintenance";
 import { Ban, Forget } from "./site_acts";
 import { Check } from "./trust";
 
-// A site that is banned, or was never heard, is known to the trust list alone.
+// `site` is missing for a site that is banned or was never heard from: only the trust list has it.
 interface Known {
   id: string;
   site?: Site;

@@ -4,7 +4,7 @@ import { Guarded } from "../parts/guarded";
 import { amount, siteName, t } from "../text";
 import type { JobList } from "../types";
 
-// A drain and a ban end no job. Without `origin`: the guests of all sites.
+// Links to the guest jobs that remain, since a drain or a ban ends none. Without `origin`, counts those of all sites.
 export function GuestsLeft({ origin }: { origin?: string }) {
   const query = `only_guests=true&search=${origin ? `${origin}-` : ""}`;
   const total = useAnswer<JobList>(`jobs?${query}&limit=1`).value?.total;

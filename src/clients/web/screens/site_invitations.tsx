@@ -1,4 +1,3 @@
-// Inviting other sites into the federation.
 import { useState } from "preact/hooks";
 import { change } from "../api";
 import { Choice, Field, Panel, Table } from "../parts";

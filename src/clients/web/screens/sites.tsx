@@ -1,4 +1,4 @@
-// What is free, by model and by site.
+// The screen of free capacity, by model and by site.
 import { useState } from "preact/hooks";
 import { openPools, pflops, reportedPools, stateOf, takesJobs } from "../capacity";
 import { Field, Panel, State, Table } from "../parts";
@@ -8,7 +8,7 @@ import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
 import type { Pool, Site } from "../types";
 import { Federation } from "./federation";
 
-// One for each currency.
+// The lowest price of the model in each currency.
 function lowestPrices(model: string): string {
   const lowest = new Map<string, number>();
   for (const site of state.sites.values()) {
@@ -47,7 +47,7 @@ function busyOfAll({ pool, units, units_used }: Pool): string {
   return `${pool}\u00a0${units_used ?? "?"}/${units}`;
 }
 
-// This site, then those that are in trouble, then by region.
+// Lists this site first, then the sites that are not alive, then the others by region.
 export function SiteTable() {
   const [part, set] = useState("");
   const key = (site: Site) => `${site.self ? 0 : site.state === "alive" ? 2 : 1} ${site.region} ${site.site}`;

@@ -9,7 +9,7 @@ import { endOf, FirstPage } from "../parts/paper";
 import { state } from "../state";
 import { amount, budgetName, cents, cost, estimate, moment, money, priced, siteName, t, type Text } from "../text";
 
-// The own part is what the two rounded amounts leave, so that each line adds up.
+// The organisation's own part is the rounded cost minus the rounded voucher part, so that each line adds up.
 function Charges({ charges, charges_left_out, currency }: Statement) {
   return (
     <Panel title="chargeLines">

@@ -1,4 +1,4 @@
-// The buttons for what a reason advises.
+// The buttons that take the next step which a reason advises, such as opening an overdue bill.
 import type { ComponentChildren } from "preact";
 import { change } from "../api";
 import { Guarded } from "../parts/guarded";
@@ -34,7 +34,7 @@ function LostSite({ site }: { site: string }) {
   );
 }
 
-// Releasing and cancelling are among a job's actions.
+// There are no steps for releasing and cancelling a job: actions.tsx has those buttons.
 const steps: Step[] = [
   leadsTo(itsBill, "bill_overdue", "bill_not_received", "bill_to_sign", "bill_awaits_signature"),
   leadsTo(() => "bills", "more_bills_overdue", "more_bills_unsigned", "credit_holds_jobs", "credit_holds_guests"),

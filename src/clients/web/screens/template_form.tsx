@@ -145,7 +145,7 @@ function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
   );
 }
 
-// Only data sets, the time limit, the budget and a service's name and size bear on the offers.
+// The key for the quote. It has only what affects offers: data sets, time limit, budget, and a service's name and size.
 function questionOf({ fields }: Template, { values, options }: Filled): string {
   const datasets = fields.filter((field) => field.type === "dataset").map(({ name }) => [name, values[name]]);
   return JSON.stringify({
@@ -154,7 +154,7 @@ function questionOf({ fields }: Template, { values, options }: Filled): string {
   });
 }
 
-// The site calls a field by its name, and the form by its title.
+// The site's error names a field by its internal name. Replace that with the title that the form shows.
 function withTitle({ fields }: Template, message: string): string {
   const field = fields.find(({ name }) => message.startsWith(t("labelled", name, "")));
   return field ? translated(field.title) + message.slice(field.name.length) : message;
@@ -185,7 +185,7 @@ function Form(choices: Choices) {
     const { name, time, ...others } = filled.options;
     const prefer = wish === "nearest" ? "local" : wish;
     const options = { ...others, prefer, name: name || translated(template.title), time: asTime(time) };
-    // A service's replicas go to several owners, and the price of one would keep them from the others.
+    // A service gets no cost limit: its replicas run at several sites, and one site's price could exclude the others.
     const body = { values: filled.values, options, max_run_cost: template.service ? undefined : price.limit };
     setSending(true);
     price

@@ -10,7 +10,7 @@ import { span, t } from "../text";
 import { asAmount, secondsIn } from "../typed";
 import type { Job, Schemas } from "../types";
 
-// Only a held job changes. Holding takes it back from its host, which needs a moment.
+// The site changes only a held job, so hold it if need be. That takes it back from its host, which needs a moment.
 async function update(job: Job, change: Schemas["JobChange"]): Promise<void> {
   const ask = (act: string, body = {}) => post(`jobs/${job.id}/${act}`, body);
   const passes = () => ask("update", change).then(Boolean, (error: Problem) => error.code !== "job_not_held" && Promise.reject(error));

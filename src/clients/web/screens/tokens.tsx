@@ -99,7 +99,7 @@ function SignIns({ rows }: { rows: Token[] }) {
   );
 }
 
-// For an operator.
+// Shows an operator the tokens and sign-ins of an organisation's members.
 export function MembersSignIns({ organisation }: { organisation: string }) {
   const answer = useAnswer<Lists>(`organisations/${organisation}/sign-ins`);
   if (!answer.value) return <Pending answer={answer} />;

@@ -1,4 +1,4 @@
-// Whom this site lets in, whether the way to each of them works, and what its policy says.
+// The sites that this site lets in, the state of the connection to each, and this site's policy.
 import { useState } from "preact/hooks";
 import { get, post, report, useAnswer } from "../api";
 import { Choice, Field, Panel, Pending, State, Table } from "../parts";

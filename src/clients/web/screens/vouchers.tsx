@@ -10,7 +10,7 @@ import { cost, listed, t, type Text } from "../text";
 import { plain } from "../typed";
 import type { Organisation } from "../types";
 
-// The file goes as it is: the site reads every encoding.
+// The file is sent as raw bytes, because the site detects its encoding.
 export function AddVoucher() {
   const [file, setFile] = useState<File>();
   const run = async () => {
@@ -72,7 +72,7 @@ function VoucherActs({ id, city, year, state }: Voucher) {
   );
 }
 
-// With `owners`, for the operator.
+// With `owners`, this is the operator's table, which also has each voucher's organisation and actions.
 export function VoucherTable({ vouchers, owners }: { vouchers: Voucher[]; owners?: Organisation[] }) {
   const heads: Text[] = ["city", "voucherPays", "voucherUsed", "state"];
   return (

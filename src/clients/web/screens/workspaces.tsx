@@ -10,7 +10,7 @@ type Workspace = Schemas["Workspace"];
 
 const isOwn = (workspace: Workspace) => workspace.owner === state.me!.user;
 
-// What a restore of the site has done to a workspace that still has this version.
+// Tells the user that a restore of the site has reset the workspace to this version, or has lost its files.
 export function restoredText({ added, files }: { added: string; files: number }): string {
   return files ? t("workspaceWentBack", moment(added)) : t("workspaceNotInBackup");
 }

@@ -1,4 +1,3 @@
-// The texts of the front page and the operator's console.
 import type { Texts } from "./area";
 
 export default {

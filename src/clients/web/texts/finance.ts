@@ -1,4 +1,3 @@
-// The texts of printed bills and statements, of topping up, and of the report on lending.
 import type { Texts } from "./area";
 
 export default {

@@ -1,4 +1,3 @@
-// The texts about capacity that its owner takes back.
 import type { Texts } from "./area";
 
 export default {

@@ -1,4 +1,3 @@
-// The texts of development machines, of the terminal, and of the warnings of sessions.
 import type { Texts } from "./area";
 
 export default {

@@ -1,4 +1,3 @@
-// The texts of budgets, vouchers and bills.
 import type { Texts } from "./area";
 
 export default {

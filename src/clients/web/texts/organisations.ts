@@ -1,4 +1,3 @@
-// The texts of organisations and their members.
 import type { Texts } from "./area";
 
 export default {

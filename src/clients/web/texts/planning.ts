@@ -1,4 +1,3 @@
-// The texts about the federation's supply and demand.
 import type { Texts } from "./area";
 
 export default {

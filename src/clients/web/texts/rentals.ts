@@ -1,4 +1,3 @@
-// The texts of rentals.
 import type { Texts } from "./area";
 
 export default {

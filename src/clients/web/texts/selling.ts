@@ -1,4 +1,3 @@
-// The texts of a platform's selling prices and earnings.
 import type { Texts } from "./area";
 
 export default {

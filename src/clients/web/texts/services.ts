@@ -1,4 +1,3 @@
-// The texts of services and their keys.
 import type { Texts } from "./area";
 
 export default {

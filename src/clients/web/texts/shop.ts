@@ -1,4 +1,4 @@
-// The texts of a company's home, of cards, and of one's own code, images and results.
+// The texts of a company's home screen, of cards, and of a user's own code, images and results.
 import type { Texts } from "./area";
 
 export default {

@@ -1,4 +1,3 @@
-// The texts of signing in and tokens.
 import type { Texts } from "./area";
 
 export default {
