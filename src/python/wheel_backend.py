@@ -33,7 +33,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     files[f"{about}/RECORD"] = ("".join(record_line(*each) for each in files.items()) + f"{about}/RECORD,,\n").encode()
     with zipfile.ZipFile(Path(wheel_directory, wheel), "w") as archive:
         for name, content in files.items():
-            entry = zipfile.ZipInfo(name)  # without a time: the same sources give the same bytes
+            entry = zipfile.ZipInfo(name)  # has a fixed date, so that the same sources give the same bytes
             entry.external_attr = 0o100644 << 16
             archive.writestr(entry, content, zipfile.ZIP_DEFLATED)
     return wheel

@@ -7,7 +7,7 @@ import os
 import sys
 from pathlib import Path
 
-if not __package__:  # ssh names this package by its folder, so that no file in ssh's own folder is imported
+if not __package__:  # ssh runs this package by its path, so nothing is imported from ssh's working folder
     sys.path[0] = str(Path(__file__).resolve().parents[1])
 
 from hansa import _forward, _login, _ssh  # noqa: E402
@@ -33,7 +33,7 @@ def parser_of_words() -> argparse.ArgumentParser:
     config.add_argument("--name", help="the host's name, by default the job's id")
     config.add_argument("--write", nargs="?", const="~/.ssh/config", metavar="FILE",
                         help="put the entry into ~/.ssh/config or this file, instead of printing it")
-    proxy = verbs.add_parser("ssh-proxy")  # which ssh calls
+    proxy = verbs.add_parser("ssh-proxy")  # only ssh calls this, as its ProxyCommand
     for name in ("job", "--site", "--settings", "--authorities"):
         proxy.add_argument(name, default="")
     return parser

@@ -1,4 +1,4 @@
-"""Finds the site as the command does (src/clients/command/http/logins.cpp)."""
+"""Finds the site's address and token as the command `hansa` does (src/clients/command/http/logins.cpp)."""
 from __future__ import annotations
 
 import os
@@ -36,7 +36,7 @@ def settings_folder() -> Path:
 
 
 def stored_logins() -> list[Address]:
-    """The latest first. Windows has no file modes, and keeps other users out of a profile's folder."""
+    """The stored sign-ins, latest first. Windows has no file modes to check, but keeps a user's profile private."""
     path, has_modes = settings_folder() / "logins", hasattr(os, "geteuid")
     if not os.path.isfile(path) or (has_modes and path.stat().st_uid != os.geteuid()):
         return []
@@ -53,7 +53,7 @@ def not_signed_in() -> Error:
 
 
 def find_address(url: str, token: str, socket: str) -> Address:
-    """A token from the environment or from `hansa login` goes only to its own address."""
+    """A token from the environment or from `hansa login` is sent only to the address that it was given for."""
     usual_url = os.environ.get("HANSA_URL", "")
     if not url and not socket:
         url, socket = usual_url, os.environ.get("HANSA_SOCKET", "")
@@ -67,6 +67,6 @@ def find_address(url: str, token: str, socket: str) -> Address:
     for login in [] if token else stored_logins():
         if url in ("", login.url):
             return login
-    if not url and sys.platform != "linux":  # no site runs on this machine
+    if not url and sys.platform != "linux":  # a local site can run only on Linux
         raise not_signed_in()
     return Address(url=url, token=token) if url else Address(socket=SYSTEM_SOCKET)

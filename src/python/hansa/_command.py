@@ -23,14 +23,14 @@ def words_of(command: Command) -> list[str]:
 
 
 class InstalledCommand:
-    """Calls it in the job's folder, with this process's variables and those of `env`."""
+    """Runs the command `hansa` in the job's folder, with this process's variables and those of `env`."""
 
     def __init__(self, address: Address, folder: Path, env: Mapping[str, object] | None) -> None:
         self._address, self._folder, self._program = address, folder, shutil.which("hansa")
         self._named = {name: str(value) for name, value in (env or {}).items()}
 
     def _run(self, words: list[str], script: bytes = b"") -> subprocess.CompletedProcess[bytes]:
-        """The first word is the name by which the program is called."""
+        """`words[0]` is argv[0], by which the program knows whether to act as hansa or as hansa-sbatch."""
         site = {"HANSA_SOCKET": self._address.socket and os.path.abspath(self._address.socket),
                 "HANSA_URL": self._address.url, "HANSA_TOKEN": self._address.token}
         variables = {name: value for name, value in {**os.environ, **self._named, **site}.items() if value or name not in site}
@@ -45,7 +45,7 @@ class InstalledCommand:
             raise Error("usage", "bad_folder", f"{self._folder} is not a folder")
         typed = [word for name, value in options.items() for word in option_words(name, value)]
         own = [f"--idempotency-key={key}", *(["--export=" + ",".join(["ALL", *self._named])] if self._named else [])]
-        if not self._address.socket:  # only sbatch sends its folder from a laptop, and only typed options are consent
+        if not self._address.socket:  # only hansa-sbatch sends a remote folder; only typed options count as consent
             consent = [word for word in typed if word.startswith(("--mount=", "--image="))]
             done = self._run(["hansa-sbatch", *own, *consent], script_of(command, options))
         elif isinstance(command, str) and command.startswith("#!"):
@@ -62,10 +62,10 @@ class InstalledCommand:
         return done.stdout.decode().split()[-1]
 
     def warn_of_what_stays(self, command: Command) -> None:
-        """For a job that gets only a copy of its folder."""
+        """Warns of what the job needs but will lack, since it gets only a copy of its folder."""
         try:
             needs = json.loads(self._run(["hansa", "prepare", "--json", *words_of(command)]).stdout)["needs"]
-        except (OSError, ValueError):  # there is no command, or an older one
+        except (OSError, ValueError):  # the command is not installed, or is too old for `prepare`
             warnings.warn("hansa: the job gets only its folder, without your Python environment or other files. "
                           "To send those, install the command hansa and pass in_place=True; in_place=False ends this warning")
             return

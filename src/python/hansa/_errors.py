@@ -3,18 +3,18 @@ from __future__ import annotations
 import json
 from typing import Any
 
-EXIT_CODES = {"usage": 2, "unreachable": 69, "overloaded": 75}  # of the command, by kind; 1 for any other
+EXIT_CODES = {"usage": 2, "unreachable": 69, "overloaded": 75}  # the command's, by kind of error; any other is 1
 
 
 class Error(Exception):
-    """Decide by `kind`, `code` and `values`, which are the API's. The sentence in `detail` may change."""
+    """A failed request. Test `kind`, `code` and `values`, which are the API's. The sentence in `detail` may change."""
 
     def __init__(self, kind: str, code: str, detail: str, values: dict[str, Any] | None = None, status: int = 0) -> None:
         super().__init__(kind, code, detail)
         self.kind, self.code, self.detail = kind, code, detail
         self.values = values or {}
-        self.status = status  # of HTTP; 0 without an answer
-        self.idempotency_key: str | None = None  # of a submission: a repetition with it makes no second job
+        self.status = status  # the HTTP status; 0 if nothing answered
+        self.idempotency_key: str | None = None  # submit again with this key, and no second job is made
 
     def __str__(self) -> str:
         return f"{self.detail} [{self.code}]"

@@ -64,7 +64,7 @@ def read_rules(folder: Path) -> list[IgnoreRule]:
 
 
 def ignore_filter() -> Callable[[Path], bool]:
-    """Says what .hansaignore leaves out. It must be asked about each folder before what is in it."""
+    """Returns a test for what .hansaignore leaves out. Call that test on each folder before the folder's contents."""
     rules: dict[Path, list[IgnoreRule]] = {}
 
     def is_ignored(path: Path) -> bool:
@@ -75,7 +75,7 @@ def ignore_filter() -> Callable[[Path], bool]:
 
 
 def job_filter(root: Path) -> Callable[[Path], bool]:
-    """A job's folder also goes without what only works on this machine."""
+    """Like ignore_filter(), but also leaves out .hansa and Python environments, which only work on this machine."""
     is_ignored = ignore_filter()
 
     def stays(path: Path) -> bool:
@@ -96,14 +96,14 @@ def project_text(folder: Path) -> str:
 
 
 def warn_of_project(folder: Path, given: Container[str]) -> None:
-    """Python 3.8 reads no TOML, so the job would silently lack software that the command gives it."""
+    """Warns of settings in hansa.toml that the job won't get. This client can't apply them: Python 3.8 has no TOML."""
     for option in re.findall(r"""(?m)^\s*["']?(image|setup|mount)s?["']?\s*=""", project_text(folder)):
         if option not in given:
             warnings.warn(f"hansa: the job gets no {option} from hansa.toml: pass {option}=, or in_place=True")
 
 
 def travel_wish(folder: Path) -> str:
-    """From the places where the command looks, in its order."""
+    """Whether the job may run at other sites, read from the same places, in the same order, as `hansa` does."""
     if os.environ.get("HANSA_STAY_HOME", "") not in ("", "0"):
         return "never"
     of_project = re.search(r"""(?m)^\s*["']?travel["']?\s*=\s*["']+(\w+)""", project_text(folder))
@@ -122,7 +122,7 @@ def obstacle(path: Path) -> str:
 
 
 def may_follow(link: Path, root: Path, stays: Callable[[Path], bool]) -> bool:
-    """Not to what stays behind under its own name. The user is told of a link that leaves the folder."""
+    """Refuses a link whose target is itself left out. Follows a link that leaves the folder, with a warning."""
     target = link.resolve()
     if root.resolve() not in target.parents:
         warnings.warn(f"hansa: {str(target)!r} is sent from outside the folder, through the link {str(link)!r}")
@@ -135,7 +135,7 @@ def may_follow(link: Path, root: Path, stays: Callable[[Path], bool]) -> bool:
 
 
 def walk(folder: Path, stays: Callable[[Path], bool], root: Path | None = None) -> Iterator[Path]:
-    """Each folder comes before what it holds. A link counts as what it leads to."""
+    """Yields what is sent, each folder before its contents. A link is treated as its target."""
     if not folder.is_dir():
         raise Error("usage", "bad_folder", f"{folder} is not a folder: name one that exists")
     for path in sorted(folder.iterdir()):

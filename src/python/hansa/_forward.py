@@ -1,4 +1,4 @@
-"""A port of a job on this machine's loopback. Each connection is a stream."""
+"""Forwards a port on this machine's loopback to a port of a job. Each connection gets its own stream."""
 from __future__ import annotations
 
 import asyncio
@@ -21,7 +21,8 @@ PORTS = re.compile(r"(?:(\d{1,5}):)?([1-9]\d{0,4}|[a-z][a-z0-9_]{0,15})", re.ASC
 
 
 def is_of_another_user(peer_port: int, local_port: int) -> bool:
-    """Only Linux tells. Root may connect, as it relays for containers and WSL; a closed socket seems root's."""
+    """Whether another user opened this local connection. Only Linux can tell. Root is let in, since it relays for
+    containers and WSL. A closed socket also shows uid 0, so root counts only if the socket has an inode."""
     if sys.platform != "linux":
         return False
     loopback = f"{int.from_bytes(socket.inet_aton(LOOPBACK), sys.byteorder):08X}"
@@ -34,7 +35,7 @@ def is_of_another_user(peer_port: int, local_port: int) -> bool:
 
 
 def reset(connection: asyncio.StreamWriter) -> None:
-    """A reset keeps a cut answer from passing for a whole one."""
+    """Closes with a TCP reset, so that the local program can't take a truncated answer for a whole one."""
     linger = struct.pack("HH" if sys.platform == "win32" else "ii", 1, 0)
     with contextlib.suppress(OSError):
         connection.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, linger)
@@ -47,7 +48,7 @@ class Forwarder:
         self._connections = 0
 
     async def run(self, local_port: int | None) -> None:
-        """Until the job or the sign-in ends. A site that restarts is waited for."""
+        """Forwards until the job or the sign-in ends. It goes on through a restart of the site."""
         await self._try_job()
         server = await self._listen(local_port)
         print(f"http://{LOOPBACK}:{server.sockets[0].getsockname()[1]}/", flush=True)
@@ -62,7 +63,7 @@ class Forwarder:
                     raise
 
     async def _try_job(self) -> None:
-        """Without a connection to the job's server, which may take only one. It may also be about to start."""
+        """Checks access to the port without connecting: the server may accept only one connection, or start later."""
         try:
             (await JobStream.open(self._address, self._job, [f"port={self._port}", "look=1"])).close()
         except Error as error:
@@ -71,7 +72,7 @@ class Forwarder:
             remark(error.detail)
 
     async def _listen(self, local_port: int | None) -> asyncio.Server:
-        """By default on the job's own number, or on any if that is taken."""
+        """Without `local_port`, listens on the same number as the job's port, or on any port if that is taken."""
         if local_port is None and self._port.isdecimal():
             with contextlib.suppress(OSError):
                 return await asyncio.start_server(self._serve, LOOPBACK, int(self._port))

@@ -15,7 +15,7 @@ from ._address import Address
 from ._errors import Error, error_of
 
 SILENCE_S_MAX = 400  # a site that fetches an image answers after four minutes
-FIRST_PATIENCE_S = 2  # with a site that has never answered
+FIRST_PATIENCE_S = 2  # how long to retry a site that has never answered
 
 
 def escaped(name: object) -> str:
@@ -52,7 +52,7 @@ class UnixConnection(http.client.HTTPConnection):
         self.sock.settimeout(SILENCE_S_MAX)
         if not hasattr(os, "O_PATH"):
             return self.sock.connect(os.path.join(self.folder, self.name))
-        folder = os.open(self.folder, os.O_PATH)  # the address of a socket has only 107 bytes
+        folder = os.open(self.folder, os.O_PATH)  # connect through /proc: a socket's path may have only 107 bytes
         try:
             self.sock.connect(f"/proc/self/fd/{folder}/{self.name}")
         finally:
@@ -79,7 +79,7 @@ class Answer:
 
 
 class Api:
-    """Threads and forked processes may share it."""
+    """The connections to one site. Threads and forked processes may share this object."""
 
     def __init__(self, address: Address, patience_s: float) -> None:
         self.address, self._patience_s = address, patience_s
@@ -96,7 +96,7 @@ class Api:
 
     def ask(self, method: str, route: str, body: Any = None, *, key: str = "",
             read: Callable[[Answer], Any] = Answer.json, **query: object) -> Any:
-        """`body` is bytes, or becomes JSON. `read` starts anew if the connection breaks."""
+        """Sends `body` as it is if it is bytes, else as JSON. If the connection breaks, `read` is called again."""
         target = f"{urlsplit(self.address.url).path}/v1/{route}" + (f"?{urlencode(query, quote_via=quote)}" if query else "")
         headers = {"Content-Type": b"application/octet-stream" if isinstance(body, bytes) else b"application/json"}
         if self.address.token:

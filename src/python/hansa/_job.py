@@ -13,8 +13,8 @@ from ._http import Answer, Api, escaped
 from ._results import unpack
 from ._values import Status
 
-POLL_S = 30  # a proxy waits 60 s by default
-DEPENDENT_POLL_S = 8  # the site answers early for a job's end, but not for a dependency that has failed
+POLL_S = 30  # the longest wait in one request; proxies time out after 60 s by default
+DEPENDENT_POLL_S = 8  # shorter, since a failed dependency does not end the site's wait as a job's end does
 
 
 class Job:
@@ -37,9 +37,10 @@ class Job:
         return Status.of(self._api.ask("GET", self._route))
 
     def wait(self, timeout: float | None = None) -> Status:
-        """Until it has ended, well or not, and its results are at the site. After `timeout` seconds: TimeoutError.
+        """Waits until the job has ended, well or not, and its results are at the site.
 
-        If a dependency can never be met, it warns and waits on, since you can still change the dependency."""
+        Raises TimeoutError after `timeout` seconds. If a dependency can never be met, it warns and waits on,
+        since you can still change the dependency."""
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         poll_s, blocker = 1, None
         while True:
@@ -57,7 +58,7 @@ class Job:
             poll_s = min(2 * poll_s, DEPENDENT_POLL_S) if depends else POLL_S
 
     def log(self, *, stderr: bool = False, all_runs: bool = False) -> str:
-        """What it has printed so far. With `all_runs`, the logs of its earlier runs come first."""
+        """Returns what the job has printed so far. With `all_runs`, the logs of its earlier runs come first."""
         text = bytearray()
         while piece := self._read_log(stderr, len(text), wait_s=0, all_runs=int(all_runs)):
             text += piece
@@ -66,7 +67,7 @@ class Job:
         return text.decode(errors="replace")
 
     def follow(self, *, stderr: bool = False) -> Iterator[str]:
-        """Its lines, each with its line end, from the first until the job has ended.
+        """Yields the log's lines, each with its line end, from the first one until the job has ended.
 
         A progress bar redraws its line after a carriage return, so such a line comes in pieces, as it is written."""
         rest, is_bar = "", False
@@ -91,7 +92,7 @@ class Job:
                                    stream="stderr" if stderr else "stdout", offset=offset, wait=wait_s, **query))
 
     def _log_pieces(self, stderr: bool) -> Iterator[bytes]:
-        """A log is that of one run, and a job that moves or is requeued gets another. So the job says when to stop."""
+        """Reads until the job ends, and not just one run: a job that moves or is requeued starts a new log."""
         offset, status = 0, self._status_of_one_job()
         while (piece := self._read_log(stderr, offset, POLL_S)) or not status.done:
             run = status.raw["epoch"]
@@ -122,7 +123,7 @@ class Job:
         return root
 
     def cancel(self) -> None:
-        """Does nothing to a job that has ended."""
+        """Cancels the job. Does nothing to a job that has ended."""
         try:
             self._api.ask("POST", f"{self._route}/cancel")
         except Error as error:

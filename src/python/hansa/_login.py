@@ -30,7 +30,7 @@ def site_meant(link: str) -> str:
 
 
 class SignIn:
-    """Each way returns the site's answer, with `token` and `expires`."""
+    """The ways to sign in. Each by_*() method returns the site's answer, with `token` and `expires`."""
 
     def __init__(self, url: str) -> None:
         self._url, self._device = url, f"python -m hansa login, {printable(socket.gethostname())}"
@@ -57,7 +57,7 @@ class SignIn:
         return session
 
     def by_provider(self) -> Any:
-        """By RFC 8628. An outage does not end the wait, since the person may be typing a password."""
+        """Uses the device flow (RFC 8628). It keeps polling through an outage, while the person may be typing."""
         begun = self.ask("sign-in/device", {})
         remark(f"open {begun['url']} in a browser, and confirm the code {begun['user_code']}")
         pause_s, deadline = min(max(begun["interval_s"], 1), 60), time.monotonic() + min(begun["expires_s"], 1800)
@@ -85,7 +85,7 @@ class SignIn:
 
 def login(link: str, email: str, name: str, with_token: bool) -> None:
     url = site_meant(link)
-    store_logins(stored_logins())  # fails before a link is used up
+    store_logins(stored_logins())  # if the file can't be written, fail before a one-time link is used up
     site = SignIn(url)
     session = site.by_token(typed_secret("Token: ")) if with_token else site.by_what_fits(link, email, name)
     address = find_address(url, session["token"], "")
@@ -105,7 +105,7 @@ def logout(link: str) -> None:
     try:
         Api(address, 0).ask("DELETE", "sessions/current")
     except Error as error:
-        if error.kind != "refused":  # else it had ended already
+        if error.kind != "refused":  # "refused" means that the sign-in had ended already
             remark("the sign-in is removed from this machine, but the site did not end it: revoke it on the page")
             raise
     print(f"signed out of {url}")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 
 def replace_private_file(path: Path, content: bytes) -> None:
-    """Readers see the old content or the new one, and only the file's owner can read it. A link is followed."""
+    """Replaces the file atomically, readable only by its owner. If `path` is a link, its target is replaced."""
     path = Path(os.path.realpath(path))
     path.parent.mkdir(0o700, parents=True, exist_ok=True)
     descriptor, draft = tempfile.mkstemp(dir=path.parent)

@@ -18,7 +18,7 @@ def is_within(root: Path, path: Path) -> bool:
 
 
 def write_file(content: Any, entry: tarfile.TarInfo, path: Path) -> None:
-    """Whole, or not at all."""
+    """Writes the file under a temporary name first, so that it appears whole or not at all."""
     draft = path.with_name(f".hansa-partial-{uuid.uuid4().hex}")
     try:
         with draft.open("xb") as file:
@@ -32,7 +32,7 @@ def write_file(content: Any, entry: tarfile.TarInfo, path: Path) -> None:
 
 
 def write_link(root: Path, path: Path, target: str) -> None:
-    # In normal form ".." stands only in front, so that no later link can change where this one leads.
+    # After normpath, ".." occurs only at the start, so no link that is unpacked later can redirect this one.
     target = os.path.normpath(target)
     if os.path.isabs(target) or not is_within(root, path.parent / target):
         return warnings.warn(f"hansa: {str(path)!r} is not fetched: it is a link that leads out of the folder")
@@ -41,7 +41,7 @@ def write_link(root: Path, path: Path, target: str) -> None:
 
 
 def name_streams(written: set[Path]) -> None:
-    """A log stays in .hansa where a result has its name."""
+    """Moves stdout and stderr up out of .hansa, unless a result already has that name."""
     for path in written:
         place = path.parent.parent / path.name
         if path.parts[-2:] in ((".hansa", "stdout"), (".hansa", "stderr")) and place not in written and not place.is_dir():

@@ -1,4 +1,4 @@
-"""Options become #HANSA lines, which the site reads. So they are those of `hansa submit`, also in a later release."""
+"""Turns options into #HANSA lines, which the site parses. So all options of its `hansa submit` work, even new ones."""
 from __future__ import annotations
 
 import codecs
@@ -13,7 +13,7 @@ from ._errors import Error
 
 Command = Union[str, Path, Sequence[object]]
 WITH_COMMAS = {"gpu", "arch", "pool", "sites", "exclude", "array", "dependency"}
-# The site would accept these, but only the command acts on them.
+# Options that the site would accept but only the command `hansa` acts on, each with what to use here instead.
 INSTEAD = {"workdir": "folder=", "input": "folder=", "in_place": "Site.submit()", "links": ".hansaignore", "strict": ".hansaignore",
            "wrap": "the first argument", "wait": "Job.wait()", "test_only": "Site.quote()", "export": "env="}
 
@@ -57,7 +57,7 @@ def text_of(command: Command) -> bytes:
 
 
 def script_of(command: Command, options: Mapping[str, object]) -> bytes:
-    """The options follow the script's own, and so override them."""
+    """Returns the script with the options as #HANSA lines. They follow the script's own lines, and so override them."""
     words = [word for name, value in options.items() for word in option_words(name, value)]
     for word in words:
         if "\n" in word or "\r" in word:
@@ -69,7 +69,7 @@ def script_of(command: Command, options: Mapping[str, object]) -> bytes:
 
 
 def without_added_line(error: Error, command: Command, script: bytes) -> Error:
-    """The caller never saw the lines that keyword arguments became."""
+    """Drops the line number from an error about a line that script_of() added, since the caller never saw it."""
     place = re.match(r"the script, line (\d+): ", error.detail)
     if not place or script.split(b"\n")[int(place[1]) - 1] in text_of(command).split(b"\n"):
         return error

@@ -27,7 +27,7 @@ def warn_of_remarks(answer: dict[str, Any]) -> None:
 
 
 class Site:
-    """Without arguments, the site of the command `hansa`. A request that may pass later is repeated for `patience` seconds."""
+    """A Hansa site, by default the one that `hansa` uses. Transient failures are retried for `patience` seconds."""
 
     def __init__(self, url: str = "", token: str = "", *, socket: str | os.PathLike[str] = "", patience: float = 60) -> None:
         self._api = Api(find_address(url, token, os.fspath(socket)), patience)
@@ -37,7 +37,7 @@ class Site:
 
     def quote(self, command: Command = "true", *, folder: str | os.PathLike[str] | None = None,
               env: Mapping[str, object] | None = None, **options: object) -> list[Offer]:
-        """The offers for such a job, best first. Nothing is submitted, and no file is sent."""
+        """Returns the offers for this job, best first. Nothing is submitted, and no file is sent."""
         form = self._describe(command, folder, env, options)["job"]
         if folder is not None:
             form["inputs"] = JobFolder(self._api, Path(folder).expanduser().resolve()).manifest
@@ -106,24 +106,24 @@ class Site:
         return [Status.of(each) for each in answer["jobs"]]
 
     def datasets(self) -> list[Dataset]:
-        """All versions."""
+        """Lists all versions of the data sets that you can see."""
         return [Dataset.of(each) for each in self._api.ask("GET", "datasets")["datasets"]]
 
     def add_dataset(self, name: str, folder: str | os.PathLike[str]) -> Dataset:
-        """Uploads the folder as the next version."""
+        """Uploads the folder as the next version of the data set `name`."""
         if not re.fullmatch(r"[a-z0-9._-]{1,63}", name):
             raise Error("usage", "bad_option", f"{name!r} is not a name for a data set: use 1 to 63 of a-z, 0-9, '-', '_' and '.'")
         DatasetUpload(self._api, name, Path(folder).expanduser().resolve()).send()
-        me = self._api.ask("GET", "me")  # an operator sees the data sets of all
+        me = self._api.ask("GET", "me")  # an operator sees the data sets of all users
         own = [each for each in self.datasets() if me["role"] != "operator" or each.raw["owner"] == me["user"]]
         return max((each for each in own if each.name == name), key=lambda each: each.version)
 
     def remove_dataset(self, which: str | Dataset) -> None:
-        """All versions of "scans", or the one of "scans@2"."""
+        """Removes all versions of a data set ("scans"), or a single version ("scans@2")."""
         self._api.ask("DELETE", f"datasets/{escaped(which)}")
 
     def balance(self, budget: str | None = None) -> Balance:
-        """Of your organisation, or of one budget. For a local user the default is the budget that pays for jobs."""
+        """The balance of `budget`. By default: your organisation's, or for a local user the budget that pays jobs."""
         organisation = self._api.ask("GET", "me").get("organisation")
         answer = self._api.ask("GET", f"organisations/{escaped(organisation['id'])}/balance" if organisation else "budgets")
         if organisation and budget is None:

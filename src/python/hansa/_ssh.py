@@ -22,7 +22,7 @@ NO_SSHD = "hansa: the job has no sshd: install OpenSSH's server in its image"
 
 
 def key_path() -> Path:
-    """The key is made at first use."""
+    """Returns the path of the private key for ssh. The key is made at first use."""
     key = settings_folder() / "ssh" / "key"
     key.parent.mkdir(0o700, parents=True, exist_ok=True)
     try:
@@ -38,7 +38,7 @@ async def open_for_sshd(address: Address, job: str, *command: str) -> JobStream:
 
 
 async def account_in_job(address: Address, job: str) -> str:
-    """It goes into ssh's configuration, and the host chose it."""
+    """Returns the job's user name. It is checked strictly: the host chose it, and it goes into ssh's configuration."""
     said = bytearray()
 
     async def read() -> bytes:
@@ -55,23 +55,23 @@ async def account_in_job(address: Address, job: str) -> str:
 
 
 def with_forward_slashes(path: object) -> str:
-    """Windows takes them too, and the ssh of Git for Windows would drop backslashes."""
+    """The ssh of Git for Windows would drop backslashes, and Windows accepts forward slashes too."""
     return str(path).replace("\\", "/") if sys.platform == "win32" else str(path)
 
 
 def proxy_command(address: Address, job: str) -> str:
-    """An editor starts ssh without this shell's variables, and in any folder. The token is never written here."""
+    """Spells out all settings but the token, since an editor starts ssh in any folder, without our variables."""
     words = [sys.executable, Path(__file__).resolve().parent, "ssh-proxy", "--site", address.url, "--settings", settings_folder().parent]
     if authorities := os.environ.get("HANSA_CA_FILE"):
         words += ["--authorities", os.path.abspath(authorities)]
     texts = [with_forward_slashes(word) for word in [*words, job]]
-    if sys.platform == "win32":  # its own ssh fails on a quoted program that has no space
+    if sys.platform == "win32":  # Windows' own ssh fails on a quoted program name that has no space
         return " ".join(text if re.fullmatch(r"[\w:/.-]+", text) else f'"{text}"' for text in texts)
     return shlex.join(texts)
 
 
 def ssh_entry(address: Address, job: str, name: str) -> str:
-    """The stream has proved whose job it is, so a host key has nothing to add."""
+    """Returns the Host entry. It checks no host key, because the stream has already proved which job answers."""
     if not HOST_NAME.fullmatch(name) or not HOST_NAME.fullmatch(job):
         raise Error("usage", "bad_option", "a job's id, and the name for ssh, have only letters, digits, '-', '_' and '.'")
     lines = [f"User {asyncio.run(account_in_job(address, job))}", f"ProxyCommand {proxy_command(address, job)}",
@@ -81,7 +81,8 @@ def ssh_entry(address: Address, job: str, name: str) -> str:
 
 
 def write_entry(path: Path, name: str, entry: str) -> None:
-    """First in the file, since ssh takes each setting's first value. `Host *` lets the user's own first lines count for all again."""
+    """Puts the entry first, since ssh uses each setting's first value. The `Host *` after it keeps the settings at
+    the top of the user's file valid for all hosts."""
     old = path.read_bytes() if path.exists() else b""
     if b"\0" in old:
         raise Error("refused", "bad_ssh_config", f"{path} is saved as UTF-16, which ssh can't read: save it as UTF-8")
@@ -91,7 +92,7 @@ def write_entry(path: Path, name: str, entry: str) -> None:
 
 
 class StandardInput:
-    """Windows can't wait for a pipe and a socket at once, so a thread reads. It must not keep the process from ending."""
+    """Reads on a thread, since Windows can't wait for a pipe and a socket at once. The thread must not block exit."""
 
     def __init__(self) -> None:
         self._requests: queue.Queue[Future[bytes]] = queue.Queue()

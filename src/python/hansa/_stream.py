@@ -21,7 +21,7 @@ PIECE_BYTES = 60 << 10
 MESSAGE_BYTES_MAX = (128 << 10) + 1
 BEAT_S, SILENCE_S_MAX = 10, 60
 BINARY, CLOSE, PONG = 2, 8, 10  # opcodes of RFC 6455
-# A host sends only a code and one value.
+# The sentences for a stream's failures. A host sends only a code and one value.
 FAILURES = {
     "stream_port_closed": "no process of the job listens on port {}",
     "stream_port_unknown": "the job has no port named {}: give a number, or submit it with --port",
@@ -91,7 +91,7 @@ class JobStream:
         await self._or_broken(self._writer.drain(), None)
 
     async def receive(self) -> tuple[int, bytes]:
-        """The next frame's kind and payload. A frame that reports a failure is raised."""
+        """Returns the next frame's kind and payload. Raises Error if the frame reports a failure."""
         message = await self._next_message()
         if message[0] == Kind.FAILED:
             raise failure_of(message[1:])
@@ -114,10 +114,10 @@ class JobStream:
             while piece := await read():
                 await self.send(Kind.DATA, piece)
             await self.send(Kind.END)
-        except OSError:  # input that was cut must not pass for whole
+        except OSError:  # abort, so that the job can't take truncated input for complete
             self.close()
         except Error:
-            pass  # receive() still gets the cause
+            pass  # receive() reports the cause
 
     async def _beat(self) -> None:
         """Pongs are sent unasked, since the site's ping may wait behind output that nobody reads."""

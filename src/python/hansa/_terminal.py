@@ -7,7 +7,7 @@ import sys
 
 
 def printable(text: str) -> str:
-    """A site's text must not steer the terminal."""
+    """Replaces control characters, so that a text from a site can't send commands to the terminal."""
     return "".join(letter if letter.isprintable() else " " for letter in text)
 
 
@@ -16,7 +16,7 @@ def remark(text: str) -> None:
 
 
 def typed_secret(question: str) -> str:
-    """Without a terminal, the first line of the input. PowerShell saves files as UTF-16."""
+    """Asks without echo, or reads the first line of piped input. That may be UTF-16, as PowerShell writes it."""
     if sys.stdin.isatty():
         return getpass.getpass(question)
     content = sys.stdin.buffer.read(16 << 10)

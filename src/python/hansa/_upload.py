@@ -87,7 +87,7 @@ class JobFolder:
         except Error as error:
             if error.kind != "not_found" or rounds == 1:
                 raise
-            if self._missing([chunk]):  # the site has dropped the first parts; else only its last answer was lost
+            if self._missing([chunk]):  # missing: the site dropped the first parts; else only its answer was lost
                 self._send_one(chunk, rounds - 1)
 
     def send(self) -> None:
@@ -98,7 +98,7 @@ class JobFolder:
 
 
 class DatasetUpload:
-    """The site says how much of each file it has, so another call goes on where an interrupted one ended."""
+    """Uploads a data set. The site says how much of each file it has, so a new call resumes an interrupted one."""
 
     def __init__(self, api: Api, name: str, root: Path) -> None:
         limits = api.ask("GET", "volumes")
@@ -109,7 +109,7 @@ class DatasetUpload:
              "modified_ms": max(0, path.stat().st_mtime_ns // 10**6)} for path in paths if path.is_file()]
         if not self._files:
             raise Error("usage", "bad_folder", f"{root} holds no files: name another folder")
-        # With the times of the inodes: a copy may have other bytes under the same size and time of change.
+        # The upload's id includes each file's ctime: a file may have new contents with the same size and mtime.
         marks = [(root / file["path"]).stat().st_ctime_ns for file in self._files]
         self._selection = hashlib.sha256(json.dumps([self._files, marks]).encode()).hexdigest()[:32]
 
@@ -142,6 +142,6 @@ class DatasetUpload:
 
     def _finish(self) -> bool:
         state = "storing"
-        while state == "storing":  # the site waits before it says so
+        while state == "storing":  # no sleep is needed: the site waits before it answers "storing"
             state = self._api.ask("POST", f"{self._route}/finish", selection=self._selection, files=len(self._files))["state"]
         return state == "stored"

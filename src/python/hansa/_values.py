@@ -30,7 +30,7 @@ class Status:
     exit_code: int | None
     reason: str
     reason_code: str
-    done: bool  # it has ended, and its results are at the site
+    done: bool  # the job has ended, and its results are at the site
     raw: dict[str, Any] = field(repr=False, compare=False)
 
     @property
