@@ -11,7 +11,7 @@ int main(int argc, char** argv) {
   if (part == "--job") return run_job_init();
   if (part == "--serve-tasks") return serve_tasks();
   if (part == "--task" && words.size() > 2) return run_task_in(words[1], {words.begin() + 2, words.end()});
-  if (part == "--lend-folder" && words.size() == 2) return lend_folder_to(words[1]);
+  if (part == "--lend-folder" && words.size() == 2) return sync_folder_with(words[1]);
   std::fputs("hansad starts hansa-pod in each pod; don't start it yourself.\n", stderr);
   return 2;
 }

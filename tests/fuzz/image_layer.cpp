@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto see = [](const kubernetes::LayerEntry& entry) {
     fuzz::promise(entry.path.starts_with('/'), "paths are absolute");
   };
-  fuzz::promise(!kubernetes::open_layer({read, write, see}, 65'534) || written == size,
+  fuzz::promise(!kubernetes::make_layer_readable({read, write, see}, 65'534) || written == size,
                 "an opened layer keeps its size");
   return 0;
 }

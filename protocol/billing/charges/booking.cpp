@@ -113,7 +113,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
   }
   ChargeRow row{.charge = charge, .fault = ChargeFault::not_awarded};
   reservations_.free_cap_for(now, charge.value.run, out);
-  const auto payer = charge.value.is_of_a_run() ? judge_run(list, row, out) : judge_correction(now, list, row);
+  const auto payer = charge.value.is_of_a_run() ? validate_run(list, row, out) : validate_correction(now, list, row);
   row.budget = payer.budget;
   row.month = row.award_month = payer.month;
   settle_part(now, row, out);
@@ -127,7 +127,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
   budgets_.charge(now, payer, lists_.keep(std::move(row), out), out);
 }
 
-Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& out) {
+Agreement Booking::validate_run(const ChargeList& list, ChargeRow& row, Effects& out) {
   const auto& charge = row.charge.value;
   const auto* reserved = reservations_.find(charge.run);
   if (reserved && (reserved->host_key != list.host_key || !reserved->is_shared())) return {};
@@ -152,7 +152,7 @@ Agreement Booking::judge_run(const ChargeList& list, ChargeRow& row, Effects& ou
 }
 
 // Nothing is set aside for an increase, so it is booked only as far as the budget and --max-cost still cover it.
-Agreement Booking::judge_correction(Now now, const ChargeList& list, ChargeRow& row) const {
+Agreement Booking::validate_correction(Now now, const ChargeList& list, ChargeRow& row) const {
   const auto& correction = row.charge.value;
   const auto lines = lists_.of_run(site_.self, correction.run);
   if (lines.empty() || lines.front().charge.value.id != correction.corrects) return {};

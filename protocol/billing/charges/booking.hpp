@@ -53,8 +53,8 @@ class Booking {
   void write_row(Now now, const ChargeList& list, ChargeRow row, Effects& out);
   ChargeRow as_written(const ChargeList& list, const SignedCharge& charge) const;
   // Both write into `row` what this site accepts of the charge, and return the agreement that says who pays.
-  Agreement judge_run(const ChargeList& list, ChargeRow& row, Effects& out);
-  Agreement judge_correction(Now now, const ChargeList& list, ChargeRow& row) const;
+  Agreement validate_run(const ChargeList& list, ChargeRow& row, Effects& out);
+  Agreement validate_correction(Now now, const ChargeList& list, ChargeRow& row) const;
   std::vector<SiteName> holders() const;
   Subsidy part_after_restore(const Subsidy& part) const;
   Subsidy beside_awaited_parts(const Subsidy& part) const;

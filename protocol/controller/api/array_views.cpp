@@ -136,7 +136,7 @@ bool ArrayViews::is_over(const Origin::Job& job) const {
   return true;
 }
 
-bool ArrayViews::is_spent(const Origin::Job& job) const {
+bool ArrayViews::is_fully_split(const Origin::Job& job) const {
   return job.record.id.task == JobId::no_task && is_settled(job.record) && origin_.has_tasks(job.record.id);
 }
 

@@ -21,7 +21,7 @@ class ArrayViews {
   // Whether the job has ended and its outputs are home. For an array, that must hold for all its tasks.
   bool is_over(const Origin::Job& job) const;
   // Whether all tasks of the array are split off, so that the array's own record no longer counts as a job.
-  bool is_spent(const Origin::Job& job) const;
+  bool is_fully_split(const Origin::Job& job) const;
 
  private:
   const Origin& origin_;

@@ -24,7 +24,7 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
     if (call.folds_arrays && is_task && origin_.find({.store = id.store, .number = id.number})) continue;
     if (call.folds_arrays && !is_task && (!job.record.array->empty() || origin_.has_tasks(id))) {
       if (is_listed(arrays_.is_over(job))) selection.offer(arrays_.view(now, job));
-    } else if (is_listed(is_settled(job.record)) && !arrays_.is_spent(job)) {
+    } else if (is_listed(is_settled(job.record)) && !arrays_.is_fully_split(job)) {
       selection.offer(self_, job.record, views_.state_of(job), [&view_of, each = &job] { return view_of(*each); });
     }
   }
@@ -95,7 +95,7 @@ ApiReply JobQueries::why(Now now, const Caller& caller, const WhyJob& call) cons
 SiteFigures::Counts JobQueries::count_by_state() const {
   SiteFigures::Counts counts;
   for (const auto& [id, job] : origin_.jobs()) {
-    if (!arrays_.is_spent(job)) ++counts[std::string(views_.state_of(job))];
+    if (!arrays_.is_fully_split(job)) ++counts[std::string(views_.state_of(job))];
   }
   return counts;
 }

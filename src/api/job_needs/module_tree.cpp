@@ -163,7 +163,7 @@ std::string installation_of(const std::string& path) {
     const auto above = staging::parent_of(part);
     const bool is_too_wide = staging::parent_of(above).size() < 2 || above.ends_with("/.local") ||
                              path_exists(above + "/.bashrc") || path_exists(above + "/.ssh") ||
-                             !staging::why_folder_stays(above, from_environment("HOME")).empty();
+                             !staging::why_folder_is_not_sent(above, from_environment("HOME")).empty();
     return is_too_wide ? part : above;
   }
   return path;

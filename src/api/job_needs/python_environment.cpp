@@ -100,7 +100,8 @@ class EnvironmentInspector {
   void add_part(const EnvironmentPart& part) {
     const auto& folder = part.folder;
     if (std::ranges::find(found_.parts, folder, &EnvironmentPart::folder) != found_.parts.end()) return;
-    const bool is_private = !staging::why_folder_stays(folder, around_.home).empty() || folder.ends_with("/.local");
+    const bool is_private =
+        !staging::why_folder_is_not_sent(folder, around_.home).empty() || folder.ends_with("/.local");
     if (is_private || is_system_path(folder) || folder == around_.folder || !is_utf8(folder) ||
         found_.parts.size() == environment_parts_max)
       return note_outside(folder);

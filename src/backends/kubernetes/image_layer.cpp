@@ -134,7 +134,7 @@ class LayerOpening {
 
 }  // namespace
 
-bool open_layer(const LayerStreams& streams, std::uint32_t owner) {
+bool make_layer_readable(const LayerStreams& streams, std::uint32_t owner) {
   return LayerOpening(streams, owner).run();
 }
 

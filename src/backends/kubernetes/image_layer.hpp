@@ -23,6 +23,6 @@ struct LayerStreams {
 
 // Gives each entry to `owner`, readable by all and without set-id bits. All other bytes stay, so images that shared a
 // layer still do. Returns false if the layer is not a tar archive, or if `write` fails.
-bool open_layer(const LayerStreams& streams, std::uint32_t owner);
+bool make_layer_readable(const LayerStreams& streams, std::uint32_t owner);
 
 }  // namespace hansa::kubernetes

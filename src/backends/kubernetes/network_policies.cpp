@@ -17,7 +17,7 @@ std::function<ApiReply()> NetworkPolicies::provider_of(const Json& policy) {
   names_.insert(pod_name(policy));
   return [this, policy] {
     auto reply = create_object(client_, path_of_policies(client_), policy);
-    if (reply.ok() || are_needed_ || (is_passing_refusal(reply) && !is_over_quota(reply))) return reply;
+    if (reply.ok() || are_needed_ || (is_transient_refusal(reply) && !is_over_quota(reply))) return reply;
     refused_until_us_ = boottime_us() + ask_again_us;
     return ApiReply{.status = 200};
   };
@@ -29,7 +29,7 @@ void NetworkPolicies::sweep(const std::function<bool(const std::string& group)>&
   };
   if (!is_listed_) {
     calls_.ask("list policies", list, [this](const ApiReply& reply) {
-      is_listed_ = !is_passing_refusal(reply);
+      is_listed_ = !is_transient_refusal(reply);
       for (const auto& each : array_at(reply.body, {"items"})) names_.insert(pod_name(each));
     });
   }
@@ -37,7 +37,7 @@ void NetworkPolicies::sweep(const std::function<bool(const std::string& group)>&
     if (has_pods(name)) continue;
     const auto request = [this, name] { return client_.call("DELETE", path_of_policies(client_) + "/" + name); };
     calls_.ask("delete policy " + name, request, [this, name](const ApiReply& reply) {
-      if (!is_passing_refusal(reply)) names_.erase(name);
+      if (!is_transient_refusal(reply)) names_.erase(name);
     });
   }
 }

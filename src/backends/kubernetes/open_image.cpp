@@ -50,7 +50,7 @@ class LayerReader {
       digest.add(piece);
       return piece;
     };
-    return file && open_layer(streams, owner) && may_go_on() ? digest.finish() : "";
+    return file && make_layer_readable(streams, owner) && may_go_on() ? digest.finish() : "";
   }
 
  private:

@@ -59,7 +59,7 @@ void PodLink::serve(Channel& channel, const Hello& hello) {
     writes = std::unique_lock(writes_files_);
   const auto given = orders();
   if (given.dismissed || given.granted != (hello.purpose == Purpose::inputs ? "" : hello.instance)) return;
-  set_patience(channel.socket(), 120);
+  set_socket_timeout(channel.socket(), 120);
   if (hello.purpose == Purpose::inputs) send_inputs(channel);
   if (hello.purpose == Purpose::logs) take_logs(channel);
   if (hello.purpose == Purpose::checkpoint) take_checkpoint(channel);
@@ -136,7 +136,7 @@ void PodLink::take_logs(Channel& channel) const {
   for (const char* name : {"stdout", "stderr"})
     sizes.add(name, std::max<off_t>(0, ::lseek(open_log(name, 0).get(), 0, SEEK_END)));
   if (!channel.send(sizes.text())) return;
-  set_patience(channel.socket(), 0);
+  set_socket_timeout(channel.socket(), 0);
   auto frame = channel.receive();
   for (; frame && !frame->empty(); frame = channel.receive()) {
     if (!is_first()) continue;

@@ -69,14 +69,14 @@ void PodServer::admit(Fd socket) {
 
 void PodServer::serve(Connection& connection, Fd socket) {
   char kind = 0;
-  set_patience(socket.get(), 20);
+  set_socket_timeout(socket.get(), 20);
   if (!receive_exactly(socket.get(), &kind, 1)) return;
   if (kind == asks_for_program) return send_program(socket.get());
   if (kind != opens_channel) return;
   auto channel = Channel::answer(std::move(socket), [this](const std::string& pod) { return secret_of(pod); });
   const auto first = channel ? channel->receive_fields() : std::nullopt;
   const auto hello = first ? Hello::from(*first) : std::nullopt;
-  if (!hello || !note_genuine(connection, channel->name(), hello->purpose)) return;
+  if (!hello || !note_authenticated(connection, channel->name(), hello->purpose)) return;
   if (const auto link = link_of(channel->name())) return link->serve(*channel, *hello);
   if (hello->purpose == Purpose::control && channel->receive()) channel->send(Orders{.dismissed = true}.to_text());
 }
@@ -98,7 +98,7 @@ void PodServer::send_program(int socket) const {
 }
 
 // Except for calls and execs, an agent has one connection for each purpose. So an older one is dead, and is closed.
-bool PodServer::note_genuine(Connection& connection, const std::string& pod, Purpose purpose) {
+bool PodServer::note_authenticated(Connection& connection, const std::string& pod, Purpose purpose) {
   const std::lock_guard lock(mutex_);
   std::ptrdiff_t count = 0;
   for (const auto& other : connections_) {

@@ -46,7 +46,7 @@ class PodServer {
   void serve(Connection& connection, Fd socket);
   void send_program(int socket) const;
   // Records whose connection this is. Returns false if it was closed meanwhile, or the pod has too many calls open.
-  bool note_genuine(Connection& connection, const std::string& pod, Purpose purpose);
+  bool note_authenticated(Connection& connection, const std::string& pod, Purpose purpose);
   std::shared_ptr<PodLink> link_of(const std::string& pod);
 
   const Fd listener_;

@@ -112,7 +112,7 @@ void PodSupervisor::ask_for_pod(RunPod& pod) {
 }
 
 void PodSupervisor::on_created(const std::string& name, const ApiReply& reply) {
-  if (!reply.ok() && !is_passing_refusal(reply) && known_.contains(name) && !is_granted(known_.at(name).run))
+  if (!reply.ok() && !is_transient_refusal(reply) && known_.contains(name) && !is_granted(known_.at(name).run))
     return fail_start(RunKey(known_.at(name).run), said(reply.problem));
   learn(name, [&](PodRun&, RunPod& pod) {
     pod.refusal = reply.problem;

@@ -123,7 +123,7 @@ std::string latest_warning(const Json& events) {
   return items.is_array() && !items.empty() ? reason_and_message(items.back()) : "";
 }
 
-bool is_passing_refusal(const ApiReply& reply) {
+bool is_transient_refusal(const ApiReply& reply) {
   return reply.status == 0 || reply.status == 401 || reply.status == 409 || reply.status == 429 ||
          reply.status >= 500 || is_over_quota(reply);
 }

@@ -40,7 +40,7 @@ std::string pod_name(const Json& pod);
 
 bool is_over_quota(const ApiReply& reply);
 // Whether the refusal is transient, so that the same request may succeed later.
-bool is_passing_refusal(const ApiReply& reply);
+bool is_transient_refusal(const ApiReply& reply);
 std::string latest_warning(const Json& events);
 
 }  // namespace hansa::kubernetes

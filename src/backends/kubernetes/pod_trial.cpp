@@ -43,14 +43,14 @@ void PodSupervisor::try_job() {
     ApiReply reply{.problem = "the cluster has no pool"};
     for (const auto& pool : pools) {
       reply = try_pod(cluster_, pool, settings_.site);
-      if (reply.ok() || is_passing_refusal(reply)) break;
+      if (reply.ok() || is_transient_refusal(reply)) break;
     }
     return reply;
   };
   calls_.ask("trial", try_pools, [this](const ApiReply& reply) {
     if (reply.ok()) return trials_.ended({});
     // A cluster that admits only some registries refuses the made-up image, but may accept the images of real jobs.
-    const bool is_open = is_passing_refusal(reply) || reply.problem.find("image.invalid") != std::string::npos;
+    const bool is_open = is_transient_refusal(reply) || reply.problem.find("image.invalid") != std::string::npos;
     trials_.ended(is_open ? incomplete_trial(said(reply.problem)) : failed_trial(said(reply.problem)));
   });
 }

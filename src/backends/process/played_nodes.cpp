@@ -27,7 +27,7 @@ void name_played_nodes(RunSpec& spec) {
 
 }  // namespace
 
-void play_nodes(const Allocation& allocation, RunSpec& spec) {
+void simulate_nodes(const Allocation& allocation, RunSpec& spec) {
   if (allocation.nodes.size() < 2) return;
   name_played_nodes(spec);
   // Open MPI names its shared memory by the machine, so the ranks of two nodes would overwrite each other's.

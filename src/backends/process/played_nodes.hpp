@@ -7,6 +7,6 @@
 namespace hansa {
 
 // Call this after `spec.hidden` is set, which says whether the job has a private view.
-void play_nodes(const Allocation& allocation, RunSpec& spec);
+void simulate_nodes(const Allocation& allocation, RunSpec& spec);
 
 }  // namespace hansa

@@ -86,7 +86,7 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   isolation_.apply(settings_, command, *spec);
   hide_devices(command.allocation, *spec);
   cards_->describe(spec->cards, command.allocation);
-  play_nodes(command.allocation, *spec);
+  simulate_nodes(command.allocation, *spec);
   spec->scope = cgroups_.scope_of(spec->run);
   bound_guest(command, *spec);
   spec->cgroups = cgroups_.plan(spec->run, command.allocation, spec->limits);

@@ -79,7 +79,7 @@ void RunSupervisor::end_trial(const RunKey& run, const Reason& why_failed) {
       .inside = read("stdout"), .spec = RunSpec::from_text(read("spec")).value_or(RunSpec{}), .failure = why_failed};
   drop_folder(run);
   if (auto asked = std::exchange(looking_, std::nullopt)) return asked->set_value(std::move(seen));
-  const auto powerless = why_root_is_powerless(folders_.root(), layout_.account());
+  const auto powerless = why_root_is_squashed(folders_.root(), layout_.account());
   const auto& why = powerless.empty() ? why_failed : powerless;
   trials_.ended(why.empty() ? why : failed_trial(why));
 }

@@ -14,7 +14,7 @@
 
 namespace hansa {
 
-Reason why_root_is_powerless(const std::string& folder, const Account& account) {
+Reason why_root_is_squashed(const std::string& folder, const Account& account) {
   if (!account.switch_user) return {};
   const auto path = folder + "/" + trial_prefix + random_name();
   const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));

@@ -21,7 +21,7 @@ inline Reason incomplete_trial(const Reason& why) {
 }
 
 // Root must chown each run's files. Returns why the file system of `folder` denies that (root squash), or else nothing.
-Reason why_root_is_powerless(const std::string& folder, const Account& account);
+Reason why_root_is_squashed(const std::string& folder, const Account& account);
 
 // Runs `trial` in a temporary folder inside `folder` or its nearest existing parent, and then deletes that folder.
 Reason try_in_own_folder(const std::string& folder, const std::function<Reason(const std::string&)>& trial);

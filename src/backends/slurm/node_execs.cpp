@@ -38,7 +38,7 @@ std::optional<Channel> accept_wrapper(const Fd& listener, const std::string& sec
   for (auto left = within_ms; left > 0 && ::poll(&wait, 1, static_cast<int>(left)) > 0;
        left = until_ms - boottime_us() / 1'000) {
     Fd socket(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
-    set_patience(socket.get(), 2);
+    set_socket_timeout(socket.get(), 2);
     if (char kind = 0; !receive_exactly(socket.get(), &kind, 1) || kind != opens_channel) continue;
     auto channel = Channel::answer(std::move(socket), [&](const std::string&) { return secret; });
     if (channel && channel->receive() && channel->send({})) return channel;

@@ -221,7 +221,7 @@ static Reason try_slurm_job(const BackendSettings& settings) {
   find_commands(own);
   const auto runs = own.runs.empty() ? settings.state_folder : own.runs;
   const auto account = resolve_account(settings.run_as, settings.guest_user);
-  const auto why = account ? why_root_is_powerless(nearest_existing(runs), *account) : reason_of(account.error());
+  const auto why = account ? why_root_is_squashed(nearest_existing(runs), *account) : reason_of(account.error());
   if (!why.empty()) return failed_trial(why);
   if (const auto others = resolve_organisation_accounts(own.organisation_accounts, *account); !others)
     return failed_trial(reason_of(others.error()));

@@ -169,7 +169,7 @@ void SlurmSupervisor::ask_accounting(const RunKey& key, SlurmRun& run, std::uint
     const auto found = runs_.find(key);
     if (found == runs_.end()) return;
     auto& asked = found->second;
-    bool may_know_more = !result.ok() && is_passing_failure(result, !own_.ssh.empty());
+    bool may_know_more = !result.ok() && is_transient_failure(result, !own_.ssh.empty());
     for (const auto& job : slurm::parse_accounted(result.ok() ? result.out : "")) {
       if (job.id != id || !is_account_of(job, slurm_job_name(key), see(key).claim.made_at_ms)) continue;
       may_know_more = slurm::Job{.state = job.state}.phase() != slurm::JobPhase::over;
@@ -187,7 +187,7 @@ void SlurmSupervisor::ask_up_since(const RunKey& key, SlurmRun& run) {
     const auto found = runs_.find(key);
     if (found == runs_.end()) return;
     auto& asked = found->second;
-    asked.asked_up_since = result.ok() || !is_passing_failure(result, !own_.ssh.empty());
+    asked.asked_up_since = result.ok() || !is_transient_failure(result, !own_.ssh.empty());
     asked.up_since_s = slurm::parse_up_since(result.ok() ? result.out : "");
     asked.asking = false;
     poll_soon();

@@ -44,7 +44,7 @@ void SlurmSupervisor::give_steps_notice(const RunKey& key, std::uint64_t id) {
   runner_.run(commands_.signal(id, signal), [this, key](const CommandResult& result) {
     if (result.ok()) {
       write_file_at(control_of(key).get(), steps_have_notice, "", 0600);
-    } else if (runs_.contains(key) && is_passing_failure(result, !own_.ssh.empty())) {
+    } else if (runs_.contains(key) && is_transient_failure(result, !own_.ssh.empty())) {
       runs_.at(key).notice = SlurmRun::Notice::due;
     }
   });

@@ -125,7 +125,7 @@ bool is_account_of(const slurm::Accounted& job, const std::string& name, std::in
 
 // Slurm has one sentence for all limits of accounting, with "job submit limit" in it. The line before it names the
 // limit, and only those on the number of jobs (…SubmitJob…) pass.
-bool is_passing_failure(const CommandResult& result, bool over_ssh) {
+bool is_transient_failure(const CommandResult& result, bool over_ssh) {
   if (result.timed_out || result.code < 0 || (over_ssh && result.code == 255)) return true;
   for (const std::string_view words :
        {"Unable to contact", "timed out", "onnection", "ommunication", "Zero Bytes", "send failure", "receive failure",

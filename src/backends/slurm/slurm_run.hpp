@@ -119,6 +119,6 @@ void settle_status(RunStatus& status, const SlurmVerdict& verdict);
 bool is_account_of(const slurm::Accounted& job, const std::string& name, std::int64_t claimed_ms);
 
 // Whether sbatch failed for now (Slurm is away, slow, or has too many jobs), rather than refusing this job for good.
-bool is_passing_failure(const CommandResult& result, bool over_ssh);
+bool is_transient_failure(const CommandResult& result, bool over_ssh);
 
 }  // namespace hansa

@@ -242,7 +242,7 @@ void SlurmSupervisor::submitted(const RunKey& key, const CommandResult& result) 
     submitters_.insert(facts_of(key, run).submitter);
     return poll_after_change();
   }
-  if (!result.ok() && !is_passing_failure(result, !own_.ssh.empty())) {
+  if (!result.ok() && !is_transient_failure(result, !own_.ssh.empty())) {
     access_.doubt();
     if (!run.plainer_submission || !run.submission)
       return fail_start(key, {ReasonCode::sbatch_refused, {{"said", result.problem()}}});

@@ -20,7 +20,7 @@ std::vector<SiteName> origins_to_try(const BackendSettings& settings) {
 Reason verdict_on(const CommandResult& failure, bool over_ssh) {
   const bool is_missing = failure.code < 0 && !failure.timed_out;
   const auto says = [&](const char* words) { return failure.err.find(words) != std::string::npos; };
-  const bool is_transient = is_passing_failure(failure, over_ssh) || says("not available") || says("busy");
+  const bool is_transient = is_transient_failure(failure, over_ssh) || says("not available") || says("busy");
   const auto why = said("Slurm: " + failure.problem());
   return is_transient && !is_missing ? incomplete_trial(why) : failed_trial(why);
 }
@@ -33,7 +33,7 @@ void ask_until_taken(std::deque<Command> questions, const Reason& so_far, bool o
   trial.run(std::move(question), [=](const CommandResult& result) {
     if (result.ok()) return trial.ended({});
     const auto verdict = verdict_on(result, over_ssh);
-    if (is_passing_failure(result, over_ssh)) return trial.ended(verdict);
+    if (is_transient_failure(result, over_ssh)) return trial.ended(verdict);
     const bool counts = so_far.empty() || verdict.code == ReasonCode::trial_incomplete;
     ask_until_taken(questions, counts ? verdict : so_far, over_ssh, trial);
   });
@@ -55,7 +55,7 @@ void try_in_slurm(const SlurmCommands& commands, const SlurmPools& pools, const 
 }
 
 void SlurmSupervisor::try_job() {
-  const auto powerless = why_root_is_powerless(folders_.root(), layout_.account());
+  const auto powerless = why_root_is_squashed(folders_.root(), layout_.account());
   if (!powerless.empty()) return trials_.ended(failed_trial(powerless));
   try_in_slurm(
       commands_, pools_, settings_,

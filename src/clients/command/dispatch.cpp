@@ -130,7 +130,7 @@ Error unknown_verb(const std::string& typed) {
 int run_named(std::string_view program, const std::vector<std::string>& arguments) {
   if (const auto* alias = find_alias(program)) {
     const bool has_slurms_name = !program.ends_with(command_of(*alias));
-    set_speaker(has_slurms_name ? std::string(alias->name) : command_of(*alias));
+    set_program_name(has_slurms_name ? std::string(alias->name) : command_of(*alias));
     if (has_slurms_name && isatty(STDERR_FILENO) == 0) withhold_remarks();
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
     // MPI launchers choose their options by srun's version, so Slurm's own srun must answer. In an image it is absent.

@@ -3,7 +3,7 @@ import { get, pause, Problem, request } from "./api";
 import { sum } from "./capacity";
 import { state } from "./state";
 import { bytes, t } from "./text";
-import { mayPass, partBytesMax, partBytesMin } from "./upload";
+import { isTransient, partBytesMax, partBytesMin } from "./upload";
 import type { Reply } from "./types";
 
 const lanes = 3; // parallel requests; a browser opens only six connections to a host
@@ -150,7 +150,7 @@ export class FolderUpload {
         return answer;
       } catch (error) {
         const status = statusOf(error);
-        if (status === undefined || !mayPass(status)) throw error;
+        if (status === undefined || !isTransient(status)) throw error;
         this.obstacle = status === 429 ? (error as Problem).message : t("uploadWaits");
         await pause(Math.min(500 * attempt, 5000));
       }

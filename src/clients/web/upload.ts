@@ -10,7 +10,7 @@ const attemptsMax = 4;
 let partBytes = partBytesMax;
 
 // Whether a failure with this HTTP status is transient, so that the request is worth repeating.
-export function mayPass(status: number): boolean {
+export function isTransient(status: number): boolean {
   return [0, 408, 429, 502, 503, 504].includes(status);
 }
 
@@ -34,7 +34,7 @@ async function sendAgainIfNeeded(chunk: Blob, sent: (bytes: number) => void): Pr
     } catch (error) {
       const status = error instanceof Problem ? error.status : 0;
       const mayFit = partBytes > partBytesMin && (status === 413 || (status === 0 && attempt > 1));
-      const isPassing = status === 404 || mayPass(status);
+      const isPassing = status === 404 || isTransient(status);
       if (attempt === attemptsMax || !(mayFit || isPassing)) throw error;
       if (mayFit) partBytes /= 4;
       if (isPassing) await pause(1000 * attempt);

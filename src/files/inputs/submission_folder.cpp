@@ -23,7 +23,7 @@ bool is_python_environment(const std::string& folder) {
          std::filesystem::exists(folder + "/conda-meta", ignored);
 }
 
-std::string why_folder_stays(const std::string& folder, const std::string& users_home) {
+std::string why_folder_is_not_sent(const std::string& folder, const std::string& users_home) {
   std::error_code ignored;
   const auto real = std::filesystem::weakly_canonical(folder, ignored);
   const auto home = std::filesystem::weakly_canonical(users_home, ignored);

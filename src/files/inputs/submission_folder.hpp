@@ -20,7 +20,7 @@ bool is_folder_of_site(const std::string& folder);
 bool is_python_environment(const std::string& folder);
 
 // Why this folder must not be sent at all, such as "is a home folder". Empty if it may be sent.
-std::string why_folder_stays(const std::string& folder, const std::string& users_home);
+std::string why_folder_is_not_sent(const std::string& folder, const std::string& users_home);
 
 // Options that leave out secrets, a site's files, links that lead outside, and Python environments (sent as volumes).
 InputOptions travel_options(const std::string& folder, const BundleLimits& limits);

@@ -40,7 +40,7 @@ Status pack_root(const FileRoot& root, const BundleLimits& limits, ChunkSink& si
 
 Status check_mount_source(const Mount& mount, const std::string& users_home) {
   const auto& source = mount.source;
-  if (!why_folder_stays(source, users_home).empty())
+  if (!why_folder_is_not_sent(source, users_home).empty())
     return refusal({ReasonCode::mount_is_private, {{"path", in_quotes(source)}}});
   std::error_code error;
   const auto kind = mount.is_file ? std::filesystem::file_type::regular : std::filesystem::file_type::directory;

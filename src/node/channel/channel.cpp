@@ -120,13 +120,13 @@ static void pass_to_socket(int socket, Channel& channel) {
 }
 
 void tunnel(int socket, Channel& channel) {
-  set_patience(channel.socket(), 0);
+  set_socket_timeout(channel.socket(), 0);
   const std::jthread outgoing(named_thread("channel", [&] { pass_to_channel(socket, channel); }));
   pass_to_socket(socket, channel);
 }
 
 void carry_stream(int socket, Channel& channel) {
-  set_patience(channel.socket(), 0);
+  set_socket_timeout(channel.socket(), 0);
   const std::jthread outgoing([&] {
     name_this_thread("channel");
     pass_to_channel(socket, channel);

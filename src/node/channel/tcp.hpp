@@ -47,7 +47,7 @@ inline std::optional<TcpAddress> parse_tcp_address(std::string_view text) {
 }
 
 // Sets how long a connect, read or write may stall. With 0 it waits until TCP keep-alive finds the peer gone.
-inline void set_patience(int socket, int seconds) {
+inline void set_socket_timeout(int socket, int seconds) {
   const timeval time{.tv_sec = seconds, .tv_usec = 0};
   const int on = 1, idle_s = 60;
   ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
@@ -60,9 +60,9 @@ inline void set_patience(int socket, int seconds) {
 // On failure, connect_tcp() and listen_tcp() return an invalid descriptor with errno set.
 inline Fd connect_tcp(const TcpAddress& address, int patience_s = 3) {
   Fd socket(::socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  set_patience(socket.get(), patience_s);
+  set_socket_timeout(socket.get(), patience_s);
   if (::connect(socket.get(), &address.any, address.size()) != 0) return {};
-  set_patience(socket.get(), 20);
+  set_socket_timeout(socket.get(), 20);
   return socket;
 }
 

@@ -190,7 +190,7 @@ void Agent::persist(Purpose purpose, const std::function<bool(Channel&)>& work) 
   for (auto pause = 50ms;; pause_before_dialling(pause)) {
     auto channel = dial(purpose);
     if (!channel) continue;
-    set_patience(channel->socket(), 120);  // the other side may wait for its disk
+    set_socket_timeout(channel->socket(), 120);  // the other side may wait for its disk
     if (work(*channel)) return;
   }
 }

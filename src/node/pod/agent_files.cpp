@@ -83,7 +83,7 @@ bool Agent::send_logs(Channel& channel) {
   const auto sizes = channel.receive_fields();
   if (!sizes) return false;
   std::int64_t output = sizes->number("stdout"), error = sizes->number("stderr");
-  set_patience(channel.socket(), 0);
+  set_socket_timeout(channel.socket(), 0);
   for (bool has_ended = false; !has_ended;) {
     has_ended = has_ended_within(look_at_logs_every);
     if (has_hung_up(channel) || !send_log(channel, control_.get(), 1, output) ||
@@ -154,7 +154,7 @@ bool Agent::send_workspace(std::string& sent_stamp) const {
   const auto home = in_pod::work + std::string("/") + workspace_files;
   const auto stamp = stamp_of_folder(home);
   if (auto channel = stamp != sent_stamp ? dial(Purpose::workspace) : std::nullopt) {
-    set_patience(channel->socket(), 120);
+    set_socket_timeout(channel->socket(), 120);
     if (serve_files(*channel, [&](const std::string&) { return ServedFolder{home}; })) sent_stamp = stamp;
   }
   return stamp == sent_stamp;
@@ -171,7 +171,7 @@ std::int64_t Agent::own_since() const {
 }
 
 bool Agent::send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const {
-  set_patience(channel.socket(), 120);
+  set_socket_timeout(channel.socket(), 120);
   return serve_files(channel,
                      [&](const std::string&) {
                        return ServedFolder{checkpoint_, {}, own_since()};

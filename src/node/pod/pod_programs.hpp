@@ -24,7 +24,7 @@ int serve_tasks();
 int run_task_in(const std::string& host, const std::vector<std::string>& words);
 // Copies the job's folder to the pod `host`, and then writes one byte to stdout. When stdin ends, it fetches the files
 // that have changed there, and writes another byte.
-int lend_folder_to(const std::string& host);
+int sync_folder_with(const std::string& host);
 // The file time from which this pod's folder has changes that no step has fetched. INT64_MAX if there are none.
 std::int64_t unfetched_since();
 

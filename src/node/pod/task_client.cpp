@@ -31,7 +31,7 @@ std::optional<Channel> dial_pod(const std::string& host, const char* purpose) {
   for (; std::chrono::steady_clock::now() < until; std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
     auto channel = Channel::dial(address_of(host), purpose, secret_of_run());
     if (!channel) continue;
-    set_patience(channel->socket(), 0);
+    set_socket_timeout(channel->socket(), 0);
     return channel;
   }
   return std::nullopt;
@@ -94,7 +94,7 @@ int run_task_in(const std::string& host, const std::vector<std::string>& words) 
   return step_fails(host, "the connection to the pod broke");
 }
 
-int lend_folder_to(const std::string& host) {
+int sync_folder_with(const std::string& host) {
   auto channel = dial_pod(host, for_folder);
   if (!channel) return step_fails(host, no_answer);
   const Fd ignored = catch_all_signals();  // survive signals: a cancelled step has results to fetch too

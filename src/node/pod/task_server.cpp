@@ -148,11 +148,11 @@ class RemoteTask {
 
 void serve_step_connection(Fd socket, const Fd& signals) {
   char kind = 0;
-  set_patience(socket.get(), 20);
+  set_socket_timeout(socket.get(), 20);
   if (!receive_exactly(socket.get(), &kind, 1) || kind != opens_channel) return;
   auto channel = Channel::answer(std::move(socket), [](const std::string&) { return secret_of_run(); });
   if (!channel) return;
-  set_patience(channel->socket(), 0);
+  set_socket_timeout(channel->socket(), 0);
   if (channel->name() == for_folder) return borrow_folder(*channel);
   RemoteTask(*channel, signals).run();
 }

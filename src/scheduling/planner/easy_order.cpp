@@ -63,7 +63,7 @@ Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::
                                Instant now) {
   if (!options_.short_first || key.choices.empty()) return since;
   const bool is_brief = expected_run <= brief_run_max && key.choices[0].shape.nodes == 1;
-  if (is_brief && line_.size() > 0 && may_pass_for_its_time(now)) return in_rank(Rank::brief, since);
+  if (is_brief && line_.size() > 0 && has_overtaking_budget(now)) return in_rank(Rank::brief, since);
   const auto order = since + std::min<Duration>(expected_run, hours(6));
   const bool passes = is_within_share(key, expected_run, load_percent) && !would_start_at_once(key) &&
                       estimate_later(key, expected_run, order, now).start >= since + minutes(7);
@@ -71,7 +71,7 @@ Instant EasyPlanner::place_for(const GroupKey& key, Duration expected_run, std::
 }
 
 // Whether another run may jump the queue. Such runs get a twentieth of the pool's time, in bursts of up to a minute.
-bool EasyPlanner::may_pass_for_its_time(Instant now) const {
+bool EasyPlanner::has_overtaking_budget(Instant now) const {
   return brief_runs_paid_at_ <= now + minutes(20);
 }
 

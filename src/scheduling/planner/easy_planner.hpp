@@ -204,7 +204,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   void pay_for_passing(const Choice& choice, Duration expected_run, Instant now);
   void join_line(const QueueEntry& entry, const GroupKey& key);
   Instant behind_its_like(const QueueEntry& entry, const GroupKey& key, Instant since, Instant order);
-  bool may_pass_for_its_time(Instant now) const;
+  bool has_overtaking_budget(Instant now) const;
   void order_line(Instant now);
   void protect_late_runs(Instant now);
   void reserve_behind_head(const Group& group);

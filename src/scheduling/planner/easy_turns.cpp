@@ -90,7 +90,7 @@ void EasyPlanner::review_turn(std::size_t pool, Instant now) {
   if (rank_of(holder->second.place.order, terms.since) != Rank::turn_first) {
     const auto* first = first_ready(pool);
     if (first == holder) return;
-    turn->is_paid = first->second.terms.bound < now && may_pass_for_its_time(now);
+    turn->is_paid = first->second.terms.bound < now && has_overtaking_budget(now);
     if (!turn->is_paid && !bounds_hold()) return;
     if (turn->is_paid) pay_for_passing(holder->second.group->key->choices.front(), terms.expected_run, now);
     move_in_line(turn->run, in_rank(Rank::turn_first, terms.since));

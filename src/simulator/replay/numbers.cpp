@@ -57,7 +57,8 @@ double Records::number(Column column, double most) const {
   if (with_point && with_comma && with_point != with_comma) {
     // Only spreadsheets write decimal commas, and then separate cells by another mark, or quote them.
     const bool may_be_either = separator_ != ',' && separator_ != ' ';
-    const char mark = may_be_either || cell.find(',') != std::string::npos ? habit_of(*column, decimal_mark_of) : '.';
+    const char mark =
+        may_be_either || cell.find(',') != std::string::npos ? convention_of(*column, decimal_mark_of) : '.';
     if (mark == 0 && may_be_either)
       fail(column, tr("written without a mark for thousands, or with a fourth decimal: it could mean {} or {}",
                       fmt::to_string(*with_point), fmt::to_string(*with_comma)));

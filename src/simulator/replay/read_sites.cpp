@@ -40,7 +40,7 @@ class SiteColumns {
   // If any line has a price, all must: a pool that is free by mistake would attract every job that looks at prices.
   double read_price() const {
     const auto is_filled = [](const std::string& cell) { return cell.empty() ? '\0' : 'y'; };
-    return price_ && table_.habit_of(*price_, is_filled) != 0 ? table_.stated_number(price_, 1e9) : 0;
+    return price_ && table_.convention_of(*price_, is_filled) != 0 ? table_.stated_number(price_, 1e9) : 0;
   }
 
   // The columns for cpus and memory give the totals of all nodes of the line.

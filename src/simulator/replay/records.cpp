@@ -144,7 +144,7 @@ void Records::note_unused_columns(Notes& notes) const {
   if (!unused.empty()) notes.push_back(fmt::format("{}: columns not used: {}", name_, fmt::join(unused, ", ")));
 }
 
-char Records::habit_of(std::size_t column, char (*tells)(const std::string& cell)) const {
+char Records::convention_of(std::size_t column, char (*tells)(const std::string& cell)) const {
   const auto [known, is_new] = habits_.try_emplace({column, reinterpret_cast<std::uintptr_t>(tells)}, 0);
   if (!is_new) return known->second;
   auto all = *this;

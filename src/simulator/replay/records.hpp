@@ -47,7 +47,7 @@ class Records {
   // Like number(), but refuses an empty cell. For columns in which 0 has a meaning.
   double stated_number(Column column, double most) const;
   // Detects a column's convention, such as its decimal mark: the first nonzero result of `tells` for any cell. Cached.
-  char habit_of(std::size_t column, char (*tells)(const std::string& cell)) const;
+  char convention_of(std::size_t column, char (*tells)(const std::string& cell)) const;
   [[noreturn]] void fail(const std::string& why) const;
   [[noreturn]] void fail(Column column, const std::string& wanted) const;
 

@@ -86,7 +86,7 @@ Moment moment_in(const Records& table, Records::Column column) {
       cell);
   if (moment) return *moment;
   if (!day_first(cell) && !month_first(cell)) table.fail(column, tr(wanted));
-  const char first = table.habit_of(*column, first_part_of);
+  const char first = table.convention_of(*column, first_part_of);
   if (first == 0)
     table.fail(column, tr("written as in 2026-01-31T15:04:05: no date tells if the day or the month is first"));
   moment = first == 'd' ? day_first(cell) : month_first(cell);

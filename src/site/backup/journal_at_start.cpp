@@ -37,7 +37,7 @@ Status check_journal_place(const std::string& config_path, const SiteConfig& con
     KeyDoubt(config.state).note_restore();
     replace_file(restore_note_in(config.state), "", {.is_synced = true});
     const auto former = stored.store;
-    const bool has_files = rename_job_files(config.state, former, fresh);
+    const bool has_files = link_job_files(config.state, former, fresh);
     // A backup holds no results, so the folder `outputs` exists only if the whole state folder was copied.
     const auto kept = std::filesystem::exists(config.state + "/outputs") ? JobFiles::kept : JobFiles::inputs_only;
     if (auto done = store.become_restored(fresh, has_files ? kept : JobFiles::lost); !done) return done;

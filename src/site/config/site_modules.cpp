@@ -119,8 +119,8 @@ class ModuleOffer {
       return path_is_within(own, path) || path_is_within(path, own);
     };
     return path.rfind('/') == 0 || is_system_path(path) || (is_sandboxed() && path_is_within(path, "/home")) ||
-           !staging::why_folder_stays(path, from_environment("HOME")).empty() || overlaps(settings_.state_folder) ||
-           std::ranges::any_of(settings_.hidden, overlaps);
+           !staging::why_folder_is_not_sent(path, from_environment("HOME")).empty() ||
+           overlaps(settings_.state_folder) || std::ranges::any_of(settings_.hidden, overlaps);
   }
 
   const BackendConfig& backend_;

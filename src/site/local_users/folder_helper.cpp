@@ -78,7 +78,7 @@ Result<FieldText> pack_output(const FieldText& order, const std::string& folder,
   const std::string output(order.find("output"));
   const auto hash = staging::pack_job_output(folder, output, limits, store);
   if (!hash) return hash.error();
-  if (staging::why_folder_stays(folder, users_home).empty()) staging::ignore_crowded_output(folder, output);
+  if (staging::why_folder_is_not_sent(folder, users_home).empty()) staging::ignore_crowded_output(folder, output);
   FieldText result;
   result.add("volume", to_hex(*hash));
   return result;
@@ -120,7 +120,7 @@ Result<FieldText> read_or_write(const FieldText& order, const std::string& users
   auto layout = decode<JobHome>(order.find("layout"));
   if (!layout) return layout.error();
   layout->users_home = users_home;
-  const auto why = layout->folder_travels() ? staging::why_folder_stays(layout->folder, users_home) : "";
+  const auto why = layout->folder_travels() ? staging::why_folder_is_not_sent(layout->folder, users_home) : "";
   layout->folder_stays = layout->folder_stays || !why.empty();
   if (!order.find("results").empty()) return write_files(order, *layout);
   if (!why.empty()) return refusal(staging::in_quotes(layout->folder) + " " + why);

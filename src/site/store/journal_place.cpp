@@ -75,7 +75,7 @@ Status release_held_journal(const fs::path& state_folder) {
   return change_closed_journal(state_folder, "DELETE FROM documents WHERE name = ?", sqlite::Text{documents::held});
 }
 
-bool rename_job_files(const fs::path& state_folder, const StoreId& former, const StoreId& fresh) {
+bool link_job_files(const fs::path& state_folder, const StoreId& former, const StoreId& fresh) {
   const auto old_name = to_hex(former);
   std::error_code ignored;
   for (const auto* kind : {"bundles", "outputs"}) {

@@ -31,6 +31,6 @@ Status release_held_journal(const std::filesystem::path& state_folder);
 
 // The names of jobs' files contain the store id. Hard-links the files of `former` under names with `fresh`; staging
 // removes the old names later. Returns false if the folder has no files of jobs.
-bool rename_job_files(const std::filesystem::path& state_folder, const StoreId& former, const StoreId& fresh);
+bool link_job_files(const std::filesystem::path& state_folder, const StoreId& former, const StoreId& fresh);
 
 }  // namespace hansa

@@ -75,7 +75,7 @@ std::string key_of_node(const std::string& node, const PodPool& made) {
 }
 
 // Kubernetes sets these taints itself, and removes them again.
-bool is_passing(const Taint& taint) {
+bool is_transient_taint(const Taint& taint) {
   return taint.key.starts_with("node.kubernetes.io/");
 }
 
@@ -185,7 +185,7 @@ class NodeSurvey {
         if (gives_earlier_names) made.pool.name = earlier_name(made, node, named_);
         const auto order = made.resource + dumped(made.selector) + made.pool.architecture + made.node_size;
         by_kind.try_emplace((gives_earlier_names ? order + " " : "") + kind_of_pool(made), made)
-            .first->second.pool.nodes += std::ranges::all_of(node.taints, is_passing) ? 1 : 0;
+            .first->second.pool.nodes += std::ranges::all_of(node.taints, is_transient_taint) ? 1 : 0;
       }
     }
     std::vector<PodPool> all;
@@ -201,7 +201,7 @@ class NodeSurvey {
     for (const auto& [name, node] : nodes_) {
       const bool is_busy = busy_.contains({pool.name, name});
       const auto admits_pods = [&](const Taint& taint) {
-        return is_busy || is_passing(taint) || is_tolerated(taint, made);
+        return is_busy || is_transient_taint(taint) || is_tolerated(taint, made);
       };
       const auto size = whole_resources(node.allocatable, made.resource);
       if (!is_node_of(made, node) || !std::ranges::all_of(node.taints, admits_pods) || size.cores == 0) continue;

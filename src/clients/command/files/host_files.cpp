@@ -22,7 +22,7 @@ struct HostListing {
   std::size_t inputs_left = 0;
 };
 
-std::string query_of(const FetchWish& wish) {
+std::string query_of(const FetchSelection& wish) {
   std::string query = wish.from_host ? "?results=0" : "?results=1";
   for (const auto& pattern : wish.only) query += "&only=" + escape(pattern);
   return query;
@@ -71,7 +71,7 @@ std::string add_page(const nlohmann::json& page, bool all_inputs, double started
   return text_of(page, "next");
 }
 
-Result<HostListing> read_listing(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
+Result<HostListing> read_listing(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish) {
   const auto target = "/v1/jobs/" + escape(text_of(job, "id")) + "/files" + query_of(wish);
   const auto outcome = job.value("outcome", nlohmann::json());
   const auto started = text_of(outcome, "started");
@@ -117,7 +117,7 @@ void leave_out_empty_streams(Manifest& manifest, const StreamNames& patterns) {
 }
 
 // Applies --only to a log here, because the host filters only the other files and does not know the log's local name.
-Status select_stream(ResultFiles& files, const std::string& name, std::string_view path, const FetchWish& wish) {
+Status select_stream(ResultFiles& files, const std::string& name, std::string_view path, const FetchSelection& wish) {
   if (name.empty()) return success();
   files.host_paths[name] = path;
   Manifest alone{{{.path = name}}};
@@ -129,7 +129,7 @@ Status select_stream(ResultFiles& files, const std::string& name, std::string_vi
 
 }  // namespace
 
-Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
+Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish) {
   auto listing = read_listing(daemon, job, wish);
   if (!listing) return listing.error();
   auto& files = listing->files;

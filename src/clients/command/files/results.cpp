@@ -97,7 +97,7 @@ std::vector<std::string> unmatched(const Manifest& manifest, const std::vector<s
   return left;
 }
 
-Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish) {
+Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish) {
   const auto target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs";
   auto reply = daemon.ask({.target = target});
   const bool is_latest = !reply && reply.error().kind == ErrorKind::refused && number_of(job, "epoch") > 0;

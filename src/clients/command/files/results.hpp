@@ -42,7 +42,7 @@ struct Fetched {
 };
 
 // Which files to fetch. `only` has patterns in the syntax of --output; without any, all files are fetched.
-struct FetchWish {
+struct FetchSelection {
   std::vector<std::string> only;
   std::string folder;  // the target; a log whose name is taken there is renamed. Empty: nothing is written
   bool from_host = false;
@@ -51,10 +51,10 @@ struct FetchWish {
 
 // Lists the results at the job's origin. `job` is the API's view. Standard output and error get the names from sbatch's
 // --output and --error; of a path that leads out of the folder only the file name is kept.
-Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish);
+Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish);
 // Without `from_host`, lists the results so far of a running job. With it, lists the files that are neither at the
 // origin nor unchanged inputs, or else whatever `only` selects.
-Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchWish& wish);
+Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish);
 
 // Downloads the files, and stops at an error. Only a file at the host that can't be read is left out instead.
 Result<Fetched> bring(Daemon& daemon, const nlohmann::json& job, const ResultFiles& files, const std::string& folder);

@@ -96,7 +96,7 @@ Status check_mountable(const std::string& path) {
   const auto home = from_environment("HOME");
   if (staging::holds_secrets(real_path(path)) || sets_secret_variable(path))
     return refusal(tr("it holds keys, which never travel"));
-  if (!staging::why_folder_stays(path, home).empty())
+  if (!staging::why_folder_is_not_sent(path, home).empty())
     return refusal(tr("that folder is too wide: name a folder within it"));
   if (is_system_path(path)) return refusal(tr("that belongs to the system: copy it into your folder, or use an image"));
   if (!is_utf8(path) || std::ranges::any_of(path, [](unsigned char c) { return c < ' '; }))

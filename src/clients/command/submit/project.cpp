@@ -102,7 +102,7 @@ std::string as_shell_word(const std::string& word) {
 }
 
 bool is_private_folder(const std::string& folder) {
-  return !staging::why_folder_stays(folder, from_environment("HOME")).empty();
+  return !staging::why_folder_is_not_sent(folder, from_environment("HOME")).empty();
 }
 
 bool covers(const Consent& consent, const std::string& real, bool is_written) {

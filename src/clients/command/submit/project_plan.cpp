@@ -200,7 +200,7 @@ class ProjectPlanner {
     for (const auto& mount : mounts) {
       const auto why = tr("names {}", staging::in_quotes(mount.source + mount.dataset));
       const bool is_private =
-          mount.dataset.empty() && !staging::why_folder_stays(mount.source, from_environment("HOME")).empty();
+          mount.dataset.empty() && !staging::why_folder_is_not_sent(mount.source, from_environment("HOME")).empty();
       const auto allowed = is_private ? check_mountable(mount.source) : check_allowed(mount.source);
       if (allowed) add({mount, why, mount.has_consent && !mount.is_of_pyxis});
       if (!allowed) lasting_.insert(why + ": " + allowed.error().text);

@@ -84,7 +84,7 @@ void SubmitFolder::take_parents_folder(const std::string& copy, SubmitForm& form
 }
 
 void SubmitFolder::look_at_files(SubmitForm& form) {
-  why_it_stays_ = staging::why_folder_stays(path_, from_environment("HOME"));
+  why_it_stays_ = staging::why_folder_is_not_sent(path_, from_environment("HOME"));
   if (!why_it_stays_.empty()) return;
   for (const auto& mount : form.mounts) {
     if (!mount.writable && !mount.is_of_folder && mount.path == mount.source && mount.path.starts_with(path_ + "/"))

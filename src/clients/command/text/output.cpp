@@ -51,7 +51,7 @@ void forget_output_error() {
   output().error = 0;
 }
 
-void set_speaker(std::string name) {
+void set_program_name(std::string name) {
   output().speaker = std::move(name);
 }
 

@@ -16,7 +16,7 @@ int flush_output();
 void forget_output_error();
 
 // What messages begin with: "hansa", or the name of one of Slurm's commands.
-void set_speaker(std::string name);
+void set_program_name(std::string name);
 const std::string& speaker();
 
 void complain(std::string_view text);

@@ -23,7 +23,7 @@ namespace {
 using Tasks = std::map<int, nlohmann::json>;
 
 struct Wish {
-  FetchWish files;
+  FetchSelection files;
   bool list = false;
   std::string folder;
   std::unique_ptr<RemoteFolder> remote = {};  // then the files only pass through `folder`

@@ -24,7 +24,7 @@ inline std::pair<Channel, Channel> channel_pair(const std::string& callers_secre
   const LoopbackPort port;
   auto caller = std::async([&] { return Channel::dial(port.address, "pod", callers_secret); });
   Fd socket(::accept(port.listener.get(), nullptr, nullptr));
-  set_patience(socket.get(), 20);
+  set_socket_timeout(socket.get(), 20);
   char kind = 0;
   receive_exactly(socket.get(), &kind, 1);
   auto answered = Channel::answer(std::move(socket), [](const std::string&) { return "secret"; });

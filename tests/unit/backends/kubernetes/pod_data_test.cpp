@@ -134,9 +134,9 @@ TEST(LayerOfImage, TarReadsTheOpenedLayerInEachFormat) {
       return piece.substr(0, in.read(piece.data(), std::ssize(piece)).gcount());
     };
     std::string last;
-    ASSERT_TRUE(open_layer({read, [&](std::string_view bytes) { return (out << bytes).flush().good(); },
-                            [&](const LayerEntry& entry) { last = entry.path; }},
-                           owner));
+    ASSERT_TRUE(make_layer_readable({read, [&](std::string_view bytes) { return (out << bytes).flush().good(); },
+                                     [&](const LayerEntry& entry) { last = entry.path; }},
+                                    owner));
     EXPECT_EQ(last, "/" + program);
     EXPECT_EQ(shell("[ $(tar tvf out | grep -c 'rwxr-xr-x " + std::to_string(owner) + "/') = 4 ]"), 0) << format;
     EXPECT_EQ(shell("tar xOf out | cmp - " + program), 0) << format;

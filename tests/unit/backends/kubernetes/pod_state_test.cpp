@@ -54,8 +54,8 @@ TEST(StateOfPod, AContainerThatWasKilledForMemoryHasEnded) {
 }
 
 TEST(RefusalOfPod, AQuotaThatIsNotCountedYetPasses) {
-  EXPECT_TRUE(is_passing_refusal({.status = 403, .problem = "forbidden: status unknown for quota: share"}));
-  EXPECT_FALSE(is_passing_refusal({.status = 403, .problem = "forbidden: violates PodSecurity"}));
+  EXPECT_TRUE(is_transient_refusal({.status = 403, .problem = "forbidden: status unknown for quota: share"}));
+  EXPECT_FALSE(is_transient_refusal({.status = 403, .problem = "forbidden: violates PodSecurity"}));
 }
 
 }  // namespace

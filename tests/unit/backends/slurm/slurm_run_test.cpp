@@ -109,19 +109,19 @@ TEST(SlurmEnds, AnAccountWithoutItsNameIsKnownByItsTime) {
 
 TEST(SlurmEnds, ASlurmThatIsAwayIsNotARefusal) {
   const auto failure = [](const char* text, int code = 1) { return CommandResult{.code = code, .err = text}; };
-  EXPECT_TRUE(is_passing_failure(failure("Unable to contact slurm controller (connect failure)"), false));
-  EXPECT_TRUE(is_passing_failure(failure("Socket timed out on send/recv operation"), false));
-  EXPECT_TRUE(is_passing_failure(failure("Slurm temporarily unable to accept job, sleeping and retrying"), false));
-  EXPECT_TRUE(is_passing_failure(failure("error: QOSMaxSubmitJobPerUserLimit"), false));
+  EXPECT_TRUE(is_transient_failure(failure("Unable to contact slurm controller (connect failure)"), false));
+  EXPECT_TRUE(is_transient_failure(failure("Socket timed out on send/recv operation"), false));
+  EXPECT_TRUE(is_transient_failure(failure("Slurm temporarily unable to accept job, sleeping and retrying"), false));
+  EXPECT_TRUE(is_transient_failure(failure("error: QOSMaxSubmitJobPerUserLimit"), false));
   for (const auto* newer :  // 23.02 and later
        {"Rate limit exceeded, please retry later", "Connection forced closed by quiesce timeout",
         "Message receive failure", "MaxJobCount limit reached", "fatal: Could not establish a configuration source"})
-    EXPECT_TRUE(is_passing_failure(failure(newer), false)) << newer;
-  EXPECT_TRUE(is_passing_failure(failure("anything", 255), true));
-  EXPECT_TRUE(is_passing_failure({.timed_out = true}, false));
-  EXPECT_FALSE(is_passing_failure(failure("Invalid account or account/partition combination specified"), false));
-  EXPECT_FALSE(is_passing_failure(failure("Requested node configuration is not available"), false));
-  EXPECT_FALSE(is_passing_failure(failure("Invalid --sockets-per-node specification"), false));
+    EXPECT_TRUE(is_transient_failure(failure(newer), false)) << newer;
+  EXPECT_TRUE(is_transient_failure(failure("anything", 255), true));
+  EXPECT_TRUE(is_transient_failure({.timed_out = true}, false));
+  EXPECT_FALSE(is_transient_failure(failure("Invalid account or account/partition combination specified"), false));
+  EXPECT_FALSE(is_transient_failure(failure("Requested node configuration is not available"), false));
+  EXPECT_FALSE(is_transient_failure(failure("Invalid --sockets-per-node specification"), false));
 }
 
 TEST(SbatchFailure, OfTheLimitsOfAccountingOnlyThatOnSubmittedJobsPasses) {
@@ -131,7 +131,7 @@ TEST(SbatchFailure, OfTheLimitsOfAccountingOnlyThatOnSubmittedJobsPasses) {
     result.err = "sbatch: error: " + limit +
                  "\nsbatch: error: Batch job submission failed: Job violates accounting/QOS policy (job submit limit, "
                  "user's size and/or time limits)\n";
-    return is_passing_failure(result, false);
+    return is_transient_failure(result, false);
   };
   EXPECT_TRUE(passes("AssocMaxSubmitJobLimit"));
   EXPECT_FALSE(passes("QOSMaxWallDurationPerJobLimit"));
