@@ -174,6 +174,27 @@ class WhatASiteReliesOn(Clinic):
         os.unlink(re.search(r"has lost .*journal\.db.* delete (\S+)$", self.site.log())[1])
         self.start()
 
+    def test_a_reload_is_refused_while_a_file_of_the_site_is_lost(self):
+        self.start()
+        self.ask("PUT", "/v1/prices/cpu", {"price": 9})
+        wait_until(lambda: self.is_well() and "prices.toml" in (self.folder / "clinic.inventory").read_text(), "it is noted")
+        with removed(self.folder / "state/prices.toml"):
+            self.assertIn("prices.toml", self.site.hansa("reload").stderr)
+            self.assertEqual(self.terms()[0], 9)
+        must(self.site, "reload")
+
+    def test_status_names_a_lost_mailer_and_lost_keys_of_registries(self):
+        for name in ("mailer", "auth.json"):
+            (self.folder / name).write_text("{}")
+            (self.folder / name).chmod(0o700)
+        self.site.set("", f'mailer = "{self.folder}/mailer"')
+        self.site.set("images", f'auth_file = "{self.folder}/auth.json"')
+        self.start()
+        wait_until(lambda: "auth_file" in (self.folder / "clinic.inventory").read_text(), "they are noted")
+        for name in ("mailer", "auth.json"):
+            with removed(self.folder / name):
+                wait_until(lambda: name in self.problems().get("site_files_gone", ""), f"status names {name}")
+
     def test_a_site_whose_sandbox_stopped_working_takes_no_guests_until_its_operator_accepts_that(self):
         self.start()
         if "hansa:sandbox" not in must(self.site, "sites", "--json"):
