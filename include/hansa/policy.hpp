@@ -23,6 +23,9 @@
 
 namespace hansa {
 
+inline constexpr std::size_t policy_bytes_max = 1U << 20U;
+inline constexpr std::size_t policy_file_bytes_max = 2 * policy_bytes_max + 2;  // an editor may save it as UTF-16
+
 // A guest's job that asks for units of one pool.
 struct GuestAsk {
   const SiteName& origin;

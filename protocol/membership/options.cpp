@@ -6,21 +6,6 @@ MembershipOptions MembershipOptions::with_period(Duration period) {
   return MembershipOptions{.period = period};
 }
 
-MembershipOptions MembershipOptions::laptop() {
-  return with_period(std::chrono::milliseconds(500));
-}
-
-MembershipOptions MembershipOptions::metro() {
-  return with_period(std::chrono::seconds(1));
-}
-
-MembershipOptions MembershipOptions::wide_area() {
-  auto options = with_period(std::chrono::seconds(2));
-  options.suspicion_periods = 6;
-  options.push_pull_every = options.period * 60;
-  return options;
-}
-
 namespace {
 
 Status refuse(const char* knob, const char* reason) {

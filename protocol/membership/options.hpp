@@ -70,12 +70,6 @@ struct MembershipOptions {
 
   // Everything as above, from this period.
   static MembershipOptions with_period(Duration period);
-  // Many sites on one machine; detection in a few seconds.
-  static MembershipOptions laptop();
-  // Data centres of one city: round trips of a few milliseconds.
-  static MembershipOptions metro();
-  // Across a country or an ocean: round trips up to 300 ms, some loss.
-  static MembershipOptions wide_area();
 
   // Refuses what can't work, naming the knob and the reason.
   Status validate() const;

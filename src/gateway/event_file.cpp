@@ -69,21 +69,10 @@ bool append_event_lines(const std::string& path, const std::string& lines) {
 
 }  // namespace
 
-struct EventFile::Timer final : AdapterState {
-  explicit Timer(EventFile& of) : file(of) {}
-  bool tick() override {
-    file.save();
-    return false;
-  }
-  EventFile& file;
-};
-
 EventFile::EventFile(std::string path, EventRing& ring, AdapterHost& host)
     : path_(std::move(path)),
       ring_(ring),
-      adapter_(host, {.name = "events",
-                      .make_state = [this] { return std::make_unique<Timer>(*this); },
-                      .tick_every = std::chrono::milliseconds(200)}) {
+      adapter_(host, timer_adapter("events", std::chrono::milliseconds(200), [this] { return save(), false; })) {
   restore_saved_events(path_ + ".old", ring);
   lines_ = restore_saved_events(path_, ring);
   saved_ = ring.end().number;

@@ -26,7 +26,6 @@ class EventFile {
   void save_soon();
 
  private:
-  struct Timer;
   void save();
 
   const std::string path_;

@@ -54,18 +54,6 @@ bool read_any(std::string_view text, KeyBytes& bytes) {
 
 }  // namespace
 
-std::string to_z85(const KeyBytes& bytes) {
-  std::string text;
-  for (std::size_t group = 0; group < bytes.size() / 4; ++group) {
-    std::uint32_t value = 0;
-    for (int i = 0; i < 4; ++i) value = value << 8 | bytes[group * 4 + i];
-    std::string digits(5, '0');
-    for (int i = 4; i >= 0; --i, value /= 85) digits[i] = z85_digits[value % 85];
-    text += digits;
-  }
-  return text;
-}
-
 Result<KeyBytes> parse_key_bytes(std::string_view text) {
   KeyBytes bytes{};
   if (read_any(text, bytes)) return bytes;

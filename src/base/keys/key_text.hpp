@@ -17,8 +17,6 @@ namespace hansa {
 
 using KeyBytes = std::array<std::uint8_t, 32>;
 
-std::string to_z85(const KeyBytes& bytes);
-
 Result<KeyBytes> parse_key_bytes(std::string_view text);
 
 // For an IdentityKey, TransportKey or ContentHash.

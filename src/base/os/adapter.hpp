@@ -35,6 +35,16 @@ struct AdapterOptions {
   SharingRule sharing = {};
 };
 
+// For an adapter that keeps no state of its own: `on_tick` takes the place of AdapterState::tick().
+inline AdapterOptions timer_adapter(std::string name, Duration every, const std::function<bool()>& on_tick) {
+  struct Timer final : AdapterState {
+    explicit Timer(std::function<bool()> function) : call(std::move(function)) {}
+    bool tick() override { return call(); }
+    std::function<bool()> call;
+  };
+  return {std::move(name), [on_tick] { return std::make_unique<Timer>(on_tick); }, every};
+}
+
 struct AdapterTimeout {
   Duration after{0};
   Error error;

@@ -2,8 +2,6 @@
 
 #include <future>
 
-#include "actors/controller_client.hpp"
-#include "hansa/ports/charge_reader.hpp"
 #include "src/base/keys/sodium.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/start_mark.hpp"

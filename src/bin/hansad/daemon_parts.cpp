@@ -7,7 +7,6 @@
 #include "hansa/types/sessions/idle.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/store_id.hpp"
-#include "protocol/wire/codec.hpp"
 #include "src/api/job_options/describe_script.hpp"
 #include "src/api/job_options/repeated_options.hpp"
 #include "src/backends/registry.hpp"

@@ -1,5 +1,4 @@
 #include "actors/controller_client.hpp"
-#include "src/base/keys/key_text.hpp"
 #include "src/base/keys/sodium.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/platform/changes/change_log.hpp"

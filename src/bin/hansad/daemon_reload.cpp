@@ -1,13 +1,9 @@
 // Reloads the configuration, and finds the problems with the site's files that `hansa status` shows.
-#include "messages/config.hpp"
-#include "messages/health.hpp"
 #include "messages/policy.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/known_names.hpp"
-#include "src/site/config/policy_advice.hpp"
-#include "src/site/config/tuning.hpp"
 
 namespace hansa {
 

@@ -14,6 +14,7 @@
 #include "src/files/inputs/ignore_files.hpp"
 #include "src/files/inputs/link_rewrite.hpp"
 #include "src/files/inputs/submission_folder.hpp"
+#include "src/files/mounts/mount_layout.hpp"
 #include "src/files/paths.hpp"
 
 namespace hansa::staging {
@@ -37,10 +38,6 @@ struct Link {
 
 bool is_within(const std::string& path, const std::string& folder) {
   return path == folder || folder == "/" || (path.starts_with(folder) && path[folder.size()] == '/');
-}
-
-std::string joined(const std::string& folder, const std::string& path) {
-  return folder.empty() || path.empty() ? folder + path : folder + '/' + path;
 }
 
 // Folders before what is in them, and each folder's names in order, as a walk finds them.
@@ -160,7 +157,7 @@ class Finder {
 
   bool travels(const Place& place, const std::string& target) const {
     if (globs_.empty()) return true;
-    const auto path = joined(place.below, target.substr(std::min(place.folder.size() + 1, target.size())));
+    const auto path = join_paths(place.below, target.substr(std::min(place.folder.size() + 1, target.size())));
     return std::any_of(globs_.begin(), globs_.end(), [&](const Glob& glob) { return glob.matches(path); });
   }
 

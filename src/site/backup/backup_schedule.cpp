@@ -27,12 +27,6 @@ std::string backup_failure(const SubprocessEnd& end) {
 
 }  // namespace
 
-struct BackupSchedule::Timer final : AdapterState {
-  explicit Timer(BackupSchedule& of) : schedule(of) {}
-  bool tick() override { return schedule.back_up_if_due(); }
-  BackupSchedule& schedule;
-};
-
 BackupSchedule::BackupSchedule(SiteName site, std::string config_path, std::string state_folder, const Clock& clock,
                                AdapterHost& host)
     : site_(std::move(site)),
@@ -40,9 +34,7 @@ BackupSchedule::BackupSchedule(SiteName site, std::string config_path, std::stri
       state_folder_(std::move(state_folder)),
       clock_(clock),
       stopping_(host.stopping()),
-      adapter_(host, {.name = "backup",
-                      .make_state = [this] { return std::make_unique<Timer>(*this); },
-                      .tick_every = std::chrono::seconds(5)}) {}
+      adapter_(host, timer_adapter("backup", std::chrono::seconds(5), [this] { return back_up_if_due(); })) {}
 
 void BackupSchedule::follow(const BackupConfig& config) {
   const std::lock_guard lock(mutex_);

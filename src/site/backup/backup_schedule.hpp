@@ -24,7 +24,6 @@ class BackupSchedule {
   std::string metrics() const;
 
  private:
-  struct Timer;
   struct Known {
     BackupConfig config;
     WallTime since;  // when this folder was configured

@@ -118,13 +118,6 @@ Result<PeerConfig> parse_peer(std::string_view text) {
   return peer;
 }
 
-std::string peer_line(const PeerConfig& peer) {
-  std::string text = "name=" + peer.address.site.value;
-  for (const auto& endpoint : peer.address.endpoints) text += ",endpoint=" + endpoint;
-  for (const auto& endpoint : peer.address.bulk_endpoints) text += ",bulk=" + endpoint;
-  return text + ",transport_key=" + key_text(peer.address.key) + ",identity_key=" + key_text(peer.identity);
-}
-
 PeerConfig as_peer(const SiteConfig& config, const SiteKeys& keys) {
   return {.address = {.site = config.site,
                       .key = keys.transport,

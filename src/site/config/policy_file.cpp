@@ -31,8 +31,6 @@ namespace {
 
 namespace keys = policy_keys;
 
-constexpr std::size_t policy_bytes_max = 1u << 20;
-
 class PolicyReader {
  public:
   PolicyReader(const std::string& file, std::int32_t utc_offset_minutes) : file_(file) {
@@ -284,10 +282,9 @@ Result<PolicyRules> parse_policy(std::string_view text, const std::string& name,
 }
 
 Result<std::string> read_policy_text(const std::string& path) {
-  constexpr auto saved_bytes_max = 2 * policy_bytes_max + 2;  // in UTF-16
-  auto bytes = read_file_start(path, saved_bytes_max);
+  auto bytes = read_file_start(path, policy_file_bytes_max);
   if (!bytes) return not_found({ReasonCode::policy_not_read, {{"path", path}, {"error", std::strerror(errno)}}});
-  if (bytes->size() > saved_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
+  if (bytes->size() > policy_file_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
   return text_of_file(std::move(*bytes));
 }
 

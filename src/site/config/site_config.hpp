@@ -234,7 +234,6 @@ std::string sample_config(const SiteConfig& config);
 // "name=taihu,endpoint=tcp://10.0.0.2:7700,bulk=tcp://10.0.0.2:7701,transport_key=…,identity_key=…"; endpoint and bulk
 // may come several times, or not at all for a peer that only dials out.
 Result<PeerConfig> parse_peer(std::string_view text);
-std::string peer_line(const PeerConfig& peer);
 // The same as a [[peer]] table, to be added to another site's hansad.toml.
 std::string peer_table(const PeerConfig& peer);
 // This site as its peers should write it down: two operators exchange one line each.

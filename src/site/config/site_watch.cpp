@@ -15,25 +15,17 @@
 
 namespace hansa {
 
-struct SiteWatch::Timer final : AdapterState {
-  explicit Timer(SiteWatch& of) : watch(of) {}
-  bool tick() override {
-    watch.note_own_files();
-    watch.note_names();
-    watch.look_at_provided_files();
-    return true;
-  }
-  SiteWatch& watch;
-};
-
 SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters)
     : config_(std::move(config)),
       inventory_(config_),
       backend_(backend),
       controller_(std::move(controller)),
-      adapter_(adapters, {.name = "watch",
-                          .make_state = [this] { return std::make_unique<Timer>(*this); },
-                          .tick_every = std::chrono::seconds(10)}) {
+      adapter_(adapters, timer_adapter("watch", std::chrono::seconds(10), [this] {
+                 note_own_files();
+                 note_names();
+                 look_at_provided_files();
+                 return true;
+               })) {
   look_at_protections();
 }
 

@@ -35,8 +35,6 @@ class SiteWatch {
   std::vector<Reason> losses();
 
  private:
-  struct Timer;
-
   void look_at_protections();
   void look_at_provided_files();
 

@@ -17,25 +17,10 @@ constexpr std::uint64_t samples_per_save = 6;
 
 }  // namespace
 
-class Recorder::Ticker final : public AdapterState {
- public:
-  explicit Ticker(Recorder& recorder) : recorder_(recorder) {}
-
-  bool tick() override {
-    recorder_.ask_for_sample();
-    return true;
-  }
-
- private:
-  Recorder& recorder_;
-};
-
 Recorder::Recorder(RecorderOptions options, const ChargeReader& charges, AdapterHost& adapters)
     : options_(std::move(options)),
       spending_(charges, options_.site, options_.utc_offset_minutes, adapters.stopping()),
-      adapter_(adapters, {.name = "capacity history",
-                          .make_state = [this] { return std::make_unique<Ticker>(*this); },
-                          .tick_every = sample_every}) {}
+      adapter_(adapters, timer_adapter("capacity history", sample_every, [this] { return ask_for_sample(), true; })) {}
 
 Recorder::~Recorder() {
   if (store_) note(store_->save());
@@ -43,13 +28,13 @@ Recorder::~Recorder() {
 
 // An adapter begins to tick with its first call.
 void Recorder::start() {
-  adapter_.tell([](Ticker&) {});
+  adapter_.tell([](AdapterState&) {});
 }
 
 void Recorder::ask_for_sample() {
   options_.list_sites([this](ApiReply reply) {
     auto* list = reply ? std::get_if<SiteList>(&*reply) : nullptr;
-    if (list != nullptr) adapter_.tell([this, sites = std::move(*list)](Ticker&) { record(sample_of(sites)); });
+    if (list != nullptr) adapter_.tell([this, sites = std::move(*list)](AdapterState&) { record(sample_of(sites)); });
   });
 }
 

@@ -42,8 +42,6 @@ class Recorder {
   std::optional<SiteProblem> damage() const;
 
  private:
-  class Ticker;
-
   void ask_for_sample();
   void record(Sample sample);
   Status open_store();
@@ -60,7 +58,7 @@ class Recorder {
   mutable std::mutex latest_mutex_;  // guards the next two members
   Sample latest_;
   SpentAt spent_;
-  Adapter<Ticker> adapter_;
+  Adapter<> adapter_;
 };
 
 }  // namespace hansa::history

@@ -45,17 +45,6 @@ Duration time_between_looks(const Fd& changes, const std::string& folder, bool o
 
 }  // namespace
 
-struct CallRelay::Timer final : AdapterState {
-  explicit Timer(CallRelay& of) : relay(of) {}
-  bool tick() override {
-    relay.is_look_due_ = false;
-    relay.look();
-    relay.give_up_late_calls();
-    return true;
-  }
-  CallRelay& relay;
-};
-
 CallRelay::CallRelay(SiteName self, RunFolders folders, bool other_machines, RunIndex& runs,
                      staging::BulkSender& sender, AdapterHost& adapters)
     : self_(std::move(self)),
@@ -63,9 +52,13 @@ CallRelay::CallRelay(SiteName self, RunFolders folders, bool other_machines, Run
       runs_(runs),
       sender_(sender),
       changes_(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK)),
-      adapter_(adapters, {.name = "calls of jobs",
-                          .make_state = [this] { return std::make_unique<Timer>(*this); },
-                          .tick_every = time_between_looks(changes_, folders_.calls(), other_machines)}) {}
+      adapter_(adapters,
+               timer_adapter("calls of jobs", time_between_looks(changes_, folders_.calls(), other_machines), [this] {
+                 is_look_due_ = false;
+                 look();
+                 give_up_late_calls();
+                 return true;
+               })) {}
 
 void CallRelay::start(Serve serve, const std::vector<std::string>& trusted_hosts) {
   const std::lock_guard lock(mutex_);

@@ -47,8 +47,6 @@ class CallRelay final : public staging::RunCalls {
     SiteName origin;
     std::chrono::steady_clock::time_point until;
   };
-  struct Timer;
-
   void look_soon();
   void look();
   void take(const Fd& file, const std::string& name, uid_t owner);

@@ -90,10 +90,6 @@ void Metrics::read_gauge(const std::string& name, const std::string& help, std::
   parts_->readings.add({name, help, prometheus::MetricType::Gauge, labels, std::move(read)});
 }
 
-void Metrics::forget_read() {
-  parts_->readings.clear();
-}
-
 std::string Metrics::text() const {
   auto families = parts_->registry.Collect();
   for (auto& family : parts_->readings.Collect()) families.push_back(std::move(family));

@@ -76,8 +76,6 @@ class Metrics {
   // One counter for each value of `label` that `read` names.
   void read_counters(const std::string& name, const std::string& help, const std::string& label,
                      std::function<std::map<std::string, double>()> read);
-  // No read function is called after this: before what they read ends.
-  void forget_read();
 
   // Prometheus' text format, version 0.0.4.
   std::string text() const;

@@ -20,11 +20,6 @@ void Readings::add(Reading reading) {
   readings_.push_back(std::move(reading));
 }
 
-void Readings::clear() {
-  const std::scoped_lock lock(mutex_);
-  readings_.clear();
-}
-
 std::vector<prometheus::MetricFamily> Readings::Collect() const {
   const std::scoped_lock lock(mutex_);
   std::map<std::string, prometheus::MetricFamily> families;

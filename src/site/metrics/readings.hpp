@@ -25,8 +25,6 @@ struct Reading {
 class Readings : public prometheus::Collectable {
  public:
   void add(Reading reading);
-  // Returns once no reading is under way.
-  void clear();
   // Those of one name are one family.
   std::vector<prometheus::MetricFamily> Collect() const override;
 

@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// `transport` must stay until metrics.forget_read().
+// `transport` must outlive every call of `metrics.text()`.
 void watch(Metrics& metrics, const Transport& transport);
 void watch_peers(Metrics& metrics, const ZmqTransport& transport);
 

@@ -23,25 +23,15 @@ std::optional<Answer> ask_briefly(const AskController& controller, ApiCall call)
 
 }  // namespace
 
-// The first sample is taken three seconds after the start, and then one each minute.
-struct LoadHistory::Timer final : AdapterState {
-  explicit Timer(LoadHistory& of) : history(of) {}
-  bool tick() override {
-    if (ticks++ % 20 == 0) history.take_sample();
-    return true;
-  }
-  LoadHistory& history;
-  std::uint64_t ticks = 0;
-};
-
 LoadHistory::LoadHistory(std::string path, AskController controller, std::function<WallTime()> clock,
                          AdapterHost& adapters)
     : path_(std::move(path)),
       controller_(std::move(controller)),
       clock_(std::move(clock)),
-      adapter_(adapters, {.name = "load history",
-                          .make_state = [this] { return std::make_unique<Timer>(*this); },
-                          .tick_every = std::chrono::seconds(3)}) {
+      adapter_(adapters, timer_adapter("load history", std::chrono::seconds(3), [this] {
+                 if (ticks_++ % 20 == 0) take_sample();  // soon after the start, and then each minute
+                 return true;
+               })) {
   std::ifstream file(path_);
   for (LoadSample each; file >> each.at.unix_ms >> each.accelerators_busy >> each.cores_busy >> each.waiting;)
     samples_.push_back(each);

@@ -19,8 +19,6 @@ class LoadHistory {
   std::vector<LoadSample> samples() const;  // any thread; the oldest first
 
  private:
-  struct Timer;
-
   void take_sample();
   void add(const SiteList& sites, const SiteStatus& status);
   void save() const;
@@ -30,6 +28,7 @@ class LoadHistory {
   const std::function<WallTime()> clock_;
   mutable std::mutex mutex_;
   std::vector<LoadSample> samples_;
+  std::uint64_t ticks_ = 0;
   Adapter<> adapter_;
 };
 

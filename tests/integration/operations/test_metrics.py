@@ -3,6 +3,7 @@ import os
 import re
 import signal
 import unittest
+from pathlib import Path
 
 import support  # noqa: F401
 from metrics import scrape, values
@@ -21,6 +22,11 @@ class MetricsOfAFederation(unittest.TestCase):
     @classmethod
     def tearDownClass(cls):
         cls.federation.close()
+
+    def test_only_the_main_thread_of_a_daemon_is_called_hansad(self):
+        names = [comm.read_text().strip() for comm in Path(f"/proc/{self.home.process.pid}/task").glob("*/comm")]
+        self.assertIn("journal", names)
+        self.assertEqual(names.count("hansad"), 1, names)
 
     def test_text_is_what_prometheus_reads(self):
         text = scrape(self.home)

@@ -4,6 +4,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "hansa/policy.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "messages/policy.hpp"
@@ -20,10 +21,9 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Result<std::string> read_file(const std::string& path) {
-  constexpr std::size_t saved_bytes_max = (2U << 20U) + 2;  // a policy of 1 MiB, in UTF-16
-  auto bytes = read_file_start(path, saved_bytes_max);
+  auto bytes = read_file_start(path, policy_file_bytes_max);
   if (!bytes) return usage_error(tr("the policy '{}' can't be read: {}", path, std::strerror(errno)));
-  if (bytes->size() > saved_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
+  if (bytes->size() > policy_file_bytes_max) return usage_error({ReasonCode::policy_too_large, {{"path", path}}});
   return text_of_file(std::move(*bytes));
 }
 

@@ -14,7 +14,6 @@ const std::string known_hex = "8e0bdd697628b91d8f245587ee95c5b04d48963f79259877b
 
 TEST(KeyText, Z85IsThatOfZeroMq) {
   EXPECT_EQ(to_hex(parse_key_bytes(known_z85)->data(), 32), known_hex);
-  EXPECT_EQ(to_z85(*parse_key_bytes(known_hex)), known_z85);
 }
 
 TEST(KeyText, AKeyIsReadInWhicheverFormItIsWritten) {
@@ -23,7 +22,6 @@ TEST(KeyText, AKeyIsReadInWhicheverFormItIsWritten) {
     EXPECT_EQ(*parse_key<TransportKey>(key_text(key)), key);
     EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes, Base64::url)), key);
     EXPECT_EQ(*parse_key<TransportKey>(to_base64(key.bytes, Base64::url) + "="), key);
-    EXPECT_EQ(*parse_key<TransportKey>(to_z85(key.bytes)), key);
   }
 }
 

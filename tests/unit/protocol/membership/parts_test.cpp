@@ -197,11 +197,9 @@ TEST(Sizes, AnEstimateIsNeverBelowTheEncodedSize) {
   EXPECT_LE(encoded({.records = {record}}), empty + wire_bytes(record));
 }
 
-TEST(Options, PresetsAreValidAndNonsenseIsRefusedByName) {
-  for (const auto& options :
-       {MembershipOptions::laptop(), MembershipOptions::metro(), MembershipOptions::wide_area()}) {
-    EXPECT_TRUE(options.validate().ok());
-  }
+TEST(Options, ThoseOfUsualPeriodsAreValidAndNonsenseIsRefusedByName) {
+  for (const auto period_ms : {500, 1'000, 2'000})
+    EXPECT_TRUE(MembershipOptions::with_period(std::chrono::milliseconds(period_ms)).validate().ok());
   MembershipOptions options;
   options.probe_timeout = seconds(2);
   ASSERT_FALSE(options.validate().ok());

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "src/base/keys/secret_file.hpp"
+#include "tests/unit/site/config/peer_line.hpp"
 #include "tests/unit/site/config/temp_folder.hpp"
 
 namespace hansa {

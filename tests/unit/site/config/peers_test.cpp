@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "src/site/config/site_config.hpp"
+#include "tests/unit/site/config/peer_line.hpp"
 #include "tests/unit/site/config/temp_folder.hpp"
 
 namespace hansa {

@@ -63,8 +63,6 @@ TEST(Metrics, WhatSomebodyElseCountsIsReadWhenAskedFor) {
   EXPECT_THAT(text,
               AllOf(HasSubstr("hansa_queued{lane=\"bulk\"} 7\n"), HasSubstr("hansa_queued{lane=\"control\"} 9\n")));
   EXPECT_EQ(text.find("# TYPE hansa_queued gauge"), text.rfind("# TYPE hansa_queued gauge")) << "one family, one head";
-  metrics.forget_read();
-  EXPECT_THAT(metrics.text(), Not(HasSubstr("hansa_queued")));
 }
 
 TEST(Metrics, ANameThatBreaksTheRulesIsRefused) {
