@@ -14,13 +14,13 @@ namespace hansa {
 
 // Which lent runs a waiting run may preempt.
 enum class Tenure : std::uint8_t {
-  guest,  // those whose `yields_to` covers its time limit, unless it would soon start anyway
+  guest,  // a lent run whose `yields_to` covers the waiting run's time limit, unless the wait is short anyway
   owner,  // any lent run
-  lent,   // none: it is a lent run itself
+  lent,   // none: the waiting run is lent itself
 };
 
 struct LentRun {
-  Instant reclaimable_at;  // the end of its least run
+  Instant reclaimable_at;  // the end of its guaranteed run time (Loan::least_run)
   Duration notice{0};
   Duration yields_to{0};
   Instant saved_at;  // its last checkpoint, else its start
@@ -41,7 +41,8 @@ class LoanPlanner {
   virtual void set_closed(std::vector<std::pair<Instant, Instant>> times) = 0;
   // Returns the runs that must get their notice now. The planner counts them as leaving from this call on.
   virtual std::vector<RunKey> take_notices() = 0;
-  // When the request could start in this pool by preempting lent runs. Nothing if it should wait until `otherwise`.
+  // Returns the time at which the request could start in this pool by preempting lent runs. Returns nothing if that is
+  // impossible, or gains too little over `otherwise`, its start without preemption.
   virtual std::optional<Instant> start_by_reclaiming(const JobRequest& request, Tenure tenure, const std::string& pool,
                                                      Instant otherwise, Instant now) = 0;
 };

@@ -51,7 +51,7 @@ struct Workspace {
   std::string job{};  // the job that is using it now
   Reason problem{};   // why that job's last save failed
   std::optional<MachineRecord> machine{};
-  bool is_restored = false;  // its newest version is the one that a restore of the site has left
+  bool is_restored = false;  // the site was restored from a backup, and no version was saved since
 };
 
 struct NewDataset {

@@ -65,7 +65,7 @@ struct AddToBudget {
   Amount amount;
   std::string reference;
 };
-// Releases what is set aside for runs that were given up, and whose host has not answered.
+// Frees the money that a budget has set aside for runs which this site gave up, and whose host has not answered.
 struct WriteOff {
   std::string name;
   std::optional<JobName> job;  // absent: all given-up runs of the budget
@@ -157,7 +157,7 @@ struct ListView {
   Amount booked;
   Amount unbilled;
   Amount paid;
-  bool differs = false;  // the other site has not acknowledged all of it, or it forked within the last week
+  bool differs = false;  // the other site lacks some charges, or its copy conflicted within the last week
   bool forked = false;
 };
 // What one origin owes this host, and its credit limit.
@@ -184,7 +184,7 @@ struct BudgetMove {
   HANSA_FIELDS(organisation, from, to, reference, amount, user, at)
 };
 
-// Records that an organisation's statements up to this month are closed: they take no more lines.
+// Records that an organisation's monthly statements up to `month` are final. Later charges go into a later statement.
 struct StatementClosing {
   std::string organisation;
   Month month = 0;
@@ -225,7 +225,7 @@ struct MoveMoney {
   std::string reference;
 };
 
-// --- Vouchers. Each call is answered by BillingReport::vouchers, and an operator's by cities too. --------------------
+// --- Vouchers, which city governments issue. Answered by BillingReport::vouchers; an operator also gets `cities`.
 
 struct SetCity {
   City city;
@@ -242,17 +242,18 @@ struct ListVouchers {
 
 struct VoucherView {
   VoucherRecord record;
-  bool trusted = false;  // the operator trusts the city that signed it
+  bool trusted = false;  // the operator trusts the city government that issued the voucher
   Amount left;           // this year's cap, less what is used or promised to open runs
 };
 
-// The daemon's own call. It gives the holders encrypted changes from outside the journal, which return after a restore.
+// Only the daemon makes this call. It backs up changes that the journal does not hold, such as bans and passwords,
+// encrypted at peers (the holders). After a restore, the answer has the changes that those peers sent back.
 struct ExchangeChanges {
   std::string changes;               // new changes to send to the holders; may be empty
   std::vector<std::string> applied;  // returned changes that the daemon has applied by now
 };
 struct ExchangedChanges {
-  bool is_sealed = false;  // false while there is no holder
+  bool is_sealed = false;  // whether any peer keeps encrypted copies for this site
   std::vector<std::string> returned;
   std::vector<std::string> organisations;  // those with a top-up; empty until a restored site has heard its peers
   bool awaits_more = false;                // a restored site still waits for a peer that may hold changes

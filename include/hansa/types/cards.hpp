@@ -26,7 +26,7 @@ struct CardFacts {
 struct CudaNeed {
   CudaVersion version = 0;
   std::vector<CudaVersion> with_compat = {};  // older drivers on which the image's own libcuda runs
-  std::string model = {};                     // the variant that has the image; empty: all
+  std::string model = {};                     // the accelerator model for which the job uses this image; empty: all
 
   HANSA_FIELDS(version, with_compat, model)
   bool operator==(const CudaNeed&) const = default;

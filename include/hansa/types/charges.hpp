@@ -18,7 +18,7 @@ enum class ListKind : std::uint8_t {
   shared,       // the host writes it, and both sites keep it
   host_only,    // only the host keeps it: runs at home, without money, or for an origin of an older release
   origin_only,  // the origin writes it from outcomes: runs without money, or at a host of an older release
-  sealed,       // encrypted copies that `host` writes and `origin` keeps for it; never shown
+  sealed,       // a backup: the peer `origin` keeps encrypted records of the site `host`
 };
 
 // The head of a numbered list of charges. Its hash is the list's id.
@@ -39,7 +39,7 @@ struct ChargeList {
   bool operator==(const ChargeList&) const = default;
 };
 
-// Why a run ended, as far as that decides which time is billed. The last two are lines without a run of their own.
+// Why a run ended, as far as that decides which time is billed. `correction` and `sealed` mark entries that are no run.
 enum class ChargeCause : std::uint8_t {
   exit,
   time_limit,
@@ -112,7 +112,7 @@ struct Subsidy {
   bool operator==(const Subsidy&) const = default;
 };
 
-// What the host gets for a run, and what its organisation pays together with a voucher.
+// A run's cost on a platform: `bought` is paid to the host, and `sold` is paid by the organisation and its voucher.
 struct Resale {
   Amount bought;
   Amount sold;
@@ -124,7 +124,7 @@ struct ChargeRow {
   ListKind kind = ListKind::shared;
   SiteName host;
   SiteName origin;
-  Month month = 0;  // the month of the award; that of `written` if unknown, and in rows of release 0.3.0
+  Month month = 0;  // the month of the award; if unknown, or from release 0.3.0, that of Charge::written
   // The values that this site accepts. A host that lies may name another user, budget or amount in `charge`.
   std::string user;
   std::string budget;
@@ -148,7 +148,7 @@ struct ChargeRow {
   bool operator==(const ChargeRow&) const = default;
 };
 
-// A range of one list, closed by the list's writer.
+// The signed content of a bill: a range of consecutive charges of one list. The site that writes the list makes it.
 struct BillText {
   ChargeList list;
   Month month = 0;
@@ -173,7 +173,7 @@ struct BillText {
 
 enum class BillActKind : std::uint8_t { signature, objection, payment };
 
-// What one of the two sites adds to a bill.
+// A signature, an objection or a payment that the host or the origin adds to a bill.
 struct BillAct {
   ContentHash bill;  // the hash of the bill's text
   BillActKind kind = BillActKind::signature;

@@ -25,7 +25,7 @@ struct GuestRights {
   std::vector<std::string> reachable = {};  // ranges such as "10.1.2.0/24" that the network `internet` allows too
   bool unfiltered = false;                  // no seccomp filter: the job may make namespaces and mounts
   bool may_use_cluster = true;              // the job may run without a sandbox if it needs the batch system
-  bool may_use_cluster_apart = true;        // replaces may_use_cluster where each organisation has its own account
+  bool may_use_cluster_apart = true;        // applies instead of may_use_cluster if organisations have own accounts
   bool has_own_account = false;             // the policy names an account for its organisation alone
 
   bool operator==(const GuestRights&) const = default;

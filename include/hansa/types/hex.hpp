@@ -8,7 +8,6 @@
 
 namespace hansa {
 
-// The value of a hexadecimal digit, or -1 for any other character.
 constexpr int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;

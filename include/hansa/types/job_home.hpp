@@ -1,6 +1,6 @@
 // JobHome: what ties a job to the site where it was submitted: its user's account, its folder and its mail.
 //
-// Only the origin acts on it. A host takes nothing from a guest's JobHome but names and paths for the job's view.
+// Only the origin acts on these fields. A host uses only the names and paths, to show them to the job.
 #pragma once
 
 #include <algorithm>
@@ -25,7 +25,7 @@ struct NamedOption {
 struct HomeOptions {
   std::vector<NamedOption> repeated;  // further options that Slurm's commands show
   std::string array;                  // the array option as typed, to submit the job again
-  std::string secrets_sent;           // the names of secret variables that are sent, so hosts can read them
+  std::string secrets_sent;           // the names of secret variables that travel with the job, readable by its host
   std::string secret_named;           // a withheld variable that the script uses
   std::vector<std::string> remarks;
   std::string need, obstacle;  // why the job is tied to its home; see HomeTies
@@ -65,7 +65,7 @@ struct JobHome {
   // The submitter's local account, as the kernel or root reported it. The folder is accessed under it. Empty: none.
   std::string account;
   bool runs_as_account = false;  // at home the job runs as `account`; false: as the site's user for jobs
-  // A run without that account submitted or requeued this job, so the job gets no more access than that run had.
+  // Set if another job that had no access to `account` submitted or requeued this job. This job gets none either.
   bool confined = false;
 
   std::string folder;         // the submission folder, absolute; empty: the job has none
@@ -75,7 +75,7 @@ struct JobHome {
 
   std::string mail_types;  // "BEGIN,END"
   std::string mail_user;
-  std::uint32_t restarts = 0;  // how often its user restarted it, or a run of a job with a folder died
+  std::uint32_t restarts = 0;  // Slurm's restart count: requeues, and reruns of a job with a folder
 
   // Details of the submission that Slurm's commands display.
   std::string command;
@@ -91,7 +91,7 @@ struct JobHome {
   // The next fields decide, together with the user's name, who owns the job (job_rights.hpp).
   std::uint64_t parent = 0;  // the number of the job that submitted it; 0: a person did
   bool family_only = false;  // another site could influence it, so it may act only on itself and its children
-  bool by_token = false;     // submitted with a token that does not carry the local account of the same name
+  bool by_token = false;     // submitted with a token that has no right to the local account of its user's name
   bool by_namesake = false;  // by_token, and a local account of that name existed
 
   std::string budget;                // the budget that pays; empty: none
@@ -99,7 +99,7 @@ struct JobHome {
   std::vector<CostCap> cost_caps{};  // those of its ancestors, then its own
   Amount run_cost_max = amount_max;  // the limit for each single run or task; descendants do not inherit it
 
-  // The submitting process states these two itself, so `group` counts only if the account is a member of it.
+  // The client reports `umask` and `group` unverified, so `group` is used only if `account` is a member of that group.
   std::uint32_t umask = 022;
   std::int64_t group = -1;
 

@@ -21,7 +21,8 @@ inline std::uint64_t slurm_number(const JobId& job) {
   return job.number > numbers_beside_slurm ? ((task + 1) << 32) + job.number : job.number * numbers_per_array + task;
 }
 
-// The reverse of slurm_number(): the task that the number means with Slurm, and without. The store is left unset.
+// The reverse of slurm_number(). Returns the task that `number` means at a site with Slurm, and then the task that it
+// means at any other site. JobId::store is left unset.
 inline std::array<JobId, 2> tasks_numbered(std::uint64_t number) {
   return {JobId{.number = number & 0xffff'ffff, .task = static_cast<std::int32_t>((number >> 32) - 1)},
           JobId{.number = number / numbers_per_array, .task = static_cast<std::int32_t>(number % numbers_per_array)}};

@@ -28,7 +28,7 @@ struct Maintenance {
   bool operator==(const Maintenance&) const = default;
 };
 
-// The drain and the windows begin and end independently. The site is drained while any of them lasts.
+// An operator's immediate drain and planned maintenance windows. The site is drained while any one of them lasts.
 struct MaintenancePlan {
   Maintenance drain;                 // the drain that an operator ordered to begin at once
   std::vector<Maintenance> windows;  // sorted by their beginnings, which all differ; they may overlap

@@ -13,11 +13,11 @@ inline constexpr const char* mounts_folder_label = "hansa:same-path";
 inline constexpr const char* mounts_environments_label = "hansa:environments";
 inline constexpr const char* mounts_images_label = "hansa:images";
 
-// A job that passes its files on to its next run sees its folder here at every host, since checkpoints contain paths.
+// Every host mounts a job's folder here if the job's next run continues with its files, as checkpoints contain paths.
 inline constexpr const char* handed_on_folder = "/hansa-job";
 
-// A job's temporary home has links to what was brought from the user's home. Their targets begin with this mark, so
-// that they are not collected as results.
+// The wrapper links mounted files into a job's temporary home folder. The targets of those symbolic links begin with
+// this prefix, which tells them from links that the job made and that are collected as results.
 inline constexpr std::string_view home_link_mark = "/./";
 
 // Whether `path` is `folder` or lies inside it.

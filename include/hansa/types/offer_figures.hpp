@@ -12,7 +12,7 @@ struct OfferFigures {
   double speed = 1;         // how many times faster the job runs there than on its slowest model
   bool deferred = false;    // the offer is for a later hour: the job waits at its origin, and asks again then
   bool late = false;        // it may end after the job's deadline
-  bool unreliable = false;  // its site's broken promises cost more time than the job takes
+  bool unreliable = false;  // the delay expected from the site's past late or lost runs exceeds the time limit
 
   bool operator==(const OfferFigures&) const = default;
 };

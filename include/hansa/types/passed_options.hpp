@@ -17,7 +17,7 @@ struct LaunchOptions {
   std::optional<std::string> limits;    // the submitter's resource limits (src/base/os/process_limits.hpp)
   std::optional<std::string> setup;     // lines of shell that run before the script
   std::optional<std::uint32_t> idle_s;  // a session stops after this many idle seconds; 0: never
-  // Pyxis's --container-* options. Unless the job asks, its image is writable only where the host has layers.
+  // Pyxis's --container-* options. Without `writes_image`, the image is writable only at hosts that can overlay it.
   std::optional<std::string> image_workdir;
   bool writes_image = false;
   bool keeps_image = false;
@@ -64,7 +64,7 @@ struct PassedOptions : LaunchOptions {
   bool tasks_implied = false;  // the user gave no number of tasks; clients send "ntasks" anyway
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
   bool tasks_by_node = false;  // the number of tasks is --ntasks-per-node times the nodes granted from a range
-  // The origin sets these three.
+  // The origin sets the next three fields; they are not options of the user.
   std::optional<std::string> sent_from;  // the folder's path at home, at which the run may see its copy
   bool returns_home = false;  // the origin accepts files from the job's temporary home; older ones refuse them
   bool hands_on = false;      // the origin wants all files that a run changed, if the job runs again (S46)
@@ -96,7 +96,6 @@ struct PassedOptions : LaunchOptions {
   bool operator==(const PassedOptions&) const = default;
 
   bool appends() const { return open_mode == "append"; }
-  // These three look an option up in `words`.
   bool has(const std::string& name) const { return words.contains(name); }
   std::string text(const std::string& name) const { return has(name) ? words.at(name) : ""; }
   std::uint64_t count(const std::string& name) const;  // the number in "4", "2048M" or "a100:2"; else 0

@@ -14,7 +14,7 @@ struct QueueFacts {
   Duration yields_for{0};     // shorter runs that arrive up to this much later may overtake it
   bool is_protected = false;  // no run may overtake it any more
   bool by_history = false;    // estimates use learned run times, not limits alone
-  bool within_share = false;  // it goes before the jobs of sites that ask for much, relative to their size
+  bool within_share = false;  // it has priority because it is small and its origin has little work queued
   bool has_turn = false;      // fair shares moved it to the front
   bool gives_way = false;     // fair shares put a run ahead of it whose owner has used less
   bool reclaims = false;      // lent runs have been given notice to make room for it

@@ -1,7 +1,7 @@
 // A service is an array with a name, and its tasks are its replicas (docs/users/services.md).
 //
-// The array always holds one waiting task, and its throttle is the number of replicas. The origin never splits that
-// task off by itself: src/platform/services decides when a replica starts.
+// The array's limit on parallel tasks is the number of replicas. One task always stays pending in the array, and
+// becomes a replica only when src/platform/services asks for one.
 #pragma once
 
 #include "hansa/types/job.hpp"

@@ -31,7 +31,7 @@ struct ShareFigures {
   bool operator==(const ShareFigures&) const = default;
 };
 
-// How the origin ranks a job's budget and user, by their usage at all sites. It reorders only that origin's runs.
+// The weight and usage of a job's user and budget, as its origin reports them. A host orders that origin's runs by it.
 struct ShareClaim {
   ShareFigures user;
   std::string budget;  // empty: the job has none

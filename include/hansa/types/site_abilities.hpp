@@ -22,12 +22,12 @@ inline constexpr const char* root_inside_label = "hansa:root-inside";
 inline constexpr const char* entrypoint_label = "hansa:entrypoint";
 inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
 
-inline constexpr const char* reach_label = "hansa:reach";  // supports streams; its policy says into whose jobs
+inline constexpr const char* reach_label = "hansa:reach";  // users can open a shell or port in jobs, if policy allows
 
 // The host mounts single files of an environment, and lets a job use the modules that it brings.
 inline constexpr const char* environment_files_label = "hansa:environment-files";
 inline constexpr const char* brought_modules_label = "hansa:brought-modules";
-// An environment's volume with a file of this name stands for that file.
+// A volume is always a folder. To mount a single file, a job sends a volume that holds the file under this name.
 inline constexpr const char* single_file_name = ".hansa-file";
 
 // The host knows which programs guests have, and declines a job that calls another. Operators add "program:povray".
@@ -35,7 +35,7 @@ inline constexpr const char* lists_programs_label = "hansa:programs";
 inline constexpr std::string_view program_prefix = "program:";
 
 // Variables by which the `hansa` command passes lists to the job's wrapper. Each line has two tab-separated fields.
-inline constexpr const char* system_files_variable = "HANSA_SYSTEM_FILES";  // what a file is part of, and its path
+inline constexpr const char* system_files_variable = "HANSA_SYSTEM_FILES";  // a package or font, and a file of it
 inline constexpr const char* links_variable = "HANSA_LINKS";  // a link in the job's folder, and its target in a mount
 inline constexpr const char* makes_links_label = "hansa:links";
 

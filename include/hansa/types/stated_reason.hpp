@@ -1,7 +1,7 @@
 // StatedReason: a reason as journals, messages and wrappers hold it: code and values, and an English sentence beside.
 //
-// Code decides by why(). The sentence is for releases 0.1.0 and 0.2.0, which read nothing else, and for logs. A struct
-// lists `sentence` where those releases have it, and `coded` among its appended fields.
+// Base decisions on why(). The sentence is for logs, and for releases 0.1.0 and 0.2.0, which read nothing else. So a
+// struct encodes `sentence` at the position that those releases expect, and `coded` among its appended fields.
 #pragma once
 
 #include <string>
@@ -31,8 +31,8 @@ struct StatedReason {
   bool operator==(const StatedReason&) const = default;
 };
 
-// Code and values as one string, "exit_code(code#3;)", as docs/contributors/protocol/byte-format.md describes it. To a
-// reader that does not know it, it is one field to skip, however deep its reasons nest.
+// Encodes a reason as one string, such as "exit_code(code#3;)" (docs/contributors/protocol/byte-format.md). An older
+// release can then skip it as a single field, however deep its reasons nest.
 std::string pack_reason(const Reason& reason);
 // Never fails. Returns an empty reason for malformed or oversized input, or a code that is not accepted from outside.
 Reason unpack_reason(std::string_view packed);

@@ -15,7 +15,6 @@ struct TokenRate {
 
 class TokenBucket {
  public:
-  // The bucket starts full.
   TokenBucket(const TokenRate& rate, Instant now) : tokens_(rate.capacity), at_(now) {}
 
   // Returns how many tokens there are now. The rate may differ from call to call, since an operator can change it.

@@ -1,5 +1,5 @@
-// One request for several kinds of machine. A host chooses the variant when it takes the run, by the pool that it
-// offered. The run then keeps to pools of that kind, so only one image is fetched.
+// A job may have a variant (image, script, variables) for each accelerator model. The host picks the variant for the
+// pool that it offered. The run then stays in pools of that model, so only one image is fetched.
 #pragma once
 
 #include "hansa/types/job.hpp"

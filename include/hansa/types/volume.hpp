@@ -29,7 +29,7 @@ struct Volume {
   ContentHash hash{};
   std::string name{};          // an image's reference, or a data set's name
   std::string mount{};         // the absolute path of an environment, or of a user's mount
-  std::string model{};         // the variant that it belongs to; empty: all
+  std::string model{};         // the accelerator model on which the job uses it; empty: all
   std::string architecture{};  // empty: any
 
   // The origin fills these in at the submission.
@@ -54,7 +54,7 @@ inline std::uint64_t total_bytes(const std::vector<Volume>& volumes) {
   return sum;
 }
 
-// A folder within the job's own that becomes a version of a data set when the job completes.
+// A subfolder of the job's folder that becomes a version of a data set when the job completes.
 struct OutputDataset {
   std::string name;
   std::string folder;

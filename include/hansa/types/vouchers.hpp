@@ -1,4 +1,4 @@
-// Vouchers: a city pays a part of what an organisation's runs cost. Contract: docs/contributors/protocol/08-billing.md.
+// Vouchers: a city government pays part of an organisation's costs. Contract: docs/contributors/protocol/08-billing.md.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// What a city signs. A run counts in the month and the calendar year of its award.
+// A voucher as a city government signs it. A run counts against it in the month and year in which the run was awarded.
 struct Voucher {
   IdentityKey city_key;
   std::string city;

@@ -14,7 +14,7 @@ struct PaymentTerms {
   std::string bank;
   std::string bank_account;
   std::optional<std::uint32_t> tax_rate;  // the rate that prices include, in millionths; absent: not stated
-  std::uint32_t days = 0;                 // from closing to the due date; 0: none
+  std::uint32_t days = 0;                 // the days from the closing of a bill to its due date; 0: no due date
 
   HANSA_FIELDS(tax_number, bank, bank_account, tax_rate, days)
   bool operator==(const PaymentTerms&) const = default;

@@ -41,7 +41,7 @@ struct SetSelling {
   std::optional<Amount> storage_price{};
   std::optional<Amount> free_gib{};
 };
-// The daemon's own call. An organisation is charged once a day.
+// Charges each organisation for the data that it stores, at most once a day. Only the daemon makes this call.
 struct ChargeStorage {
   std::map<std::string, std::uint64_t> bytes;  // by organisation
 };

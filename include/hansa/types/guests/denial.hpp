@@ -1,4 +1,4 @@
-// What a site denies its guests, as its trial job saw it from inside, and the labels that announce it.
+// What a site denies to jobs of other sites (guests), as a test job found out, and the labels that announce this.
 #pragma once
 
 #include <string>

@@ -8,7 +8,7 @@
 
 namespace hansa {
 
-// The longest notice, and the longest least run, that a loan may have.
+// The upper limit for Loan::notice and Loan::least_run.
 inline constexpr Duration loan_time_max = std::chrono::days(30);
 
 // The terms on which a host may end a run. A run without them is firm.
@@ -47,7 +47,7 @@ struct LendTerms {
   bool operator==(const LendTerms&) const = default;
 };
 
-// The units of a pool that a short firm guest could reclaim now.
+// The lent units of a pool that could be taken back now for another site's short job which is not itself reclaimable.
 struct LentUnits {
   std::uint64_t units = 0;
   std::uint32_t notice_s = 0;

@@ -41,7 +41,7 @@ struct RentalAct {
   bool by_host = false;
   WallTime at{};
   std::string user{};  // the operator; empty where the daemon acted
-  // Only in an acceptance: the days are the tasks of `job`, and each has a signed agreement, like an award.
+  // Set only in an acceptance. Each rented day is billed as one task of `job`, with its own signature in `awards`.
   JobId job{};
   std::string budget{};
   Month month = 0;

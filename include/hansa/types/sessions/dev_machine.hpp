@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// A development machine needs a host that keeps its packages, and copies its workspace for sbatch. This label says so.
+// The label of hosts that can run a development machine: they keep its packages, and copy its workspace for sbatch.
 inline constexpr const char* machine_host_label = workspace_copies_label;
 
 inline bool is_of_dev_machine(const JobRequest& request) {

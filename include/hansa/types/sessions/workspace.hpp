@@ -32,7 +32,6 @@ inline const Volume* workspace_in(const std::vector<Volume>& volumes) {
   return found == volumes.end() ? nullptr : &*found;
 }
 
-// The name of the job's workspace; empty if it has none.
 inline std::string workspace_name_in(const std::vector<Volume>& volumes) {
   const auto* volume = workspace_in(volumes);
   return volume == nullptr ? "" : volume->name.substr(workspace_prefix.size());

@@ -7,7 +7,6 @@
 namespace hansa {
 
 inline constexpr const char* workspace_copies_label = "hansa:workspace-copies";
-// The prefix of a copy's volume name.
 inline constexpr std::string_view workspace_copy_prefix = "workspace-copy:";
 
 inline bool is_workspace_copy(const Volume& volume) {
@@ -19,7 +18,6 @@ inline bool is_home_volume(const Volume& volume) {
   return is_workspace(volume) || is_workspace_copy(volume);
 }
 
-// Null if the job has neither a workspace nor a copy.
 inline const Volume* home_volume_in(const std::vector<Volume>& volumes) {
   const auto found = std::ranges::find_if(volumes, is_home_volume);
   return found == volumes.end() ? nullptr : &*found;
