@@ -32,8 +32,8 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   arrays.restore();
 }
 
-// After a restore, runs and rented days reserve their whole cost, as the vouchers' caps are not known yet. Once they
-// are, the vouchers take over their parts again.
+// Right after a restore, budgets set aside the whole cost of open runs, because it is unknown how much vouchers have
+// left. Once that is known, this moves each voucher's share from the budget back to the voucher.
 static void promise_vouchers_again(billing::Reservations& reservations, Effects& out) {
   for (const auto& [run, reserved] : reservations.all()) {
     if (!reserved.host.empty() && reserved.promised.amount.is_zero()) reservations.promise_voucher(run, out);
@@ -68,7 +68,8 @@ void Billing::hear(Now now, const SiteName& from, const Finished& message, Effec
   charge_for_host(now, *reserved, message.outcome, billing::cause_of(message.outcome), out);
 }
 
-// A returned run has started only if its lease ended. A host without a shared list does not report how long it ran.
+// A run that its host gives back costs nothing, unless it ran until its lease expired. If the host then sends no charge
+// itself (no shared list), this site writes one, without a run time, which Return does not report.
 void Billing::hear(Now now, const SiteName& from, const Return& message, Effects& out) {
   if (message.text.why().code != ReasonCode::lease_over_here) return hear_revoked(from, message.run, out);
   const auto* reserved = reservations.find(message.run);

@@ -40,10 +40,10 @@ struct Billing {
 
   // --- The host's side. Gives a new award the terms of its bid; false when it must be refused.
   bool admit(const SiteName& from, AwardTask& task) const;
-  // Whether a run that outlived a restore can be charged yet: the site must know its earlier charges and its voucher.
+  // Whether a run that survived a restore can be charged yet. Peers may still hold its charge or its voucher.
   bool can_charge_spared(const RunKey& key) const;
 
-  // Why a guest gets no bid for the rental that it asks for.
+  // Returns why another site's job may not use the rental that it names; nothing if it may.
   std::optional<Reason> against_renter(Now now, const SiteName& from, const JobRequest& request) const;
 
   // Call it last in each step. It adds agreements to awards and costs to answers, and sends new charges to peers.

@@ -63,7 +63,6 @@ Result<const Budget*> own_budget(const Billing& books, const Caller& caller, con
   return named_budget(books.budgets, caller, request);
 }
 
-// The name of the budget that pays. The job of an organisation's member falls back to the main budget.
 std::string payer_of(const Budget* chosen, const std::string& organisation) {
   if (chosen != nullptr) return chosen->name;
   return organisation.empty() ? "" : budget_of(organisation, main_budget);
@@ -75,7 +74,7 @@ std::uint64_t family_of_children(const Context& site, const Origin::Job* parent)
   return family != 0 ? family : parent->record.id.number;
 }
 
-// A descendant that a person runs again stays under the caps of its ancestors.
+// If a person reruns a job that another job had submitted, the job keeps the cost caps that it had inherited.
 Result<std::vector<CostCap>> caps_for(const Origin::Job* parent, const std::vector<CostCap>& asked) {
   if (parent == nullptr && !asked.empty() && asked.front().job != 0) return asked;
   return inherit_caps(parent != nullptr ? &parent->record : nullptr, asked);

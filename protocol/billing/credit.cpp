@@ -33,7 +33,7 @@ std::optional<Reason> Credit::refuse(const SiteName& origin, Amount more) const 
   return Reason(ReasonCode::credit_limit, {{"most", text(more)}, {"left", text(left)}, {"limit", text(*limit)}});
 }
 
-// An origin never reports that a job has stopped waiting. So a decline counts for ten minutes, unless it is repeated.
+// An origin never says that a declined job has stopped waiting, so held() reports a decline for only ten minutes.
 void Credit::note_declined(Now now, const SiteName& origin, Amount most) {
   auto& last = declined_[origin];
   last = {now.instant < last.until ? last.since : now.wall, now.instant + std::chrono::minutes(10), most};
@@ -47,7 +47,7 @@ std::map<SiteName, WallTime> Credit::held(Now now) const {
   return origins;
 }
 
-// A debt stays listed after its debtor has gone, also if another site has its name by now.
+// An origin's debt stays listed after it has left the federation, even if a new site has taken its name.
 std::vector<CreditView> Credit::views() const {
   std::vector<CreditView> credits;
   std::set<std::pair<SiteName, IdentityKey>> origins;

@@ -70,7 +70,7 @@ void add_cost(Now now, const Billing& books, JobView& view) {
     view.cost = std::move(cost);
 }
 
-// An award passes over offers that the budget or --max-cost does not cover, and takes the best of the others.
+// Marks the offer that placement would take: the best of those that the budget and --max-cost cover.
 void choose_covered(Quote& quote) {
   const auto is_covered = [&](const QuoteLine& line) {
     const auto available = std::min(quote.budget.empty() ? amount_max : quote.available.amount + line.voucher_part,

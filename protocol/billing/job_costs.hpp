@@ -12,7 +12,7 @@ namespace hansa::billing {
 Result<std::vector<Reason>> choose_budget(Now now, const Billing& books, const Caller& caller,
                                           Shared<JobRequest>& request);
 
-// When the task's current run started; unknown if it has not started.
+// Returns the time at which the task's current run started; unknown if it has not started.
 WallTime start_of_task(Now now, const Billing& books, const Origin::Job& task);
 
 // Completes the terms of each line, and says what the request's budget covers.

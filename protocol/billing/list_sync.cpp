@@ -18,7 +18,8 @@ std::vector<ListHead> ListSync::heads_for(const SiteName& peer) const {
 
 bool ListSync::is_settled(const SiteName& peer) {
   if (!rentals_.is_settled(peer) || asked_to_bill_.contains(peer)) return false;
-  // Ask each peer once: this site may have lost its disk, and the peer may have taken a late message for its heads.
+  // Ask each peer at least once per start. This site may have lost its disk, and the peer may not notice that if a
+  // delayed message from before the loss has told it that their lists are equal.
   if (!heard_.contains(peer) && site_.peers.is_connected(peer) && site_.keeps_charges(peer)) return false;
   if (booking_.has_doubles(site_.peers.identity_of(peer))) return false;
   for (const auto& own : heads_for(peer)) {
@@ -65,7 +66,7 @@ void ListSync::tick(Now now, Effects& out) {
   }
 }
 
-// The keys are checked too, because another site may have the peer's name by now.
+// Whether the list's other site is connected. Its key is compared too, since a new site may have taken its name.
 bool ListSync::is_reachable(const ChargeList& list) const {
   const auto& peer = lists_.peer_of(list);
   return site_.peers.is_connected(peer) && is_between_us(peer, list);

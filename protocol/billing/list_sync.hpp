@@ -79,7 +79,6 @@ class ListSync {
   void send_charges(const SiteName& to, const ListId& id, Copy& copy, Effects& out) const;
   static void send_bill(const SiteName& to, const Bill& bill, Effects& out);
 
-  // list_sync_intake.cpp
   bool is_between_us(const SiteName& from, const ChargeList& list) const;
   bool take(Now now, const ListId& id, const ChargeList& list, const std::string& bytes, Effects& out);
   bool must_wait(const ChargeList& list, const Charge& charge) const;

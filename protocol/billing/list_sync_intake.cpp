@@ -8,8 +8,8 @@
 namespace hansa::billing {
 namespace {
 
-// Whether the news has a contract that this host signed and has lost. The host takes it only from an answer that names
-// its present store, because a delayed message may not cover the days that were charged meanwhile.
+// Whether the peer sends a rental contract that this host signed and then lost. The host accepts it only in answer to
+// its own question: a delayed message may lack recent charges, and those days would be charged again.
 bool has_lost_contract(const RentalNews& news, const Rentals& rentals, const Signatures& crypto) {
   return std::ranges::any_of(news.contracts, [&](const auto& bytes) {
     const auto contract = from_bytes<RentalContract>(*bytes);
@@ -61,7 +61,8 @@ bool ListSync::take(Now now, const ListId& id, const ChargeList& list, const std
   const bool is_sealed = list.kind == ListKind::sealed;
   if (bytes.size() > (is_sealed ? 256u << 10 : 8u << 10)) return false;
   const auto line = from_bytes<SignedCharge>(bytes);
-  // The peer has an unsigned charge from a bill's file. This restored host must import that file, so report a fork.
+  // A charge that the peer imported from a bill's file has no signature, so this restored host can't verify it. Report
+  // a conflict (fork), so that the operator imports the same file here.
   if (line && line->signature.is_zero() && lists_.is_own(list) && lists_.admit(id, list) &&
       line->value.id.number == lists_.at(id).count + 1)
     lists_.report_fork(now, id, out);
@@ -128,7 +129,8 @@ void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Ef
   for (const auto& run : message.runs) {
     if (!metering_.is_open(run) && answer.over.size() < open_runs_max) answer.over.push_back(run);
   }
-  // List open runs only once the new store is believed: from then on, no award of a former store can add to them.
+  // A restored origin asks for its runs from before the restore. List them only once this site has accepted the
+  // origin's new store id, because until then a delayed award could still add a run.
   if (!message.restored.is_zero() && site_.peers.store_of(from) == message.restored) {
     answer.open = metering_.open_of_former_stores(from, message.restored);
     if (answer.open.size() <= open_runs_max) answer.restored = message.restored;

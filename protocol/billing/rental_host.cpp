@@ -20,7 +20,6 @@ void add_missing_time(const RentalOffer& offer, WallTime begin, WallTime end, st
   }
 }
 
-// The rental's shortfall up to `now`: the stored one, plus the time since it was last updated.
 Shortfall shortfall_until(const Rental& rental, WallTime now) {
   auto shortfall = rental.shortfall;
   if (!shortfall.since.known()) return {.since = now};
@@ -71,7 +70,7 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::confirm, .confirmed = hash}, out);
   }
 
-  // Closes a rental early once its end is agreed. It waits for firm runs: none is stopped, or outlasts the paid days.
+  // Ends a rental early once that is agreed. It waits while a non-preemptible run would outlast the last paid day.
   void close_if_agreed(const Rental& rental) {
     const auto& contract = rental.contract;
     const bool by_host = act_of(contract, RentalActKind::end, true) != nullptr;
@@ -85,14 +84,14 @@ struct RentalHost {
     books.rentals.add(now, rental, {.kind = RentalActKind::close, .days = days}, out);
   }
 
-  // Since when there is no evidence that the daemon ran; nothing if it has run all the time.
+  // Returns the time from which the daemon counts as having been down; nothing if it has run all the time.
   std::optional<WallTime> absent_since(const Rental& rental) const {
     const auto& noted = rental.shortfall;
     if (noted.counted_by == books.site.store)
       return rental.is_unattended ? std::optional(WallTime{noted.since.unix_ms + attendance_ms}) : std::nullopt;
     // Release 0.4.0 did not record that it ran, so after an upgrade a missing record is no sign of an absence.
     if (noted.counted_by.is_zero() && rental.is_unattended && books.recovery.is_complete()) return std::nullopt;
-    // After a restore, later records were lost with the disk. A contract that peers returned has no record at all.
+    // After a restore, count from the last sign of life in the backup, or else from the rental's confirmation.
     return noted.since.known() ? noted.since : act_of(rental.contract, RentalActKind::confirm, true)->at;
   }
 
@@ -158,7 +157,7 @@ struct RentalHost {
     }
   }
 
-  // A restored host first learns from its peers what it has signed and charged.
+  // Confirms, ends and charges one rental as due. A restored host waits until peers have sent back what it did before.
   void attend_to(const Rental& rental) {
     const auto& nodes = books.rented_nodes;
     const bool is_hasty = !keeps(MoneyRule::restore_awaits_renters);

@@ -7,12 +7,12 @@
 
 namespace hansa::billing {
 
-// Idempotent. Returns when to call it again if nothing else happens; nothing once all rentals are over and charged.
+// Does what is due for each rental; idempotent. Returns the time of the next call, or nothing if all are fully charged.
 std::optional<WallTime> attend_to_rentals(Now now, Billing& books, Effects& out);
 
 // Whether this host was restored and has not heard the renter yet, so it can't know which days it has charged.
 bool may_have_lost_days(const Billing& books, const Rental& rental);
-// For a host that leaves before it has heard its renters: the past days of their rentals get charges of zero.
+// Makes past rented days free if a restored host leaves the federation before it has learned which ones it charged.
 void waive_lost_days(Now now, Billing& books, Effects& out);
 
 }  // namespace hansa::billing

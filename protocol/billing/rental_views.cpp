@@ -16,7 +16,6 @@ double hours_between(WallTime from, WallTime until) {
   return std::max(0.0, static_cast<double>(until.unix_ms) - static_cast<double>(from.unix_ms)) / 3.6e6;
 }
 
-// Adds the use of the runs that have no charge yet.
 void add_running(Now now, const Billing& books, const Rental& rental, RentalView& view) {
   const auto add = [&](const Terms& terms, WallTime started) {
     if (terms.rental != rental.name() || !started.known()) return;

@@ -67,7 +67,7 @@ void add_set_aside_for(const SiteName& origin, const Agreement& agreement, MostB
   if (!agreement.budget.empty() && !most.is_zero()) sums[{origin, agreement.terms.price.currency}] += most;
 }
 
-// Charges in a closed bill are left out: the status names that bill until the origin has signed it.
+// Adds the runs whose charges have not reached their origin. Billed ones are left out: the bill has its own warning.
 void add_undelivered_charges(const Billing& books, const SeparationFrom& separation_from, MostByOrigin& sums) {
   constexpr std::size_t charges_read_max = 10'000;
   for (const auto& [id, record] : books.lists.all()) {
@@ -81,7 +81,7 @@ void add_undelivered_charges(const Billing& books, const SeparationFrom& separat
   }
 }
 
-// Counts runs without a charge only for origins that this site has banned: only then can its operator do anything.
+// Adds the uncharged runs of origins that this site has banned. For other origins, the operator here could do nothing.
 void add_guests_of_banned_sites(const Billing& books, const SeparationFrom& separation_from, MostByOrigin& sums) {
   const auto is_banned = [&](const auto& live) { return separation_from(live.first) == Separation::banned_here; };
   if (std::ranges::none_of(books.metering.live(), is_banned)) return;

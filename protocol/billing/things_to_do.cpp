@@ -22,7 +22,7 @@ void add_oldest_bills(ThingsToDo found, ReasonId further, ThingsToDo& all) {
   all.insert(all.end(), found.begin(), found.end());
 }
 
-// Warns of overdue and unsigned bills. The other owner's signature is missed only while money is unpaid.
+// Warns of overdue and unsigned bills. A bill that only the other site has not signed is reported until it is paid.
 void add_open_bills(Now now, const Billing& books, ThingsToDo& all) {
   ThingsToDo overdue, not_signed;
   for (const auto& entry : books.bills.all()) {

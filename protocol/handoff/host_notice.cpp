@@ -12,7 +12,7 @@ bool Host::is_lent(const Run& run) {
   return has_loan && run.record.state == RunState::started && run.looked && !run.collecting;
 }
 
-// Billing measures the least run in whole milliseconds of wall time. The extra 10 ms keep it from looking too short.
+// Returns the end of the run's guaranteed time, plus 10 ms: if rounding made the run look shorter, it would be free.
 Instant Host::reclaimable_at(const Run& run) {
   const auto least_run = run.record.agreement->terms.loan.least_run;
   return least_run > Duration{0} ? run.since + least_run + std::chrono::milliseconds(10) : run.since;
@@ -28,7 +28,7 @@ std::optional<Duration> Host::notice_left(Now now, const Run& run) {
 
 void Host::reclaim(Now now, const RunKey& key, const Reason& why, Effects& out) {
   auto* run = find_run(key);
-  touch(key);  // the planner must also learn when the run is not reclaimed
+  touch(key);  // update the planner even if the checks below refuse the notice
   if (run == nullptr || !is_lent(*run) || run->record.stopping || notice_left(now, *run)) return;
   if (now.instant < reclaimable_at(*run) && rule(Rule::least_run_is_kept)) return;
   run->record.outcome.edit().noticed = now.wall;

@@ -25,7 +25,7 @@ void Origin::read_folder(const JobId& id, Effects& out) {
   if (auto command = folders_.read(jobs_, record)) out.staging.emplace_back(std::move(*command));
 }
 
-// Whether the job waits at another site with a copy. That site would start it even if the folder was deleted meanwhile.
+// Whether the job is queued at another site with a copy of its folder, so that deleting the folder won't stop it.
 bool Origin::waits_with_copy(const Job& job) const {
   const auto& home = *job.record.request->home;
   const auto* delegated = std::get_if<Delegated>(&job.record.state);
@@ -57,7 +57,7 @@ void Origin::step(Now now, const FolderRead& event, Effects& out) {
     if (!event.volumes.empty()) take_mount_volumes(*owner, event.volumes, out);
   }
   for (const auto& id : *waiting) {
-    // A job that is in no queue fails, unless it can run at this site without a copy.
+    // If the read failed, a pending job fails too, unless the folder still exists and the job can run directly in it.
     auto* job = event.problem.empty() ? nullptr : find_own(id);
     if (job != nullptr && is_pending(job->record) && (is_gone || !can_run_in_folder(*job->record.request, self_)))
       to_failed(now, *job, quoting(ReasonCode::folder_not_read, "why", event.problem), out);

@@ -80,7 +80,7 @@ void Origin::confirm_anew(Now now, const SiteName& from, const Accepted& message
 
 // --- Numbers and epochs that peers know and this journal does not (H45) ----------------------------------------------
 
-// No real copy of a journal lags this far. The limits bound how much a lying peer can waste until the next restart.
+// The most job numbers and epochs to skip on a peer's report. No backup lags so far, but a peer could lie.
 constexpr std::uint64_t numbers_skipped_max = 10'000'000;
 constexpr std::uint64_t epochs_skipped_max = 1'000'000;
 
@@ -104,8 +104,8 @@ void Origin::skip_numbers(Now now, const SiteName& from, const JobId& seen, Effe
   out.persist.emplace_back(PutFact{"job_number", last_number_});
 }
 
-// A job that was submitted before the peers answered may have the number of a job that the journal has lost, so it
-// skips that job's epochs. A job from the journal skips none: the run that the peer knows is most likely its own.
+// After a restore, a new job may get the number of a job that the backup lacks. It then skips the epochs that peers
+// know, so that their runs are not confused. A job from the backup skips none: the peer's run is most likely its own.
 void Origin::skip_epochs(const RunKey& seen, Effects& out) {
   auto* job = seen.job.number > restored_number_ ? find_own(seen.job) : nullptr;
   if (!job || !is_pending(job->record)) return;

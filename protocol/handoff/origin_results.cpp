@@ -103,7 +103,8 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
 
 // --- Of a job that runs again ---------------------------------------------------------------------------------------
 
-// Call this before the job becomes Pending, in the same commit. Returns false if there are no files to wait for.
+// Starts fetching the files that a run left, for the job's next run. Returns false if there are none to wait for. Call
+// it before the job becomes Pending, in the same commit.
 bool Origin::await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out) {
   const auto& request = *job.record.request;
   if (!writes_back(*request.home, host == self_) && !hands_files_on(request, host == self_) &&

@@ -1,4 +1,4 @@
-// When a run began, on the clock of this boot.
+// Converts the start time of a run to the monotonic clock of this boot.
 #pragma once
 
 #include <algorithm>

@@ -7,7 +7,6 @@
 
 namespace hansa {
 
-// Whether this is a task that the record of its array still lists.
 inline bool waits_in_array(const Origin& origin, const JobId& id) {
   const auto* array = origin.find(array_of(id));
   return array != nullptr && std::ranges::binary_search(array->record.array->tasks, id.task);

@@ -1,4 +1,4 @@
-// Closings: the statements that take no more lines (B35c).
+// Closings: the months whose statements are final, by organisation. Later charges go into a later statement (B35c).
 #pragma once
 
 #include <map>

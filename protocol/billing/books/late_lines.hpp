@@ -1,4 +1,4 @@
-// How a statement finds its late lines without reading all earlier charges.
+// Lets a statement find the charges that arrived after their own month was closed, without reading all older charges.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 namespace hansa::billing {
 
-// When the month begins in the earliest time zone, UTC+14.
+// Returns the time at which the month begins in the earliest time zone, UTC+14.
 inline WallTime earliest_start_of(Month month) {
   return start_of_month(month, 14 * 60);
 }

@@ -16,7 +16,7 @@ double share_of(std::uint64_t taken, std::uint64_t all) {
   return all == 0 ? 0 : static_cast<double>(std::min(taken, all)) / static_cast<double>(all);
 }
 
-// How long a lent run worked: up to its notice or last sign of life. If its result is lost, up to its last checkpoint.
+// How long a lent run worked: to its notice or last sign of life, or to its last checkpoint if no time was measured.
 Duration time_lent(const Outcome& outcome, WallTime stopped, WallTime checkpoint) {
   const auto until = [&](WallTime end, Duration otherwise) -> Duration {
     if (end.unix_ms <= 0 || outcome.started.unix_ms <= 0) return otherwise;
@@ -110,7 +110,7 @@ bool is_wished(const Loan& loan, const JobRequest& request) {
   return loan == Loan{} || (request.reclaimable.takes(loan) && is_sane(loan.notice) && is_sane(loan.least_run));
 }
 
-// A killed run must have lived through its notice. The host reports both times, and is trusted as it is for the charge.
+// The host may send SIGKILL only after the notice period. The times are the host's own report, and can't be verified.
 bool keeps_loan(const Loan& loan, const Outcome& outcome) {
   constexpr std::int32_t kill_signal = 9;
   if (!loan.exists() || outcome.state != FinalState::preempted) return false;

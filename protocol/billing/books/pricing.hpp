@@ -33,8 +33,8 @@ bool is_wished(const Loan& loan, const JobRequest& request);
 bool keeps_loan(const Loan& loan, const Outcome& outcome);
 
 ChargeCause cause_of(const Outcome& outcome);
-// Fills in what the outcome says, the billed time and the amount, from the charge's agreement, cause and units.
-// `stopped` and `checkpoint` are unknown where there was none.
+// Copies the outcome's facts into `charge` and computes its billed time and amount; set its agreement, cause and units
+// first. Pass an unknown time for `stopped` or `checkpoint` if the run was not stopped or saved no checkpoint.
 void measure(Charge& charge, const Outcome& outcome, WallTime stopped, WallTime checkpoint);
 // The most that the terms allow for the units and the time of this charge.
 Amount allowed_for(const Charge& charge, const Terms& terms);

@@ -10,7 +10,7 @@ std::string budget_with_currency(const std::string& budget) {
   return organisation.empty() ? budget : budget_of(organisation, main_budget);
 }
 
-// The job whose currency this job must use: the oldest one whose cost includes this job's cost.
+// Returns the job whose currency `job` must use: its oldest ancestor whose cost cap covers it, or else `job` itself.
 std::uint64_t job_with_currency(std::uint64_t family, const std::vector<CostCap>& caps, std::uint64_t job) {
   if (family != 0) return family;
   return caps.empty() || caps.front().job == 0 ? job : caps.front().job;

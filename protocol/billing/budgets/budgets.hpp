@@ -38,7 +38,7 @@ class Budgets {
 
   // Records the allowance for the agreement's month. Call it before money is set aside in that month.
   void open_month(const Agreement& agreement, Effects& out);
-  // These sums are not persisted, but rebuilt from the reservations. A family also counts what vouchers promise.
+  // Add and subtract a reservation in its budget's and family's totals, which a restart rebuilds from the reservations.
   void set_aside(const Reservation& reservation);
   void release(const Reservation& reservation);
   // Books a charge. Cost caps count its whole amount, and the budget only the part that no voucher pays.

@@ -18,7 +18,7 @@ class CostCaps {
   // `alive` returns the jobs whose caps still bind some job. The records of all other caps are dropped.
   void restore(const Documents& documents, const std::function<std::set<std::uint64_t>()>& alive, Effects& out);
 
-  // These sums are not persisted, but rebuilt from the reservations.
+  // Add and subtract a reservation in the totals of its job's caps, which a restart rebuilds from the reservations.
   void hold(const Reservation& reservation);
   void release(const Reservation& reservation);
   void charge(const Agreement& agreement, Amount amount, Effects& out);

@@ -73,7 +73,7 @@ void Reservations::release_unused(const RunKey& run, Effects& out) {
   const auto* next = find({run.job, run.epoch.next()});
   if (unused && next && next->host.empty() && keeps(MoneyRule::move_keeps_money)) {
     auto kept = *next;
-    // If the unused run is of an earlier month, its allowance has lapsed: keep only what the new run needs.
+    // Money set aside from an earlier month's allowance has expired, so then reserve just the new run's cost.
     kept.amount =
         unused->agreement.month == kept.agreement.month ? kept.amount + unused->amount : kept.payers_terms().most();
     put(kept, out);
@@ -81,7 +81,8 @@ void Reservations::release_unused(const RunKey& run, Effects& out) {
   release(run, out);
 }
 
-// Users overstate time limits, so most promises go unused. They must not keep a voucher from paying for an ended run.
+// Users overstate time limits, so a voucher's cap is mostly promised to runs that will not need it. Without this step,
+// the voucher could not pay for the run that ends now.
 void Reservations::free_cap_for(Now now, const RunKey& run, Effects& out) {
   const auto* ending = find(run);
   if (ending == nullptr) return;
@@ -110,7 +111,7 @@ std::vector<SiteName> Reservations::follow(const JobId& id, Effects& out) {
     const auto* job = origin_.find(id);
     if (job && std::holds_alternative<Delegated>(job->record.state)) unconfirmed_.erase({id, job->record.epoch});
     if (is_free(*each, job)) {
-      // Keep the sale: a run from before a restore may still turn up, and peers return no sale older than the backup.
+      // A run from before a restore may still be charged, so keep its selling prices: no peer will resend them.
       if (id.store != site_.store && !each->host.empty() && !organisation_of(each->agreement.budget).empty())
         budgets_.selling().put(Sale{each->run, each->sold_on}, out);
       release(each->run, out);

@@ -21,7 +21,6 @@ class Reservations {
   // Call it after Origin is restored.
   void restore(const Documents& documents, Effects& out);
 
-  // Stores the reservation, and replaces any earlier one for the same run.
   void put(const Reservation& reservation, Effects& out);
   // For a run that was awarded earlier: looks up its selling terms, and sets aside the most that they can cost.
   void put_as_sold(Reservation reservation, Effects& out);
@@ -31,9 +30,10 @@ class Reservations {
   void release(const RunKey& run, Effects& out);
   // Releases the money of a run that never started. A job that is moving keeps that money for its next run.
   void release_unused(const RunKey& run, Effects& out);
-  // Call it before booking a run's charge. Other runs return voucher promises, as far as their budgets cover that.
+  // Makes room in vouchers' caps for this run: other runs' budgets take over what was promised to them, if they can.
+  // Call it before booking the run's charge.
   void free_cap_for(Now now, const RunKey& run, Effects& out);
-  // Releases what the job's state shows to be free. Returns the hosts that must be asked about the rest.
+  // Releases the job's reservations that no charge can follow. Returns the hosts to ask about runs that it gave up.
   std::vector<SiteName> follow(const JobId& id, Effects& out);
 
   const std::map<RunKey, Reservation>& all() const { return all_; }
@@ -41,9 +41,9 @@ class Reservations {
   std::vector<const Reservation*> of_job(const JobId& id) const;
   // The reservations that the job's next run takes over: that of a run which waits in a queue, and that of a move.
   std::vector<const Reservation*> passed_on_by(const JobRecord& job) const;
-  // Whether the job has left this run behind, or a restore has renamed the job.
+  // Whether the job no longer waits for this run at another site: it ended, was placed again, or predates a restore.
   bool is_given_up(const Reservation& reservation) const;
-  // The given-up runs at this host that a shared list would charge, at most 4,096.
+  // The given-up runs for which this host may still send a charge, at most 4,096.
   std::vector<RunKey> given_up_at(const SiteName& host) const;
   // The MicroUnits of all runs that were awarded to a rental.
   double units_in(const std::string& rental) const { return rented_.contains(rental) ? rented_.at(rental) : 0; }

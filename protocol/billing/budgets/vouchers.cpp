@@ -52,7 +52,7 @@ Subsidy Vouchers::for_run(const Agreement& agreement, bool is_billed, const Resa
   return best;
 }
 
-// A refund lowers the voucher's part only as far as that exceeds its percentage of the new sum.
+// After a refund the voucher keeps paying what it paid, but at most its percentage of the run's reduced cost.
 Subsidy Vouchers::for_correction(const std::vector<ChargeRow>& lines, const Resale& difference) const {
   const auto* record = lines.empty() ? nullptr : find(lines.front().subsidy.voucher);
   if (record == nullptr) return {};
@@ -87,7 +87,7 @@ std::vector<Subsidy> Vouchers::promised_away_from(const Reservation& reservation
   return parts;
 }
 
-// Promises are ignored here: those in a backup may since have been paid, or taken over by a budget.
+// Ignores what is promised to open runs: after a restore, those promises come from the backup and may be out of date.
 Subsidy Vouchers::within_cap(Subsidy subsidy, Amount awaited) const {
   if (const auto* record = find(subsidy.voucher)) {
     const auto used = record->used.contains(subsidy.year) ? record->used.at(subsidy.year) : Amount{};

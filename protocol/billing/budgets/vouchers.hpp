@@ -31,7 +31,7 @@ class Vouchers {
   Subsidy for_correction(const std::vector<ChargeRow>& lines, const Resale& difference) const;
   // What each voucher might pay for this run, but has promised to other runs.
   std::vector<Subsidy> promised_away_from(const Reservation& reservation) const;
-  // Limits a part to what its voucher's cap has left. After a restore, other charges may have returned first.
+  // Lowers `subsidy` to what its voucher's yearly cap has left, after deducting `awaited` for charges yet to arrive.
   Subsidy within_cap(Subsidy subsidy, Amount awaited = {}) const;
   void book(const ChargeRow& row, Effects& out);
 

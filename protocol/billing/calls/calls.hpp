@@ -11,10 +11,11 @@ bool only_reads(const BillingRequest& request);
 ApiReply answer(Now now, Billing& books, const Caller& caller, const BillingRequest& request, Effects& out);
 // Closes the bills with this peer up to the present moment, because one of the two sites leaves the federation.
 void close_last_bills(Now now, Billing& books, const SiteName& peer, Effects& out);
-// Adds problems for forked lists, and for peers that a restored site still waits for.
+// Adds status warnings for lists of charges that conflict with a peer's copy, and for peers awaited after a restore.
 void add_problems(Now now, const Billing& books, std::vector<SiteProblem>& problems);
 
-// Carries out one call, after the caller's right to make it was checked. A call that fails changes nothing.
+// Carries out one call, after the caller's right to make it was checked. A call that fails changes nothing. Each group
+// of operators is defined in one of the files calls_*.cpp.
 struct CallHandler {
   Now now;
   Billing& books;
@@ -22,13 +23,11 @@ struct CallHandler {
   Effects& out;
   BillingReport report{};
 
-  // calls_budgets.cpp
   Status operator()(const SetBudget& call);
   Status operator()(const AddToBudget& call);
   Status operator()(const WriteOff& call);
   Status operator()(const ListBudgets& call);
 
-  // calls_bills.cpp
   Status operator()(const CloseBills& call);
   Status operator()(const SignBill& call);
   Status operator()(const ObjectToCharge& call);
@@ -37,37 +36,30 @@ struct CallHandler {
   Status operator()(const ListBills& call);
   Status operator()(const ShowLending& call);
 
-  // calls_top_ups.cpp
   Status operator()(const ListTopUpRequests& call);
   Status operator()(const RequestTopUp& call);
   Status operator()(const DismissTopUpRequest& call);
 
-  // calls_organisations.cpp
   Status operator()(const ShowBalance& call);
   Status operator()(const TopUp& call);
   Status operator()(const SetOwnBudget& call);
   Status operator()(const MoveMoney& call);
   Status operator()(const ExchangeChanges& call);
 
-  // calls_vouchers.cpp
   Status operator()(const SetCity& call);
   Status operator()(const AddVoucher& call);
   Status operator()(const WithdrawVoucher& call);
   Status operator()(const ListVouchers& call);
 
-  // calls_closing.cpp
   Status operator()(const RefundCharge& call);
   Status operator()(const CloseStatement& call);
 
-  // calls_selling.cpp
   Status operator()(const ShowSelling& call);
   Status operator()(const SetSelling& call);
   Status operator()(const ChargeStorage& call);
 
-  // calls_import.cpp
   Status operator()(const ImportBill& call);
 
-  // calls_rentals.cpp
   Status operator()(const OfferRental& call);
   Status operator()(const AcceptRental& call);
   Status operator()(const EndRental& call);

@@ -128,7 +128,7 @@ Status CallHandler::operator()(const SignBill& call) {
   return add(bill, std::move(signature));
 }
 
-// The objection covers only the booked amount, since the daemon has already objected to the rest.
+// Objects to the amount that this site booked. The daemon has already objected to anything charged beyond that.
 Status CallHandler::operator()(const ObjectToCharge& call) {
   const auto found = bill_to_change(call.bill);
   if (!found) return found.error();

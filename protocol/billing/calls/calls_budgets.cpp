@@ -144,7 +144,7 @@ Status CallHandler::operator()(const WriteOff& call) {
     report.written_off += std::exchange(rest.amount, {});
     rest.promised = {};
     books.reservations.put(rest, out);
-    // A job that is moving had counted on this money for its next run, so set that run's whole cost aside (B8).
+    // A job that moves to another host would have reused the written-off money. Reserve its next run in full (B8).
     const auto* next = books.reservations.find({run.job, run.epoch.next()});
     if (next == nullptr || !next->host.empty()) continue;
     auto whole = *next;

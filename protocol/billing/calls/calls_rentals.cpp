@@ -50,7 +50,6 @@ std::string next_rental_name(const Billing& books) {
   return books.site.self.value + "-r" + std::to_string(last + 1);
 }
 
-// Builds the offer for a call, without choosing its nodes yet.
 Result<RentalOffer> offer_text(Now now, const Billing& books, const OfferRental& call) {
   const auto& site = books.site;
   const auto* pool = books.rented_nodes.pool_named(call.pool);
@@ -83,7 +82,7 @@ Result<RentalOffer> offer_text(Now now, const Billing& books, const OfferRental&
                      .expires = {std::min(expires, from->unix_ms + rental_day_ms)}};
 }
 
-// Finds an equal offer that is still open. Under Slurm, operators may repeat the command after making the reservation.
+// Finds an equal offer that is still open, so that an operator who repeats the command does not make a second one.
 const Rental* same_open_offer(const Rentals& rentals, RentalOffer text) {
   for (const auto& [id, rental] : rentals.all()) {
     const auto& its = rental.offer();

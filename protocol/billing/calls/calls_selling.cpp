@@ -9,7 +9,7 @@
 namespace hansa::billing {
 namespace {
 
-// These limits keep all prices small enough for one sealed line.
+// These limits keep SellingPrices small enough to be backed up at peers as one record.
 constexpr std::size_t list_prices_max = 200;
 constexpr std::size_t discounts_max = 4'000;
 constexpr Amount margin_max{1'000 * one_million};
@@ -59,7 +59,8 @@ Status check_selling(const SellingPrices& prices) {
   return success();
 }
 
-// Records that open runs have no selling terms. Else a restore would take their sales for lost, and apply new prices.
+// When prices are first set, this tells the peers that keep backups that the open runs pay their hosts' prices. Without
+// that record, a restored site would bill those runs at the new prices.
 void seal_open_runs_as_unsold(Now now, Billing& books, Effects& out) {
   std::set<RunKey> runs;
   for (const auto& [run, reserved] : books.reservations.all()) {
@@ -80,7 +81,7 @@ std::pair<Amount, std::string> storage_payer(Now now, const Billing& books, cons
   return best;
 }
 
-// The line's key is made from the organisation and the day, so a line that returns twice after a restore counts once.
+// Builds a day's storage charge. Its key depends only on organisation and day, so a restore can't count it twice.
 Charge storage_line(const Context& site, const StorageAccount& account, const Terms& terms, const std::string& budget) {
   JobId day{.task = account.day};
   std::copy_n(site.crypto.hash(account.organisation).bytes.begin(), day.store.bytes.size(), day.store.bytes.begin());
@@ -96,7 +97,7 @@ Charge storage_line(const Context& site, const StorageAccount& account, const Te
   return line;
 }
 
-// A unit is a GiB beyond the free amount. The time limit of one hour makes most() the price of the day.
+// Expresses a day of storage as a run of one hour at the daily price, with one unit per GiB above the free amount.
 Terms storage_terms(const StorageView& storage, std::uint64_t bytes, const std::string& currency) {
   const MicroUnits stored = std::llround(std::ldexp(static_cast<double>(bytes), -30) * one_million);
   return {.price = {storage.price, currency},

@@ -1,4 +1,4 @@
-// Whether a restored site still lacks changes that its holders keep sealed, such as revoked tokens.
+// Whether a restored site still lacks changes, such as revoked tokens, that it had backed up at peers (its holders).
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 
 namespace hansa::billing {
 
-// Answers from the journal alone, for use before the controller runs.
+// Whether such changes may be missing, judged from the journal alone. The daemon asks before its controller runs.
 inline bool may_await_changes(const Documents& documents, const StoreId& store) {
   for (const auto& kept : recovery_table.load(documents)) {
     if (kept.store == store) return !kept.complete || !changes_table.load(documents).empty();
@@ -18,8 +18,8 @@ inline bool may_await_changes(const Documents& documents, const StoreId& store) 
   return !former_stores_in(documents).empty();
 }
 
-// Two holders keep each change, so one absent peer need not lock all users out. A peer in `sealed_back` has returned
-// its changes, although its charges may still wait for that absent peer.
+// Whether to keep waiting for peers to send changes back. Older tokens are refused meanwhile, so one of the two usual
+// holders is enough: both have each change. `sealed_back` lists the peers that have sent theirs.
 inline bool awaits_changes(const Context& site, const Recovery& recovery, const std::set<SiteName>& sealed_back) {
   if (recovery.is_complete()) return false;
   const auto is_awaited = [&](const SiteName& peer) { return recovery.awaits(peer) && !sealed_back.contains(peer); };

@@ -96,7 +96,7 @@ bool Bills::merge(Now now, const ListId& list, const Bill& theirs, Effects& out)
   return has_news;
 }
 
-// Accepts a peer's bill if it matches the list. If its charges or the previous bill are missing, it comes again later.
+// Accepts a peer's bill if it matches the list here. A bill that arrives too early is ignored; the peer resends it.
 bool Bills::accept(Now now, const ChargeRef& first, const Signed<BillText>& text, Effects& out) {
   constexpr std::size_t bill_bytes_max = 4'096;
   if (const auto known = bills_.find(first); known != bills_.end() && known->second.text == text) return true;

@@ -32,7 +32,8 @@ Signature Booking::sign_award(const Reservation& reservation) const {
       award_kind, to_bytes(AwardText{reservation.run, reservation.host_key, reservation.user, reservation.agreement}));
 }
 
-// A signature proves an award only for a former store. Else a host could charge for an award that it has refused.
+// Whether this site signed the award before a restore. Newer awards need a reservation as proof, because a host also
+// has the signatures of awards that it refused, and could charge for those.
 bool Booking::is_former_award(const AwardText& award) const {
   return award.run.job.store != site_.store && is_awarded_by(site_.crypto.identity(), award, site_.crypto);
 }
@@ -46,7 +47,7 @@ void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
   reservations_.follow(open.run.job, out);
 }
 
-// A guest's row names no budget: that budget is its origin's, and a budget here may have the same name.
+// For another site's job the row names no budget, because a budget of this site may have the same name.
 ChargeRow Booking::as_written(const ChargeList& list, const SignedCharge& charge) const {
   const auto& line = charge.value;
   const auto month = is_of_rented_day(line.run, line.agreement) ? lists_.month_of_day(line) : line.agreement.month;
@@ -94,7 +95,7 @@ void Booking::write_row(Now now, const ChargeList& list, ChargeRow row, Effects&
   const auto month = is_of_rented_day(charge.run, charge.agreement) ? row.month : charge.agreement.month;
   budgets_.charge(now, in_month(charge.agreement, month), row, out);
   const bool is_limited = !row.budget.empty() || !charge.agreement.cost_caps.empty();
-  // An organisation's rows are sealed even for free runs, because its statement lists those too.
+  // Back up an organisation's charges at peers even for free runs, because its statement lists those too.
   if ((is_limited && !charge.amount.is_zero()) || !organisation_of(row.budget).empty()) seal(now, {row}, out);
 }
 
@@ -106,7 +107,7 @@ void Booking::receive(Now now, const SignedCharge& charge, Effects& out) {
     if (lists_.is_own(list) && list.kind == ListKind::sealed) recover(now, charge.value, out);
     return;
   }
-  // The host withdraws a second charge for a run. This site has booked only one of the two, so it books no withdrawal.
+  // The host cancels a duplicate charge. This site never booked the duplicate, so it must not book the refund.
   if (is_withdrawal(charge.value)) {
     lists_.keep({.charge = charge, .fault = ChargeFault::charged_twice}, out);
     return;
@@ -181,7 +182,7 @@ Agreement Booking::validate_correction(Now now, const ChargeList& list, ChargeRo
   return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0, .cost_caps = caps};
 }
 
-// The sites that get sealed records. While no holder is reachable, an earlier holder is used, and gets them later.
+// The peers that get encrypted backups of records. If none is reachable, an earlier one is used, and gets them later.
 std::vector<SiteName> Booking::holders() const {
   auto sites = site_.peers.holders();
   std::erase_if(sites, [this](const SiteName& site) { return !site_.keeps_charges(site); });
@@ -216,7 +217,7 @@ static bool is_same_line(const ChargeRow& one, const ChargeRow& other) {
          (one.margin == other.margin && (one.host != one.origin || line.written == again.written));
 }
 
-// Applies a returned record. Holders may return overlapping sets, so a charge is skipped if known, else numbered anew.
+// Applies a record that a peer sent back after a restore. Known charges are skipped, as several peers send them.
 void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   const auto record = from_bytes<OwnRecord>(site_.crypto.unseal(sealed.text).value_or(""));
   if (!record) return;

@@ -27,20 +27,20 @@ class Booking {
   // Writes a refund or a day's storage, for which an organisation pays `paid`.
   void write_sold(Now now, const ChargeList& list, const Charge& charge, const Shared<Terms>& sold_on, Amount paid,
                   Effects& out);
-  // Sends the record encrypted to the holders, and to `also` if that site keeps sealed lists.
+  // Backs the record up, encrypted, at the peers that hold this site's copies, and at `also` if that site supports it.
   void seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also = {});
   // Set by Rentals. It is called for each sealed contract that returns after a restore.
   std::function<void(Now, const ConfirmedContract&, Effects&)> on_returned_contract = [](auto&&...) {};
 
   // --- booking_returned.cpp: records that the holders have returned, and that cannot be applied yet.
   void restore(const Documents& documents);
-  // Drops the voucher parts that still wait for their charges. Call it once no more charges can return.
+  // Drops restored voucher payments whose charges never came back. Call it once all peers have answered.
   void drop_parts(Effects& out);
   ExchangedChanges exchange(Now now, const ExchangeChanges& call, Effects& out);
 
   // --- booking_doubles.cpp: runs that this host has charged more than once because of restores (B25a).
   bool has_doubles(const IdentityKey& origin) const;
-  // Call it only after the origin has returned all its lines, because they may already include the withdrawals.
+  // Cancels duplicate charges. Call it after the origin has sent back all lists, which may hold earlier cancellations.
   void withdraw_doubles(Now now, const IdentityKey& origin, Effects& out);
 
  private:
@@ -63,7 +63,7 @@ class Booking {
   void keep(Now now, const OutsideChanges& changes, Effects& out);
   std::optional<BookedPart> take_part(ChargeRef charge, Effects& out);
   void settle_part(Now now, ChargeRow& row, Effects& out);
-  // booking_sales.cpp. The first two add the selling terms and the margin to a row whose booked amount is set.
+  // sell_run() and sell_correction() add the selling terms and the margin to a row whose booked amount is set.
   void sell_run(const Agreement& agreed, ChargeRow& row) const;
   void sell_correction(Now now, const std::vector<ChargeRow>& lines, ChargeRow& row) const;
   void keep(const Sale& sale, Effects& out);

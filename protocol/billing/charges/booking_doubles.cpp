@@ -1,7 +1,7 @@
 // Booking: a host that has lost a charge writes it again, and the first may come back later (B25a).
 //
-// The earliest charge stands, and each other one is brought to zero. That depends only on the lines that are here, so
-// it also takes back a withdrawal that was lost and written again.
+// The earliest charge stands, and a correction brings each other one to zero. The corrections are computed from the
+// stored lines alone, so a correction that was itself lost and written twice is evened out too.
 #include <algorithm>
 
 #include "protocol/billing/charges/booking.hpp"

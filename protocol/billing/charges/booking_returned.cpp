@@ -1,5 +1,6 @@
-// Booking: sealed records that can't be applied when they return. A voucher's part waits for its charge, and counts as
-// promised meanwhile, so that no newer charge uses up the cap. Changes outside the journal wait for the daemon.
+// Booking: records that peers send back after a restore, and that can't be applied at once. A voucher's share of a
+// charge (its part) waits for that charge, and reserves room in the voucher's cap meanwhile. Changes from outside the
+// journal wait until the daemon collects them.
 #include <algorithm>
 
 #include "protocol/billing/charges/booking.hpp"
@@ -35,13 +36,13 @@ std::optional<BookedPart> Booking::take_part(ChargeRef charge, Effects& out) {
   return part.mapped();
 }
 
-// A returned part that fits the cap is kept whole, despite awaited parts: a refund that made room may still arrive.
+// Keeps a restored voucher payment whole if it fits the cap. Payments that have yet to arrive are ignored then, because
+// a refund that made room for them may arrive too.
 Subsidy Booking::part_after_restore(const Subsidy& part) const {
   return budgets_.vouchers().within_cap(part) == part ? part : beside_awaited_parts(part);
 }
 
-// Limits a part to what the cap leaves after the sealed parts whose charges have not returned yet. What the backup
-// promises to one run may since have been paid for another.
+// Lowers a voucher's payment to what its cap leaves after the restored payments whose charges have not arrived yet.
 Subsidy Booking::beside_awaited_parts(const Subsidy& part) const {
   Amount awaited;
   for (const auto& [charge, other] : parts_) {
@@ -54,7 +55,8 @@ void Booking::drop_parts(Effects& out) {
   while (!parts_.empty()) take_part(parts_.begin()->first, out);
 }
 
-// A part of zero is sealed too: a voucher that came later must not pay for this charge after a restore.
+// Sets what a voucher pays of a host's charge: the restored amount if there is one, else a new one that is backed up.
+// Zero is backed up too, or a voucher that was added later would pay for this charge after a restore.
 void Booking::settle_part(Now now, ChargeRow& row, Effects& out) {
   const auto& id = row.charge.value.id;
   if (const auto part = take_part(id, out)) {

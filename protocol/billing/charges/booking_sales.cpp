@@ -7,7 +7,7 @@
 
 namespace hansa::billing {
 
-// A host that asks less than its terms allow lowers the sale in proportion.
+// If the host charges less than its terms allow, the organisation pays less in the same proportion.
 void Booking::sell_run(const Agreement& agreed, ChargeRow& row) const {
   const auto& charge = row.charge.value;
   const auto* reserved = reservations_.find(charge.run);
@@ -19,7 +19,8 @@ void Booking::sell_run(const Agreement& agreed, ChargeRow& row) const {
   row.margin = (booked < allowed ? in_proportion(full, booked, allowed) : full) - booked;
 }
 
-// Passes a correction on in proportion. The platform bears what the sale's terms, the budget or --max-cost exclude.
+// Passes a host's correction on to the organisation, in proportion. The platform pays any increase beyond the selling
+// terms, the budget or --max-cost.
 void Booking::sell_correction(Now now, const std::vector<ChargeRow>& lines, ChargeRow& row) const {
   if (lines.empty() || !lines.front().sold_on->exists()) return;
   const auto& first = lines.front();
@@ -44,7 +45,7 @@ void Booking::write_sold(Now now, const ChargeList& list, const Charge& charge, 
   write_own(now, list, std::move(row), out);
 }
 
-// Stores a returned sale. A host may have reported the run as open before, so its reservation is updated too.
+// Stores selling terms that a peer sent back after a restore, and applies them to the run's reservation if it has one.
 void Booking::keep(const Sale& sale, Effects& out) {
   if (!lists_.of_run(site_.self, sale.run).empty()) return;
   budgets_.selling().put(sale, out);

@@ -62,7 +62,7 @@ ChargeRow ChargeLists::write(Now now, const ListId& id, ChargeRow row, Effects& 
   auto& charge = row.charge.value;
   charge.id = {id, record.count + 1};
   charge.previous = record.last;
-  // Only bills need ascending times. Lines at home get no bill, so they keep their time when a restore returns them.
+  // Bills need ascending times. Runs at their own site get no bill, so their restored charges keep the original time.
   if (record.list.host != record.list.origin || !charge.written.known())
     charge.written = std::max(now.wall, record.last_written);
   for (auto* name : {&charge.job_name, &charge.user, &row.user}) {

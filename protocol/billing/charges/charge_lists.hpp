@@ -54,7 +54,7 @@ class ChargeLists {
   bool is_host(const ChargeList& list) const { return list.host_key == site_.crypto.identity(); }
   const SiteName& peer_of(const ChargeList& list) const { return is_host(list) ? list.origin : list.host; }
   bool has_money() const { return has_money_; }
-  // Makes has_money() true. A platform may charge for runs that cost it nothing, so its lists may show no money.
+  // Makes has_money() true. For a platform that sells runs which hosts give for free, so that all its charges are zero.
   void expect_money() { has_money_ = true; }
 
   std::vector<ChargeRow> range(const ChargeRef& first, std::size_t count) const;
@@ -78,7 +78,7 @@ class ChargeLists {
   bool has_money_ = false;
 };
 
-// Nothing says when a fork is settled, so it is reported for a week.
+// Whether the two sites' copies of the list conflicted in the last week. Operators settle that outside Hansa.
 bool forked_lately(const ListRecord& record, WallTime now);
 Reason fork_of(const ChargeList& list);
 

@@ -124,7 +124,7 @@ Agreement Funding::agreement_on(Now now, const JobRecord& job, const HomeOffer& 
           .cost_caps = caps_of(job)};
 }
 
-// A run at home has its terms in its own record, so without a limit it needs no reservation.
+// A run at this site needs a reservation only under a budget or cost limit, since its own record holds its terms.
 Shared<Agreement> Funding::award(Now now, const JobId& id, const HomeOffer& offer, Effects& out) {
   const auto& job = origin_.find(id)->record;
   const auto* away = std::get_if<Awarding>(&job.state);
@@ -157,7 +157,7 @@ void Funding::move(Now now, const JobId& id, const HomeOffer& offer, Effects& ou
   const auto& job = origin_.find(id)->record;
   if (!is_limited(*job.request)) return;
   const auto agreement = agreement_on(now, job, offer);
-  // The waiting run's money counts only as far as releasing it would make it available: its month may have lapsed.
+  // Count only what releasing the queued run would free: money from an earlier month's allowance has expired.
   const auto* waiting = reservations_.find({id, job.epoch});
   auto passed_on = waiting ? waiting->amount : Amount{};
   if (const auto without = budgets_.available(now, agreement.budget); without && waiting)

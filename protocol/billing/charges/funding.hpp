@@ -32,7 +32,7 @@ class Funding {
   Terms terms_of(const JobRequest& request, const HomeOffer& offer) const;
   // What a voucher would pay of the most that the offer can cost.
   Subsidy subsidy_for(Now now, const JobRequest& request, const HomeOffer& offer) const;
-  // Why a bid loses whatever its score. `jobs` is empty for a quote.
+  // Returns why a bid can't be taken, whatever its score; nothing if it can. `jobs` is empty for a quote.
   std::optional<Reason> why_not_taken(Now now, const JobRequest& request, const std::vector<JobId>& jobs,
                                       const HomeOffer& bid);
 
@@ -40,7 +40,8 @@ class Funding {
   Terms payers_terms(const JobRequest& request, const HomeOffer& offer) const;
   double payers_price_per_hour(const JobRequest& request, const HomeOffer& offer) const;
   std::optional<Reason> why_not_sold(Now now, const JobRequest& request, const HomeOffer& offer) const;
-  // Whether the job's unstarted run could now make a loss. take_woken() returns the job when that time comes.
+  // Whether the job's waiting run could now reach an hour in which its host asks more than the platform's selling
+  // price. If that is still to come, take_woken() returns the job at that time.
   bool is_too_late_to_sell(Now now, const JobRecord& job);
 
   // --- When one of these two returns false, a pending job waits until take_woken() returns it. may_ask() is false
@@ -48,8 +49,7 @@ class Funding {
   bool may_ask(Now now, const JobId& id);
   bool covers(Now now, const JobId& id, const HomeOffer& offer);
 
-  // --- For offers that are covered.
-  // Sets money aside for the run that the job has just been given.
+  // Sets money aside for the run that the job has just been given. Here and in move(), covers() must have been true.
   Shared<Agreement> award(Now now, const JobId& id, const HomeOffer& offer, Effects& out);
   // For a job that is taken back from a queue: keeps the larger of the old and the new amount set aside.
   void move(Now now, const JobId& id, const HomeOffer& offer, Effects& out);

@@ -37,7 +37,7 @@ Terms Funding::payers_terms(const JobRequest& request, const HomeOffer& offer) c
   return sold->exists() ? *sold : terms_of(request, offer);
 }
 
-// An offer's price is for the fewest nodes of a range, and its terms are for the most.
+// For a job with a range of nodes, this is the price of the fewest nodes, although the terms' units count the most.
 double Funding::payers_price_per_hour(const JobRequest& request, const HomeOffer& offer) const {
   if (!is_resold(budgets_.selling(), request, offer)) return offer.price_per_hour;
   const auto whole = [](std::int64_t millionths) { return static_cast<double>(millionths) / one_million; };
@@ -51,8 +51,8 @@ Resale Funding::most_of(const JobRequest& request, const HomeOffer& offer) const
   return worst_for_budget(terms_of(request, offer), payers_terms(request, offer));
 }
 
-// The platform sells the job none of the offers, so money does not end this wait. If another offer is sold but not
-// covered, the wait for that offer takes precedence.
+// Makes the job wait because the platform will not resell an offer to it; more money does not end this wait. A job that
+// already waits for money for another offer keeps that wait instead.
 void Funding::wait_for_price(Now now, const JobRecord& job, const Reason& why) {
   if (const auto known = waits_.find(job.id); known != waits_.end() && known->second.terms.exists()) return;
   wait(now, job, {}, {}, {});

@@ -17,7 +17,6 @@ constexpr Duration look_at_waits_every = std::chrono::seconds(10);
 // All waiting jobs ask for offers again this often, because prices change by the hour.
 constexpr Duration price_again_every = std::chrono::minutes(15);
 
-// Formats a duration as a value for --time: "1:30:00".
 std::string time_option(Duration time) {
   const auto all = time / std::chrono::seconds(1);
   const auto two_digits = [](std::int64_t part) { return std::to_string(100 + part).substr(1); };

@@ -7,7 +7,8 @@
 
 namespace hansa::billing {
 
-// The journal may forget its former stores before every peer has answered, so the wait has a record of its own.
+// Begins or resumes the wait for peers after a restore. The wait has its own record, because the journal's list of
+// former stores, which shows that there was a restore, may be dropped before every peer has answered.
 void Recovery::restore(const Documents& documents) {
   for (const auto& kept : recovery_table.load(documents)) {
     if (kept.store == site_.store) record_ = kept;
@@ -41,7 +42,7 @@ bool Recovery::awaits(const SiteName& peer) const {
   return site_.peers.record_of(peer) == nullptr || site_.keeps_charges(peer);
 }
 
-// Absent peers come first, because messages name the first one, and a connected peer may just be waiting for them.
+// Disconnected peers come first, because error messages name only the first, and they likely cause the wait.
 std::vector<SiteName> Recovery::awaited() const {
   auto peers = site_.peers.all().value_or(std::vector<SiteName>());
   std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });

@@ -1,6 +1,6 @@
 // BidCounts: how many calls of each origin this host has won and lost, by month and pool.
 //
-// No origin tells a host that it has lost. So a call counts as lost from its bid on, until an award takes that back.
+// Origins do not tell the losing bidders. So a call for bids counts as lost until an award for it arrives.
 #pragma once
 
 #include <deque>

@@ -41,7 +41,7 @@ bool is_sound_act(const RentalOffer& offer, const RentalAct& act, const Signatur
   return true;
 }
 
-// Statements and claims find an organisation's charges by user name, so rented days get a person id of zeros.
+// Reports find an organisation's charges by user name, so its rented days are charged to a dummy member (id 0).
 std::string user_of_days(const RentalAct& acceptance) {
   const auto organisation = organisation_of(acceptance.budget);
   return organisation.empty() ? acceptance.user : platform_user(organisation, std::string(person_id_size, '0'));

@@ -34,7 +34,7 @@ bool is_binding(const RentalContract& contract);
 // How many days the rental lasts: fewer than were offered after an early end, and 0 once it is withdrawn.
 std::uint32_t days_of(const RentalContract& contract);
 WallTime end_of(const RentalContract& contract);
-// By when new runs must end. Once both sites have signed an early end, that is the end of the present day.
+// Returns the time by which new runs must end: the rental's end, or the end of today if both sites signed an early end.
 WallTime last_use_of(const RentalContract& contract, WallTime now);
 RentalState state_of(const RentalContract& contract, WallTime now);
 // The award under which a day is billed. It includes the day's signature if the acceptance has it already.

@@ -62,7 +62,7 @@ struct Reservation {
   Shared<Terms> sold_on{};  // the platform's selling terms; unset if the payer pays the host's price
   Month day_month = 0;      // for a rented day: the month in which it counts
 
-  // The month in which budgets and vouchers count it. A rented day's signed agreement names the acceptance's instead.
+  // The month in which budgets and vouchers count it. A rented day's agreement has the month of acceptance instead.
   Month month() const { return day_month != 0 ? day_month : agreement.month; }
   Agreement as_booked() const { return in_month(agreement, month()); }
   const Terms& payers_terms() const { return sold_on->exists() ? *sold_on : agreement.terms; }
@@ -110,7 +110,7 @@ struct RecoveryRecord {
   HANSA_FIELDS(store, heard, complete)
 };
 
-// What a voucher paid of a host's charge. It depends on what was known then, so it can't be worked out again.
+// What a voucher paid of a host's charge. That depended on the voucher's balance then, so a restore can't recompute it.
 struct BookedPart {
   ChargeRef charge;
   Subsidy subsidy;
@@ -137,14 +137,14 @@ struct StorageAccount {
   HANSA_FIELDS(organisation, day, owed)
 };
 
-// Changes from outside the journal, as ExchangeChanges passes them in.
+// Changes that the journal does not hold, such as bans and passwords, as ExchangeChanges passes them in.
 struct OutsideChanges {
   std::string bytes;
 
   HANSA_FIELDS(bytes)
 };
 
-// A rental's contract, from its confirmation on. The renter has it too, but both sites may be restored.
+// A host's backup of a confirmed rental contract, in case both the host and the renter lose their copies.
 struct ConfirmedContract {
   std::string bytes;
 

@@ -6,7 +6,7 @@
 
 namespace hansa::billing {
 
-// What the host could not deliver.
+// The rented node time that the host could not deliver, and does not charge.
 struct Shortfall {
   std::uint32_t nodes = 0;  // how many nodes have been missing from `since` on
   WallTime since{};

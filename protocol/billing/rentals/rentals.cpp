@@ -77,8 +77,6 @@ void Rentals::set_shortfall(const Rental& rental, Shortfall shortfall, Effects& 
   rental_table.put(to_hex(rental.id), rental, out);
 }
 
-// --- Money ----------------------------------------------------------------------------------------------------------
-
 void Rentals::set_days_aside(const Rental& rental, Effects& out) {
   const auto& text = rental.offer();
   for (const auto& act : rental.contract.acts) {
@@ -155,8 +153,6 @@ Amount Rentals::still_due(const IdentityKey& renter) const {
   return sum;
 }
 
-// --- The other site -------------------------------------------------------------------------------------------------
-
 const SiteName& Rentals::peer_of(const Rental& rental) const {
   return is_host(rental) ? rental.offer().renter : rental.offer().host;
 }
@@ -220,7 +216,8 @@ void Rentals::merge(Now now, const SiteName& from, const std::string& bytes, Eff
   if (has_news && is_authentic(merged.contract, site_.crypto)) save(now, std::move(merged), out);
 }
 
-// A returned contract is used only during recovery. Later, a day could be charged again before its charge returns.
+// Restores a contract from a peer's backup, but only during recovery, when charging waits. Later, the host could charge
+// a day again before that day's first charge has come back.
 void Rentals::take_back(Now now, const ConfirmedContract& copy, Effects& out) {
   const auto contract = from_bytes<RentalContract>(copy.bytes);
   if (contract && !recovery_.is_complete()) merge(now, contract->offer.value.renter, copy.bytes, out);

@@ -42,7 +42,6 @@ class Rentals {
 
   // --- Views.
   const std::map<ContentHash, Rental>& all() const { return all_; }
-  // Counts the changes of contracts.
   std::uint64_t changes() const { return changes_; }
   // A restored host may reuse a name. A binding contract is then preferred, and after that the newest.
   const Rental* named(const std::string& name) const;

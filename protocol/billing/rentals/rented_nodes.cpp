@@ -109,7 +109,7 @@ NodeNumbers RentedNodes::free_for(WallTime now, const RentalOffer& offer, const 
   return nodes;
 }
 
-// A newer rental wins a shared node: a restored host may hear of it before it hears that the older rental was ended.
+// If two rentals claim a node, the newer one gets it: a restored host may not know yet that the older one has ended.
 NodeNumbers RentedNodes::of(WallTime now, const Rental& rental) const {
   auto nodes = claimed_by(rental.offer());
   for (const auto& [id, other] : rentals_.all()) {

@@ -49,7 +49,7 @@ class RentedNodes {
   NodeNumbers of(WallTime now, const Rental& rental) const;
   // How many rented nodes are gone, run another's job, or are idle because no job could start on them.
   std::uint32_t missing_of(WallTime now, const Rental& rental) const;
-  // After a restart: until when each node had a run of the renter. Nothing while the backend still looks for runs.
+  // Returns, for each node, when the renter's last run there ended. Nothing while the backend still looks for runs.
   std::optional<std::vector<WallTime>> ends_of_work(WallTime now, const Rental& rental) const;
 
  private:

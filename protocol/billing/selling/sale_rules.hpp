@@ -21,7 +21,8 @@ bool sells_to(const SellingPrices& prices, const std::string& organisation);
 // The host's terms with the organisation's prices. Nothing for a model that has neither a list price nor a margin.
 std::optional<Terms> selling_terms(const SellingPrices& prices, const std::string& organisation, Terms terms);
 
-// The worst case for the budget. Under a list price that is the host's cheapest hour, where a voucher pays least.
+// The amounts at which a run costs its budget most. A voucher pays a share of the host's price, so under a fixed
+// selling price this assumes the host's cheapest hour.
 Resale worst_for_budget(const Terms& offered, const Terms& sold);
 Resale sum_of_lines(const std::vector<ChargeRow>& lines);
 // The row as if the host had charged the selling price. The host's amounts and the signature are removed.

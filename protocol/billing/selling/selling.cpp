@@ -63,7 +63,7 @@ std::optional<Reason> Selling::why_not_sold(const std::string& organisation, con
   return std::nullopt;
 }
 
-// A run may end long before its time limit, so one price must cover each hour that the run can reach.
+// Compares each hour's price with the selling price. The mean would not do: a run may end early, after only dear hours.
 std::optional<Instant> Selling::loss_from(Now now, const Terms& offered, const Terms& sold) const {
   if (prices_.allows_loss || !sold.exists() || !sold.hours.steps.empty()) return std::nullopt;
   const auto& steps = offered.hours.steps;

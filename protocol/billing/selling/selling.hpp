@@ -1,7 +1,7 @@
 // Selling: a platform's prices, the sales that no reservation holds, and what organisations owe for storage.
 //
-// A sale is a second set of terms for a run, made from the host's in the award's commit. It leaves this site only
-// sealed.
+// A sale is a run's terms at the organisation's prices, made from the host's terms when the run is awarded. Peers get
+// it only as an encrypted backup.
 #pragma once
 
 #include <map>

@@ -1,7 +1,7 @@
 // ShownPrices: an organisation sees no price of a host, and a host no selling price.
 //
-// Both can use a job's socket: the organisation through the job's code, and the host as its operator. So calls through
-// that socket get no prices at all.
+// A job's API socket is open to both: to the organisation through the job's code, and to the host's operator. So calls
+// through that socket get no prices at all.
 #pragma once
 
 #include <map>

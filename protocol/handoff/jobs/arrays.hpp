@@ -29,7 +29,7 @@ class Arrays {
   // Call this after each change of a task. The task leaves the window when it starts, ends or is held.
   void count_in_window(const JobTable& jobs, const JobRecord& task);
 
-  // Tasks that `can_never_start` leave the window first, so that they do not keep the others out.
+  // Returns how many tasks to split off now. Tasks that `can_never_start` do not count against `window`.
   std::size_t tasks_to_split(const JobRecord& array, std::size_t window,
                              const std::function<bool(const JobId&)>& can_never_start);
   void forget(const JobId& array);

@@ -17,7 +17,6 @@ class Arrivals {
   }
   void erase(const JobId& id) { arrivals_.erase(id); }
 
-  // False if the job waits for nothing.
   bool note_bytes(Instant now, const JobId& id, std::uint64_t bytes) {
     const auto found = arrivals_.find(id);
     if (found == arrivals_.end()) return false;
@@ -25,7 +24,7 @@ class Arrivals {
     found->second.heard = now;
     return true;
   }
-  // Notes whether the job's host is reachable. False if that was known.
+  // Notes whether the job's host is reachable. Returns whether that has changed.
   bool note_host(Instant now, const JobId& id, bool is_reachable) {
     auto& arrival = arrivals_.at(id);
     if (std::exchange(arrival.is_reachable, is_reachable) == is_reachable) return false;
@@ -41,7 +40,7 @@ class Arrivals {
     }
     return ids;
   }
-  // When the job stops waiting for a silent host. A job without a checkpoint or a lease waits however long (H14a).
+  // Returns the time at which the job gives up on a silent host. Only jobs with a checkpoint or a lease do (H14a).
   std::optional<Instant> deadline(const JobRecord& record, Duration patience) const {
     const auto found = arrivals_.find(record.id);
     if (found == arrivals_.end() || found->second.is_reachable) return std::nullopt;

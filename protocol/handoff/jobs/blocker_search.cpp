@@ -11,7 +11,6 @@ class BlockerSearch {
  public:
   explicit BlockerSearch(const DependencyCheck& check) : check_(check) {}
 
-  // An array stands for all its tasks.
   std::optional<JobId> of(const JobId& id) {
     if (const auto known = found_.find(id); known != found_.end()) return known->second;
     if (looks_left_ == 0 || depth_ == depth_max) return std::nullopt;
@@ -36,7 +35,7 @@ class BlockerSearch {
     return state == DependencyState::waiting ? of_dependencies(job->record) : std::nullopt;
   }
 
-  // Only tasks with aftercorr wait for other jobs. All others are split off once the array's dependencies are met.
+  // Searches an array's tasks. Only with aftercorr can a task be blocked while its array is not.
   std::optional<JobId> of_tasks(const JobId& array) {
     const auto* whole = check_.jobs.get(array);
     if (whole == nullptr || !waits_by_task(*whole->record.request)) return std::nullopt;

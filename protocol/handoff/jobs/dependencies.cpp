@@ -39,7 +39,7 @@ void Dependencies::add_namesake(const JobRecord& record) {
 
 void Dependencies::forget(const JobId& id) {
   dependents_.erase(id);
-  if (id.task == JobId::no_task)  // an array takes along the tasks that were cancelled before they were split off
+  if (id.task == JobId::no_task)  // for an array, also drop the entries of its tasks: some never had a record
     dependents_.erase(dependents_.upper_bound(id),
                       dependents_.lower_bound({.store = id.store, .number = id.number + 1}));
 }
@@ -48,7 +48,7 @@ std::vector<JobId> Dependencies::dependents_of(const JobTable& jobs, const JobId
   auto woken = id.task == JobId::no_task ? std::vector<JobId>{} : dependents_of(jobs, array_of(id));
   const auto found = dependents_.find(id);
   if (found == dependents_.end()) return woken;
-  // Drop the tasks that have begun, or each end in a wide array would wake all that have ever followed it by aftercorr.
+  // Drop dependent tasks that have begun. Else, with aftercorr, each task that ends would wake all earlier ones again.
   std::erase_if(found->second, [&](const JobId& dependent) {
     const auto* task = dependent.task != JobId::no_task ? jobs.get(dependent) : nullptr;
     return task != nullptr && has_begun(task->record);
@@ -57,7 +57,7 @@ std::vector<JobId> Dependencies::dependents_of(const JobTable& jobs, const JobId
   return woken;
 }
 
-// Only a singleton that has the number of the first remaining namesake can be next.
+// Removes a job that is done. Of the singleton jobs with its user and name, wakes those that are now the oldest.
 std::vector<JobId> Dependencies::remove_namesake(const JobRecord& record) {
   std::vector<JobId> woken;
   if (!knows_singletons_) return woken;

@@ -14,7 +14,6 @@ struct DependencyCheck {
   const Arrays& arrays;
   const Dependencies& dependencies;
 
-  // Of all dependencies of the job together.
   DependencyState state_of(const JobRecord& record) const;
   DependencyState state_of(const JobRecord& record, const Dependency& dependency) const;
   // A job that this one waits for by afterok, whose results are missing or in conflict.

@@ -47,7 +47,7 @@ static std::vector<std::pair<JobId, Shared<JobHome>>> remote_jobs_before(const J
   return before;
 }
 
-// A task needs a copy of its own if it waits for another task, or has run before.
+// An array's tasks share one copy of the folder, unless a task must see what another task or its last run wrote.
 const JobRecord& folder_owner(const JobTable& jobs, const JobRecord& record) {
   const auto* array = jobs.get(array_of(record.id));
   if (array == nullptr || waits_by_task(*record.request) || record.earlier->own_copy) return record;
@@ -66,7 +66,7 @@ std::optional<ReadFolder> FolderReads::read(const JobTable& jobs, const JobRecor
   waiting->second.insert(record.id);
   if (!is_new) return std::nullopt;
   ReadFolder command{.run = {.job = owner.id}, .home = owner.request->home};
-  // A job that has run before got the results of the earlier jobs then.
+  // Only a job's first run needs the results of the jobs that it waited for; later runs have them already.
   if (command.home->is_remote && !command.home->confined && !owner.earlier->own_copy)
     command.earlier = remote_jobs_before(jobs, owner);
   return command;

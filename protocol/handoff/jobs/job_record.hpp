@@ -11,7 +11,6 @@ inline JobId array_of(const JobId& task) {
   return {.store = task.store, .number = task.number};
 }
 
-// Null unless the job is Awarding or Delegated.
 inline const SiteName* host_of(const JobState& state) {
   if (const auto* awarding = std::get_if<Awarding>(&state)) return &awarding->host;
   if (const auto* delegated = std::get_if<Delegated>(&state)) return &delegated->host;
@@ -32,7 +31,7 @@ inline bool has_wish(const JobRecord& record) {
   return delegated != nullptr && delegated->wish != Wish::none;
 }
 
-// Whether the job's run is being revoked only because its host has another store now, and not for its user.
+// Whether the job's run is being revoked only because its host was restored or reset, and not at its user's request.
 inline bool only_doubts_host(const JobRecord& record) {
   const auto* delegated = std::get_if<Delegated>(&record.state);
   return delegated != nullptr && delegated->wish == Wish::revoke && !record.cancel_wished &&

@@ -16,7 +16,6 @@
 
 namespace hansa {
 
-// The index of State among the alternatives of JobState.
 template <class State, std::size_t Place = 0>
 consteval std::size_t place_of_state() {
   if constexpr (std::is_same_v<std::variant_alternative_t<Place, JobState>, State>) {
@@ -61,7 +60,7 @@ struct OriginJob {
   }
   bool operator==(const OriginJob&) const = default;
 
-  // For ById.
+  // Tells the container ById where a job's key is.
   using Id = JobId;
   static JobId& id(OriginJob& job) { return job.record.id; }
 };
@@ -84,7 +83,6 @@ class JobTable : public ById<OriginJob, OriginJob> {
   };
 
  public:
-  // Null for an unknown job.
   const OriginJob* get(const JobId& id) const {
     const auto found = find(id);
     return found == end() ? nullptr : &found->second;

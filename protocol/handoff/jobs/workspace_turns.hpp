@@ -24,7 +24,7 @@ class WorkspaceTurns {
 
   // Gives each free workspace to its oldest job that is ready. Returns those jobs: their workspaces must be opened.
   std::vector<JobId> pass_on(const std::function<bool(const JobId&)>& is_ready);
-  // Notes that the workspace is open for this job. False if it is not the job's turn, or if that was known.
+  // Notes that the workspace is open for this job. False if it is not the job's turn, or if it was open already.
   bool opened_for(const JobId& id);
 
   // Whether the job has a workspace that is not open for it, and so must not be placed.
