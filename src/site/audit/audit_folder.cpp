@@ -73,7 +73,7 @@ bool take_from_end(std::istream& file, std::uint64_t before, const TakeLine& tak
       if (const auto number = number_of_line(line); number < before && !take(number, line)) return false;
       rest = rest.substr(0, start);
     }
-    end = rest.size() == block.size() ? begin : begin + std::ssize(rest);  // a line as long as a block is invalid
+    end = rest.size() == block.size() ? begin : begin + std::ssize(rest);  // skip a line that fills a whole block
   }
   return true;
 }

@@ -16,12 +16,12 @@ namespace hansa::audit {
 struct LogFile {
   std::uint64_t first_line = 0;
   std::string path;
-  bool is_rotated = false;  // such a file is never written to
+  bool is_rotated = false;  // logrotate renamed or copied it, so the daemon never appends to it
 };
 
 std::string file_name(std::uint64_t first_line);
 
-// The log files that are not empty, in order. Of several files with the same first line, only the best copy is listed.
+// Lists the non-empty log files in order. If logrotate left several copies of a file, only one of them is listed.
 std::vector<LogFile> files_in(const std::string& folder);
 
 // Calls `take` with each line and its line feed, which the last one may lack. Stops at the first error of `take`.

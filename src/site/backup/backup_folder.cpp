@@ -54,7 +54,7 @@ Result<BackedUp> add_backup(const std::string& config_path, std::string folder, 
       return staging::file_error(ReasonCode::path_not_written, made->file, errno);
     inventory.note_present(backups);
   }
-  thin_out(*config, folder, now, *bulk);  // also after a failure: the disk may be full
+  thin_out(*config, folder, now, *bulk);  // also if the backup failed: old backups may have filled the disk
   const auto entries = made ? read_backup(made->file) : made.error();
   if (!entries) return entries.error();
   if (auto complete = bulk->check_complete(made->file, *entries); !complete) return complete.error();

@@ -162,7 +162,8 @@ Status BulkFiles::save_volumes(const SiteConfig& config, const StoredState& jour
   return success();
 }
 
-// A site that deletes a volume removes `about` first. So read `about` last: if it exists, no chunk was gone.
+// The running site may delete the volume meanwhile, and then removes its file `about` first. So `about` is read last:
+// if it still exists, the copy has all chunks.
 Status BulkFiles::save_volume(const std::string& state, const std::string& volume, Entries& entries) {
   const auto folder = fs::path(state) / volume;
   BackupEntry list{std::string(list_entry) + volume, ""};
@@ -258,7 +259,7 @@ Status BulkFiles::restore_inputs(const std::string& state, const std::vector<Con
   return success();
 }
 
-// Restores the layout of UserVolumes. An incomplete volume loses its `about`, so that the next upload completes it.
+// Restores a volume's chunks. If one is missing, removes the file `about`, which marks a volume as complete.
 Status BulkFiles::restore_volume(const std::string& folder, const std::vector<ContentHash>& hashes) {
   for (const auto& hash : hashes) {
     if (!has(hash)) {

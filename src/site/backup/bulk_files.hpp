@@ -28,11 +28,11 @@ class BulkFiles {
   // `folder` holds the backups. Waits while another process has locked this site's chunks there.
   static Result<BulkFiles> open(const std::string& folder, const SiteName& site);
 
-  // Copies and syncs the new chunks of what [backup] includes. A chunk that is damaged at the site is left out.
+  // Copies and syncs the new chunks of the data that the [backup] settings select. Damaged chunks are left out.
   Result<Entries> save(const SiteConfig& config, const StoredState& journal);
-  // Skips whatever needs a missing chunk, and never overwrites a template's file.
+  // Writes the backup's files to the site. Skips those that lack a chunk, and never overwrites a template's file.
   Status restore(const Entries& entries, const SiteConfig& config);
-  // Removes the damaged chunks, so that the next backup copies them again. Unreadable ones count as missing.
+  // Reads every chunk, and removes damaged ones for the next backup to copy again. Unreadable ones count as missing.
   void read_all(const Entries& entries);
   Status check_complete(const std::string& backup, const Entries& entries);
   // Removes the chunks that none of these backups names. Removes nothing if one of the backups can't be read.

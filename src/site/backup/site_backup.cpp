@@ -173,7 +173,7 @@ Result<OpenedBackup> open_for(const std::string& file, const fs::path& folder) {
   return opened;
 }
 
-// Only automatic backups have optional parts. One that holds no chunks is recognised by its file name.
+// Only automatic backups include data sets, inputs or templates. They are recognised by their chunks or file name.
 BackupParts parts_of(const OpenedBackup& backup, const std::string& file) {
   const auto path = fs::absolute(file);
   const auto automatic = backups_in(path.parent_path(), backup.config.site.value);

@@ -22,7 +22,7 @@ struct BackedUp {
 Result<BackedUp> back_up_site(const std::string& config_path, const std::string& file, WallTime now,
                               const EntriesFor& more = {});
 
-// Restores the site's own files into a temporary folder, opens them as a daemon does, and reads every chunk.
+// verify_backup() restores a backup into a temporary folder, opens its files as a daemon does, and reads every chunk.
 struct VerifiedBackup {
   std::string site;
   WallTime made;
@@ -32,7 +32,7 @@ struct VerifiedBackup {
 };
 Result<VerifiedBackup> verify_backup(const std::string& file);
 
-// Writes each file to the path that the backup's configuration names, relative to `folder`. Fails if one exists.
+// restore_site() writes each file where the backup's configuration says, relative to `folder`. It fails if one exists.
 struct Restored {
   std::string site;
   std::string folder;

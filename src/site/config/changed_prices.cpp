@@ -48,7 +48,7 @@ Result<ChangedPrices> load_prices(const SiteConfig& config) {
 Status save_prices(const ChangedPrices& prices, const SiteConfig& config) {
   const auto path = prices_path(config);
   const auto text = "# Written by hansad. These prices override those of policy.toml.\n" + price_tables(prices, "");
-  if (const auto read = parse_policy(text, path); !read) return read.error();  // a pool called "own" may clash
+  if (const auto read = parse_policy(text, path); !read) return read.error();  // pool "own" may clash with [prices.own]
   if (!replace_file(path, text, {.is_synced = true}))
     return internal_error({ReasonCode::price_not_written, {{"path", path}, {"error", std::strerror(errno)}}});
   Inventory(config).note_present(own_files_of(config));

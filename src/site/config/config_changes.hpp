@@ -17,7 +17,7 @@ class ConfigChanges {
  public:
   using Judge = std::function<SiteVerdict(SiteConfig)>;
 
-  // Call it before any other function. `judge` must be the one that made `at_start`.
+  // Sets the configuration to compare with; call it first. `judge` is the validation function that produced `at_start`.
   void begin(const std::string& config_path, const SiteVerdict& at_start, Judge judge);
   void note_reload(const SiteVerdict& in_force);
 

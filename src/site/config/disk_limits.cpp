@@ -17,8 +17,9 @@ DiskSizes disks_of(const SiteConfig& config) {
   return {size_at(config.state), size_at(shared.empty() ? config.state : shared)};
 }
 
-// A result takes disk space twice, as a file and as chunks, and one organisation may fill nearly half of the chunk
-// store. On a cluster's shared file system the cache gets only a tenth, because others use most of that space.
+// One run's results get at most a third of the disk, since they are stored twice (as files and as chunks), and 4/9 of
+// the chunk store, which one organisation may fill. On a cluster's shared file system the volume cache gets only a
+// tenth, because others use most of that space.
 void fit_limits_to(const DiskSizes& disks, SiteConfig& config, const std::function<bool(std::string_view)>& is_given) {
   constexpr std::uint64_t result_bytes_max = std::uint64_t{256} << 30;  // a file's list of chunks must fit a message
   const auto raise = [&](std::string_view key, std::uint64_t& limit, std::uint64_t bytes) {

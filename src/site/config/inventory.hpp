@@ -37,7 +37,7 @@ class Inventory {
   // Adds the items that exist now to the inventory.
   void note_present(const std::vector<InventoryItem>& items) const;
 
-  // These two handle entries without a path, such as the name of a protection that worked.
+  // lists() looks up and note() adds an entry that is not a file, such as "the sandbox worked at this site".
   bool lists(const std::string& name) const { return read().contains(name); }
   void note(const std::string& name) const { add({{name, ""}}); }
 

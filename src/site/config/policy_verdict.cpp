@@ -66,7 +66,8 @@ void keep_last_policy(const JudgedPolicy& policy, const SiteConfig& config) {
   Inventory(config).note(policy_in_inventory);
   const auto path = last_policy_path(config);
   if (const auto kept = read_policy_text(path); kept && *kept == policy.text) return;
-  // Delete a stale copy: it may admit guests that are now declined. A start without policy and copy is refused.
+  // If the copy can't be updated, delete it: a later start could use its old rules, and admit guests that are now
+  // declined. A site that has neither the policy file nor the copy refuses to start.
   if (!replace_file(path, policy.text, {.is_synced = true})) ::unlink(path.c_str());
 }
 

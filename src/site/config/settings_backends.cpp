@@ -75,7 +75,7 @@ std::vector<Setting> settings_of_backends() {
       settings.push_back(std::visit([&](const auto& value) { return own_setting(about, value); }, key.value));
     }
   }
-  // Put the keys of [backend] first: they follow the common ones, and the sample file must not open a table twice.
+  // Put the keys of [backend] first, next to that table's common keys, or the sample file would open [backend] twice.
   std::stable_partition(settings.begin(), settings.end(), [](const Setting& each) { return each.table == "backend"; });
   return settings;
 }

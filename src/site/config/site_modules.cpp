@@ -60,7 +60,6 @@ class ModuleOffer {
   std::set<std::string> shown;
 
  private:
-  // A guest without a sandbox sees the whole machine, including whatever defines `module` there.
   bool is_sandboxed() const { return settings_.own.of<SandboxSettings>().enabled; }
 
   std::string lack_of_command() {

@@ -25,7 +25,7 @@ class SiteWatch {
 
   // Whether the sandbox or the isolation of guests worked at an earlier start, and fails now.
   bool has_lost_protection() const { return !lost_protections_.empty(); }
-  // Call it once the controller runs.
+  // Takes stock of the daemon's files, and starts the background checks. Call it once the controller runs.
   void start();
   // Adds the daemon's own files to the inventory, also after an operator deleted it. Waits only for the state disk.
   void note_own_files() const;

@@ -23,7 +23,7 @@ struct SiteVerdict {
   std::vector<Reason> warnings;
   std::vector<std::string> files;  // all that were read
 
-  // Fails with the first mistake, or if the policy file is missing. Only a start may go on with the last rules.
+  // Whether a reload may go ahead. Fails with the first mistake, or, unlike a start, if the policy file is missing.
   Status allows_change() const;
   Reason missing_policy() const;
   // Notes that `file` was read, and its mistake if the reading failed. Returns whether it succeeded.

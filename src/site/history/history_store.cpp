@@ -69,7 +69,7 @@ std::size_t HistoryStore::enter(const Series& series) {
   return places_[series] = series_.size() - 1;
 }
 
-// Users can ask for any number of made-up models. Those get only half of a site's series, to leave room for real pools.
+// Returns the series' index. Models without units get at most half of a site's series, as users can invent any number.
 std::size_t HistoryStore::place_of(const Series& series, const Figures& figures) {
   constexpr std::size_t series_max = 256;
   if (const auto known = places_.find(series); known != places_.end()) return known->second;

@@ -9,7 +9,7 @@ struct Gauge {
   const char* name;
   const char* help;
   double Figures::*value;
-  double Figures::*needs;  // there is a sample only where this figure is above 0
+  double Figures::*needs;  // a series is left out of this gauge unless this figure is above 0
   double factor = 1;
 };
 

@@ -26,7 +26,7 @@ Recorder::~Recorder() {
   if (store_) note(store_->save());
 }
 
-// An adapter begins to tick with its first call.
+// The empty call starts the adapter's timer, which does not run before the adapter's first call.
 void Recorder::start() {
   adapter_.tell([](AdapterState&) {});
 }

@@ -32,13 +32,13 @@ class Recorder {
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
 
-  // Call it once the controller runs.
+  // Starts the periodic sampling. Call it once the controller runs.
   void start();
   // Returns the report as JSON or CSV. Waits for the disk.
   Result<std::string> answer(const Question& question);
   // The metrics of the latest sample. Does not wait for the disk.
   std::string metrics(bool with_money) const;
-  // Warns as long as the damaged file exists, because the backups that hold the old history will expire.
+  // Warns while a damaged history file lies set aside, so that the operator restores it before the good backups expire.
   std::optional<SiteProblem> damage() const;
 
  private:

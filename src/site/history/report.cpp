@@ -56,7 +56,7 @@ class ReportMaker {
     return spent;
   }
 
-  // by_region() uses a site's last series. This order makes a site that has moved count in its region of the period.
+  // Appends the period's series, because by_region() takes a site's region from its last series, and sites can move.
   std::vector<Series> series_with_those_of_period_last() const {
     auto all = series_;
     for (const auto& [place, sums] : whole_) all.push_back(series_[place]);

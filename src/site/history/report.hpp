@@ -25,7 +25,7 @@ struct Row {
 struct Point {
   std::size_t sites = 0;
   bool knows_waiting = false;
-  std::map<std::string, Figures> models;  // means, but `shortage` in seconds
+  std::map<std::string, Figures> models;  // means over the time step, except `shortage`, which is in seconds
 };
 
 struct Report {

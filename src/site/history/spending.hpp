@@ -14,7 +14,7 @@
 namespace hansa::history {
 
 struct Spent {
-  double cost = 0;  // with a platform's margin, and before vouchers
+  double cost = 0;  // includes a platform's margin; vouchers are not deducted
   double unit_hours = 0;
 
   void add(const Spent& more) {

@@ -39,7 +39,7 @@ class CallRelay final : public staging::RunCalls {
   void on_data(const SiteName& from, ApiData data) override;
 
  private:
-  // An open request. Its file is reopened for the answer, so that one user's calls can't use up all descriptors.
+  // A request that awaits its answer. Its file is not kept open, so that one user's calls can't use up all descriptors.
   struct Call {
     std::string file;
     uid_t owner = 0;

@@ -44,7 +44,7 @@ Result<FieldText> serve_chunk(std::string_view name, staging::ChunkSource& sourc
 
 }  // namespace
 
-// Reuses a helper, since starting one costs more than most requests. After 10 s it expires: the groups may change.
+// Reuses helpers, as starting one is slow. A helper expires after 10 s, because its user's Unix groups may change.
 Result<FolderAccess::Helper> FolderAccess::helper_for(const Purpose& purpose) {
   const auto now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
@@ -145,7 +145,7 @@ Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const stag
       const auto kept = plan.keep_note(std::string(message.find("note")));
       return kept ? Result<FieldText>(message) : kept.error();
     }
-    FieldText listing;  // asked of a privileged helper: the user's own can't see other users' open files
+    FieldText listing;  // a second helper lists open files, since the user's helper can't see those of other users
     listing.add("list_open_files", "1");
     return ask_helper(home, listing, serve_nothing, /*only_looks=*/true);
   };

@@ -21,7 +21,7 @@ inline constexpr std::string_view folder_helper_name = "hansa-folder";
 
 class FolderAccess final : public staging::UserFolders {
  public:
-  // Turns WriteBack::is_strict off. Call it before the first write().
+  // Lets results include files that run by themselves, such as .envrc. Call it before the first write().
   void allow_start_files() { is_strict_ = false; }
 
   Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
@@ -43,7 +43,7 @@ class FolderAccess final : public staging::UserFolders {
     std::unique_ptr<HelperProcess> process;
     std::chrono::steady_clock::time_point started;
   };
-  // An account, and whether the helper only inspects permissions and processes. That kind stays the daemon's user.
+  // The account that a helper serves, and whether it only inspects permissions and processes, as the daemon's user.
   using Purpose = std::pair<std::string, bool>;
   Result<Helper> helper_for(const Purpose& purpose);
   template <class Serve>

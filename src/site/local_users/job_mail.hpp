@@ -24,9 +24,9 @@ class JobMail {
         controller_(std::move(controller)),
         adapter_(adapters, {.name = "mail", .sharing = rule_of(SharedResource::mails)}) {}
 
-  // Any thread; returns at once.
+  // Queues a mail if the event calls for one. It may be called from any thread, and returns at once.
   void hear(const FederationEvent& event);
-  // Queues any other mail. No line of `body` may begin with a user's text: mailers have escapes. `job` is for the log.
+  // Queues a mail. No line of `body` may begin with a user's text, as mailers obey "~" there. `job` is for the log.
   void post(const ShareHolder& holder, const std::string& to, const std::string& subject, const std::string& body,
             const std::string& job) const;
 

@@ -52,7 +52,7 @@ Result<std::vector<std::string>> LocalAccounts::settle(const Caller& caller, Job
     const bool needs_look = runs_see_folders && !home.runs_as_account && of_jobs.switch_user;
     const auto in_place = needs_look ? folders.is_writable_by(of_jobs.name, home) : Result<bool>(runs_see_folders);
     if (!in_place) return in_place.error();
-    // A job under another account lacks its user's rights to the mounts' sources, so it must run in a copy.
+    // A job under another account may not be allowed to read its user's mounted files, so it must run in a copy.
     const bool has_no_sources = std::ranges::all_of(home.mounts, &std::string::empty, &Mount::source);
     home.in_place = *in_place && (home.runs_as_account || has_no_sources);
     if (request.bundle_bytes > folder_bytes_max || (home.confined && (*caller.confined_to)->folder_stays))

@@ -129,7 +129,7 @@ Status DatasetCatalogue::set_sites(const DatasetRestriction& restriction) {
   if (!own.contains(restriction.name))
     return not_found({ReasonCode::dataset_not_found, {{"dataset", restriction.name}}});
   auto dataset = own.at(restriction.name);
-  // After a restore, the name may belong to an earlier data set. Its list of sites may then only shrink.
+  // A restore may have brought back an older data set of this name. Never allow that one more sites than it has.
   auto sites = restriction.sites;
   if (!dataset.sites.empty() &&
       std::ranges::count(dataset.versions, restriction.oldest_version, &DatasetVersion::hash) == 0) {

@@ -45,8 +45,6 @@ Status check_dataset_name(const std::string& name) {
   return usage_error({ReasonCode::dataset_name_invalid, {{"dataset", staging::shown_path(name, 80)}}});
 }
 
-// --- In jobs --------------------------------------------------------------------------------------------------------
-
 // A site whose operator declares a data set of this name; empty if there is none.
 Result<SiteName> VolumeService::site_declaring(const std::string& name) const {
   const auto reply = ask(ListSites{});
@@ -106,8 +104,6 @@ Result<std::vector<std::string>> VolumeService::settle_datasets(const Caller& ca
   }
   return notes;
 }
-
-// --- The catalogue --------------------------------------------------------------------------------------------------
 
 Status VolumeService::put_file(const Caller& caller, const std::string& name, const std::string& path,
                                std::uint64_t offset, std::string_view bytes) {
@@ -174,9 +170,7 @@ Status VolumeService::remove_dataset(const Caller& caller, const std::string& wh
   return has_draft || !removed->empty() ? success() : no_such_dataset(which);
 }
 
-// --- Copies ---------------------------------------------------------------------------------------------------------
-
-// The policy has no rules for copies, so ask it about a minimal job that uses the data set.
+// The policy has no rules for copying a data set to a site, so ask it about a minimal job that uses the data set.
 Result<PolicyAnswer> VolumeService::ask_policy(const SiteName& origin, const VolumeOffer& offer) const {
   JobRequest request{.name = offer.volume.name, .user = offer.user, .volumes = {offer.volume}};
   request.resources.time_limit = std::chrono::seconds(1);

@@ -15,7 +15,7 @@ class LoadHistory {
  public:
   LoadHistory(std::string path, AskController controller, std::function<WallTime()> clock, AdapterHost& adapters);
 
-  void start() const;                       // call it once the controller runs
+  void start() const;                       // starts sampling; call it once the controller runs
   std::vector<LoadSample> samples() const;  // any thread; the oldest first
 
  private:

@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// A job with limited rights may only pass on its own output data sets, because its host can act in its name.
+// A job with limited rights may give a child job only its own output data sets, since its host can act in its name.
 Status VolumeService::settle_outputs(const Caller& caller, JobRequest& request) const {
   const auto& outputs = request.datasets->outputs;
   if (outputs.empty()) return success();

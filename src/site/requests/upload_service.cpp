@@ -45,7 +45,7 @@ Status VolumeService::discard_upload(const Caller& caller, const std::string& da
   return named;
 }
 
-// The files are counted again while they are read: a colleague may discard the upload meanwhile.
+// Counts the files again while packing them, because a member of the same organisation may discard the upload.
 Result<UploadProgress> VolumeService::store_upload(const Caller& caller, const UploadName& upload, std::uint64_t files,
                                                    std::atomic<std::uint64_t>& stored_bytes) {
   auto& store = store_of(caller);
@@ -65,7 +65,8 @@ Result<UploadProgress> VolumeService::store_upload(const Caller& caller, const U
   return UploadProgress{UploadState::stored, volume->bytes};
 }
 
-// Null if the caller has too many uploads. Unfetched answers may be dropped, since asking again gives the same one.
+// Starts storing the upload, or returns the task that already does. Null if the caller has too many uploads. Results
+// that no client fetched may be dropped, since asking again gives the same result.
 std::shared_ptr<VolumeService::Storing> VolumeService::start_or_join(const Caller& caller, const UploadName& upload,
                                                                      std::uint64_t files) {
   constexpr std::size_t answers_max = 1'024;

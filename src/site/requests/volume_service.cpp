@@ -66,7 +66,7 @@ Shared<JobRequest> VolumeService::request_of(const JobId& job) const {
   return placed ? placed->request : Shared<JobRequest>();
 }
 
-// The jobs of all users count, because an operator may submit one for another user.
+// The volumes that must not be deleted. All users' jobs count, because an operator may submit a job for another user.
 std::set<ContentHash> VolumeService::needed_by(const ContentHash& user) const {
   std::set<ContentHash> needed;
   for (const auto& request : parts_.directory.requests_with_volumes()) {
@@ -117,7 +117,7 @@ Result<Volume> VolumeService::commit(const Caller& caller, const ContentHash& ha
   return caller.family_only ? find(caller, hash) : store_of(caller).commit(hash);
 }
 
-// A job's data set is not found by its hash, because using it that way would bypass its list of allowed sites.
+// A calling job gets its own volumes by hash, but not its data sets: that would bypass their lists of allowed sites.
 Result<Volume> VolumeService::find(const Caller& caller, const ContentHash& hash) {
   const auto parent = request_of(caller.job);
   for (const auto& volume : parent->volumes) {
@@ -173,7 +173,7 @@ Result<std::vector<std::string>> VolumeService::settle(const Caller& caller, Job
   const auto* home = home_volume_in(request.volumes);
   if (const auto remark = home ? workspaces_.remark_on(request, *home) : Reason(); notes && !remark.empty()) {
     notes->push_back(to_text(remark));
-    // A copy's version is fixed now, so store the remark now. Other jobs get it when they open the workspace.
+    // A job in a copy of the workspace gets its version now, so store the warning now. Others get it at their start.
     if (is_workspace_copy(*home)) request.home.edit().options.edit().remarks.push_back(notes->back());
   }
   if (!request.volumes.empty()) request.wishes.host_labels.emplace_back(volumes_label);

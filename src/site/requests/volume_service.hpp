@@ -43,7 +43,7 @@ class VolumeService final : public VolumeHandler {
   ~VolumeService() override { stopping_ = true; }
   // Loads the catalogue and pins the volumes of stored runs. Call it before any other method.
   Status restore(const std::vector<RunRecord>& runs);
-  // Call it right after restore(), if the site was restored from a backup since its last start.
+  // Marks the workspaces as restored from a backup, so that their users are warned. Call it right after restore().
   Status note_restore(const std::vector<JobRecord>& jobs) { return workspaces_.note_restore(jobs); }
   staging::Volumes& volumes() { return volumes_; }
   staging::UserVolumes& store_of(const Caller& caller);
@@ -138,7 +138,7 @@ class VolumeService final : public VolumeHandler {
   WorkspaceCatalogue workspaces_{catalogue_, parts_.directory, &volumes_, parts_.clock};
   std::atomic<bool> stopping_ = false;
   std::mutex storing_mutex_;
-  std::map<std::string, std::shared_ptr<Storing>> storing_;  // by the selection's folder
+  std::map<std::string, std::shared_ptr<Storing>> storing_;  // by UserVolumes::selection_folder()
   // Declared last, so that they are destroyed first: their threads use the members above.
   staging::Volumes volumes_;
   FairWorkers upload_workers_{SharedResource::stored_uploads};

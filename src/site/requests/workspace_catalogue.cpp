@@ -28,7 +28,7 @@ Result<Volume> commit_empty_volume(staging::UserVolumes& store) {
   return stored ? store.commit(hash) : stored.error();
 }
 
-// Inherits the data sets that operators declare. They are not volumes, so `hansa` in a job can't pass them on itself.
+// Gives a child job its parent's operator-declared data sets. Unlike volumes, `hansa` in the parent can't pass them on.
 void add_declared_datasets(const std::vector<DatasetWish>& of_parent, std::vector<DatasetWish>& wishes) {
   for (const auto& wish : of_parent) {
     if (std::ranges::count(wishes, wish.name, &DatasetWish::name) == 0) wishes.push_back(wish);
@@ -40,8 +40,6 @@ void add_declared_datasets(const std::vector<DatasetWish>& of_parent, std::vecto
 bool WorkspaceCatalogue::is_workspace_entry(const Dataset& dataset) {
   return dataset.name.starts_with(workspace_entry_prefix);
 }
-
-// --- For runs -------------------------------------------------------------------------------------------------------
 
 Result<Volume> WorkspaceCatalogue::open(const OpenWorkspace& command) {
   const auto& request = *command.request;
@@ -125,8 +123,6 @@ Status WorkspaceCatalogue::drop(const ContentHash& party, const DatasetChoice& c
   return success();
 }
 
-// --- After a restore ------------------------------------------------------------------------------------------------
-
 // If the backup had no data sets, recreates as empty the workspaces that its jobs used, so that users get a warning.
 Status WorkspaceCatalogue::note_restore(const std::vector<JobRecord>& jobs) {
   const std::lock_guard lock(mutex_);
@@ -152,9 +148,7 @@ Reason WorkspaceCatalogue::remark_on(const JobRequest& request, const Volume& vo
   return {ReasonCode::workspace_went_back, {{"workspace", name}, {"at", format_utc_seconds(version.added)}}};
 }
 
-// --- For people -----------------------------------------------------------------------------------------------------
-
-// A job with limited rights may only pass on its own workspace, because its host can act in its name.
+// A job with limited rights may give a child job only its own workspace, because its host can act in its name.
 Status WorkspaceCatalogue::settle(const Caller& caller, const JobRequest& parent, JobRequest& request) const {
   const auto volume = std::ranges::find_if(request.volumes, is_workspace);
   if (volume == request.volumes.end()) return success();
@@ -199,7 +193,7 @@ Result<Volume> WorkspaceCatalogue::newest_for_copy(const Caller& caller, const s
 }
 
 Status WorkspaceCatalogue::save(const Caller& caller, const std::string& name) const {
-  constexpr auto patience = std::chrono::minutes(4);  // the gateway and a job's socket wait longer
+  constexpr auto patience = std::chrono::minutes(4);  // below the timeouts of the gateway and of a job's API socket
   const auto entry = datasets_.find(volume_owner_of(caller), {workspace_entry(caller.user, name)});
   if (!entry || !entry->writer) return success();
   const auto job = jobs_.find(entry->writer->job);

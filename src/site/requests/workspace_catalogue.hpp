@@ -25,7 +25,7 @@ class WorkspaceCatalogue final : public staging::WorkspaceVersions {
   bool drop_older_versions(const RunKey& run) override;
   Reason remark_on(const JobRequest& request, const Volume& volume) const override;
 
-  // Once after a restore of the site, before any job starts. `jobs` are those of the restored journal.
+  // Marks the workspaces as restored from a backup. Call it before any job starts, with the restored journal's `jobs`.
   Status note_restore(const std::vector<JobRecord>& jobs);
 
   // Checks a new job's workspace, and fills in its current size for the policy and for quotes.

@@ -33,7 +33,7 @@ struct Context : Stores {
   std::vector<ContentHash> missing_for(const SiteName& site, const std::vector<ContentHash>& hashes) const {
     return site == options.self ? chunks.missing(hashes) : owners.missing(ChunkOwner::site(site), hashes);
   }
-  // An organisation's results count against its share of the store until the holder is dropped.
+  // Counts the results against their organisation's share of the store, until the manifest named `holder` is dropped.
   void count_results(const std::string& holder, const RunKey& run, const Manifest& results) const {
     if (const auto party = seams.directory.organisation_of_run(run))
       owners.held().count(holder, *party, chunks_of(results));

@@ -9,7 +9,7 @@ namespace hansa::staging {
 
 class RoomWait {
  public:
-  // Whether to retry files that don't fit. Only for ten minutes, since these very files may be what fills the disk.
+  // Whether to keep waiting for disk space. At most ten minutes, because the results themselves may fill the disk.
   bool goes_on(const StagingOptions& options) const {
     return boot_now() < until_ && free_disk_bytes(options.state_folder) < options.disk_free_min;
   }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint32_t backup_application_id = 0x48616e42;  // "HanB"
 
-// Stored as the journal's place. No real file matches it, so a restored journal counts as a copy (journal_place.hpp).
+// A backup's journal records this in place of its file's inode, so that it counts as a copy (journal_place.hpp).
 constexpr std::string_view in_a_backup = "backup";
 
 std::string set_application_id(std::uint32_t id) {

@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// The names of organisations' users are described in platform_user.hpp.
+// The last two conditions rely on an organisation's users being named "org:ID:..." (platform_user.hpp).
 constexpr const char* filtered_sums =
     " FROM charge_sums WHERE ?1 IN ('', user) AND ?2 IN ('', budget) AND ?3 IN ('', host) AND ?4 IN ('', origin)"
     " AND ?5 IN ('', pool) AND month >= ?6 AND (?7 = 0 OR month <= ?7)"

@@ -27,7 +27,7 @@ Status write_copy(sqlite::Database& journal, const std::filesystem::path& to) {
   if (code != SQLITE_OK) return copy_failed(to, journal.message());
   auto copy = sqlite::Database::open(to, sqlite::OpenAs::writer);
   if (!copy) return copy.error();
-  // The copy has no log, so clear the mark that expects one. An old journal lacks this table, so ignore errors.
+  // Record that the copy needs no write-ahead log (log_mark.hpp). Old journals lack this table, so ignore errors.
   copy->execute("UPDATE log_mark SET more = 0");
   return success();
 }

@@ -16,8 +16,8 @@ namespace hansa {
 
 namespace fs = std::filesystem;
 
-// A copy often reuses the inode of the journal that was just removed, but the file handle has another generation. Only
-// local file systems keep a handle stable.
+// Returns the file's handle, which tells a copy from a deleted journal whose inode number it reuses. Empty except on
+// ext4 and XFS, because other file systems may not keep a handle stable.
 static std::string generation_of(const fs::path& path) {
   const Fd file(::open(path.c_str(), O_PATH | O_CLOEXEC));  // closing a normal fd would drop SQLite's locks
   const auto type = file_system_of(file.get());

@@ -113,7 +113,8 @@ Status PlatformStore::migrate(std::string_view part, std::initializer_list<const
   });
 }
 
-// The rollback journal is kept for its disk space, but zeroed, as it holds deleted data. BEGIN locks other writers out.
+// SQLite's rollback journal is kept, so that its disk space stays allocated. It holds deleted data, so it is
+// overwritten with zeros, inside a transaction that locks other writers out.
 void PlatformStore::keep_room() {
   constexpr off_t room_bytes = 1 << 20;
   auto* handle = database_->handle();

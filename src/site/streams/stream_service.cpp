@@ -39,7 +39,7 @@ StreamService::StreamService(Parts parts)
 
 // --- For the gateway ------------------------------------------------------------------------------------------------
 
-// Only the job's user gets in, not operators or administrators. Nor does a job, whose host can act in its name.
+// Only the job's user may open a stream. Operators may not, nor may another job, as its host can act in its name.
 Result<StreamRoute> StreamService::route_for(const Caller& caller, const JobName& job) const {
   const auto id = job.site == parts_.site ? parts_.directory.resolve(job) : std::nullopt;
   const auto placed = id ? parts_.directory.find(*id) : std::nullopt;

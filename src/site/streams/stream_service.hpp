@@ -22,7 +22,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
     AdapterHost& adapters;
     RunIndex& directory;
     Backend& backend;
-    const std::unique_ptr<ZmqTransport>& transport;  // set before it has peers
+    const std::unique_ptr<ZmqTransport>& transport;  // may be null at first; set before any peer connects
     TransportHandler& other_lanes;
     AskController controller;  // only for the labels of sites
     std::function<std::shared_ptr<const Policy>()> policy;

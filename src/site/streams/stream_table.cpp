@@ -98,7 +98,8 @@ void StreamTable::finish(Stream& stream, const Status& how) {
   if (stream.on_opened) std::exchange(stream.on_opened, {})(how ? Status(failure_in({})) : how);
 }
 
-// Port connections are logged as counted repeats, since a browser opens many. A local job is logged by the origin only.
+// Writes the stream's audit line, only once if origin and host are the same site. Repeated refusals and connections to
+// ports are just counted, since a browser opens many.
 void StreamTable::note(const Stream& stream, bool allowed, const std::string& text) {
   const auto& route = stream.route;
   if (stream.purpose.empty() || (stream.is_hosted && route.peer == self_)) return;
@@ -115,7 +116,7 @@ bool StreamTable::is_reading(const Stream& stream) const {
   return stream.phase != Phase::awaits_lane && stream.phase != Phase::draining && stream.end.may_read();
 }
 
-// An exec that hangs up still has its last output sent, as credit allows. A client that hangs up ends the stream now.
+// Reads a ready socket. If the job's side hangs up, its last output is still sent. A client's hang-up ends the stream.
 void StreamTable::on_ready(Handle handle, std::uint32_t events) {
   auto* stream = find(handle);
   if (stream == nullptr) return;

@@ -29,7 +29,7 @@ class StreamWorld {
   virtual ~StreamWorld() = default;
 
   virtual bool send(const SiteName& to, std::string message) = 0;
-  // Brings the lane up, or keeps it for two minutes. If the host has no streams, on_unable() is called.
+  // Brings the stream lane up, or keeps it for two minutes. Calls on_unable() if the host does not support streams.
   virtual void want_lane(const SiteName& host) = 0;
   // Calls on_ready() once when one of the epoll `events` occurs, or when the other side closes the socket.
   virtual void watch(int socket, Handle stream, std::uint32_t events) = 0;
@@ -51,9 +51,9 @@ class StreamTable final : public AdapterState {
       : self_(std::move(self)), world_(world), next_handle_(first), of_users_(limits), of_guests_(limits) {}
   ~StreamTable() override;
 
-  // As origin. `share` is kept until the socket's first frame says which kind of stream it is.
+  // Opens a stream as its origin. `share` is kept until the socket's first frame says which kind of stream it is.
   void open(StreamRoute route, Fd socket, Share share);
-  // As origin, with a plain socket. `on_opened` is called once.
+  // Opens a stream to a job's port as its origin. The socket carries bytes, not frames. `on_opened` is called once.
   void connect(StreamRoute route, Fd socket, const std::string& port, StreamEnd::EndMark mark,
                AnswerTo<Unit> on_opened);
 

@@ -28,7 +28,7 @@ class Bandwidth {
     accounts_.clear();
   }
 
-  // Returns when a link at the capped rate would have finished carrying these bytes, after all earlier ones.
+  // Returns the time at which a link at the capped rate would have carried these bytes, after all earlier ones.
   Clock::time_point charge(const SiteName& peer, Direction direction, std::size_t bytes, Clock::time_point now) {
     constexpr std::chrono::milliseconds saved_max{100};  // credit for a thread that woke late
     auto carried = now;

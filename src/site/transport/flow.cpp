@@ -44,7 +44,7 @@ std::optional<Flow::Message> Flow::next_signal() {
   return Message{pack_ping(owed_.pings.extract(owed_.pings.begin()).value())};
 }
 
-// A message sent soon after hearing from the peer expects no answer: pinging after each reply would double the probes.
+// A small message sent within 1 s of hearing from the peer is probably a reply, so silence after it causes no ping.
 std::optional<Flow::Message> Flow::next_of_control(Clock::time_point now) {
   constexpr std::size_t slowest_bytes_per_ms = 32;
   auto message = packed(outbox_.take());
@@ -157,7 +157,8 @@ void Flow::doubt(Clock::time_point now) {
     owed_.sign_of_life = true;
 }
 
-// Keep-alives stop firewalls from dropping the control lane, through which a dial-only site learns of dead lanes.
+// Returns the time of the next keep-alive, which stops firewalls from dropping an idle control lane. A site that can
+// only dial out depends on that lane to learn that its other lanes are dead.
 Clock::time_point Flow::keep_alive_at() const {
   if (lane_ != Lane::control) return never;
   const std::chrono::seconds idle_max{connection_.via == Via::dialled ? 25 : 60};

@@ -34,7 +34,7 @@ void SendWindow::resize(const Sent& piece, double round_trip_us, double one_way_
   const auto wanted_us = without_queue_us + std::min(without_queue_us, 2 * slack_us) + slack_us;
   const auto factor = std::min(wanted_us / round_trip_us, growth_max);
   const auto window = static_cast<double>(window_), carried = static_cast<double>(piece.in_flight);
-  // Shrink a little per piece, because receipts come in bursts while the other direction is full too.
+  // Shrink the window only a little per receipt, because receipts come in bursts when both directions are busy.
   const auto fitting = factor < 1 ? std::min(window, 2 * carried) - (1 - factor) * static_cast<double>(piece.bytes)
                                   : std::max(window, carried * factor);
   window_ = std::clamp(static_cast<std::size_t>(std::max(fitting, 0.0)), piece_bytes_min, window_max);

@@ -1,4 +1,5 @@
-// SilenceWatch: notices a dead connection soon after its use, and costs nothing while it is idle. Time is an argument.
+// SilenceWatch: detects a dead connection soon after a message is sent on it. An idle connection is not checked.
+// The caller passes the current time.
 //
 // TCP's own timeout covers only the path to the next proxy. So a peer that stays silent after a message is pinged.
 #pragma once
@@ -13,7 +14,7 @@ class SilenceWatch {
 
   explicit SilenceWatch(Clock::duration silence_max) : before_ping_(silence_max / 6) {}
 
-  // `on_the_way` is how long the message itself may take to send, which delays a ping behind it.
+  // Starts the wait for an answer. `on_the_way`, the time that sending the message may take, extends the timeout.
   void expect_answer(Clock::time_point now, Clock::duration on_the_way = {}) {
     if (due_ == never) due_ = now + before_ping_;
     if (has_pinged_)
@@ -32,7 +33,7 @@ class SilenceWatch {
 
   Verdict tick(Clock::time_point now) {
     if (now < due_) return Verdict::none;
-    const bool was_paused = now - due_ > std::chrono::seconds(1);  // we stalled: the answer may be unread
+    const bool was_paused = now - due_ > std::chrono::seconds(1);  // this process stalled, so an answer may be unread
     if (std::exchange(has_pinged_, true) && !was_paused) return Verdict::dead;
     due_ = now + 5 * before_ping_ + extra_;
     return Verdict::ping;

@@ -61,7 +61,7 @@ const PeerLane* SpareKeys::lane_of(const Site& site) const {
   return peers_.admitted(z85_of(site.key(site.uses_spare)), Lane::control);
 }
 
-// A turn lasts longer for a site with several endpoints, since each one before the last may take a handshake to fail.
+// Starts trying one pair of keys. A site with several endpoints gets longer, as each may take a handshake to fail.
 void SpareKeys::begin_turn(Site& site, bool uses_spare, bool is_shown_spare) const {
   const auto slow = std::max<std::ptrdiff_t>(0, std::ssize(site.address.endpoints) - 1);
   site.uses_spare = uses_spare;
@@ -109,8 +109,9 @@ void SpareKeys::tick() {
   if (unused_keys_) look_at_own_key(has_link);
 }
 
-// Our spare key stays in use long enough for a dial-only peer to try all its keys. With a link, it stays until the peer
-// accepts a restored daemon (DaemonWatch). Then we switch back anyway, because older peers know no spare key.
+// Switches between our usual and our spare key. Without a link, the spare key stays until a peer that only dials out
+// has tried all keys. With a link, it stays until the peer has accepted this restored daemon (DaemonWatch). Then the
+// usual key returns, because older peers know no spare key.
 void SpareKeys::look_at_own_key(bool has_link) {
   if (std::exchange(had_link_, has_link) != has_link) since_ = reactor_.now;
   const auto lasted = (reactor_.now - since_) / options_.patience;

@@ -24,7 +24,7 @@ class SpareKeys {
   void configure(SpareKeyOptions options);
   // Passes the addresses on to Peers, each with the key that is currently being tried.
   void set(std::vector<PeerAddress> addresses);
-  // Call this when a connection has proved that it holds the key `user_id`. Switches to it if it is a peer's other key.
+  // Call this when a connection has proved its key `user_id`. If that is a peer's key not in use, switches to that key.
   void offer(std::string_view user_id);
   void tick();
   Clock::time_point deadline() const { return sites_.empty() ? never : next_look_; }
@@ -34,7 +34,7 @@ class SpareKeys {
     PeerAddress address;
     TransportKey spare;
     bool uses_spare = false;
-    bool is_shown_spare = false;  // we dial with our own spare key; this turn ends even with a link
+    bool is_shown_spare = false;  // we dial with our own spare key, until `turn_ends` even if a link comes up
     Clock::time_point turn_ends;  // when the next key is tried, if there is no link by then
 
     const TransportKey& key(bool of_spare) const { return of_spare ? spare : address.key; }

@@ -19,8 +19,8 @@ static bool is_ban(const Change& change) {
   return std::holds_alternative<Ban>(change.record);
 }
 
-// A ban that only the journal has gets the lowest possible version. The journal may come from a backup, and then every
-// change that peers return must outrank that ban.
+// A ban that is in the journal but not in the revocations file gets the lowest version. The journal may come from an
+// old backup, so any change to that ban that peers return must win.
 Result<std::unique_ptr<Revocations>> Revocations::open(Parts parts, const std::set<std::string>& banned) {
   std::unique_ptr<Revocations> opened(new Revocations(std::move(parts)));
   if (auto loaded = opened->load(); !loaded) return loaded.error();
@@ -82,7 +82,7 @@ Status Revocations::note(Change change) {
   return save();
 }
 
-// Sign-outs go last, because any user can make many. A token is sent alone, in the form that release 0.4.0 reads.
+// Sign-outs go last, so that a flood of them delays no ban. A token is sent alone, so that release 0.4.0 can read it.
 Result<Batch> Revocations::next_batch() const {
   constexpr std::size_t changes_max = 50;
   const std::lock_guard lock(mutex_);

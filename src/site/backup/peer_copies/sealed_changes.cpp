@@ -7,7 +7,8 @@
 
 namespace hansa::sealed {
 
-// Makes one controller call at a time. Sent batches are stored for good, so the rate is limited: 600, then one in 30 s.
+// Sends and fetches batches through the controller, one call at a time. Peers store every batch for ever, so sending is
+// limited to a burst of 600 batches, and then one in 30 s.
 class SealedChanges::Exchange final : public AdapterState {
  public:
   static constexpr Duration tick_every = std::chrono::seconds(2);
@@ -66,7 +67,7 @@ class SealedChanges::Exchange final : public AdapterState {
     return source_of(batch)->mark_sent(batch).ok();
   }
 
-  // A batch that this site can't apply stays in the journal, until the site is a platform again or is upgraded.
+  // Applies the batches that peers returned. One that needs a platform or a newer release stays in the journal.
   bool take(const ExchangedChanges& answer) {
     for (const auto& bytes : answer.returned) {
       const auto batch = read_batch(bytes).value_or(Batch());

@@ -21,23 +21,23 @@ class SealedChanges {
     AskController controller;
     Revocations& revocations;
     ChangeSource* platform = nullptr;  // null at a site that is no platform
-    // Gets the organisations that have money in the journal, once all changes have returned.
+    // Called after a restore, once peers have returned all changes, with the organisations that have money here.
     std::function<Status(const std::vector<std::string>&)> add_organisations = {};
   };
   SealedChanges(Parts parts, AdapterHost& adapters);
 
-  // Call this when a ChangeSource may have new changes.
+  // Sends the unsent changes to peers, in the background. Call it when a ChangeSource may have new ones.
   void send() const;
   // Asks for the changes that peers have returned. Call it once the controller runs, and whenever more have returned.
   void fetch() const;
-  // Call this when a new site becomes known: a returned ban may be waiting for that site.
+  // Retries the bans that peers returned for sites that were unknown here. Call it when a new site becomes known.
   void enforce_bans() const;
 
   // After a restore, marks credentials from before `time` as possibly revoked, until all revocations have returned.
   void doubt_before(WallTime time) const;
   // The time given to doubt_before(), or an unknown time once all revocations have returned.
   WallTime in_doubt_before() const;
-  // Waits up to 500 ms for the doubt to end. That suffices at a site without peers, which then refuses nobody.
+  // Waits up to 500 ms for all revocations to return, so that a restored site without peers refuses no early sign-in.
   void wait_briefly() const;
 
  private:

@@ -53,7 +53,7 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   auto found = find(run_folder);
   if (!found.ok()) return std::nullopt;
   const bool is_quiet = only_logs_grew(seen_, found->listing);
-  // A log that merely grows makes no new state. Once the log is unchanged too, pack it: it may hold the job's state.
+  // A growing log file alone makes no new checkpoint. Once it stops growing, pack it: the job may resume from it.
   const bool is_new = found->listing == seen_ ? found->listing != tried_ : !only_logs_grew(tried_, found->listing);
   seen_ = found->listing;
   restless_looks_ = is_quiet ? 0 : restless_looks_ + 1;
@@ -89,7 +89,7 @@ Result<CheckpointFolder::Found> CheckpointFolder::find(const std::string& run_fo
   return found;
 }
 
-// Lists refused files too, so that a state that is not whole is tried again only after it changes.
+// Also lists files that can't be transferred, so that a checkpoint rejected for them is retried once they are gone.
 CheckpointFolder::Listing CheckpointFolder::list(int folder, const WalkedTree& tree) {
   Listing listing;
   for (const auto& entry : tree.found) {
@@ -135,7 +135,7 @@ Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_fol
 }
 
 Error CheckpointFolder::why_not_whole(const Refused& first) const {
-  const bool has_too_many = first.path.empty();  // only the limit on files refuses without a path
+  const bool has_too_many = first.path.empty();  // an empty path means that the file limit was exceeded
   if (!has_too_many) return refusal(first.why);
   return refusal({ReasonCode::checkpoint_too_full, {{"folder", name_}, {"most", files_max_}}});
 }

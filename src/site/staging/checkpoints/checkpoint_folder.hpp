@@ -43,7 +43,7 @@ class CheckpointFolder {
   Result<WholeState> pack(const std::string& run_folder, const std::atomic<bool>* cancelled = nullptr);
   // Ends a look() that is under way, and all later ones.
   void stop_looking() { stopped_ = true; }
-  // False for a job that saves so often that the last ten looks all found a change.
+  // False if the job saves so often that each of the last ten calls of look() found the folder changed.
   bool comes_to_rest() const { return restless_looks_ < 10; }
 
  private:

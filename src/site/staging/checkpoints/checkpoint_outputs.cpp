@@ -45,7 +45,7 @@ Result<Manifest> state_in_outputs(ChunkStore& chunks, const std::string& folder,
   if (!encoded.ok()) return encoded.error();
   auto files = decode<Manifest>(*encoded);
   if (!files.ok()) return files;
-  unshare(*files);  // for the reason given at read_list()
+  unshare(*files);  // indexes of shared chunks would be wrong once these files are merged into the job's inputs
   std::erase_if(files->entries, [&](const ManifestEntry& entry) { return !is_below(folder, entry.path); });
   if (std::ranges::all_of(files->entries, [&](const ManifestEntry& entry) { return entry.path == folder; }))
     return Manifest{};

@@ -45,10 +45,10 @@ void CheckpointPuller::drop(const DropCheckpoint& command) {
   const auto inputs = submitted_payload(context_.outputs, job, *payload).inputs;
   if (inputs == payload->inputs) return;
   if (inputs.empty()) return context_.bundles.drop(holder);
-  (void)context_.bundles.put(holder, inputs);  // may fail on a full disk: the job then keeps the state
+  (void)context_.bundles.put(holder, inputs);  // if the disk is full, the checkpoint just stays among the inputs
 }
 
-// Holds the payload's state as the job's copy, if all its chunks are here. An older release may have freed them.
+// Keeps the checkpoint in the payload as this site's copy, unless an older release has already freed its chunks.
 void CheckpointPuller::keep_copy(const RunKey& run, const JobPayload& payload) const {
   const auto state = state_in(payload, context_.chunks);
   if (!state || state->empty() || !context_.chunks.missing(chunks_of(*state)).empty()) return;
@@ -56,8 +56,6 @@ void CheckpointPuller::keep_copy(const RunKey& run, const JobPayload& payload) c
   if (context_.checkpoints.has(holder) || context_.checkpoints.put(holder, *state, {.path = std::string(list_entry)}))
     context_.count_checkpoint(holder, run, *state);
 }
-
-// --- What is missing ------------------------------------------------------------------------------------------------
 
 Result<CheckpointPuller::Missing> CheckpointPuller::plan(CheckpointPull& pull) {
   if (!pull.lost.empty()) return refusal(pull.lost.begin()->second);
@@ -104,9 +102,6 @@ void CheckpointPuller::on_arrived(const RunKey& run, const ContentHash& hash, st
   Puller::on_arrived(run, hash, bytes, is_last);
 }
 
-// --- When all is here -----------------------------------------------------------------------------------------------
-
-// A pull that has no manifest yet has lost a chunk of the list, so the first check covers that case too.
 void CheckpointPuller::bring_home(const Op& op) {
   if (!op->lost.empty()) return fail(op, op->lost.begin()->second);
   const auto keep = [this, op](const Result<NextInputs>& inputs) {
@@ -128,7 +123,7 @@ Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const Checkpo
                                          .bytes = pull.manifest.size_bytes(),
                                          .written = pull.command.state.written},
                               .replaced = {}};
-  if (!pull.command.run_is_over) (void)drop_earlier_state(context_, pull.run, state.folder);  // or at the next copy
+  if (!pull.command.run_is_over) (void)drop_earlier_state(context_, pull.run, state.folder);  // the next pull retries
   auto limits = context_.options.input_limits;
   for (int attempt = 0; attempt < 2; ++attempt) {
     const auto next = with_checkpoint(*payload, state, pull.manifest, pull.list, limits);
@@ -138,7 +133,7 @@ Result<CheckpointPuller::NextInputs> CheckpointPuller::next_inputs(const Checkpo
   return refusal(ReasonCode::checkpoint_no_room);
 }
 
-// The arrival holder stays, to protect the chunks until the new inputs are committed. The next state replaces it.
+// The pulled chunks stay held until the next checkpoint arrives, or they could be deleted before the new inputs commit.
 void CheckpointPuller::finish(const Op& op, const NextInputs& inputs) {
   pulls_.end(op);
   CheckpointHome home{.run = op->run,

@@ -28,7 +28,7 @@ class CheckpointPuller final : public Puller<CheckpointPull> {
   void start(const BringCheckpoint& command);
   // Releases the job's checkpoints: the copy at this site, and those that are being pulled.
   void drop(const JobId& job);
-  // As above, unless the command keeps the copy. The job's held inputs go back to those that were submitted.
+  // Releases the job's checkpoints, except this site's copy if `keeps_copy`, and resets its inputs to those submitted.
   void drop(const DropCheckpoint& command);
 
   void on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) override;

@@ -18,7 +18,7 @@ class StateSlots {
  public:
   std::size_t newest() const { return newest_; }
   std::size_t next() const { return fetched_ == 1 - newest_ ? newest_ : 1 - newest_; }
-  // `list`: the first chunk of the state's list.
+  // Records a new checkpoint in `slot`. `list` is the first chunk of its file list, by which asked_for() recognises it.
   void fill(std::size_t slot, const ContentHash& list) {
     lists_.at(slot) = list;
     newest_ = slot;

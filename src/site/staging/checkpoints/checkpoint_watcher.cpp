@@ -11,7 +11,7 @@
 
 namespace hansa::staging {
 
-// The run's files are laid out by now, so its inputs are released. Its first state holds what it needs again.
+// Releases the chunks of the run's inputs, which are unpacked by now. A checkpoint holds the chunks it needs itself.
 void CheckpointWatcher::start(const WatchCheckpoint& command) {
   context_.bundles.drop(run_inputs_holder(command.run));
   if (context_.options.checkpoint_every <= Duration{0} || watches_.contains(command.run)) return;
@@ -64,7 +64,7 @@ Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, Che
   const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
   if (!whole) return not_found(ReasonCode::checkpoint_not_new);
   const std::lock_guard lock(watch.mutex);
-  // After a kill, a half-written file looks unchanged too, so the state can't be trusted.
+  // Distrust a checkpoint found after the run ended or was killed: a half-written file then looks finished too.
   if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
     return not_found(ReasonCode::checkpoint_after_run);
   return hold_state(run, watch, *whole);
@@ -91,8 +91,6 @@ void CheckpointWatcher::asked_for(const ChunkGet& get) {
   const std::lock_guard lock(watch->second->mutex);
   watch->second->slots.asked_for(get.hash);
 }
-
-// --- When the run is over -------------------------------------------------------------------------------------------
 
 std::shared_ptr<CheckpointWatch> CheckpointWatcher::end(const RunKey& run) {
   const auto found = watches_.extract(run);

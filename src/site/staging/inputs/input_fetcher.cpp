@@ -52,8 +52,6 @@ void InputFetcher::volumes_staged(const Op& op, const std::optional<InputsFailed
   context_.seams.handler.on_event(*failure);
 }
 
-// --- What is missing ------------------------------------------------------------------------------------------------
-
 void InputFetcher::ask_for_missing(const Op& op) {
   fetches_.in_background(
       op, context_.file_workers(op->run), [this, op] { return plan(*op); },
@@ -98,8 +96,6 @@ void InputFetcher::fetch_or_lay_out(const Op& op, const Missing& missing) {
   fail(op, {ReasonCode::chunks_missing, {{"count", missing.size()}}});
 }
 
-// --- What becomes of the chunks -------------------------------------------------------------------------------------
-
 void InputFetcher::on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) {
   const auto op = fetches_.find(run);
   if (op == nullptr) return;
@@ -125,8 +121,6 @@ void InputFetcher::on_lost(const RunKey& run, const ContentHash& hash, const Rea
 void InputFetcher::on_not_stored(const RunKey& run, const ContentHash&, const Error& why) {
   if (const auto op = fetches_.find(run)) fail(op, reason_of(why));
 }
-
-// --- Laying out -----------------------------------------------------------------------------------------------------
 
 // Lays out files up to the first chunk that has not arrived.
 void InputFetcher::lay_out(const Op& op) {
@@ -158,8 +152,8 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
   return kept ? done : kept.error();
 }
 
-// Chunks that wait for a busy worker slow down further requests. Chunks that wait for an earlier, missing chunk don't,
-// because that chunk might then never be requested.
+// Throttles the download by the chunks that a busy worker has yet to unpack. An idle worker waits for a missing chunk,
+// so nothing is throttled then: otherwise that chunk might never be requested.
 void InputFetcher::count_backlog(const Op& op) {
   if (fetches_.find(op->run) != op) return;
   std::uint64_t bytes = 0;
@@ -188,7 +182,7 @@ void InputFetcher::lay_out_again(const Op& op, const Reason& problem) {
   fetch_or_lay_out(op, missing);
 }
 
-// The workspace comes last, so that no input is written into it.
+// Copies the job's workspace into the run's folder only now, so that no input file can be written into the workspace.
 void InputFetcher::finish(const Op& op) {
   const auto tell = [this, op](const Status& done) {
     if (!done) return fail(op, reason_of(done.error()));

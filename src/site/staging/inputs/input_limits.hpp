@@ -1,4 +1,4 @@
-// Which inputs a host accepts. A checkpoint has its own limits: the same number of files again, and only the disk.
+// Which inputs a host accepts. A checkpoint may add as many files as the inputs may have, and any size that fits.
 #pragma once
 
 #include "hansa/ports/staging.hpp"

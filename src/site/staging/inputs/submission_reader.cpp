@@ -53,7 +53,7 @@ class FolderSink final : public ChunkSink {
   std::uint64_t bytes_ = 0;
 };
 
-// Reports a submission folder that is gone. A check that queued for over 1 s is skipped: the job may have begun.
+// Reports a missing submission folder. Skipped after 1 s in the queue, as the job may have started and moved it itself.
 void check_submission_folder(const Context& context, const ReadFolder& command) {
   context.workers.folders_of(command.home->account)
       .submit([&context, job = command.run.job, home = command.home, asked = boot_now()] {
@@ -109,7 +109,7 @@ Status add_earlier_results(const Context& context, const ReadFolder& command, Ma
   return success();
 }
 
-// Reads the folder and the mounts into the inputs. If no folder travels, the files that the user named stay too.
+// Reads the submission folder and the mounts into the inputs. Uploaded inputs are kept unless the folder replaces them.
 Status read_copies(const Context& context, const ReadFolder& command, JobPayload& payload) {
   const auto& home = *command.home;
   const auto owner = context.seams.directory.owner_of(command.run.job);

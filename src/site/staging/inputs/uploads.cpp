@@ -52,7 +52,7 @@ Status Uploads::admit(const Uploader& uploader, const ContentHash& hash, std::ui
   };
   if (fits()) return success();
   const auto wanted = wanted_of(chunks_.capacity(options_.disk_free_min));
-  options_.make_room(wanted + wanted / (reserve_divisor - 1));  // the reserve grows with the room
+  options_.make_room(wanted + wanted / (reserve_divisor - 1));  // a fraction of the freed space goes to the reserve
   if (fits()) return success();
   return overloaded({ReasonCode::upload_share_used, {{"bytes", own}}});
 }

@@ -22,11 +22,11 @@ class Uploads {
 
   // Returns, sorted, the chunks that the uploader must still send before a job may name them.
   std::vector<ContentHash> missing(const Uploader& uploader, const std::vector<ContentHash>& hashes) const;
-  // Like ChunkStore's methods, but `overloaded` beyond the share, even if another user has stored the same chunk.
+  // Both store a chunk. They fail with `overloaded` beyond the user's share, even if another user has stored the chunk.
   Status put_frame(const Uploader& uploader, const ContentHash& hash, std::string_view zstd) const;
   Status put_bytes(const Uploader& uploader, const ContentHash& hash, std::string_view bytes) const;
-  // Reserves room in the same share for results and guests' inputs. Returns how many of the bytes fit. The reservation
-  // lasts until the holder is dropped, or until HeldShares::count() replaces it.
+  // Reserves room for results or a guest's inputs in the share that uploads use, and returns how many bytes fit. The
+  // reservation lasts until HeldShares::drop() or count() is called for `wish.holder`.
   std::uint64_t reserve(const HeldShares::Wish& wish) const;
 
  private:

@@ -20,7 +20,7 @@ Result<JobPayload> stored_payload(const Context& context, const JobId& job) {
 
 }  // namespace
 
-// A backup has the inputs, but no lists of results. After a restore, every input therefore counts as changed.
+// A restore loses the list of earlier runs' changes. If the inputs include such changes, all inputs count as changed.
 Result<Manifest> earlier_changes(const ManifestBook& outputs, const JobId& job, const Result<JobPayload>& payload) {
   auto all = outputs.get(all_results_holder(job));
   if (all || !payload || !payload->passed_through.has(handed_on_option)) return all;

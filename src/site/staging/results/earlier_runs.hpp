@@ -16,8 +16,8 @@ namespace hansa::staging {
 struct HandedOn {
   std::optional<EncodedPayload> payload;  // for the next run; nullopt if its inputs don't change
   std::uint64_t bundle_bytes = 0;
-  bool is_whole = true;        // false: at most the named results reach the next run
-  bool lacks_results = false;  // not even the named results fit
+  bool is_whole = true;        // false: the next run gets at most the outputs that the job named
+  bool lacks_results = false;  // true: even those outputs exceed the limits for inputs
 };
 
 // What the runs of a job have changed so far. `not_found` before the first has come home.

@@ -20,7 +20,7 @@ std::string as_log_line(std::string text) {
 
 Reason remark_on_home(const SiteName& host, const WriteBack& plan) {
   const auto& entries = plan.results.entries;
-  // Show the last file by name as the example, because it is seldom a hidden settings file.
+  // Use the last file in name order as the example, because dot files sort first and tell the user little.
   const auto shown = std::find_if(entries.rbegin(), entries.rend(),
                                   [](const ManifestEntry& entry) { return entry.path.starts_with(home_entries); });
   if (shown == entries.rend()) return {};
@@ -32,13 +32,13 @@ Reason remark_on_home(const SiteName& host, const WriteBack& plan) {
 
 std::string log_lines_of(const SiteName& self, const PullOutputs& command, const WriteBack& plan,
                          const MissingResults& lost) {
-  // A log that is appended to already has the remarks on earlier runs.
+  // If this run appends to the log, the remarks on earlier runs are already in it.
   auto lines = plan.appends_streams ? std::string() : as_log_line(to_text(command.earlier_remark));
   lines += as_log_line(to_text(remark_on_home(command.host, plan)));
   auto missing = command.missing;
   missing.add_all(lost);
   if (!missing.empty()) lines += as_log_line("missing: " + to_text(missing));
-  // Explain that a failed job ran as a guest. At its own site that applies only if it, or its parent, ran elsewhere.
+  // Tell the user that a failed job ran in a copy: at another site, or here because another site could influence it.
   const auto& home = *command.request->home;
   if (command.failed && (command.host != self || home.family_only))
     lines += as_log_line(to_text(Reason{ReasonCode::failed_in_copy, {{"site", command.host.value}}}));

@@ -108,7 +108,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
 Result<Collected> ResultCollector::collect_for_next_run(const CollectOutputs& command, const JobPayload& payload,
                                                         WantedOutputs wanted, ChunkSink& sink) const {
   const auto& checkpoint = command.checkpoint;
-  // If no run follows, `checkpoint` is empty, and the whole checkpoint folder is collected as changed.
+  // Leave the checkpoint out of the baseline, so that all its files count as changed if they are collected here.
   const auto sent =
       without_folder(without_folder(payload.inputs, std::string(list_entry)), command.continued->checkpoint);
   wanted.unless_in = &sent;

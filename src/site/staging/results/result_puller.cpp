@@ -32,7 +32,7 @@ MissingResults all_missing(const WantedOutputs& wanted, const Reason& why) {
   return missing;
 }
 
-// Whether the job changed files in its folder or a mount. For those, the results hold only the changed files.
+// Whether the job changed files in its folder or a mount. Unchanged files from there are never among the results.
 bool has_changed_files(const ResultPull& pull) {
   const bool has_folder = pull.command.request->home->has_folder() || (pull.hands_on() && pull.handed_on.is_whole);
   return std::ranges::any_of(pull.manifest.entries, [&](const ManifestEntry& entry) {
@@ -102,8 +102,6 @@ void ResultPuller::drop_of_all_runs(const JobId& job) {
     context_.outputs.drop(holder);
 }
 
-// --- What is missing ------------------------------------------------------------------------------------------------
-
 Result<ResultPuller::Missing> ResultPuller::plan(ResultPull& pull) {
   if (!is_here(pull) && !context_.missing_for(pull.host, {pull.outputs}).empty()) return Missing{pull.outputs};
   auto encoded = context_.chunks.read(pull.outputs);
@@ -172,7 +170,7 @@ BundleLimits ResultPuller::leave_out_surplus(ResultPull& pull, Manifest& results
   return limits;
 }
 
-// Reports the progress as a checkpoint's, because the checkpoint is usually most of what a run hands on.
+// Files for the job's next run are reported as CheckpointProgress, because most of them are usually its checkpoint.
 void ResultPuller::on_arrived(const RunKey& run, const ContentHash& hash, std::size_t bytes, bool is_last) {
   if (const auto op = pulls_.find(run);
       op && op->hands_on() && op->progress.add(bytes, context_.options.progress_every))
@@ -192,8 +190,6 @@ WantedOutputs ResultPuller::wanted_by(const JobId& job) const {
   const auto payload = encoded ? decode<JobPayload>(**encoded) : Result<JobPayload>(JobPayload{});
   return payload.ok() ? wanted_outputs(*payload) : WantedOutputs{};
 }
-
-// --- When all is here -----------------------------------------------------------------------------------------------
 
 void ResultPuller::bring_home(const Op& op) {
   const auto keep = [this, op] {
@@ -257,12 +253,13 @@ void ResultPuller::kept(const Op& op, const Status& status) {
                         [this, op] { write_to_folder(op); });
   }
   if (op->is_worth_retrying(status.error())) return pulls_.retry(op, [this, op] { bring_home(op); });
-  op->handed_on = {};  // its files were not synced
+  op->handed_on = {};  // the next run must not depend on files that are not safely on disk
   miss_all(op->manifest, status.error(), wanted_by(op->run.job), op->missing);
   finish(op);
 }
 
-// An interrupted write-back goes first in its folder: it could mistake another job's appended lines for its own.
+// Whether the pull must wait for a write-back to the same folder that a daemon restart interrupted. That write-back
+// could otherwise mistake the lines that this job appends to a file for its own.
 bool ResultPuller::awaits_interrupted(const ResultPull& pull) {
   std::erase_if(interrupted_, [&](const RunKey& run) { return pulls_.find(run) == nullptr; });
   return !interrupted_.contains(pull.run) && std::ranges::any_of(interrupted_, [&](const RunKey& run) {

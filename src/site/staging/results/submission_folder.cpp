@@ -20,7 +20,8 @@ bool uses_letter(const std::string& pattern, std::string_view letters) {
   return uses;
 }
 
-// Whether a run, not the user, may have chosen the names of stdout and stderr. A job that only requeued itself did not.
+// Whether a running job, not the user, may have chosen the names of stdout and stderr. A job that only requeued itself
+// keeps the user's names, unless they contain the job's name (%x).
 bool streams_are_confined(const JobHome& home) {
   const bool has_job_name = uses_letter(home.stdout_path, "x") || uses_letter(home.stderr_path, "x");
   return home.confined && (home.parent != 0 || !home.family_only || has_job_name);
@@ -32,7 +33,7 @@ std::string stream_file(const std::string& pattern, const JobHome& home, const S
   if (pattern.empty() || file == "/dev/null") return {};
   if (!streams_are_confined(home)) return file;
   const auto place = place_of_stream(file.lexically_relative(home.folder));
-  if (place && !home.folder_stays) return *place;  // in a home folder, a run could name ".profile"
+  if (place && !home.folder_stays) return *place;  // folder_stays may mean $HOME, with its ".profile"
   return expand_stream_path(pattern == home.stdout_path ? "slurm-%j.out" : "slurm-%j.err", facts);
 }
 
@@ -43,7 +44,8 @@ std::string folder_for_home(const PullOutputs& command, const WriteBack& plan) {
   return std::filesystem::path(plan.stdout_file.empty() ? plan.stderr_file : plan.stdout_file).replace_filename(name);
 }
 
-// A log whose name a run may have chosen can only change a file that was sent to the host, or the job's numbered log.
+// Whether stdout and stderr may change existing files. If a running job may have chosen their names, each must be a
+// file that was sent to the host, or have the job's number in its name.
 bool may_change_logs(const JobHome& home, const WriteBack& plan, const StreamFacts& facts) {
   const auto may_change = [&](const std::string& file) {
     const std::string name = std::filesystem::path(file).filename();

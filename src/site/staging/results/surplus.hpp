@@ -19,13 +19,13 @@ class Surplus {
   using Entries = std::vector<ManifestEntry>;
   using Cost = std::function<std::uint64_t(const ManifestEntry&)>;
 
-  // A walk keeps at most this many entries beyond the limit in memory.
+  // A scan of a run's folder keeps at most this many entries beyond the file limit in memory.
   static constexpr std::size_t walked_max = 300'000;
 
   explicit Surplus(const BundleLimits& limits) : limits_(limits) {}
 
-  // Call it for each file of a walk. Far beyond the limit, the further files of large folders are only counted, so that
-  // the walk still reaches the small folders.
+  // Whether a folder scan should leave this file out. Far beyond the limit, further files of large folders are only
+  // counted, so that the scan still reaches the small folders.
   bool skips(const std::string& path);
 
   // Both remove entries until the rest costs at most `room`. They keep the order, and never remove stdout or stderr.

@@ -31,7 +31,7 @@ void EarlierLogs::add(Epoch epoch, const Manifest& results) {
   for (const auto stream : {LogStream::out, LogStream::err}) {
     const auto found = std::ranges::find(results.entries, stream == LogStream::out ? stdout_entry : stderr_entry,
                                          &ManifestEntry::path);
-    // A log inside a shared chunk is stored as empty, because the chunk that its entry names was never sent by itself.
+    // A log that shares a chunk with other small files is stored as empty, as this site has no chunk of it alone.
     auto log = found == results.entries.end() || results.is_shared(*found) ? ManifestEntry{} : *found;
     log.path = log_path(epoch, stream);
     std::erase_if(entries, [&](const ManifestEntry& known) { return known.path == log.path; });

@@ -17,7 +17,7 @@ struct PeerRequests::State final : AdapterState {
     AnswerTo<BulkMessage> reply;
     Instant since = boot_now();  // when it was made, or last lost its link
     bool is_sent = false;
-    bool has_given_up = false;  // it stays in `open` until its caller has the error
+    bool has_given_up = false;  // never sent again, but kept until its caller has got the error
   };
   struct Response {
     SiteName to;
@@ -35,7 +35,7 @@ struct PeerRequests::State final : AdapterState {
   static void lose_link(Request& request) {
     if (!request.is_sent) return;
     if (std::holds_alternative<SignalSend>(request.get)) return request.reply(request.unconnected);
-    if (auto* log = std::get_if<LogGet>(&request.get)) {  // the host must still answer before the timeout
+    if (auto* log = std::get_if<LogGet>(&request.get)) {  // shorten the long poll, so it ends before our timeout
       const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(boot_now() - request.since);
       log->wait_ms -= std::min(log->wait_ms, static_cast<std::uint32_t>(waited.count()));
     }

@@ -24,7 +24,7 @@ class PeerRequests {
     Error unconnected;
     Share place;  // the caller's share, held until the answer
   };
-  // Fills in the request's number.
+  // Gives the request a new number, and sends it to the host.
   template <class Get>
   void ask(const SiteName& host, Get get, Terms terms, AnswerTo<BulkMessage> answer) {
     const auto number = get.request = ++requests_;

@@ -212,7 +212,7 @@ void RunFiles::serve(const SiteName& from, const Get& get, const Adapter<>& adap
   const auto holder = directory_.holder_of_run(get.run).at(from);
   auto place = serving_.take(holder);
   if (!place) return;
-  // The task holds the share too, because on a hanging file system it stays queued beyond its timeout.
+  // The task keeps `place`, so that it counts against the peer's share while a hanging file system keeps it queued.
   auto work = [this, from, place, run = get.run, make = std::move(make)]() -> Result<BulkMessage> {
     if (!directory_.is_origin(from, run)) return no_such_files(options_.self);
     return BulkMessage(make());

@@ -12,7 +12,7 @@ namespace hansa::staging {
 
 struct RunFilesOptions {
   SiteName self;
-  Duration list_within = std::chrono::seconds(10);        // else the host is silent, or too old to know the request
+  Duration list_within = std::chrono::seconds(10);        // timeout for a listing; old hosts never answer one
   Duration read_within = std::chrono::minutes(2);         // 4 MiB over a slow link that others use too
   Duration steps_begin_within = std::chrono::seconds(2);  // after this the asker may have given up
 };

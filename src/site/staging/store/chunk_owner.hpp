@@ -21,7 +21,7 @@ struct ChunkOwner {
   static ChunkOwner site(const SiteName& name) { return {Kind::site, chunk_hash(name.value)}; }
 
   ChunkOwner share_holder() const { return {kind, group.value_or(id)}; }
-  // Checkpoints have a share of their own, since only the disk bounds them.
+  // A separate owner under which checkpoints are counted, because the chunk store's size limit does not apply to them.
   ChunkOwner for_checkpoints() const { return {Kind::job, group.value_or(id)}; }
   auto operator<=>(const ChunkOwner&) const = default;
 };

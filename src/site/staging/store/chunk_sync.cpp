@@ -16,7 +16,7 @@ bool ChunkStore::is_synced(const std::vector<ContentHash>& hashes) const {
   return unsynced(hashes).empty();
 }
 
-// Repeats for chunks that were rewritten meanwhile, and after a folder's sync failed: its older files are still good.
+// Makes several attempts: a chunk may be rewritten meanwhile, and a folder's failed sync loses only its newest files.
 Status ChunkStore::sync(const std::vector<ContentHash>& hashes) {
   constexpr int tries_max = 4;
   const std::lock_guard one_at_a_time(sync_mutex_);

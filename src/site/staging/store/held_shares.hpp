@@ -31,8 +31,9 @@ class HeldShares {
 
   explicit HeldShares(const ChunkStore& chunks) : chunks_(chunks) {}
 
-  // reserve() and count() replace the holder's earlier figures. reserve() returns the bytes that `room_after` allows.
+  // Replaces what the holder had with a reservation, and returns its size: at most what `room_after` returns.
   std::uint64_t reserve(const Wish& wish, const std::function<std::uint64_t(const Use&)>& room_after);
+  // Replaces what the holder had with the `stored` chunks.
   void count(const std::string& holder, const ChunkOwner& party, std::vector<ContentHash> stored);
   void drop(const std::string& holder);
   Use use_of(const ChunkOwner& party) const;

@@ -97,7 +97,8 @@ void ChunkReceiver::ask_again(const PeerChunk& chunk) {
     listener_of_(transfer).on_lost(transfer.run, chunk.hash, ReasonCode::chunk_damaged);
 }
 
-// Results are told first, so that a pull can give the chunk up before later() pauses its peer. Inputs are told last.
+// Handles a chunk that could not be stored. Runs that pull results hear of it first: if they give the chunk up, later()
+// need not pause the downloads from its peer.
 void ChunkReceiver::ask_later(const PeerChunk& chunk, const Error& why) {
   const auto tell = [&](BundleSide side) {
     for (const auto& transfer : downloads_.waiting_for(chunk)) {

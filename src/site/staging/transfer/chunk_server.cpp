@@ -21,7 +21,7 @@ void ChunkServer::serve(const SiteName& peer, const ChunkGet& get) {
 
 void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   auto& sender = context_.seams.sender;
-  if (context_.seams.directory.collects_anew(get.run)) return;  // the peer asks again
+  if (context_.seams.directory.collects_anew(get.run)) return;  // not ready after a restore; the peer asks again
   const auto place = context_.rights.readable_place(peer, get);
   if (!place) {
     sender.send(peer, ChunkMissing{get.request, get.hash, ReasonCode::chunk_not_of_run});
@@ -31,7 +31,7 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
   auto frame = doubtful || place->is_part() ? frame_at(*place, context_.chunks) : context_.chunks.load(get.hash);
   const bool is_gone = !frame.ok() && frame.error().kind != ErrorKind::internal;
   if (is_gone && get.side == BundleSide::outputs) {
-    recollector_.recollect(get.run);  // another request may have rebuilt it already
+    recollector_.recollect(get.run);  // rebuilds the chunk from the run's files, unless that was just done
     frame = frame_at(*place, context_.chunks);
   }
   if (frame.ok()) {

@@ -70,7 +70,7 @@ class Puller : public ChunkListener {
   void on_not_stored(const RunKey& run, const ContentHash& hash, const Error& why) override {
     const auto op = pulls_.find(run);
     if (op == nullptr || why.kind != ErrorKind::internal) return;
-    op->disk_failures = std::max(op->disk_failures, ++op->unstored[hash]);  // shared, so later chunks give up at once
+    op->disk_failures = std::max(op->disk_failures, ++op->unstored[hash]);  // the worst count applies to all chunks
     if (op->disk_failures >= disk_failures_max)
       do_without(run, hash, quoting(ReasonCode::file_not_stored, "error", reason_of(why)));
   }

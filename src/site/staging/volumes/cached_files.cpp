@@ -92,8 +92,6 @@ std::optional<std::string> CachedFiles::read(const ContentHash& chunk) {
   return pieces != nullptr ? read(*pieces, chunk) : std::nullopt;
 }
 
-// --- Sharing files --------------------------------------------------------------------------------------------------
-
 const CachedFiles::Piece* CachedFiles::find_equal(const VolumeEntry& file, const FileContent& content) {
   const auto* pieces = content.chunks.empty() ? nullptr : pieces_of(content.chunks.front().hash);
   if (pieces == nullptr) return nullptr;
@@ -122,8 +120,6 @@ bool CachedFiles::link_equal(const VolumeEntry& file, const FileContent& content
   }
   return ::linkat(files_.get(), part_.list.entries[equal->entry].path.c_str(), folder, name, 0) == 0;
 }
-
-// --- Giving up space ------------------------------------------------------------------------------------------------
 
 // Where the file system can't make holes, a file of several chunks keeps its space until the volume is removed.
 void CachedFiles::release(const Pieces& pieces) {

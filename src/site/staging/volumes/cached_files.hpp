@@ -17,7 +17,7 @@ namespace hansa::staging {
 
 struct ChunkPlaces {
   std::vector<ContentHash> parts;
-  std::unordered_map<std::uint64_t, std::uint32_t> part_of;  // by sample_of(): the first part that names the chunk
+  std::unordered_map<std::uint64_t, std::uint32_t> part_of;  // hash prefix -> first of `parts` that lists the chunk
 };
 
 // Reads a chunk from the subfolder `chunks` of a cached volume.

@@ -109,7 +109,7 @@ class FilesFiller : private VolumeFill {
   const VolumeIndex& index_;
   std::shared_ptr<const ChunkPlaces> places_;
   std::vector<VolumeCache::Relative> relatives_;
-  std::unordered_set<std::uint64_t> read_;  // by sample_of()
+  std::unordered_set<std::uint64_t> read_;  // the first 8 bytes of the hash of each chunk read so far
 };
 
 }  // namespace

@@ -61,7 +61,7 @@ class LinkFiller : private VolumeFill {
     return cache.reserve(entry_, bytes, 0, bytes - std::min(bytes, tree_bytes(folder_)));
   }
 
-  // Writes rclone's list elsewhere and renames it, because an earlier attempt may have left a symlink of that name.
+  // Writes the object names for rclone. The file is renamed into place, as an earlier rclone may have left a symlink.
   Status write_names() {
     if (auto made = make_folder(folder_); !made) return made.error();
     const auto draft = entry_.folder + "/names";
@@ -80,7 +80,7 @@ class LinkFiller : private VolumeFill {
     return file_error(ReasonCode::path_not_written, "names", errno);
   }
 
-  // A user's object store may send more than it listed, so watch the folder's size, in at most a tenth of the time.
+  // An object store may send more than it listed, so measure the folder. Measuring takes at most a tenth of the time.
   bool keeps_to_its_room() {
     constexpr std::uint64_t slack_bytes = 64u << 20;
     if (const auto began = boot_now(); began >= measure_at_) {
@@ -106,7 +106,7 @@ class LinkFiller : private VolumeFill {
     return ran || download.is_stopped() ? source_.may_go_on() : failure(ran.error().text);
   }
 
-  // Bad keys and missing objects are refusals, as at any host. Other errors are internal: another host may succeed.
+  // Bad keys and missing objects would fail at any host, so they are refusals. After other errors another host may try.
   Error failure(const std::string& printed) const {
     const auto place = link_.address.url();
     for (const char* code : {"InvalidAccessKeyId", "SignatureDoesNotMatch", "AccessDenied", "Forbidden"}) {

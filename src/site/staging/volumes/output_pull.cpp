@@ -5,7 +5,8 @@
 namespace hansa::staging {
 namespace {
 
-// Only chunks of the job's own volumes are skipped. Otherwise a host could claim any data of the user by its hash.
+// Fetches an output volume from its host. It skips only chunks of the job's own volumes, or a host could put any of the
+// user's data into the volume just by naming its hash.
 struct OutputPull {
   VolumeDownload& download;
   UserVolumes& store;

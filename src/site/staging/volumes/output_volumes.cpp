@@ -48,7 +48,7 @@ MadeDatasets OutputVolumes::make(const CollectOutputs& command, const Pack& pack
   return made;
 }
 
-// Done before the run's end is reported, so that bids for the next job see it cached. A failure only costs a fetch.
+// Caches the volume before the run's end is reported, so bids for the next job count on it. Errors only cost a fetch.
 void OutputVolumes::copy_to_cache(const CollectOutputs& command, const Volume& volume,
                                   const std::atomic<bool>& cancelled) {
   VolumeDownload nothing(seams_.sender, command.origin, {});

@@ -186,8 +186,9 @@ std::uint64_t UserVolumes::used_bytes() {
   return chunk_bytes_ + draft_bytes_;
 }
 
-// Drafts are not counted when chunks are stored, since they become those chunks. A user may take at most half of the
-// disk space that everything else leaves. A refusal also deletes the chunks that belong to no volume.
+// Checks that `bytes` more fit the user's quota, and half of the disk space that everything else leaves. Unless
+// `is_draft`, uploaded files (drafts) don't count, since they turn into the new chunks. A refusal also deletes the
+// chunks that belong to no volume.
 Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
   if (auto made = make_folder(chunks_folder()); !made) return made.error();
   bytes = std::max(bytes, file_overhead_bytes);

@@ -34,8 +34,8 @@ std::uint64_t kept_chunk_bytes(const VolumeCache::Entry& entry) {
   return bytes;
 }
 
-// True for an image for Kubernetes pods that release 0.3.0 cached without inspecting it, or that was marked `closed` to
-// pods: the current settings may allow it.
+// True for an image cached for Kubernetes that must be inspected again. Either release 0.3.0 cached it uninspected, or
+// a file `closed` marks it as refused for pods, and the settings may allow it now.
 bool must_be_prepared_again(const VolumeCache::Entry& entry) {
   const auto lacks = [&](const char* name) {
     const auto path = entry.files_folder() + name;

@@ -46,7 +46,7 @@ class VolumeCache final : public VolumeEstimator {
     std::uint64_t file_bytes = 0;
     std::uint64_t chunk_bytes = 0;
     std::int64_t used_ns = 0;
-    std::unordered_set<std::uint64_t> chunks;  // in chunks/, by sample_of()
+    std::unordered_set<std::uint64_t> chunks;  // the first 8 bytes of the hash of each chunk in chunks/
     std::shared_ptr<const ChunkPlaces> places = std::make_shared<ChunkPlaces>();
     std::string base{};              // the folder of an earlier version, which is charged for the shared files
     std::uint64_t shared_bytes = 0;  // the size of those shared files

@@ -91,7 +91,7 @@ Status VolumeDownload::keep(std::span<ChunkData> chunks) {
   return success();
 }
 
-// Drops data beyond two windows, because that much can't have been requested.
+// Queues a chunk. Drops it if the queue holds twice what may be requested at once, so a peer can't fill the memory.
 void VolumeDownload::on_data(ChunkData data) {
   const std::lock_guard lock(mutex_);
   if (inbox_.bytes > 2 * window_bytes || inbox_.chunks.size() > 2 * window_chunks) return;

@@ -46,7 +46,7 @@ std::uint64_t VolumeCache::idle_bytes() const {
   const std::lock_guard lock(mutex_);
   const auto pinned = pinned_volumes();
   std::uint64_t bytes = 0;
-  std::uint64_t in_use = 0;  // files of idle volumes that volumes in use share, and keep
+  std::uint64_t in_use = 0;  // bytes that eviction would not free, since a volume in use has hard links to them
   for (const auto& entry : entries_) {
     if (!entry->is_filling && !pinned.contains(entry->hash)) {
       bytes += own_file_bytes(*entry);

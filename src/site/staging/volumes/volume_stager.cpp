@@ -37,7 +37,8 @@ void VolumeStager::join_transfer(Order order) {
   queue.submit([this, number, &transfer] { carry_out(number, transfer); });
 }
 
-// Waiting orders start over if the transfer was stopped before they joined, or if only its own run lost access.
+// Runs the transfer, and then continues or fails the orders that wait for it. An order tries again if the transfer was
+// stopped, or if it was made in the name of another run, which has lost access to the volume.
 void VolumeStager::carry_out(std::uint64_t number, Transfer& transfer) {
   const auto filled =
       fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,

@@ -35,7 +35,7 @@ void Volumes::stop() {
   outputs_.stop();
 }
 
-// The first run is a minute after the start, so that the volumes of stored runs are pinned before anything is evicted.
+// Collects garbage once a minute, but not at the start: the volumes of runs in the journal must be pinned first.
 Instant Volumes::tidy(Instant now) {
   if (now < tidy_due_) return tidy_due_;
   store_.collect_garbage();
@@ -177,11 +177,12 @@ bool Volumes::hosts_run_with_volume(const SiteName& site, const VolumeGet& get) 
   return seams_.directory.is_host(site, get.run) && seams_.job_names(get.run.job, get.volume);
 }
 
-// The grant outlasts the run that earned it, because other tasks may wait for the same transfer.
+// Returns the store from which the peer may read the volume. Its permission outlasts the run that asked first, because
+// other runs at that host may wait for the same transfer.
 Result<const UserVolumes*> Volumes::holder_for(const SiteName& from, const VolumeGet& get) {
   if (const auto* made_here = outputs_.holder_for(from, get)) return made_here;
   const bool is_host = hosts_run_with_volume(from, get);
-  // Stop a copy whose user is suspended. This error makes runs that share the transfer retry in their own names.
+  // Stop a transfer that a now suspended user asked for. On this error, runs that wait for it ask again themselves.
   if (get.run == RunKey{} && !seams_.may_go_on(user_who_offered(from, get.volume)))
     return not_found(ReasonCode::chunk_not_of_run);
   const std::lock_guard lock(mutex_);
@@ -223,7 +224,7 @@ Result<VolumeState> Volumes::offer(const SiteName& site, const VolumeOffer& mess
   auto& grant = grants_[{site, message.volume.hash}];
   grant.used = boot_now();
   grant.offered_by = message.user;
-  grant.lasts = std::chrono::hours(24);  // the copy may wait behind others
+  grant.lasts = std::chrono::hours(24);  // the site may queue this transfer behind others
   const auto before = grant.answers;
   for (int tries = 0; tries < 5 && !is_stopping_; ++tries) {
     lock.unlock();

@@ -14,7 +14,7 @@
 namespace hansa::staging {
 namespace {
 
-// This marker is created last. It names the run, because the job's inputs may contain an earlier run's copy.
+// The marker of a complete copy of the workspace. It names the run, as the inputs may hold an earlier run's marker.
 std::string mark_of_whole_copy(const RunKey& run) {
   return workspace_folder + ("/" + file_name(run));
 }
@@ -81,7 +81,7 @@ Result<ContentHash> WorkspacePacker::pack(const Result<std::string>& work, const
     return cancelled ? internal_error(ReasonCode::transfer_cancelled) : success();
   });
   auto hash = pack_volume({.folder = workspace_files, .root = root->get(), .is_home = true}, limits, sink, known);
-  // A host renames a work folder before it deletes it. Detect that, or the files would count as deleted by the job.
+  // Fail if the host began to delete the work folder, which it renames first. The save would otherwise lack files.
   struct stat opened {
   }, named{};
   if (::fstat(root->get(), &opened) != 0 || ::stat(work->c_str(), &named) != 0 || opened.st_dev != named.st_dev ||

@@ -15,7 +15,7 @@ namespace hansa::staging {
 
 class WorkspaceSaves {
  public:
-  // The version is 0 for a run that never got its workspace.
+  // Gets the saved volume. Its version is 0 if the run never got its workspace.
   using Done = std::function<void(Result<Volume>)>;
 
   WorkspaceSaves(const VolumeOptions& options, const VolumeSeams& seams, VolumeStore& users, OutputVolumes& outputs)
