@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Call this before `host` handles the event. The run's state then shows a repeated event, which is not logged again.
+// Logs the event. Call this before `host` handles it: only then does the run's state tell a new event from a repeat.
 void log_run(const Host& host, const BackendEvent& event);
 
 // Logs each problem or warning of the cluster once when it begins, however often the backend reports it.

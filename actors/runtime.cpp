@@ -65,7 +65,6 @@ class StatefulAdapter final : public AdapterShell {
   bool is_ticking_ = false;
 };
 
-// Runs one call on a thread of its own, and then ends.
 class AdapterWorker final : public AdapterShell {
  public:
   using AdapterShell::AdapterShell;
@@ -175,8 +174,8 @@ class AdapterSupervisor final : public Actor {
   std::map<AdapterKey, caf::actor> actors_;
 };
 
-// Controller and link share their threads. Each hand-over between threads costs a wake-up: where cores are few, one
-// thread for both is quicker than two.
+// The number of threads that the controller actor and the link actor share. Passing a message between threads costs a
+// wake-up, so with few cores one thread is faster than two.
 std::size_t shared_threads() {
   return std::thread::hardware_concurrency() > 2 ? 2 : 1;
 }

@@ -13,7 +13,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// How long a new shard waits for the other pods: briefly as a rule, and long for a pod that is expected to save too.
+// How long to wait for the other pods' shards after one pod has saved. The long wait applies if more are expected.
 constexpr std::int64_t short_patience_us = 5'000'000, long_patience_us = 300'000'000;
 
 enum class EmptyFolders { kept, dropped };
@@ -135,8 +135,8 @@ bool CheckpointShards::take(std::size_t pod, Channel& channel, std::uint64_t fre
   return true;
 }
 
-// Only new files make a shard new, not new folders. The exception is a pod that has no files left: it has handed its
-// shard to pod 0 at the end of a step.
+// A shard counts as changed only if a file has arrived; a new folder is not enough. It also counts as changed if its
+// pod has no files left, which means that the pod has handed them to pod 0 at the end of a job step.
 void CheckpointShards::note_state(std::size_t pod, const StateFiles& files) {
   auto& shard = shards_[pod];
   shard.confirmed = 0;
@@ -150,8 +150,8 @@ void CheckpointShards::note_state(std::size_t pod, const StateFiles& files) {
   }
 }
 
-// Ranks don't finish at the same moment, and in many jobs only one of them saves. A pod that has saved nothing counts
-// as slow, until the others have saved each of their new files again: they have gone on without it.
+// Decides which pods the checkpoint waits for. Ranks finish at different times, and in many jobs only one saves. So a
+// pod that has never saved is waited for only until the other pods have saved each of their new files a second time.
 void CheckpointShards::begin_round() {
   const auto has_new_file = [](const Shard& shard) {
     return std::ranges::any_of(shard.files, [](const auto& file) { return file.second == Saved::once; });
@@ -164,7 +164,7 @@ void CheckpointShards::begin_round() {
     shard.is_awaited =
         shard.is_new ? !shard.files.empty() && shard.size.is_partial(growth) : shard.has_saved || !have_gone_on;
   }
-  // The wait counts from the first real shard: a much larger file restarts it, since the first may have been a log.
+  // A much larger file restarts the wait for the other pods, since the earlier file may have been a log, not a shard.
   if (new_since_us_ == INT64_MAX || growth > ShardSize::tolerance * growth_) {
     new_since_us_ = boottime_us();
     growth_ = growth;

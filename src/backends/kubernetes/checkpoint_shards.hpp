@@ -35,8 +35,8 @@ class CheckpointShards {
   std::int64_t round_due(std::int64_t now_us) const;
   void note_idle(std::size_t pod, bool is_idle) { shards_[pod].is_idle = is_idle; }
   Status confirm(std::size_t pod, std::int64_t round);
-  // Call this before reporting the run's end. Removing a hard link later would change the file's ctime, and staging
-  // would then refuse the checkpoint.
+  // Deletes the pods' saved states. Call this before reporting the run's end: they are hard links to the checkpoint's
+  // files, so a later deletion would change those files' ctime, and staging would refuse the checkpoint.
   static void remove(const std::string& run_folder);
 
  private:
@@ -60,7 +60,7 @@ class CheckpointShards {
 
   const std::string run_folder_, checkpoint_;
   const std::string folder_ = run_folder_ + place_in_run;
-  std::atomic<std::int64_t> round_ = wall_ms() * 1'000;  // the clock keeps rounds above those of an earlier daemon
+  std::atomic<std::int64_t> round_ = wall_ms() * 1'000;  // from the clock, to exceed an earlier daemon's rounds
   std::atomic<std::int64_t> due_us_ = INT64_MAX, overdue_us_ = INT64_MAX;
 
   std::mutex mutex_;  // guards the folders of the last states, and the members below

@@ -1,5 +1,5 @@
 // ClaimIndex: which volumes are in the site's PersistentVolumeClaim. The daemon can't mount the claim, so it keeps a
-// small file for each volume. Pods verify the entries: a wrong one costs a start, but never gives a job partial data.
+// small file for each volume. Pods check the claim themselves, so a wrong entry delays a job but gives it no bad data.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ class ClaimIndex {
   // Writes the volume's entry, and marks the volume as used now.
   void note(const ClaimedVolume& volume, bool whole) const;
   void forget(const std::string& name) const;
-  // The volumes that are incomplete or have left the cache, then the least recently used until `room_bytes` are freed.
+  // Picks unused volumes to delete: incomplete ones, those gone from the cache, then the oldest to free `room_bytes`.
   std::vector<ClaimedVolume> to_remove(const std::set<std::string>& in_use, std::uint64_t room_bytes) const;
 
  private:

@@ -24,7 +24,8 @@ bool PodSupervisor::may_have_other_daemon(const SeenPod& pod) {
   return other.answers.value_or(true);
 }
 
-// Holds commands back until tend() has deleted the earlier pods. Events wait until the site has sent its first command.
+// Holds commands back until tend() has deleted the earlier pods, and reports why they wait. It reports nothing before
+// the first command, because the site does not listen for events until then.
 void PodSupervisor::await_earlier_pods() {
   if (in_charge() || !has_waiting()) return;
   LoadReported waiting;

@@ -1,7 +1,7 @@
-// FailingNodes: the nodes on which starts have failed lately. Pure: time is an argument.
+// FailingNodes: the nodes on which starts have failed lately. It does no I/O, and the caller passes the current time.
 //
 // Problem: a broken node is the emptiest, so it attracts every pod. But a broken job must not close the cluster.
-// Idea: a failure that the job may have caused keeps only that job away, until it starts on another node.
+// Idea: if the job may be at fault, only that job avoids the node. Once the job starts elsewhere, all jobs avoid it.
 #pragma once
 
 #include <set>

@@ -22,7 +22,7 @@
 namespace hansa::kubernetes {
 namespace {
 
-// Opens the programs of every architecture, because nodes of any kind may join later. Only a declared pool needs them.
+// Opens the pod programs of all architectures, as any node may join later. Missing ones fail only a declared pool.
 Status open_all_programs(const BackendSettings& settings, Cluster& cluster) {
   const auto shim = find_shim(settings.shim_path);
   if (!shim) return shim.error();
@@ -174,7 +174,7 @@ std::vector<std::string> obstacles_in_cluster(const BackendSettings& settings) {
   return obstacles;
 }
 
-// Compares the priorities of two dry runs. A full quota hides them, and the lent class then counts as lower.
+// Whether lent pods get a lower priority than others, by a dry run of each. Assumes so if the cluster refuses either.
 bool lends_at_lower_priority(const Cluster& cluster, const PodPool& pool, const BackendSettings& settings) {
   const auto& name = settings.own.of<KubernetesSettings>().lend_priority_class;
   if (name.empty()) return false;

@@ -32,7 +32,7 @@ void PodSupervisor::on(const StopRun& command) {
   tell_never_started(key);
 }
 
-// Pods start only when this daemon grants it, so the host wins even if the claim can't be written to the disk.
+// No pod starts without this daemon's grant. So the host wins the start claim even if it can't write it to the disk.
 void PodSupervisor::on(const ClaimRun& command) {
   const auto& key = command.run;
   const auto status = status_on_disk(key);
@@ -74,7 +74,7 @@ bool PodSupervisor::stop_stray(const RunKey& run) {
     claim_for_host(run);
     return false;
   }
-  loop_.post([this, run] { end_run(run, StopRequest::cancelled); });  // the end must come after this returns
+  loop_.post([this, run] { end_run(run, StopRequest::cancelled); });  // deferred until StrayRuns awaits the end
   return true;
 }
 
@@ -110,7 +110,7 @@ void PodSupervisor::look_at_granted(const RunKey& key, PodRun& run) {
   if (first.report.started_ms > 0 && !std::exchange(run.told_started, true))
     tell(RunStarted{.run = key, .at = start_of(key)});
   for (auto& pod : run.pods) {
-    // After a restart of this machine, the lease is read too early by up to twice the skew.
+    // After a reboot of this machine the lease's end comes from the wall clock, and may be early by twice clock_skew.
     const auto lease = pod.is_silent(now()) ? known_.at(pod.name).link->longest_lease_us() : std::nullopt;
     pod.dead_by = lease ? Instant{Duration(*lease)} + 2 * settings_.clock_skew : end_of_time;
   }

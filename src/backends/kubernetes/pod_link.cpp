@@ -99,7 +99,7 @@ void PodLink::hear(const Report& report) {
   reported_.notify_all();
 }
 
-// The lease is converted to the pod's clock. The pod read that clock before now, so a delay only shortens the lease.
+// Converts the lease's end to the pod's clock. `pod_clock_us` is slightly old, which can only shorten the lease.
 Orders PodLink::orders_for(const std::string& instance, std::int64_t pod_clock_us) {
   auto given = orders();
   if (!given.granted.empty() && given.granted != instance) return {.dismissed = true};
@@ -162,7 +162,7 @@ void PodLink::take_checkpoint(Channel& channel) const {
   channel.send({});
 }
 
-// A job that is ending does not answer. Its results then bring the workspace, and the pod's dismissal ends the wait.
+// If the job is ending, its pod sends the workspace with the results instead. The wait then ends when it is dismissed.
 Status PodLink::fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled) {
   std::unique_lock lock(mutex_);
   const auto round = workspace_round_ = std::max(boottime_us(), workspace_round_ + 1);
@@ -185,13 +185,13 @@ void PodLink::take_workspace(Channel& channel) const {
     end_pulling(channel);
 }
 
-// If joining the shards fails, the pod gets no answer and the round stays due.
+// Receives a pod's confirmation that its checkpoint shard is unchanged. It gets no reply if joining the shards fails.
 void PodLink::take_confirmation(Channel& channel) const {
   const auto answer = channel.receive_fields();
   if (answer && place_.shards && place_.shards->confirm(place_.index, answer->number("round"))) channel.send({});
 }
 
-// An agent sends its last checkpoint before its results, so the results confirm its shard for all later rounds.
+// An agent sends its last checkpoint before its results. So once results arrive, the pod's shard can't change any more.
 Status PodLink::take_results(Channel& channel) const {
   PullOptions options{.only_newer = !is_first(), .is_synced = true, .free_bytes_min = place_.free_bytes_min};
   auto pulled = place_.shards ? place_.shards->confirm(place_.index, last_round) : success();

@@ -40,9 +40,8 @@ class PodLink {
   // Sets the pod's orders, except for the lease and the signals, which are read from the run's folder.
   void give(Orders orders);
   void wake() const { ::eventfd_write(wake_.get(), 1); }
-  // The latest end of a lease that the pod was told, in this machine's boot time. The run's own lease may be later.
+  // The latest lease end that was sent to the pod, in this machine's boot time. The run may have a newer lease by now.
   std::optional<std::int64_t> longest_lease_us() const;
-  // Asks the pod's agent to connect `stream` to an exec in the job.
   void ask_for_exec(Fd stream);
   // Waits until the run's folder has the pod's current workspace. Fails if the pod is silent for `patience`.
   Status fetch_workspace(std::chrono::milliseconds patience, const std::atomic<bool>& cancelled);

@@ -80,7 +80,7 @@ class PodPlanner {
     if (command_.request->wishes.rental.empty()) plan_.priority_class = own.lend_priority_class;
   }
 
-  // The spec loses its socket and secret: the agent serves the job's socket, and the secret stays with the daemon.
+  // Rewrites the spec's paths for the pod. It drops the socket, which the agent serves, and the daemon's run secret.
   void move_spec_into_pod() {
     spec_.work_folder = in_pod::work;
     spec_.tmp_folder = in_pod::tmp;
@@ -191,7 +191,7 @@ class PodPlanner {
     return success();
   }
 
-  // A pod sees only its own devices, numbered from 0. It gets none of its user's session, even at the job's own site.
+  // A pod sees only its own devices, numbered from 0. The submitter's session variables are dropped, even at home.
   void set_environment(const Pool& pool) {
     auto& devices = command_.allocation.nodes.front().accelerators;
     devices.resize(plan_.per_node.accelerators);

@@ -20,7 +20,7 @@ struct PodPlan {
   std::string job = {};
   std::string payer = {};
   std::string image;
-  bool asks_registry = false;  // even if the node has the image: another user's login may have pulled it
+  bool asks_registry = false;  // always pull: the node's cached copy may be another user's private image
   NodeResources per_node;
   std::size_t pods = 1;
   RunView view = {};                      // the sources of its mounts are paths in the agent's container

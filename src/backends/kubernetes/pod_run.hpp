@@ -1,4 +1,4 @@
-// A run in pods: what is known of it, and what follows from that. Pure: time is an argument.
+// The state of a run's pods, and the decisions that follow from it. No I/O; the caller passes the current time.
 #pragma once
 
 #include <memory>

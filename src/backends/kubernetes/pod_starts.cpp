@@ -104,7 +104,7 @@ void PodSupervisor::ask_for_pod(RunPod& pod) {
   pod.ask_warnings_at = now() + std::chrono::minutes(2) + pod_silence;  // the kubelet retries within two minutes
   calls_.ask_warnings(name, [this, name](const ApiReply& reply) {
     learn(name, [&](PodRun&, RunPod& asked) {
-      // A warning that was not repeated no longer applies. The node may be pulling a large image by now.
+      // Unchanged events mean that the last warning was not repeated and is over. The node may be pulling the image.
       const auto events = reply.ok() ? reply.body.value("items", Json()).dump() : "";
       asked.refusal = std::exchange(asked.events, events) == events ? "" : latest_warning(reply.body);
     });
@@ -152,7 +152,7 @@ static std::string where_scheduled(const PodRun& run) {
   return run.pool + "[" + compact_host_list(nodes) + "]";
 }
 
-// On a full disk the host's claim is not written. That is safe, because no pod can be granted the start either.
+// claim_for_host() may fail on a full disk. The run still can't start, because a grant must be written to disk too.
 void PodSupervisor::fail_start(const RunKey& key, const Reason& cause) {
   const auto why = with_claim_named(key, cause);
   const auto where = runs_.contains(key) ? where_scheduled(runs_.at(key)) : "";

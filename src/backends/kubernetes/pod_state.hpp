@@ -39,7 +39,6 @@ PodState state_of_pod(const Json& pod);
 std::string pod_name(const Json& pod);
 
 bool is_over_quota(const ApiReply& reply);
-// Whether the refusal is transient, so that the same request may succeed later.
 bool is_transient_refusal(const ApiReply& reply);
 std::string latest_warning(const Json& events);
 

@@ -45,7 +45,7 @@ void steer_by_nodes(const Steering& steering, Json& affinity) {
   for (auto& term : terms) exclude_nodes(steering.places.barred, term);
 }
 
-// For a site that may not list nodes: the pod prefers hosts of pods that were planned for its node, and avoids others.
+// Without node names, steer by this site's other pods: towards those planned for the same node, and away from the rest.
 void steer_by_pods(const Steering& steering, const Json& labels, Json& affinity) {
   std::vector<std::string> places;
   for (const auto node : steering.planned) places.push_back(place_in(steering.pool, node));

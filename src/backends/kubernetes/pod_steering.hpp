@@ -15,7 +15,6 @@ struct Steering {
   PoolPlaces places;
   std::set<std::string> shunned = {};  // nodes that the scheduler should choose last
 
-  // The name of the pool's node with this number; empty if it is not known.
   std::string node_at(std::uint32_t number) const { return number < places.nodes.size() ? places.nodes[number] : ""; }
   bool needs_new_node() const;
 };

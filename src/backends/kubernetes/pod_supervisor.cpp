@@ -181,7 +181,7 @@ void PodSupervisor::on_report(const std::string& name, const std::string& instan
   });
 }
 
-// A pod that was never seen does not count as gone before the grant: it may have been created after the list was made.
+// A pod that is missing from `pods` is gone, unless it is so new that it may have been created after the list was made.
 void PodSupervisor::on_pods(const std::map<std::string, Json>& pods) {
   has_listed_pods_ = true;
   std::erase_if(seen_, [&](const auto& each) { return !pods.contains(each.first); });
@@ -226,7 +226,7 @@ void PodSupervisor::look_at(const RunKey& key) {
   look_at_unclaimed(key, found->second);
 }
 
-// Tells a run's pod the daemon's address, and deletes a pod without a run: by force if its node does not answer.
+// Gives a run's pod the daemon's current address, or deletes a pod that has no run, by force if the deletion hangs.
 void PodSupervisor::tend(const std::string& name, SeenPod& pod) {
   const bool is_witness = name.ends_with(witness_suffix) && known_.contains(name.substr(0, name.rfind(witness_suffix)));
   if (is_witness || now() < pod.change_at) return;
@@ -238,7 +238,8 @@ void PodSupervisor::tend(const std::string& name, SeenPod& pod) {
     pod.unwanted_since = std::min(pod.unwanted_since, now());
     const bool is_stuck = now() - pod.unwanted_since > settings_.grace + 2 * results_grace;
     if (pod.state.is_deleted && !is_stuck) return;
-    calls_.remove(name, is_stuck && in_charge());  // force would hide whether an earlier daemon's pod is dead
+    // A forced deletion gives no proof that the pod is dead. A daemon that waits for earlier pods needs that proof.
+    calls_.remove(name, is_stuck && in_charge());
   }
   pod.change_at = now() + std::chrono::seconds(5);
 }

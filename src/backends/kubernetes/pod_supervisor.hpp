@@ -45,7 +45,6 @@ struct Cluster {
   SiteFile site_file = {};
   bool is_new_folder = false;  // pods of an earlier state folder may live; site_file is written once they are gone
 
-  // Takes the pools for whose architecture there are programs, and warns of the others.
   void take_pools(FoundPools found);
   const PodPrograms& programs_of(const PodPool& pool) const {
     return programs.at(std::string(architecture_of(pool.pool)));
@@ -98,7 +97,7 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   void fail_start(const RunKey& key, const Reason& cause);
 
   // pod_claims.cpp
-  // Returns the folders that the run's pods may then pull.
+  // Swaps the run's pods for a filler pod if the claim lacks a volume. Returns the folders that the pods may fetch.
   std::vector<std::string> put_filler_first(PodRun& run, const PodPlan& plan, const PodPool& pool);
   // Returns true if the run waits for another run's filler, or was prepared anew. `run` is invalid in the second case.
   bool look_at_claim(const RunKey& key, const PodRun& run);
@@ -148,7 +147,6 @@ class PodSupervisor final : public ShimBackend, public WorkspaceMirror {
   void take_up_granted_runs();
   void keep(const RunKey& key, PodRun run, const std::vector<std::string>& volumes);
   void drop(const RunKey& key);
-  // Applies `change` to the pod if it still belongs to a run, and then calls look_at() for that run.
   void learn(const std::string& name, const std::function<void(PodRun&, RunPod&)>& change);
   void keep_use(const RunKey& run, const Report& report);
   void on_report(const std::string& name, const std::string& instance, const Report& report);

@@ -49,7 +49,7 @@ void PodSupervisor::try_job() {
   };
   calls_.ask("trial", try_pools, [this](const ApiReply& reply) {
     if (reply.ok()) return trials_.ended({});
-    // A cluster that admits only some registries refuses the made-up image, but may accept the images of real jobs.
+    // The trial pod may name a fake image, which a cluster with a registry allowlist refuses. Real jobs may still work.
     const bool is_open = is_transient_refusal(reply) || reply.problem.find("image.invalid") != std::string::npos;
     trials_.ended(is_open ? incomplete_trial(said(reply.problem)) : failed_trial(said(reply.problem)));
   });

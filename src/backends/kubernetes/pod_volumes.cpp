@@ -31,7 +31,7 @@ bool has_without_links(const std::string& folder, const std::string& part) {
 
 }  // namespace
 
-// The name in the claim is that of the cache's folder, which is random and whose files never change.
+// In the claim a volume is named after its folder in the daemon's cache. That name is never reused for other files.
 Result<std::string> place_volume(const StagedVolume& staged, const std::string& part, const SiteName& site,
                                  PodPlan& plan) {
   constexpr std::uint64_t block_bytes = 4'096;

@@ -38,7 +38,7 @@ std::uint32_t usual_user_of_pods(const KubernetesSettings& settings) {
   return user_of_pods(template_of_pool(settings, "*"));
 }
 
-// Images count as writable only for root, because only root can write to a container's top folder.
+// Writable images are offered only if jobs run as root, because other users can't write to a container's "/".
 std::vector<std::string> labels_of_views(const std::vector<PodPool>& pools) {
   std::vector<std::string> labels{setup_label, entrypoint_label, environment_files_label};
   const auto has_root = [](const PodPool& pool) { return user_of_pods(pool.pod_template) == 0; };

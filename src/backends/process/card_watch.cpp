@@ -16,7 +16,6 @@
 namespace hansa {
 namespace {
 
-// A card that has appeared takes the first number that has no card.
 void add_new_cards(const Cards& present, Cards& known) {
   for (const auto& card : present) {
     const auto is_it = [&](const Card& each) {
@@ -40,7 +39,7 @@ std::string key_of_cards(const AcceleratorVendor& vendor, const std::vector<Pool
   return std::string(vendor.name) + "/" + std::to_string(count);
 }
 
-// If a card is missing, the list of the last start is kept. A card that reports no memory size keeps its earlier size.
+// Returns `earlier` if fewer cards are present now, so that the remaining cards keep their numbers.
 Cards cards_at_start(const AcceleratorVendor& vendor, const Cards& earlier) {
   make_missing_devices(vendor, this_machine());
   auto present = find_cards(vendor, this_machine());

@@ -41,7 +41,7 @@ class CardWatch {
   void job_takes(const RunKey& run, const std::string& vendor, std::vector<std::uint32_t> numbers);
   // Takes over the faults that the run's wrapper has seen. Returns whether any of its cards is faulty.
   bool job_ended(const RunKey& run, const UseReport& report);
-  // Counts how a run has ended. A card on which jobs keep failing then leaves the offer.
+  // Records the run's outcome for each of its cards. A card on which jobs keep failing is no longer offered.
   void count(const RunKey& run, const RunCards& cards, const Outcome& outcome);
 
   std::vector<CardState> cards() const;
@@ -51,7 +51,7 @@ class CardWatch {
   struct Watched {
     Cards cards;  // by number; a card that was never seen has no id
     bool has_hung = false;
-    std::set<std::uint32_t> jobs_ended_on = {};  // cards whose job ended during this reading, which may show its memory
+    std::set<std::uint32_t> jobs_ended_on = {};  // cards whose job just ended, so its memory may still show as used
   };
   using Vendor = const AcceleratorVendor*;
   struct Job {

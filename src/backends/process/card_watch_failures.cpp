@@ -19,7 +19,7 @@ void CardWatch::count(const RunKey& run, const RunCards& cards, const Outcome& o
   failing_.ended({run, cards.user, outcome, cards.vendor, cards.own_ids}, {wall_ms()});
 }
 
-// A job may run for days, so its cards count as working as soon as it has outlived EarlyFailures::soon.
+// A job may run for days, so its cards count as working once it has run for EarlyFailures::soon, not only at its end.
 void CardWatch::count_survivors() {
   const std::lock_guard lock(mutex_);
   const WallTime now{wall_ms()};

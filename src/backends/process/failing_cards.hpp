@@ -1,6 +1,6 @@
 // FailingCards: the cards of this machine that are out of the offer because jobs kept failing on them.
 //
-// It decides which card leaves, which card the probe tries, and which card returns. Time is an argument, and the caller
+// It decides which card leaves, which card the probe tries, and which card returns. The caller passes the time and
 // runs the probe. A file keeps the cards that are out, so that a restart does not put them back.
 #pragma once
 
@@ -33,10 +33,10 @@ class FailingCards {
   void worked(const Key& card, WallTime started, WallTime now);
   bool is_out(const Key& card) const { return out_.contains(card); }
 
-  // True for a withdrawn card after each probe_pause. Also true once after each failure on a suspect: a card that keeps
-  // failing while its neighbours have had no job, as on a quiet machine where every job gets the first card.
+  // Whether to test the card now. A withdrawn card is tested every probe_pause. A suspect is tested once after each
+  // failed job. A suspect is a card on which jobs keep failing while no other card has had a job to compare with.
   bool wants_probe(const Key& card, WallTime now) const;
-  // Returns whether a suspect has failed. The caller then probes a neighbour, and tells worked() if that one passes.
+  // Records a probe's verdict. True if a suspect failed: then probe a neighbour, and call worked() if that passes.
   bool probed(const Key& card, ProbeVerdict verdict, WallTime now);
   // Writes the file if it is out of date. Call this regularly, because a full disk may have refused the last write.
   void save();

@@ -66,7 +66,7 @@ bool JobIsolation::allows(ReasonId gap, const Reason& why_not) {
   return why_not.empty();
 }
 
-// Under root there is nothing more to lock or hide: the cgroups and the daemon's session belong to no job's user.
+// Keeps jobs from the daemon's cgroups and session bus. A root daemon needs no guard, as jobs run as other users.
 void JobIsolation::probe_session() {
   of_all_.hides_session = true;
   if (::geteuid() == 0) return;

@@ -41,7 +41,6 @@ class JobIsolation {
   std::vector<Reason> gaps_;
 };
 
-// Whether a logout would delete the shared memory of jobs here.
 bool logout_breaks_jobs(const ProcessSettings& own);
 
 }  // namespace hansa

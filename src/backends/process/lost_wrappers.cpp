@@ -51,7 +51,7 @@ std::map<pid_t, std::string> wrappers_on_machine() {
   return outermost;
 }
 
-// A path through /proc/PID/fd, which works even if the folder was moved. A new wrapper has not opened the folder yet.
+// Returns the wrapper's control folder as /proc/PID/fd/N, which survives a move; `started_with` if it is not open yet.
 std::string open_control_folder(pid_t pid, const std::string& started_with, const RunKey& run) {
   std::error_code gone;
   for (std::filesystem::directory_iterator file(path_in_proc(pid, "fd"), gone);
@@ -80,8 +80,8 @@ std::string LostWrappers::mark() const {
   return identity_.empty() ? "" : std::string(site_mark) + "=" + identity_;
 }
 
-// Wrappers of release 0.5.0 and older have no mark, so their path decides. It counts only in our own pid namespace,
-// because a container may use the same path for another site.
+// Wrappers of release 0.5.0 and older lack the site's variable, so the path of their control folder decides. The path
+// counts only in our own pid namespace, because a container may use the same path for another site.
 bool LostWrappers::is_of_this_site(pid_t pid, const std::string& control_folder) const {
   const ProcessEnvironment environment(pid);
   if (const auto site = environment.value_of(site_mark); !site.empty()) return site == identity_;

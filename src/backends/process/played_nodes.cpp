@@ -30,7 +30,7 @@ void name_played_nodes(RunSpec& spec) {
 void simulate_nodes(const Allocation& allocation, RunSpec& spec) {
   if (allocation.nodes.size() < 2) return;
   name_played_nodes(spec);
-  // Open MPI names its shared memory by the machine, so the ranks of two nodes would overwrite each other's.
+  // Turn off Open MPI's shared memory: it is named by the machine, so ranks of two simulated nodes would collide.
   if (spec.variable("OMPI_MCA_btl").empty()) spec.set_variable("OMPI_MCA_btl", "self,tcp");
   // A job in an image gets only the first node's devices, so its steps need no list.
   if (allocation.per_node.accelerators == 0 || !spec.mounts.image.empty()) return;

@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Call this after `spec.hidden` is set, which says whether the job has a private view.
+// Gives the job's nodes their names and devices. Set `spec.hidden` first: only a private view allows its own names.
 void simulate_nodes(const Allocation& allocation, RunSpec& spec);
 
 }  // namespace hansa

@@ -72,7 +72,7 @@ bool is_in_scope(const ScopeOrder& order) {
   return cgroup_of(std::to_string(order.process), "").ends_with("/" + order.name);
 }
 
-// The description names the weight, so that the next daemon can tell a daemon's weight from one that the operator set.
+// The slice's description records the CPUWeight that Hansa set. If the two differ later, the operator has changed it.
 std::string slice_description(std::uint64_t weight) {
   return "Hansa jobs (backend.nice asks for CPUWeight=" + std::to_string(weight) + ")";
 }

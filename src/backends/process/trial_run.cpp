@@ -72,7 +72,7 @@ void RunSupervisor::tell(BackendEvent event) {
   end_trial(ended->run, why_it_failed(ended->outcome, printed, settings_.environment_file));
 }
 
-// Root squash overrides the verdict: the trial may pass as `nobody`, although no job of a local user could run.
+// Root squash on the runs' folder fails even a trial that passed: it may work for `nobody`, but not for real users.
 void RunSupervisor::end_trial(const RunKey& run, const Reason& why_failed) {
   const auto read = [&](const char* name) { return read_file_at(control_of(run).get(), name, 1u << 20).value_or(""); };
   GuestTrial seen{

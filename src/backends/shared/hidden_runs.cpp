@@ -45,8 +45,8 @@ bool is_run_of_guest(const std::string& control_folder) {
 HiddenRuns::HiddenRuns(const RunFolders& folders)
     : root_(resolved_path(folders.root())), own_mounts_(mount_namespace_of(::getpid())) {}
 
-// A run can't return to the daemon's mount namespace, nor change its uid under an ordinary user's daemon. It can hide
-// its ancestors by killing its wrapper, or its mounts by chroot in a user namespace, so both are checked.
+// A job's process can't return to the daemon's mount namespace, nor change its uid if the daemon is not root. It can
+// hide its ancestry by killing its wrapper, or hide its mounts by a chroot. So both ancestry and mounts are checked.
 bool HiddenRuns::may_have(pid_t pid, uid_t uid) const {
   const bool is_user_of_runs = ::geteuid() == 0 ? uid != 0 : uid == ::geteuid();
   if (!is_user_of_runs || pid <= 0 || own_mounts_ == 0) return false;

@@ -18,7 +18,7 @@ Reason why_root_is_squashed(const std::string& folder, const Account& account) {
   if (!account.switch_user) return {};
   const auto path = folder + "/" + trial_prefix + random_name();
   const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  // A squashed root acts as `nobody`, who may be the account itself. So also chown back to root, which only root can.
+  // Squashed root acts as `nobody`, so the first chown works if the account is `nobody`. Only root passes the second.
   const bool works =
       file.valid() && ::fchown(file.get(), account.uid, account.gid) == 0 && ::fchown(file.get(), 0, 0) == 0;
   const int error = works ? 0 : errno;

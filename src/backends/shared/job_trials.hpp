@@ -34,7 +34,7 @@ class JobTrials {
 
   void start();  // any thread; the other methods are only for the loop's thread
   void ended(const Reason& verdict);
-  // Call this when a real job did not start. The site may be at fault, so a new trial follows.
+  // Schedules a new trial. Call this when a real job did not start, because the site may be at fault.
   void doubt();
 
  private:

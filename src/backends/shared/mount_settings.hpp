@@ -41,7 +41,6 @@ std::vector<std::string> values_for_pool(const std::vector<std::string>& list, c
 // The command line with which the wrapper tests what it can mount (src/node/shim/root/mount_trial.hpp).
 std::vector<std::string> mount_trial_words(const BackendSettings& settings, const Account& account);
 
-// Completes the settings from the mount trial's output, and adds labels for what works to `abilities`.
 void announce_mounts(const std::string& trial, const Account& account, BackendSettings& settings,
                      BackendAbilities& abilities);
 

@@ -78,7 +78,7 @@ Result<std::string> ShimBackend::folder_of(const RunKey& run) {
   return files_of(run) + "/work";
 }
 
-// The link leads through a process's entry in /proc, so it is valid only while the run's wrapper is still running.
+// The link to a guest's own disk goes through /proc/PID, so it is valid only while the run's wrapper is running.
 std::string ShimBackend::files_of(const RunKey& run) const {
   const auto link = folders_.of(run) + live_link;
   const bool is_live =
@@ -130,11 +130,11 @@ RunSpec ShimBackend::forget_environment(const RunKey& run) const {
   const auto control = control_of(run);
   auto spec = RunSpec::from_text(read_file_at(control.get(), "spec").value_or("")).value_or(RunSpec{});
   if (spec.environment.empty()) return spec;
-  remove_tmp_link(spec);  // a wrapper that was killed has left the link behind
+  remove_tmp_link(spec);  // a killed wrapper leaves its TMPDIR link in /tmp behind
   spec.environment.clear();
   ::unlinkat(control.get(), user_spec_file, 0);
   write_file_at(control.get(), "spec", spec.to_text(), 0600);
-  ::unlinkat(control.get(), "spec.new", 0);  // after the swap, this file is the old spec with the environment
+  ::unlinkat(control.get(), "spec.new", 0);  // the write left the old spec here, with its environment
   return spec;
 }
 

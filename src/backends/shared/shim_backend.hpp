@@ -80,9 +80,8 @@ class ShimBackend : public Backend {
   }
   // Starts to watch the run's use of disk space. Call this once its folder is laid out.
   void watch_disk_of(const RunKey& run, const RunSpec& spec);
-  // Call this for every run that has ended, because a StopStrayRuns may be waiting for it.
+  // Call this for every run that has ended. A StopStrayRuns command is answered once all of its runs have ended.
   void stray_is_over(const RunKey& run) { strays_.ended(run); }
-  // Carries out the commands that arrived while in_charge() was false.
   void perform_waiting();
   bool is_listened_to() const { return site_listens_; }
   bool has_waiting() const { return !waiting_.empty(); }
@@ -107,7 +106,7 @@ class ShimBackend : public Backend {
   void reclaim(const StopRun& command);
   // The notice has been written to the run's folder. The backend must wake the job at once, and later report its end.
   virtual void pass_notice_on(const RunKey& run) = 0;
-  // This site's runs that are alive although this daemon lacks their folders. They are strays even if they are known.
+  // Returns this site's live runs whose folders this daemon lacks. They are stopped even if the site has their records.
   virtual std::vector<RunKey> find_runs_without_folder() { return {}; }
   // Keeps the run from starting. If it is running already, asks it to stop and returns true.
   virtual bool stop_stray(const RunKey& run) = 0;

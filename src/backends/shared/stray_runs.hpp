@@ -37,7 +37,7 @@ class StrayRuns {
     hunts_.push_back(std::move(hunt));
   }
 
-  // Call this for every run that has ended, stray or not.
+  // Notes the end of any run, and answers each StopStrayRuns that was waiting only for this run.
   void ended(const RunKey& run) {
     for (auto& hunt : hunts_) {
       hunt.alive.erase(run);

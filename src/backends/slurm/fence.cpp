@@ -12,7 +12,8 @@
 
 namespace hansa {
 
-// The file holds "BOOT COUNT", padded so that rewriting it needs no new disk space. These two words can replace BOOT.
+// The owner's file holds a boot id and a counter, padded so that a rewrite needs no new disk space. One of these two
+// words can stand in place of the boot id.
 static constexpr const char* owner_has_stopped = "stopped";
 static constexpr const char* owner_has_no_lock = "unlocked";
 static constexpr std::size_t owner_file_bytes = 128;

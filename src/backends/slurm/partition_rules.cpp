@@ -75,7 +75,7 @@ const Association* association_of(const AccessRules& rules, const std::string& u
 std::string accounting_rule_against(const AccessRules& rules, const Applicant& job, const std::string& partition) {
   const auto account = account_of(rules, job);
   const auto* own = association_of(rules, job.user, account, partition);
-  // Root may charge the site's account for a user who is no member of it.
+  // When root submits, Slurm accepts an account that the user is not in. So any association of the user will do.
   if (own == nullptr && !job.submits_itself) own = association_of(rules, job.user, "", partition);
   if (own == nullptr && rules.needs_association && rules.knows(job.user)) return "AccountingStorageEnforce";
   const auto& of_partition = rules.partitions.at(partition);

@@ -8,7 +8,7 @@
 
 namespace hansa::slurm {
 
-// What depends on fresh data about the cluster's own jobs, from the least urgent to the most.
+// The site's reason for needing fresh data about the cluster, from the least urgent to the most.
 enum class Interest : std::uint8_t { bids, waiting_runs, lent_runs };
 
 // An operator who sets poll_max_ms below its default wants to see every change that soon, even at an idle site.

@@ -31,7 +31,6 @@ std::string_view line_of_partition(const LendingCluster& cluster, const std::str
   return {};
 }
 
-// Returns nothing if no job can preempt the jobs of this partition.
 std::optional<Grant> grant_of_partition(const LendingCluster& cluster, std::string_view line) {
   const auto is_above = [&](std::string_view other) {
     return number_in(other, "PriorityTier=") > number_in(line, "PriorityTier=");

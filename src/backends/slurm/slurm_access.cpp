@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// In multiples of slurm.poll_max_ms: by default a minute, five minutes and an hour.
+// How long answers are kept, in multiples of slurm.poll_max_ms: by default a minute, five minutes and an hour.
 constexpr int accounts_valid = 6, probe_valid = 30, person_kept = 360;
 constexpr int ssh_failed = 255;
 
@@ -119,8 +119,8 @@ void SlurmAccess::plan_accounts() {
   next();
 }
 
-// A failed probe is repeated once, after a command of the daemon. Else a connection that broke during the probe alone
-// would have root submit the account's jobs until the next probe, and those jobs could start no steps.
+// Tests whether the account can reach Slurm. A failure is retried once, after the daemon's own query. Otherwise one
+// broken connection would make root submit the account's jobs until the next test, and such jobs can't start steps.
 void SlurmAccess::probe(Known& known, bool is_second_try) {
   const auto& account = known.user.account;
   runner_.run(commands_.partitions(ExecUser{account.uid, account.gid, account.groups}),

@@ -2,7 +2,7 @@
 //
 // Slurm checks the user who submits a job, and lets root into any partition. So a job's own account runs sbatch. Root
 // does only if the account can't reach Slurm, or is unknown to Slurm's accounting or the site's reservation. Then only
-// these rules keep the job out of a partition, so they are read anew for it. For other jobs they just keep the site
+// this class keeps the job out of a closed partition, so it rereads Slurm's rules first. Otherwise it keeps the site
 // from making a bid that Slurm would not honour.
 #pragma once
 

@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// The median times the count. A slow file system slows every look, but outliers from a busy machine must not count.
+// Estimates the total time of these reads as median times count, so that a few delays on a busy machine don't count.
 static Duration usual_sum(std::vector<Duration>& looks) {
   if (looks.empty()) return Duration{0};
   const auto count = std::ssize(looks);
@@ -17,7 +17,7 @@ static Duration usual_sum(std::vector<Duration>& looks) {
   return count * looks[looks.size() / 2];
 }
 
-// Reads the facts from the run's folder, so that they are known after a restart too. They are final once it is queued.
+// Reads from the run's folder whether it is lent and who submitted it. Neither changes once Slurm has the job.
 const SlurmRun::Facts& SlurmSupervisor::facts_of(const RunKey& key, SlurmRun& run) const {
   if (run.facts.are_final) return run.facts;
   const auto control = control_of(key);
@@ -28,8 +28,8 @@ const SlurmRun::Facts& SlurmSupervisor::facts_of(const RunKey& key, SlurmRun& ru
   return run.facts;
 }
 
-// The file in which the wrapper will report the end exists from the start, and is blank until then. It is opened, since
-// NFS would answer a stat(), or a look for a new name, from its cache. A young run is looked at more often.
+// Checks the wrapper's status file, which exists from the start and is blank until the run ends. The file is opened and
+// read, because NFS would answer a stat() from its cache. A run that has just started is checked more often.
 bool SlurmSupervisor::may_have_ended(const RunKey& key, SlurmRun& run) {
   constexpr Duration pause_max = std::chrono::seconds(3);
   if (now() < run.glance_at) return false;
@@ -65,7 +65,7 @@ void SlurmSupervisor::glance() {
       awaits_use_of_steps(key, run);  // asks sacct now, so that the end need not wait for another slow round
     }
   }
-  // The estimate at most doubles each time, because all of a few looks may be slow by chance.
+  // The estimated duration of a glance at most doubles each time, because a small sample may be slow by chance.
   glance_took_ = std::min(usual_sum(looks), 2 * glance_took_ + std::chrono::milliseconds(1));
   next_glance_ = end_of_time;
   glance_soon();

@@ -1,4 +1,4 @@
-// Which of its submitter's limits a job inherits under Slurm. Many clusters keep those of their login nodes from jobs.
+// Which of the submitter's ulimits a job inherits under Slurm. Many clusters don't pass on their login nodes' limits.
 #pragma once
 
 #include <string>

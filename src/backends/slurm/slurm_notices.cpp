@@ -57,7 +57,6 @@ bool SlurmSupervisor::may_have_missed_notice(const RunKey& key) const {
   return spec && spec->is_lent && spec->may_be_preempted && !spec->isolation.own_steps && !kept_steps(key).empty();
 }
 
-// Slurm's preemption settings as last read, or else as of the daemon's start.
 slurm::Preemption SlurmSupervisor::preemption() const {
   return access_.preemption().value_or(own_.preemption);
 }

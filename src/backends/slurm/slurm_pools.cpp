@@ -132,7 +132,6 @@ std::size_t common_nodes(const SlurmPool& one, const SlurmPool& other) {
       std::ranges::count_if(other.nodes, [&](const auto& name) { return names.contains(name); }));
 }
 
-// The indices of a fresh pool and a former pool that have nodes in common.
 struct Kinship {
   std::size_t fresh = 0, former = 0;
   std::tuple<bool, std::size_t, bool> closeness;  // same kind of node; common nodes; the former pool is not derived
@@ -189,7 +188,7 @@ void keep_names(SlurmPools& fresh, const SlurmPools& former) {
     }
     auto in_use = taken;
     std::ranges::copy_if(plain_names, std::inserter(in_use, in_use.end()), [&](auto& name) { return name != plain; });
-    if (derived_from.size() > 1) in_use.insert(plain);  // under the plain name, it would get other nodes' price
+    if (derived_from.size() > 1) in_use.insert(plain);  // forces a number: `plain` has other nodes' price
     name_pool(fresh, i, numbered_name(plain, in_use), std::move(derived_from));
     taken.insert(fresh.pools[i].name);
   }

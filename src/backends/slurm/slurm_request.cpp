@@ -115,7 +115,6 @@ class ResourceOptions {
   // Slurm's --gpus options apply only to the GRES "gpu", so other accelerators count as 0 here.
   std::uint64_t gpus_on_node() const { return pool_.gres.starts_with("gpu") ? share_.accelerators : 0; }
 
-  // A model without a count, as in "--gpus=a100", asks for one GPU.
   bool names_model_alone(const std::string& option) const {
     const auto value = passed_.text(option);
     return value.find(':') == std::string::npos && value.find_first_not_of("0123456789") != std::string::npos;

@@ -105,8 +105,8 @@ void SlurmSupervisor::hear_own_jobs() {
 
 // --- The whole cluster ----------------------------------------------------------------------------------------------
 
-// One question for all nodes, then one for all jobs: in this order, the second answer has each job that the first
-// counts. The time of `sinfo --Node` grows with the square of its lines.
+// Asks for the nodes before the jobs, so that the list of jobs has every job that the nodes' figures count. A large
+// cluster is asked for groups of nodes, because the time of `sinfo --Node` grows with the square of its lines.
 void SlurmSupervisor::read_cluster() {
   constexpr std::size_t single_nodes_max = 1'000;
   round_.reads_cluster = true;
@@ -151,8 +151,8 @@ void SlurmSupervisor::ask_jobs() {
   });
 }
 
-// Without the column Exclusive, ordinary jobs of Slurm 26.05 look exclusive. An older version is not remembered,
-// because Slurm may be upgraded while this daemon runs. The question does not reach Slurm's controller.
+// Slurm 26.05 needs squeue's column Exclusive, or else ordinary jobs look exclusive. An older version is asked again
+// each time, since Slurm may be upgraded meanwhile. That is cheap, because this query does not contact slurmctld.
 void SlurmSupervisor::ask_squeue_version() {
   ++round_.open;
   runner_.run(commands_.squeue_version(), [this](const CommandResult& result) {

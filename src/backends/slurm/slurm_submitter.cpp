@@ -92,7 +92,7 @@ Reason SlurmSupervisor::hand_to_user(const SlurmStart& start) const {
   JobFiles files;
   if (auto problem = prepare_folder(control.get(), start.spec, files); !problem.empty()) return problem;
   auto spec = start.spec;
-  // With a private view, root's wrapper would chown tmp after its mounts. This wrapper runs as the user, and can't.
+  // A wrapper that root submits chowns the tmp folder itself. This wrapper will run as the user, so do it here.
   if (::lchown(spec.tmp_folder.c_str(), spec.uid, spec.gid) != 0)
     return {ReasonCode::folder_not_given, {{"error", std::strerror(errno)}}};
   spec.isolation.gains_no_rights = !start.user.is_person || spec.isolation.own_root;

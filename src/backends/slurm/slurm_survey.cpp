@@ -11,7 +11,8 @@ void SlurmSupervisor::declare_pools(const std::vector<Pool>& declared) {
   });
 }
 
-// Repeats the queries of the daemon's start, because a round's sinfo includes hidden partitions and reserved cores.
+// Rebuilds the pools if nodes or settings have changed. It asks sinfo anew, because the regular poll's answer includes
+// hidden partitions and reserved cores.
 void SlurmSupervisor::survey_if_changed() {
   const auto layout = layout_of(state_.nodes);
   ask_waived_limits();

@@ -17,7 +17,8 @@ bool SlurmSupervisor::in_charge() {
   return state == Fence::State::held || state == Fence::State::unmade;
 }
 
-// Runs every beat. A refusal is reported only once a command waits, because the site hears no event before that.
+// Checks each Fence::beat if another daemon owns the runs. The site hears no event before its first command, so a
+// refusal is reported only once a command waits.
 void SlurmSupervisor::watch_fence() {
   alarms_.after(Fence::beat, [this] { watch_fence(); });
   notice_waiting_runs();

@@ -72,7 +72,8 @@ bool slurm_makes_room_on(const std::set<std::string_view>& nodes, const SlurmSta
   });
 }
 
-// The pools in which Hansa reclaims, not Slurm. Pools with Hansa's runs come first, as a job is reported for one only.
+// The pools in which Hansa ends lent runs itself, as Slurm does not preempt them. Pools that have Hansa's runs come
+// first, because a waiting job is reported only for the first pool that fits it.
 std::vector<std::size_t> pools_to_vacate(const SlurmPools& pools, const SlurmSettings& settings, bool slurm_preempts,
                                          const LoadReported& report) {
   std::vector<std::size_t> numbers;
@@ -131,7 +132,7 @@ void read_excluded_nodes(std::string_view text, SlurmState& state) {
   });
 }
 
-// The keys of one line share a job id, which changes whenever its first job starts. The epoch is the place in the line.
+// Each waiting job gets a made-up RunKey: the job id of the first job in its line, and its own position as the epoch.
 void add_waiting_owners(const SlurmPools& pools, const SlurmState& state, const SlurmSettings& settings,
                         bool slurm_preempts, LoadReported& report) {
   const auto numbers = pools_to_vacate(pools, settings, slurm_preempts, report);

@@ -1,4 +1,4 @@
-// The commands of a city that funds vouchers. They need no daemon: hansa voucher key, sign and verify.
+// Commands for a city government that issues vouchers for computing. They need no daemon: voucher key, sign, verify.
 #pragma once
 
 #include <span>

@@ -21,7 +21,7 @@ Result<Reloaded> Daemon::Parts::reload(const std::string& actor) {
   return done;
 }
 
-// Refuses what the next start would refuse, and what would leave a running pool without its rules.
+// Refuses a configuration with which the daemon could not start, or which leaves a running pool without policy rules.
 Result<DaemonVerdict> Daemon::Parts::judge_reload() const {
   auto written = load_config(config_path);
   if (!written) return written.error();

@@ -37,7 +37,7 @@ Status Daemon::Parts::open_sealed_changes(const StoredState& stored, GatewayOpti
   return success();
 }
 
-// A change that can't be saved is still sent to peers, unless the daemon stops first.
+// Saves a revocation and sends it to peers. If saving fails it is still sent, but is lost if the daemon stops first.
 void Daemon::Parts::note_revocation(const sealed::Change& change) {
   if (const auto noted = revocations->note(change); !noted)
     log_event(LogSeverity::warn, "revocation_not_saved", {{"text", noted.error().text}});

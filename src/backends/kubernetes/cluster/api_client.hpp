@@ -33,10 +33,9 @@ class ApiClient {
 
   // A PATCH is a JSON merge patch.
   ApiReply call(const std::string& method, const std::string& target, const Json& body = nullptr);
-  // A GET that also ends early when `stop` is raised.
   ApiReply get(const std::string& target, const StopFlag& stop);
-  // Hands over each event of a watch, until the server ends it (200), it breaks (0) or `on_event` says false. The first
-  // event is null: the server has accepted the watch.
+  // Passes each event of a watch to `on_event`, until that returns false, the server ends the watch (status 200) or the
+  // connection breaks (status 0). The first event is null, and means that the server has accepted the watch.
   ApiReply watch(const std::string& target, Duration time_max, const StopFlag& stop,
                  const std::function<bool(Json event)>& on_event);
   const std::string& namespace_name() const;

@@ -27,7 +27,7 @@ void lower_amounts(Amounts& least, const Amounts& other) {
   }
 }
 
-// `kind` is "requests" or "limits". Init containers run one after the other; those that restart stay to the end.
+// Sums a pod's "requests" or "limits" as the scheduler does: init containers run one at a time, but sidecars stay.
 Amounts pod_amounts(const Json& spec, const char* kind) {
   Amounts staying, most;
   for (const auto& container : array_at(spec, {"initContainers"})) {

@@ -34,7 +34,7 @@ struct Demand {
   bool operator==(const Demand&) const = default;
 };
 
-// The container's name. A container without an image counts as "job", unless it is named "agent".
+// Returns the container's name. But a template's container without an image describes "job", unless named "agent".
 std::string role_of_container(const Json& container);
 Demand demand_of_container(const Json& container);
 // The demand of the containers other than job and agent in a pod or a template, plus the overhead of its runtime.

@@ -193,7 +193,7 @@ class PoolLoad {
 
 ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
                          const AvoidedNodes& avoided) {
-  constexpr Duration step = std::chrono::minutes(10);  // rounding keeps the report the same for a while
+  constexpr Duration step = std::chrono::minutes(10);  // rounded, so that each call need not give a new report
   const Instant guessed_end = Instant{now.time_since_epoch() / step * step} + std::chrono::hours(1);
   auto uses = uses_by_node(facts);
   ClusterLoad report;

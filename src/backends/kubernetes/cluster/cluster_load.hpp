@@ -1,7 +1,7 @@
 // What the cluster's nodes, pods and quotas mean for the site's pools.
 //
-// On each node of a pool, the site's runs take what they request. All else that a new pod could not have is one foreign
-// use: others' pods, the pods of other pools, a closed node. Quotas limit the pool as a whole.
+// On each node of a pool, the site's runs take what they request. Everything else that a new pod can't have is reported
+// as one foreign use: others' pods, the pods of other pools, or all of a closed node. Quotas limit the whole pool.
 #pragma once
 
 #include <vector>
@@ -29,8 +29,8 @@ struct ClusterLoad : LoadReported {
   std::map<std::string, PoolPlaces> places;  // by pool
 };
 
-// Avoided nodes count as closed, unless they are most of their pool: then jobs are the likelier cause.
-// Pods do not say when they end: those of others are taken to end in about an hour from `now`.
+// Avoided nodes count as closed. If they are most of a pool they stay open, as the failed jobs are likelier at fault.
+// A pod does not say when it will end, so other people's pods are assumed to end about an hour after `now`.
 ClusterLoad cluster_load(const std::vector<PodPool>& pools, const ClusterFacts& facts, Instant now,
                          const AvoidedNodes& avoided = {});
 

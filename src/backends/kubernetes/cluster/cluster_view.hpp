@@ -14,12 +14,12 @@ namespace hansa::kubernetes {
 
 class ClusterView {
  public:
-  // The view's threads call these, the two about pods in order. They must only pass the event on, and not block.
+  // Called on the view's threads, so they must not block. Calls of on_pods and on_pod arrive in the order of events.
   struct Listener {
     // Gets all pods of this site by name: at the start, and whenever a watch could not be resumed.
     std::function<void(std::map<std::string, Json> pods)> on_pods;
     std::function<void(Json pod, bool deleted)> on_pod;
-    // Not called for changes that come from time alone, so also call load() every few seconds.
+    // Called when load() has a new result, except for timeouts. So also call load() every few seconds.
     std::function<void()> on_load_changed;
   };
 

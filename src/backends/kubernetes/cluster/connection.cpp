@@ -21,7 +21,7 @@ curl_socket_t open_probed_socket(void*, curlsocktype, curl_sockaddr* to) {
   return socket;
 }
 
-// Notes the local address for the resolved host by connecting a UDP socket. Gives libcurl no socket, so it stops here.
+// A libcurl callback that finds this machine's address on the route to `to`. It returns no socket, so nothing is sent.
 curl_socket_t note_own_address(void* result, curlsocktype, curl_sockaddr* to) {
   auto& address = *static_cast<std::string*>(result);
   const Fd socket(::socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
@@ -131,7 +131,6 @@ void set_request(Transfer& transfer, const ApiRequest& request, const Login& log
   if (request.method != "GET") transfer.set(CURLOPT_POSTFIELDS, request.body.c_str());
 }
 
-// Passes each complete line of `body` to `on_event`, and removes it. Returns false once `on_event` does.
 Result<bool> hand_over_events(std::string& body, const std::function<bool(Json)>& on_event) {
   std::size_t begin = 0;
   for (auto end = body.find('\n'); end != std::string::npos; begin = end + 1, end = body.find('\n', begin)) {

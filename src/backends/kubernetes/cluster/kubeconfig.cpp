@@ -93,7 +93,6 @@ Status read_cluster_entry(const KubeconfigEntry& cluster, ClusterAccess& access)
   return cluster.read_pem("certificate-authority", access.authority);
 }
 
-// The plugin's input, as client.authentication.k8s.io defines it.
 Json exec_info(const Json& exec, const KubeconfigEntry& cluster, const ClusterAccess& access) {
   Json info{{"apiVersion", string_at(exec, {"apiVersion"})}, {"kind", "ExecCredential"}};
   info["spec"]["interactive"] = false;

@@ -16,7 +16,6 @@ bool is_one_line(std::string_view text) {
 bool has_no_space(std::string_view text) {
   return is_one_line(text) && text.find(' ') == text.npos;
 }
-// Returns the value of "pool=value"; empty for a text of any other form.
 std::string_view after_pool(std::string_view text) {
   const auto equals = text.find('=');
   return equals == text.npos || equals == 0 ? "" : text.substr(equals + 1);

@@ -1,5 +1,5 @@
-// libcurl, loaded at its first use. Linking its thirty libraries would double the start time of each program with the
-// backends, also of the daemon's helper for a job's folder. Packages, archive and image include it for hansa-oidc.
+// libcurl, loaded with dlopen() at its first use. Linking it and its thirty libraries would double the start time of
+// every program that contains the backends. Hansa's packages install libcurl anyway, because hansa-oidc needs it.
 #pragma once
 
 #include <curl/curl.h>

@@ -23,7 +23,7 @@ class Follower {
       if (stop_.is_raised() || (lists && reply.ok())) continue;
       if (!lists && SteadyClock::now() - began > std::chrono::seconds(5)) pause_ = {};
       if (reply.status == status_forbidden && is_forbidden_for_good() && go_around()) continue;
-      // 504: the server has not reached that version, as after a restore.
+      // List again if our resourceVersion has expired (410) or is ahead of the server's (504), as after a restore.
       if (reply.status == status_gone || reply.status == status_timeout) version_.clear();
       if (!reply.ok()) kind_.set_problem(reply.problem);
       sleep(pause_);

@@ -32,8 +32,8 @@ class WatchedKind {
   virtual void set_problem(const std::string& problem) = 0;
 };
 
-// Follows the first of `paths` that may be read, and asks for a forbidden one again after `ask_again`. Returns when
-// `stop` is raised.
+// Lists and watches the first of `paths` that the site may read, until `stop` is raised. While it uses a later path, it
+// retries the first one every `ask_again`.
 void list_and_watch(ApiClient& client, const std::vector<std::string>& paths, WatchedKind& kind, const StopFlag& stop,
                     Duration ask_again = std::chrono::minutes(10));
 

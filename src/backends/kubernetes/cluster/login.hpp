@@ -1,7 +1,7 @@
 // LoginSource: the current login to the cluster. It reads the kubeconfig again each minute and after a refusal, and
 // runs the exec plugin when its credentials expire. Any thread.
 //
-// Context and namespace stay those of the start: `kubectl config use-context` must not move a running site.
+// Context and namespace are fixed at the daemon's start, so that `kubectl config use-context` can't move the site.
 #pragma once
 
 #include <memory>

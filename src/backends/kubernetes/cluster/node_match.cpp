@@ -20,7 +20,6 @@ bool meets_expression(const NodeFacts& node, const Json& expression) {
   return relation == "Gt" ? own > bound : own < bound;
 }
 
-// The only field that Kubernetes allows in matchFields is metadata.name.
 bool meets_field(const NodeFacts& node, const Json& field) {
   const bool is_in = std::ranges::count(array_at(field, {"values"}), Json(node.name)) > 0;
   return is_in == (string_at(field, {"operator"}) == "In");

@@ -10,7 +10,7 @@ namespace hansa::kubernetes {
 
 inline constexpr const char* architecture_label = "kubernetes.io/arch";
 
-// A key that is equal for nodes of one size. Memory counts in steps of 19%, since equal machines differ by some MiB.
+// Returns a key that is equal for nodes of one size. Memory is rounded coarsely, as equal machines differ by some MiB.
 std::string size_of_node(const NodeFacts& node, const std::string& resource);
 // Whether the scheduler may put the pool's pods on the node. That can include nodes of other pools with equal labels.
 bool is_selected(const PodPool& pool, const NodeFacts& node);

@@ -56,7 +56,6 @@ bool is_slice_resource(const std::string& resource) {
   return resource.starts_with("nvidia.com/mig-") || resource == "nvidia.com/gpu.shared";
 }
 
-// Removes ".shared", because a node's labels use the resource's name without it.
 std::string unshared(const std::string& resource) {
   return resource.substr(0, resource.find(".shared"));
 }

@@ -29,7 +29,7 @@ Json surveyed_node(const Json& node) {
         {"allocatable", json_at(node, {"status", "allocatable"})}}}};
 }
 
-// Leaves out what the site may not read. Fills `pods`; the survey keeps only the resident pods' requests by node.
+// Lists the cluster's nodes, quotas, LimitRanges and pods, and skips what the site may not read. The pods go to `pods`.
 Result<Survey> ask_for_survey(ApiClient& client, const SiteName& site, std::map<std::string, PodFacts>& pods) {
   const StopFlag never;
   Survey survey = Json::object();

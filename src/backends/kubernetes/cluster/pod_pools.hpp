@@ -32,7 +32,7 @@ struct PodPool {
 // Maps each kind of node to its pool's name. Prices and settings go by that name, so it stays while such nodes exist.
 using NamesOfKinds = std::map<std::string, std::string>;
 
-// Remembers which pool each node was in, so that nodes that change their kind form a pool derived from that one.
+// Remembers each node's last pool. If a node's hardware or labels change, its new pool inherits that pool's settings.
 struct PoolOrigins {
   std::map<std::string, std::string> pool_of_node;  // by the node's name, with "+" appended for its accelerator pool
   std::map<std::string, std::vector<std::string>> former_pools;  // by pool, as in PodPool

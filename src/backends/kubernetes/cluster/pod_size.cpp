@@ -25,7 +25,7 @@ std::uint64_t whole_mib(double amount) {
   return static_cast<std::uint64_t>(std::clamp(amount / one_mib, 1.0, 1e12));
 }
 
-// Writes bytes where MiB would round, because a LimitRange's bound need not be whole MiB.
+// Formats Kubernetes quantities. Sizes that are not whole MiB are given in bytes, as rounding could break a LimitRange.
 Json quantities(const Amounts& amounts) {
   Json listed = Json::object();
   for (const auto& [name, amount] : amounts) {
@@ -68,7 +68,8 @@ double least_of_job(const PodPool& pool, const std::string& name) {
                    amount_of(pool.range.least_of_pod, name) - amount_of(beside_job(pool).requests, name)});
 }
 
-// The planner counts whole cores. So that a small sidecar costs none, up to half a core comes out of the job's request.
+// What agent and sidecars add to a job's size. The planner counts whole cores, so a small sidecar would cost a full
+// one. To avoid that, up to half a core is taken out of the job's own request instead.
 NodeResources overhead_of(const PodPool& pool) {
   const auto beside = beside_job(pool).requests;
   const auto spared = std::clamp(one_unit - least_of_job(pool, "cpu"), 0.0, one_unit / 2);
@@ -76,8 +77,8 @@ NodeResources overhead_of(const PodPool& pool) {
           .memory_mib = whole_up(amount_of(beside, "memory") - agent_request_mib * one_mib, one_mib)};
 }
 
-// Others' pods may stay for ever, and a job that names no memory must fit beside them. Their use is rounded up to
-// sixteenths, so that the pool seldom changes. At most half is subtracted: beyond that, jobs wait.
+// Returns the memory left beside other people's pods, which may never end; a job's default memory must fit into it.
+// Their use is rounded up to sixteenths of `all`, so that the pool seldom changes, and counts as half of `all` at most.
 double left_beside(double all, double of_others) {
   const auto step = std::max(1.0, all / 16);
   return all - std::min(all / 2, std::ceil(std::max(0.0, of_others) / step) * step);
@@ -105,7 +106,8 @@ double memory_of_node(const ClusterFacts& facts, const PodPool& pool) {
   return left.empty() ? left_beside(all, all / 16) : left[left.size() / 10];  // 10th percentile: a few may be full
 }
 
-// Lowers the default memory until the quota has enough for all its cores or accelerators. `kind` is the quota's prefix.
+// Lowers jobs' default memory per core and accelerator, so that the quota's memory does not run out before those do.
+// `kind` is "requests." or "limits.".
 void bound_by_quota(const ClusterFacts& facts, const QuotaRoom& quota, const std::string& kind, PodPool& pool) {
   if (!quota.left.contains(kind + "memory")) return;
   const bool of_limits = kind == "limits.";
@@ -142,7 +144,7 @@ void size_memory(const ClusterFacts& facts, const QuotaRoom& quota, PodPool& poo
   for (const char* kind : {"requests.", "limits."}) bound_by_quota(facts, quota, kind, pool);
 }
 
-// The planner does not count disk space, so the default request is small enough that the cores run out first.
+// A pod's disk request. The planner ignores disk space, so the default is small enough that cores run out first.
 double scratch_of(const ClusterFacts& facts, const QuotaRoom& quota, const PodPool& pool) {
   if (const auto wish = wish_of_template(pool, "job"); wish.requests.contains(disk_resource))
     return least_of_job(pool, disk_resource);

@@ -1,4 +1,4 @@
-// What the containers of a pool's pods request, and the same for the planner.
+// The resources that the containers of a pool's pods request, and the size that the planner counts for such a pod.
 //
 // A pod requests its job's share and the pool's overhead, which is what the planner counts. The overhead is what agent
 // and sidecars request, less a small part that is taken out of the job's request.
@@ -12,7 +12,6 @@ Demand beside_job(const PodPool& pool);
 // How much a pod's limits exceed the size that the planner counts for it.
 NodeResources limits_beyond_plan(const PodPool& pool);
 
-// Sets the pool's sizing and scratch space from the namespace's LimitRanges and quotas, and from the nodes.
 void size_pool(const ClusterFacts& facts, PodPool& pool);
 
 Json agent_resources(const PodPool& pool);

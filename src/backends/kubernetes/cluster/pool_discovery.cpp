@@ -52,7 +52,7 @@ std::string earlier_name(const PodPool& made, const NodeFacts& node, const std::
   return has_own_resource ? name : name.substr(0, name.size() - slice_of_node(node, made.resource).size());
 }
 
-// The names that the pool inherits from: its kind's, and for a slice the whole accelerator's. Call before name_pool().
+// The pool names whose settings this pool inherits: "a100-shared" and "a100". Call before name_pool() adds a number.
 std::vector<std::string> plain_names_of(const PodPool& made) {
   std::vector<std::string> names{made.pool.name};
   const auto slice = std::min(names[0].find("-mig-"), names[0].find("-shared"));
@@ -69,7 +69,7 @@ void derive_pool(PodPool& made, const std::vector<std::string>& plain_names) {
   }
 }
 
-// A node may be in both an accelerator pool and a CPU pool. They get separate keys, as their prices have other units.
+// The key in PoolOrigins::pool_of_node. A node can be in an accelerator pool and a CPU pool, so it has a key for each.
 std::string key_of_node(const std::string& node, const PodPool& made) {
   return node + (made.resource.empty() ? "" : "+");
 }
@@ -88,7 +88,7 @@ class NodeSurvey {
         apply_(apply),
         names_(names),
         before_(before) {
-    // Keep the origin of every node that still exists: one that is in no pool for now may come back as another kind.
+    // Remember the last pool of every node that still exists: a node that is in no pool now may join another one later.
     origins = before;
     std::erase_if(origins.pool_of_node,
                   [this](const auto& each) { return !nodes_.contains(each.first.substr(0, each.first.find('+'))); });
@@ -98,7 +98,6 @@ class NodeSurvey {
     }
   }
 
-  // Nodes that have none of `resources` count as nodes without accelerators.
   Status add_pools(const std::vector<std::string>& resources) {
     auto all = kinds(resources);
     for (const auto& each : all) {
@@ -139,7 +138,7 @@ class NodeSurvey {
     return {};
   }
 
-  // A pool such as "a100-2" keeps its name when all of its nodes change.
+  // Names the pool. A numbered pool such as "a100-2" keeps its name even if all of its nodes change their kind.
   void name_pool(const std::string& kind, PodPool& made) const {
     auto& name = made.pool.name;
     const auto former = names_.contains(kind) ? names_.at(kind) : former_pool_of(made);
@@ -194,7 +193,8 @@ class NodeSurvey {
     return all;
   }
 
-  // Accelerators count by capacity, so a broken one does not shrink the pool. A tainted node stays while it has runs.
+  // Sets the pool's node count and size. Accelerators come from a node's `capacity`, which still includes broken ones,
+  // so that the pool does not shrink. A tainted node stays in the pool while it has runs of this site.
   void count_nodes(PodPool& made) const {
     auto& pool = made.pool;
     pool.nodes = 0;

@@ -37,7 +37,7 @@ const Json& template_in(const Json& top) {
   return string_at(top, {"kind"}) == "PodTemplate" ? json_at(top, {"template"}) : top;
 }
 
-// Only labels and annotations reach the API server, so a misspelt key must be caught here.
+// The API server gets only the labels and annotations of a template's metadata, so it can't report a misspelt key.
 Status check_template_metadata(const Json& pod) {
   static const std::set<std::string> known{"labels",          "annotations", "name",
                                            "generateName",    "namespace",   "uid",
@@ -108,8 +108,8 @@ Result<Json> parse_pod_template(std::string_view text) {
   return read;
 }
 
-// Settings that a derived pool inherits never override the selector of its own kind of node. A toleration could open
-// nodes that the operator has not chosen, so it is inherited only from pools that these nodes were in before.
+// A pool inherits settings from the pools in its `derived_from`, but never overrides its own node selector with them.
+// It inherits tolerations only from `former_pools`: others could open tainted nodes that the operator did not choose.
 Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
   const auto of_its_kind = pool.selector;
   const auto name_in = [&](const std::vector<std::string>& list) { return name_in_list(list, pool.pool); };

@@ -1,4 +1,4 @@
-// CardStreaks: the cards on which the jobs of several users keep failing. Time is an argument.
+// CardStreaks: the cards on which the jobs of several users keep failing. The caller passes the current time.
 //
 // Problem: a card can be broken in a way that its driver does not report. It then ends each job at once, so it is
 // always free and gets the next one.

@@ -44,7 +44,7 @@ bool RunDisk::is_full() const {
   return space.free_bytes < std::min(rules_.free_bytes_min, some_chunks) || space.lacks_files;
 }
 
-// Takes only one step for each call, because some file systems show freed space a little later.
+// Each call deletes only one class of files: some file systems show freed space late, and too much would be deleted.
 std::vector<RunKey> RunDisk::make_room() {
   if (!is_low()) {
     results_only_.clear();

@@ -5,12 +5,12 @@
 //
 //   free space below           what is deleted, the oldest run first
 //   run_files_free_percent     files of runs whose results are home
-//   free_bytes_min             files of runs whose results are collected; of those whose results are not, what their
-//                              users did not name as results; then, one run at each look, results kept for their users
-//   free_bytes_min, and full   results that can't be collected, as the disk has no room for their copies: of the run
-//   for full_patience          that takes the most
+//   free_bytes_min             1. files of runs whose results are collected; 2. files that are not results, of runs
+//                              not collected yet; 3. results that could not be sent home, one run for each call
+//   free_bytes_min, and full   all files of the largest run whose results are not collected, since the disk has no
+//   for full_patience          room to collect them
 //
-// Control folders stay: a run's start claim stops late duplicates.
+// Control folders are never deleted, because the start claim in them keeps a repeated command from starting the run.
 // Threading: one thread at a time. Nothing of a run that may be alive is deleted.
 #pragma once
 
@@ -63,7 +63,6 @@ class RunDisk {
   std::optional<std::chrono::steady_clock::time_point> full_since_;
 };
 
-// Describes the disk limit of runs, as a clause to append to the sentence about all limits.
 std::string describe_disk_limit(const DiskRules& rules);
 
 }  // namespace hansa

@@ -21,7 +21,6 @@ void hide_accelerators(EnvironmentMap& environment);
 // Lists each device that the environment shows to a job as one entry: "CUDA_VISIBLE_DEVICES=2".
 std::vector<std::string> devices_shown(const std::vector<std::string>& environment);
 
-// The device nodes of accelerators in `folder`, which is /dev outside of tests.
 std::vector<std::string> accelerator_nodes(const std::string& folder);
 
 }  // namespace hansa

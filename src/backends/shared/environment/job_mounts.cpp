@@ -18,7 +18,6 @@
 namespace hansa {
 namespace {
 
-// The image's variables without HOME and HANSA_*, which the host sets itself.
 EnvironmentMap variables_of_image(const std::string& folder) {
   EnvironmentMap variables{{"PATH", std::string(default_path)}};
   std::istringstream entries(read_file_at(open_folder(folder).get(), "environment").value_or(""));
@@ -78,13 +77,14 @@ class MountChoice {
            std::count(labels.begin(), labels.end(), mounts_folder_label) > 0;
   }
 
-  // A guest that may be continued later gets a mount just to keep its path, because its checkpoints may name that path.
+  // Whether to mount the job's folder at a fixed path although the job did not ask. Yes if it has mounts anyway, or is
+  // a guest that may resume in another run: its checkpoints may hold absolute paths, and each run's folder differs.
   bool is_worth_a_mount() const {
     const bool continues = command_.request->reclaimable.wished || payload_.passed_through.hands_on;
     return own_.has_private_view || has_mounts() || (continues && command_.is_guest_at(settings_.site));
   }
 
-  // Whether to mount the run's copy at the submission folder's path. Not in a shared path: the real folder is there.
+  // Whether to mount the job's files at the path they were submitted from. Not if a shared file system has that path.
   bool takes_own_path() const {
     const auto& home = *command_.request->home;
     const auto holds_folder = [&](const std::string& path) { return path_is_within(home.folder, path); };

@@ -13,7 +13,8 @@
 namespace hansa {
 namespace {
 
-// A guest's `module` function calls a program of its origin, and would skip the modules that were loaded there.
+// Drops the module state that a guest brings from its own site. Its `module` function calls a program of that site,
+// and its list of loaded modules would make `module load` skip them here.
 constexpr const char* forget_modules_of_home = R"sh(hansa_brought=$(declare -f module ml)
 unset -f module ml
 unset LOADEDMODULES _LMFILES_ "${!__MODULES_LM@}" "${!_ModuleTable@}"
@@ -33,7 +34,7 @@ done
 export MODULEPATH
 )sh";
 
-// Debian's sh does not import functions such as `module`. The wrapper keeps the job's command in hansa_job.
+// Runs an sh job (the array hansa_job) with bash, because Debian's sh does not inherit functions such as `module`.
 constexpr const char* use_bash_as_sh = R"sh(hansa_job=(/bin/bash --posix "${hansa_job[@]}"))sh";
 
 // Shell lines that put the aliases into a MODULERCFILE, which both Lmod and Environment Modules read.

@@ -43,7 +43,7 @@ class MountPlacement {
     return true;
   }
 
-  // Mounts whose sources lie inside `outer` have travelled separately, so they are mounted into it again.
+  // A mount whose source lies inside `outer` is transferred apart from it. This mounts it at its place in `outer`.
   bool show_roots_within(const Mount& outer) {
     return std::ranges::all_of(roots_, [&](const staging::FileRoot& root) {
       const auto& source = root.mount.source;
@@ -79,7 +79,7 @@ class MountPlacement {
   std::map<std::string, PlacedMount> placed_;
 };
 
-// If the mount's path lies in a folder that the job sees, the symbolic links there lead to its source already.
+// A path in a folder that the job sees anyway needs no mount: the symbolic links there already lead to the source.
 bool lies_in_shown_folder(const Mount& mount, const JobHome& home) {
   return (home.has_folder() && path_is_within(mount.path, home.users_home)) ||
          staging::source_shown_at(home, staging::parent_of(mount.path)).has_value();
@@ -111,7 +111,7 @@ Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
   return placed;
 }
 
-// The workspace lies inside the work folder, and is covered there. Else a job that empties its folder would delete it.
+// The workspace's files lie in the work folder. A second mount hides them there, so that `rm -r` can't delete them.
 std::vector<PlacedMount> place_workspace(const StartRun& command, const std::string& folder) {
   if (home_volume_in(command.request->volumes) == nullptr) return {};
   return {{.source = workspace_files, .path = workspace_path, .writable = true},

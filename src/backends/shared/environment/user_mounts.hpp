@@ -20,7 +20,7 @@ struct PlacedMount {
   bool writable = false;
 };
 
-// For a run that works on a copy of its files and sees its folder at `folder`. Outer mounts come before inner ones.
+// Returns the mounts, outer ones first, of a run that works on a copy of its files and sees that copy at `folder`.
 Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
                                               const std::map<std::string, std::string>& datasets,
                                               const std::string& folder);

@@ -28,7 +28,7 @@ std::uint64_t GuestRoom::deletable_bytes(std::uint64_t free_bytes) const {
   return deletable_.bytes + settings_.disk.idle_cache_bytes();
 }
 
-// Keeps up to 1 GiB free above the reserve, which is about what a fast disk writes between two checks.
+// Frees up to 1 GiB above free_bytes_min, which is about what a fast disk can write between two checks.
 void GuestRoom::keep_ahead() const {
   if (!has_guests()) return;
   const auto ahead = std::min<std::uint64_t>(std::uint64_t{1} << 30, space_at(folders_.root()).all_bytes / 4);
@@ -97,8 +97,8 @@ bool GuestRoom::needs_frequent_looks() const {
   });
 }
 
-// Walking a tree is slow on a shared file system. A guest is measured again when the disk has filled by half of what it
-// had left. Others may delete as fast as it writes, so it is also measured after a second for each MiB left.
+// Schedules the guest's next measurement, which is slow on a shared file system. It is due when the disk has filled by
+// half of the guest's remaining limit. Others' deletions can mask that, so it is also due after 1 s per remaining MiB.
 void GuestRoom::postpone(Guest& guest, std::int64_t used_bytes) const {
   if (!guest.is_on_shared_disk) return;
   const auto left = std::max<std::int64_t>(0, guest.bytes_max - used_bytes);

@@ -4,7 +4,7 @@
 
 namespace hansa {
 
-// The mean of the shares of cores and accelerators: unlike the larger one, it adds up to 1 on a full node.
+// Averages the shares of cores and of accelerators. With the larger of the two, a node's jobs could sum to more than 1.
 double share_of_site(const Allocation& allocation, const std::vector<Pool>& pools) {
   double nodes = 0, of_node = 0;
   for (const auto& pool : pools) {

@@ -16,7 +16,6 @@ StartRun trial_command(const BackendSettings& settings, const std::string& scrip
 
 // The trial's script. It only reads, and opens no network connection.
 std::string look_around_script();
-// The command line that runs the trial's script in `folder`, outside of any job.
 std::vector<std::string> look_around_words(const std::string& folder);
 
 struct GuestTrial {

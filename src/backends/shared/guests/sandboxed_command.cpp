@@ -21,7 +21,7 @@ ulimit -d 8388608 2>/dev/null
 cd "$1" && exec >"$2" && shift 2 && exec "$@"
 )";
 
-// The folder serves as the user's name. So the command gets a uid that no job has, and the same one if it is repeated.
+// Guest uids go by user name. With the folder as the name, the command gets a uid of its own, and again on a retry.
 StartRun run_for(const BackendSettings& settings, const GuestCommand& command) {
   auto run = trial_command(settings, command_script, command.network);
   run.request.edit().user = command.folder;
@@ -46,7 +46,7 @@ void give_only_its_own(const GuestCommand& command, RunSpec& spec) {
 Status run_laid_out(const std::string& shim, const std::string& control_path, const GuestCommand& command) {
   const auto wrapper = run_subprocess(
       {.words = {shim, control_path}, .before_exec = [] { ::prctl(PR_SET_PDEATHSIG, SIGTERM); }}, [&](pid_t pid) {
-        if (!command.goes_on()) ::kill(pid, SIGTERM);  // KILL would leave the command running
+        if (!command.goes_on()) ::kill(pid, SIGTERM);  // SIGKILL would end the wrapper but not the command
         return true;
       });
   const auto control = open_folder(control_path);
