@@ -133,7 +133,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     set_program_name(has_slurms_name ? std::string(alias->name) : command_of(*alias));
     if (has_slurms_name && isatty(STDERR_FILENO) == 0) withhold_remarks();
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
-    // MPI launchers choose their options by srun's version, so Slurm's own srun must answer. In an image it is absent.
+    // MPI launchers choose options by `srun --version`. So under Slurm the real srun answers, unless an image hides it.
     const bool is_slurms = has_slurms_name && alias->name == "srun" && std::getenv("HANSA_SLURM_JOB_ID") != nullptr &&
                            std::getenv("HANSA_IMAGE") == nullptr;
     return asks_version && !is_slurms ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);

@@ -92,7 +92,7 @@ Status write_bill(Context& context, const Args& args, const nlohmann::json& bill
   if (args.words[0] == "print")
     return paper ? print_bill_page(context.daemon, charges + "signed=1", bill, *paper) : paper.error();
   auto facts = bill_facts(bill);
-  if (paper) add_paper_facts(facts, *paper);  // an older daemon does not send the paper's fields
+  if (paper) add_paper_facts(facts, *paper);  // an older daemon lacks the route /paper
   print(facts.text(context.coloured));
   if (paper && !args.has("noheader")) print_section(paper_pools_table(*paper), context.coloured);
   print("\n");

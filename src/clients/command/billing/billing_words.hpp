@@ -16,8 +16,8 @@ struct Subcommand {
   Outcome (*run)(Context& context, const Args& args);
 };
 
-// Runs the subcommand that the first word names; `args` must have one. An option that its form lacks is refused,
-// because ignoring it could move the wrong money.
+// Runs the subcommand that the first word of `args` names; that word must exist. An option that the subcommand's usage
+// does not list is refused, because ignoring it could move the wrong money.
 Outcome run_subcommand(Context& context, const Args& args, std::string_view verb, std::span<const Subcommand> known);
 
 using IsInPeriod = bool (*)(const ListedPeriod& period, const nlohmann::json& row);
@@ -32,7 +32,7 @@ Result<nlohmann::json> post_json(Daemon& daemon, const std::string& target, cons
 Status put_amount(nlohmann::ordered_json& body, const char* field, const std::string& text);
 // Splits a list at commas, also those of a Chinese keyboard, and at line ends. A space may follow a comma.
 std::vector<std::string> typed_list(std::string text);
-// Like typed_list(), but spaces separate too. "ana (token)" stays one name.
+// Like typed_list(), but also splits at spaces, except in "ana (token)", which names the holder of a token.
 std::vector<std::string> typed_names(std::string text);
 std::string names_in(const nlohmann::json& budget, const char* field);
 Cell budget_state(const nlohmann::json& budget);

@@ -116,7 +116,7 @@ std::vector<Cell> charge_row(const nlohmann::json& charge) {
           charge_cause(charge)};
 }
 
-// Only a platform's operator gets margins. Amount and margin add up to what the voucher and the organisation pay.
+// Adds the platform's margin on each charge, if the daemon sent one. Only a platform's operator is told margins.
 void add_margin_column(Table& table, const nlohmann::json& charges) {
   const auto is_sold = [](const nlohmann::json& charge) { return charge.contains("margin"); };
   if (std::none_of(charges.begin(), charges.end(), is_sold)) return;
@@ -125,7 +125,7 @@ void add_margin_column(Table& table, const nlohmann::json& charges) {
     table.rows[i].insert(table.rows[i].end() - 1, Cell::number(format_amount(amount_in(charges[i], "margin"))));
 }
 
-// If a voucher paid for one of the charges, inserts the two payers' parts before the last column.
+// If a voucher paid for any charge, adds two columns: what the voucher paid, and what the organisation paid itself.
 void add_payer_columns(Table& table, const nlohmann::json& charges) {
   const auto has_voucher = [](const nlohmann::json& charge) { return !text_of(charge, "voucher").empty(); };
   if (std::none_of(charges.begin(), charges.end(), has_voucher)) return;

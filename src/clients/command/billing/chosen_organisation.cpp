@@ -5,7 +5,7 @@
 
 namespace hansa::client {
 
-// An id wins, since anybody may choose a name that looks like another's id.
+// Finds a record by id or by name. Ids are tried first, since anybody could choose another's id as their own name.
 static Result<nlohmann::json> record_called(const nlohmann::json& records, const std::string& word,
                                             const char* lister) {
   std::vector<nlohmann::json> named;

@@ -73,7 +73,7 @@ std::string focus_quantity(double number) {
   return text.find('.') == std::string::npos ? text + ".0" : text;  // a reader that guesses types sees a decimal
 }
 
-// FOCUS wants price × quantity = cost, so the priced quantity follows from the rounded amount.
+// FOCUS requires price × quantity = cost. The cost is rounded, so PricingQuantity is computed as cost / price.
 FocusRow focus_prices(const nlohmann::json& charge) {
   const auto price = static_cast<double>(amount_in(charge, "unit_price").millionths);
   const auto amount = static_cast<double>(amount_in(charge, "amount").millionths);

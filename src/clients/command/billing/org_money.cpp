@@ -174,7 +174,7 @@ Outcome org_budget(Context& context, const Args& args) {
   return change_balance(context, args, "/budgets", body);
 }
 
-// The daemon counts a reference only once. Without --reference a random one is sent, so each command moves money.
+// The daemon ignores a move whose reference it has seen before. So without --reference, a new random one is sent.
 Outcome org_move(Context& context, const Args& args) {
   std::random_device random;
   const auto fresh = std::to_string(std::uniform_int_distribution<std::uint64_t>()(random));
@@ -185,7 +185,7 @@ Outcome org_move(Context& context, const Args& args) {
   return change_balance(context, args, "/moves", body);
 }
 
-// A statement covers one month. For any other period, the sums are those of hansa usage.
+// With --since or --until, `hansa org usage` runs `hansa usage`, because a statement covers only a single month.
 static Outcome org_usage_in_period(Context& context, const Args& args) {
   if (const auto period = period_of(args); !period) return period.error();
   const auto found = chosen_organisation(context.daemon, args.last("org").value_or(""));

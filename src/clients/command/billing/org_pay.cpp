@@ -51,7 +51,7 @@ Outcome org_pay(Context& context, const Args& args) {
   if (announces) answer = post_json(context.daemon, *target, body);
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
-  // Hide the next reference while a request is open, because the user would mistake it for that request's reference.
+  // While an announced transfer is open, hide the payment reference for the next one: the user would confuse the two.
   print_how_to_pay(*answer, announces || list_of(*answer, "requests").empty() ? reference : "", context.coloured);
   complain(announces ? tr("transfer the amount with this reference: the operator books it when it has arrived")
                      : tr("to tell the operator of your transfer, run hansa org pay AMOUNT"));

@@ -34,7 +34,6 @@ tr > * + * { padding-left: .8em }
 tr > :last-child, .pools tr > * + *, .charges tr > :nth-child(n+5) { text-align: right; white-space: nowrap }
 )";
 
-// A charge for storage has the word "storage" in place of its job and pool, and that word must be translated.
 std::string or_storage(const std::string& name) {
   return name == "storage" ? tr("storage") : name;
 }
@@ -95,7 +94,7 @@ std::string paper_job(const nlohmann::json& charge, const char* user_field) {
   auto text = or_storage(text_of(charge, "job"));
   const auto add = [&](const std::string& part) { text += part.empty() ? "" : " · " + part; };
   const auto corrected = text_of(charge, "corrects");
-  if (!corrected.empty() && charge.contains("member")) {  // a statement renumbers lines, so name no number
+  if (!corrected.empty() && charge.contains("member")) {  // omit the number: a statement renumbers charges
     add(tr("a correction"));
     add(text_of(charge, "text"));
   } else if (!corrected.empty()) {

@@ -29,7 +29,7 @@ std::string paper_party(const std::string& role, const nlohmann::json& party, co
 std::string paper_sums(const nlohmann::json& paper, const std::string& more_sums, const std::string& more_payment);
 std::string paper_foot(const std::string& note);
 
-// These two show the same figures as tables for a terminal.
+// These two put the figures of the printed page into tables for a terminal.
 void add_paper_facts(Table& table, const nlohmann::json& paper);
 Table paper_pools_table(const nlohmann::json& paper);
 

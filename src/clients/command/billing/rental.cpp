@@ -51,7 +51,6 @@ std::string why_withdrawn(const nlohmann::json& rental) {
   return {};
 }
 
-// Says who must act next on the rental. Empty when nobody has to do anything.
 std::string next_step_of_rental(const nlohmann::json& rental) {
   const auto id = text_of(rental, "id"), state = text_of(rental, "state"), command = text_of(rental, "command");
   const auto host = text_of(rental, "host"), renter = text_of(rental, "renter");
@@ -85,7 +84,7 @@ Outcome show_rental(const Context& context, const Args& args, const Result<nlohm
   return 0;
 }
 
-// Polls while `waits` holds for the state. The wait is short: the other site or Slurm answers at once, or much later.
+// Polls for `wait_s` while `waits` holds. Keep that short: an answer that does not come at once may take very long.
 template <class Waits>
 Result<nlohmann::json> await_rental(Daemon& daemon, const std::string& name, int wait_s, Waits waits) {
   for (int tries = 10 * wait_s;; --tries) {

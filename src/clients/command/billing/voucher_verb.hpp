@@ -1,4 +1,4 @@
-// `hansa voucher`. The program hansa-init runs the city's actions (key, sign, verify), with the same options.
+// `hansa voucher`. The actions for a city government that issues vouchers (key, sign, verify) run in hansa-init.
 #pragma once
 
 #include "hansa/types/translation.hpp"

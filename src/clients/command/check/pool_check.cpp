@@ -23,7 +23,7 @@ bool has_fault_code(const nlohmann::json& card, ReasonId code) {
   return text_of(object_of(card, "fault_reason"), "code") == to_word(code);
 }
 
-// Slurm or Kubernetes still gives out a card on which jobs keep failing. A probe that passes on it ends the warning.
+// A card on which jobs keep failing under Slurm or Kubernetes still takes jobs, because the cluster still assigns it.
 bool takes_no_jobs(const nlohmann::json& card) {
   return !text_of(card, "fault").empty() && !has_fault_code(card, ReasonCode::card_fails_jobs_in_cluster);
 }
@@ -43,7 +43,7 @@ PoolCheck::PoolCheck(Context& context, const CheckSettings& settings, ProbeFiles
       runtime_(text_of(pool, "model").empty() ? "none" : probe_runtime_of(vendor_of(text_of(pool, "model")))),
       cards_(settings.cards) {}
 
-// The pool's name is also given as --gpu, where it selects that pool alone and no other pool of the same model.
+// --gpu takes a model or a pool. Giving it the pool's name keeps the job off other pools with the same model of card.
 ProbeOptions PoolCheck::options_for(std::uint32_t cards, const std::string& image) const {
   ProbeOptions options{{"sites", settings_.site}, {"pool", name_}, {"gpu", name_}};
   if (cards > 0) options.emplace_back("gpus", std::to_string(cards));
@@ -82,8 +82,8 @@ std::optional<nlohmann::json> PoolCheck::withdrawn_card() const {
   return std::nullopt;
 }
 
-// The daemon runs the same probe twice a minute, and only its own verdict brings a card back. The later steps need the
-// card, so this one waits for that.
+// Probes each card that the daemon has taken out of service because jobs failed on it. Then waits until the daemon's
+// own probe, which runs twice a minute, has put the card back in service: the later steps of the check need it.
 ProbeResult PoolCheck::on_withdrawn_cards() {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
   std::string passed_id;
@@ -102,8 +102,8 @@ ProbeResult PoolCheck::on_withdrawn_cards() {
   return {.verdict = ProbeResult::passed};
 }
 
-// On the daemon's own machine the probe runs without Hansa, on a card that has no job. If all cards are faulty it uses
-// one anyway, as the driver's error may say why. Elsewhere the probe runs as a job of a local user.
+// Runs the probe directly, on a card of this machine that has no job. If all cards are faulty it uses one anyway, as
+// the driver's error may say why. If this machine has no such card, the probe runs as a job of a local user.
 ProbeResult PoolCheck::outside_the_sandbox() {
   for (const auto& card : cards_) {
     if (text_of(card, "pool") != name_ || text_of(card, "node") != machine_name() || flag_of(card, "has_job") ||
@@ -116,7 +116,7 @@ ProbeResult PoolCheck::outside_the_sandbox() {
 
 ProbeResult PoolCheck::in_an_image() {
   if (!settings_.image.empty()) return run_guest(one_, settings_.image);
-  // Ask for the whole site too: a pool that lacks its driver also refuses images, and that must fail, not be skipped.
+  // Skip only if the whole site runs no images. A pool without its driver refuses images too, and must fail this step.
   if (!runs_images(context_.daemon, settings_.site) && !runs_images(context_.daemon, settings_.site, name_))
     return skipped(tr("this site runs no images"));
   if (runtime_ != "cuda" && runtime_ != "none")
@@ -147,7 +147,7 @@ ProbeResult PoolCheck::with_all_cards(const std::string& image) {
   return run_guest(cards_per_node_, image);
 }
 
-// With --image, a toolkit that can't be loaded is no fault: a site may keep it only in images. CUDA needs no toolkit.
+// A vendor's toolkit that can't be loaded is no fault if --image is given, as the image may hold it. CUDA needs none.
 bool PoolCheck::lacks_toolkit(const ProbeResult& result) const {
   return result.call == "dlopen" && runtime_ != "cuda" && !settings_.image.empty();
 }

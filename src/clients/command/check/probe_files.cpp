@@ -27,7 +27,7 @@ bool copy_c_library(const fs::path& root) {
       fs::copy_file(path.parent_path() / name, folder / name, error);
   }
   fs::create_directories(root / "etc", error);
-  return !needed.empty() && std::ofstream(root / "etc/ld.so.cache").good();  // the host fills it, as in any image
+  return !needed.empty() && std::ofstream(root / "etc/ld.so.cache").good();  // the job's host fills this cache
 }
 
 Status build_with(const std::vector<std::string>& words) {

@@ -17,7 +17,7 @@ namespace {
 
 using Steady = std::chrono::steady_clock;
 
-// The jobs get none of this process's variables, as a guest would not.
+// The probe's job gets none of this process's environment variables, so that it runs as a job from another site would.
 Result<std::string> submit_probe(Context& context, const ProbeOptions& options, std::vector<std::string> words) {
   words.insert(words.begin(), std::string("./") + probe_name);
   const Work work{.script = "", .arguments = std::move(words), .default_name = "hansa-check"};
@@ -56,7 +56,7 @@ std::string last_line_of(std::string text) {
   return text.substr(text.rfind('\n') + 1, 300);
 }
 
-// A job that its host could not start is pending again, so only its reason shows the failure.
+// A job that its host failed to start goes back to PENDING, so the failure shows only in the job's reason.
 bool was_not_started(const nlohmann::json& job) {
   return object_of(job, "reason_values").dump().find("start_failed") != std::string::npos;
 }

@@ -24,7 +24,7 @@ namespace {
 
 struct BucketListing {
   std::map<std::string, std::string> lines;  // by path, so that the same objects make the same version
-  // Whether an object without a checksum is so new that a second change could have the same time in whole seconds.
+  // Whether an object without a checksum was just modified. A second change within that second would go unnoticed.
   bool has_unsettled_object = false;
 };
 
@@ -76,7 +76,7 @@ Result<BucketListing> list_bucket(const BucketAccess& access, bool with_checksum
   if (auto listed = run_lister(lister_of(access, with_checksums), access, scratch, reader); !listed)
     return listed.error();
   if (listing.lines.empty()) return not_found(tr("{} holds no files: check the path", access.address.url() + "/"));
-  for (const auto& [path, line] : listing.lines) {  // a bucket can have both "a" and "a/b"
+  for (const auto& [path, line] : listing.lines) {  // a bucket may hold "a" and "a/b", but a folder can't
     const auto below = listing.lines.lower_bound(path + "/");
     if (below != listing.lines.end() && below->first.starts_with(path + "/"))
       return refusal({ReasonCode::object_name_invalid, {{"path", staging::shown_path(path)}}});

@@ -137,7 +137,7 @@ class HostDownload {
       : reader_(daemon, job), files_(files), folder_(folder) {}
 
   Result<Fetched> run() {
-    Manifest rest;  // written last, as a folder may be read-only and no file may be written through a link
+    Manifest rest;  // folders and links come last: a read-only folder would block writes, and a link redirect them
     for (const auto& entry : files_.manifest.entries) {
       auto taken = success();
       if (entry.kind != EntryKind::file) {

@@ -91,7 +91,7 @@ Result<HostListing> read_listing(Daemon& daemon, const nlohmann::json& job, cons
   return refusal(tr("the run's folder has too many files to list: select some with --only"));
 }
 
-// A file that the origin has with the same size counts as collected. After a disk error the origin may have no list.
+// Removes the files that the origin already has with the same size. If it has no list of results, none are removed.
 Status leave_out_what_is_home(Daemon& daemon, const nlohmann::json& job, Manifest& manifest) {
   const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(text_of(job, "id")) + "/outputs"});
   if (!reply && reply.error().kind == ErrorKind::not_found) return success();
@@ -107,7 +107,7 @@ Status leave_out_what_is_home(Daemon& daemon, const nlohmann::json& job, Manifes
   return success();
 }
 
-// As when results are collected: an empty stream counts only when its user named it.
+// Drops an empty standard output or error, unless the user named a file for it. Collected results follow the same rule.
 void leave_out_empty_streams(Manifest& manifest, const StreamNames& patterns) {
   std::erase_if(manifest.entries, [&](const ManifestEntry& entry) {
     if (entry.size_bytes > 0) return false;

@@ -62,7 +62,6 @@ std::set<std::string> architectures_of_sites(const nlohmann::json& sites) {
   return architectures;
 }
 
-// Prints the progress of a download every five seconds, if standard error is a terminal.
 struct DownloadReport {
   static constexpr std::chrono::seconds period{5};
   std::string image;
@@ -164,7 +163,7 @@ static bool some_site_has(Daemon& daemon, const char* label, ReasonId lack, cons
   nlohmann::ordered_json job;
   job["arguments"].push_back("true");
   job["resources"]["labels"].push_back(label);
-  if (!pool.empty()) job["resources"]["pools"].push_back(pool);  // a pool with cards must be named
+  if (!pool.empty()) job["resources"]["pools"].push_back(pool);  // a job without GPUs fits a GPU pool only if named
   const auto quote = daemon.ask({.method = "POST", .target = "/v1/jobs?test_only=1", .json = &job});
   if (!quote) return quote.error().kind != ErrorKind::refused;
   const auto lines = list_of(nlohmann::json::parse(quote->body, nullptr, false), "quotes");

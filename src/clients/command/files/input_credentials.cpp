@@ -15,7 +15,7 @@
 
 namespace hansa::client {
 
-// In sbatch, --input is Slurm's option for standard input, and so can name no file to send.
+// With sbatch the user can't name a file to send it anyway, because there --input is Slurm's option for standard input.
 InputCredentials::InputCredentials(const SubmitForm& form, const std::string& base, bool withholds)
     : withholds_(withholds), is_strict_(form.strict), can_name_files_(!form.manner.numbers) {
   const auto& typed = form.only_typed();
@@ -44,7 +44,7 @@ bool InputCredentials::may_hold_keys(const std::string& path, const std::string&
          lies_in_site(staging::parent_of(real));
 }
 
-// "--input .aws" and "--input '*.pem'" name their files, but "--input src" does not name src/.env.
+// A file with keys is sent if --input names it, as ".aws" and "*.pem" do. "--input src" does not name src/.env.
 bool InputCredentials::withholds(const std::string& path, const std::string& real) {
   const auto names_it = [&](const staging::Glob& glob) {
     return glob.pattern() == path || (staging::holds_secrets(glob.pattern()) && glob.matches(path));

@@ -13,14 +13,14 @@ namespace hansa::client {
 
 class InputCredentials {
  public:
-  // `base` is the folder at which the bundle's paths begin. Unless the site `withholds` them, the files are only noted.
+  // The bundle's paths are relative to `base`. If `withholds` is false, files with keys are reported but still sent.
   InputCredentials(const SubmitForm& form, const std::string& base, bool withholds);
   // Checks the folder of a data set. There the user can't name single files to send them anyway.
   InputCredentials(const std::string& folder, bool withholds);
 
   // Whether to leave out the file with this path in the bundle. A file named on the command line is always sent.
   bool withholds(const std::string& path, const std::string& real);
-  // The same for a path in a data set's folder.
+  // Whether to leave out this file or subfolder of a data set's folder.
   bool withholds_below(const std::string& path, bool is_folder);
 
   // Says which files were left out, and which are sent although they may hold keys. --strict refuses to leave any out.
@@ -33,7 +33,7 @@ class InputCredentials {
   bool withholds_;
   bool is_strict_ = false;
   bool can_name_files_ = false;
-  std::string chosen_;  // the folder that the user chose, whose own name is no sign of keys
+  std::string chosen_;  // the folder that the user chose; only names below it can suggest keys
   std::vector<staging::Glob> typed_;
   std::map<std::string, bool> in_site_;  // caches lies_in_site() by folder
   std::set<std::string> found_;          // the files that may hold keys, as --input would name them

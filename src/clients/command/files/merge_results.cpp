@@ -83,7 +83,6 @@ Result<staging::WriteBack> plan_merge(const SentJob& sent, const nlohmann::json&
   return plan;
 }
 
-// Each note ends with a NUL.
 std::vector<std::string> notes_of_merge(const std::string& file) {
   std::vector<std::string> notes;
   std::ifstream stream(file);

@@ -94,7 +94,7 @@ Result<std::unique_ptr<RemoteFolder>> RemoteFolder::named(const std::string& wor
   return folder;
 }
 
-// The default is /var/tmp, because /tmp may be held in memory.
+// Without TMPDIR the folder is made in /var/tmp, because /tmp may be held in memory and too small for the files.
 Status RemoteFolder::make_local_folder() {
   const auto chosen = from_environment("TMPDIR");
   const auto base = chosen.starts_with('/') ? chosen : "/var/tmp";
@@ -147,13 +147,13 @@ Status RemoteFolder::copy(std::vector<std::string> words) const {
   return status == 0 ? success() : Status(rclone_failed(name_));
 }
 
-// An object must not become a link: a data set would take in the local file that it leads to.
+// rclone must create no symbolic links here, or the upload of this folder would send the local files that they lead to.
 Status RemoteFolder::download(const staging::VolumeLimits& limits) const {
   const auto fits = check_size(limits);
   return fits ? copy({"--links=false", "--", remote_, local_}) : fits;
 }
 
-// Files keep their times, so equal size and time do not show that an object has the same bytes.
+// Uploads every file. By default rclone skips a file whose size and time match, although its bytes may differ.
 Status RemoteFolder::upload() const {
   return copy({"--links", "--ignore-times", "--", local_, remote_});
 }

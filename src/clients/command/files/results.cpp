@@ -33,8 +33,8 @@ struct NamedStream {
   std::string otherwise;
 };
 
-// A log never replaces a file that the job left. If its name is taken, or an older job's pattern is no longer valid,
-// the log gets the default name, or keeps its present one.
+// Renames a log in the manifest by the user's pattern, but never over a file that the job left. If the name is taken or
+// the pattern is invalid, the log gets the default name. If that is taken too, the log is not renamed.
 std::string name_stream(Manifest& manifest, const NamedStream& stream, const nlohmann::json& job,
                         const std::string& folder) {
   const auto entry = std::find_if(manifest.entries.begin(), manifest.entries.end(),

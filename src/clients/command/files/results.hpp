@@ -46,14 +46,14 @@ struct FetchSelection {
   std::vector<std::string> only;
   std::string folder;  // the target; a log whose name is taken there is renamed. Empty: nothing is written
   bool from_host = false;
-  bool deleted = false;  // what the job deleted in its submission folder, in place of its results
+  bool deleted = false;  // fetch the files that the job deleted in its submission folder, instead of its results
 };
 
 // Lists the results at the job's origin. `job` is the API's view. Standard output and error get the names from sbatch's
 // --output and --error; of a path that leads out of the folder only the file name is kept.
 Result<ResultFiles> results_at_home(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish);
-// Without `from_host`, lists the results so far of a running job. With it, lists the files that are neither at the
-// origin nor unchanged inputs, or else whatever `only` selects.
+// Lists files at the job's host. Without `wish.from_host`, these are a running job's results so far. With it, they are
+// the files that `wish.only` selects, or else all that are neither at the origin nor unchanged inputs.
 Result<ResultFiles> files_at_host(Daemon& daemon, const nlohmann::json& job, const FetchSelection& wish);
 
 // Downloads the files, and stops at an error. Only a file at the host that can't be read is left out instead.

@@ -77,7 +77,6 @@ staging::LinkPolicy link_policy(const std::string& word) {
   return word == "skip" ? staging::LinkPolicy::skip : staging::LinkPolicy::follow;
 }
 
-// Reports the files that were left out and the links that were followed, in one line however many there are.
 void tell(const staging::PackedInputs& packed) {
   const auto& links = packed.links_followed;
   const auto& left = packed.left_out;
@@ -93,7 +92,7 @@ void tell(const staging::PackedInputs& packed) {
   if (!text.empty()) remark(shown_as_utf8(text));
 }
 
-// Keeps a script's directives from bypassing the current folder's .hansaignore by a --workdir below it or by a link.
+// Applies this folder's .hansaignore when a script's directives choose the inputs, as by a --workdir or through a link.
 class IgnoredInputs {
  public:
   explicit IgnoredInputs(const SubmitForm& form)
@@ -155,7 +154,7 @@ Status fit_into_message(Bundle& bundle, std::size_t text_bytes) {
   const auto room = all_bytes - std::min(all_bytes, text_bytes);
   auto& manifest = bundle.manifest;
   if (manifest.empty() || staging::encoded_bytes(manifest) <= room) return success();
-  staging::unshare(manifest);  // shortens the list and loses nothing, but slows the transfer
+  staging::unshare(manifest);  // one chunk for each small file: a shorter list, but a slower transfer
   if (staging::encoded_bytes(manifest) <= room) return success();
   staging::drop_times(manifest);
   const auto bytes = staging::encoded_bytes(manifest);

@@ -14,7 +14,8 @@
 namespace hansa::client {
 namespace {
 
-// A host may have made the link, and a later upload would follow it. In "a/../b", "a" could be another link.
+// Whether a link may lead out of the folder. A host could plant such a link, and a later upload would then send the
+// user's file behind it. A target like "a/../b" counts too, because "a" may itself be a link.
 bool is_link_to_outside(const staging::VolumeEntry& entry) {
   if (entry.kind != EntryKind::link) return false;
   const std::filesystem::path target = entry.target;

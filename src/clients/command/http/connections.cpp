@@ -24,7 +24,7 @@
 namespace hansa::client {
 namespace {
 
-constexpr auto launch_takes_max = std::chrono::seconds(5);  // until the daemon has marked itself as starting
+constexpr auto launch_takes_max = std::chrono::seconds(5);  // from a daemon's launch to its "starting" mark
 constexpr auto start_takes_max = std::chrono::minutes(2);
 
 int open_unix_now(const std::string& path) {
@@ -56,7 +56,7 @@ int open_unix(const std::string& path, Patience patience) {
   const auto begun = std::chrono::steady_clock::now();
   int fd = open_unix_now(path);
   if (patience == Patience::none) return fd;
-  // Try once more after the daemon's "starting" mark is gone, since it removes the mark once its socket is open.
+  // A starting daemon leaves a mark until its socket is open. So connect once more after the mark has disappeared.
   for (bool is_expected = true; fd < 0 && is_expected; fd = open_unix_now(path)) {
     const int error = errno;
     const auto waited = std::chrono::steady_clock::now() - begun;

@@ -17,7 +17,7 @@ class ResponseReader {
   // False when the connection ended before the response did, or what came is no HTTP.
   bool read(Reply& reply);
   bool connection_is_over() const { return over_; }
-  // Call this before reading from a new connection.
+  // Discards the state of the previous connection, so that a new one can be read.
   void reset();
 
  private:

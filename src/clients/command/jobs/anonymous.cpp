@@ -18,7 +18,7 @@ std::string number_for_name(std::map<std::string, std::size_t>& numbers, const s
   return std::to_string(numbers.try_emplace(name, numbers.size() + 1).first->second);
 }
 
-// The scheduler ignores the digits in a job's name (RunTimes::kind_of), so this number is written in letters.
+// Returns a pseudonym of letters for a job's name. Digits would not do: the scheduler ignores them (RunTimes::kind_of).
 std::string letters_for_job_name(std::map<std::string, std::size_t>& kinds, const std::string& name) {
   auto kind = cut_to_bytes(name, 64);
   std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });

@@ -41,7 +41,7 @@ Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& jo
       job.empty() ? list_jobs(daemon, {.filters = query, .guests = false}) : list_job_or_task(daemon, job, query);
   if (!list) return list.error();
   std::vector<const nlohmann::json*> chosen;
-  std::set<std::string> partly_spared;  // numbers of arrays with a waiting task that is left alone
+  std::set<std::string> partly_spared;  // the arrays that have a waiting task which the filter does not select
   for (const auto& each : *list) {
     if ((filter.pool.empty() || pool_of(each) == filter.pool) && (!filter.admits || filter.admits(each))) {
       chosen.push_back(&each);

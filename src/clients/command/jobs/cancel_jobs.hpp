@@ -15,7 +15,7 @@
 
 namespace hansa::client {
 
-// The states of a job that has not ended. Naming them keeps the cancellation of an ended job from being an error.
+// The states of a job that has not ended. A cancellation that names them skips an ended job instead of failing.
 inline constexpr const char* live_states = "PENDING,CONFIGURING,RUNNING,COMPLETING,UNKNOWN";
 
 struct JobFilter {

@@ -13,7 +13,6 @@
 namespace hansa::client {
 namespace {
 
-// The names of the sites in the answer to GET `target` whose field `flag` is true.
 std::set<std::string> sites_with(Daemon& daemon, const char* target, const char* flag) {
   std::set<std::string> names;
   const auto answer = read_json(daemon, target);
@@ -32,7 +31,7 @@ bool is_banned(Daemon& daemon, const std::string& site) {
   return sites_with(daemon, "/v1/federation", "banned").contains(site);
 }
 
-// Limits the wait for an origin to a minute. An origin whose ban was just lifted gets 15 seconds to connect.
+// Limits the wait for a guest's origin to a minute. A disconnected origin that is not banned gets 15 s to connect.
 struct WaitForOrigin {
   const std::chrono::steady_clock::time_point start = std::chrono::steady_clock::now();
 

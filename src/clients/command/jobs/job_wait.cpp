@@ -32,7 +32,6 @@ std::string blocker_in(const nlohmann::json& job) {
   return is_blocked ? text_of(job, "id") : text_of(job, "blocked_by");
 }
 
-// Waits for jobs, and collects their exit codes, missing results and conflicts.
 class Ends {
  public:
   Ends(Daemon& daemon, std::chrono::steady_clock::time_point deadline) : daemon_(daemon), deadline_(deadline) {}
@@ -55,7 +54,6 @@ class Ends {
     return success();
   }
 
-  // Prints the reports and returns the worst exit code. If that is 0, missing or conflicting results decide.
   int tell() const {
     missing_.say();
     conflicts_.say();
@@ -93,8 +91,8 @@ class Ends {
                 text_of(job, "state") + (reason.empty() ? "" : " (" + reason + ")")));
   }
 
-  // An array's own record ends when its last task is split off, so wait for the tasks too. A record without tasks is an
-  // ordinary job that ended without a run.
+  // Waits for each task of an array, because the array itself counts as ended once its last task has been placed. If
+  // there are no tasks, `array` is an ordinary job that ended without running.
   Status wait_for_tasks(const nlohmann::json& array) {
     const auto tasks = tasks_of(daemon_, array);
     if (!tasks) return tasks.error();

@@ -23,7 +23,8 @@ struct Forwarding {
   std::uint16_t local_port = 0;
 };
 
-// Every user of a login node can reach its loopback. Root may connect, as it relays for containers and WSL.
+// Checks who has connected, since all users of a login node share its loopback. Root is allowed too, because the port
+// relays of containers and of WSL run as root.
 bool is_of_this_user(int connection, std::uint16_t local_port) {
   sockaddr_in peer{};
   socklen_t size = sizeof peer;
@@ -57,7 +58,7 @@ void forward_connection(const Forwarding& to, const Fd& connection) {
   ::setsockopt(connection.get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
 }
 
-// Serves until the job or the token ends, also across a daemon's restart. to.use_count() counts the open connections.
+// Runs until the job ends or the token is refused, even if the daemon restarts. Each connection holds a copy of `to`.
 Error forward_all(Daemon& daemon, const std::shared_ptr<const Forwarding>& to, int listener) {
   constexpr long connections_max = 256;
   while (true) {

@@ -51,7 +51,7 @@ Status JobStream::open(const std::string& job, const streams::StreamRequest& req
   const auto offsets = streams::StreamOffsets::from_text(first->payload);
   if (!offsets || request.lasting_name.empty())
     return request.resumes_at ? refusal(ReasonCode::stream_broken) : success();
-  // A command must not read input with a gap in it.
+  // Give up if the job lacks input that is no longer buffered here, since its command would read input with a gap.
   if (offsets->input < sent_.first_offset() || offsets->output < offsets_.output)
     return refusal(ReasonCode::stream_broken);
   is_lasting_ = true;

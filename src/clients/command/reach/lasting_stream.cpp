@@ -29,7 +29,7 @@ bool is_worth_another_try(const DaemonAddress& address, const std::string& job, 
   return object_of(view, "outcome").empty() && text_of(view, "state") != "PENDING";
 }
 
-// If the answer to the first request was lost, the command is started only once its host has said that none runs.
+// Reattaches to the command. If the first opening was never answered and the host has no such command, starts it now.
 Status open_again(JobStream& stream, const std::string& job, const streams::StreamRequest& request) {
   auto resumed = stream.resume(job, request.lasting_name);
   const bool has_not_started =

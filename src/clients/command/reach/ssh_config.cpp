@@ -30,7 +30,6 @@ std::string ssh_folder() {
   return std::filesystem::absolute(logins_path()).replace_filename("ssh");
 }
 
-// Creates the key pair if it does not exist yet.
 Result<std::string> public_ssh_key() {
   const auto folder = ssh_folder(), key = folder + "/key";
   std::error_code ignored;
@@ -51,7 +50,7 @@ std::string without_ssh_tokens(const std::string& text) {
   return plain;
 }
 
-// Spells out this command's variables, since an editor starts ssh without them. The token is never included.
+// The hansa command for ssh to run. It sets its own variables, except the token, as an editor starts ssh without them.
 std::string own_command_for_ssh(const DaemonAddress& address) {
   std::vector<std::string> words{"HANSA_SOCKET=", "HANSA_URL=" + address.text()};
   if (!address.socket_path.empty()) words = {"HANSA_SOCKET=" + std::filesystem::absolute(address.socket_path).string()};

@@ -14,8 +14,8 @@ struct UsageForm {
 std::vector<UsageForm> forms_of(const Verb& verb);
 // The first of `words` if it is an action of the verb, and otherwise an empty text.
 std::string action_in(const Verb& verb, std::span<const std::string> words);
-// In a verb with the option "-h, --noheader", -h alone asks for help unless the command only prints a table. Beside
-// other arguments it keeps its released meaning, because scripts read the row that "hansa bill close SITE -h" prints.
+// Whether -h means --noheader instead of --help. Alone, -h means --noheader only for a command that just prints a
+// table. With other arguments it always does, as scripts read the row that "hansa bill close SITE -h" prints.
 bool h_means_noheader(const Verb& verb, const Args& args);
 
 }  // namespace hansa::client

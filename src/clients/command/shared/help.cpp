@@ -79,7 +79,7 @@ bool is_option_of_action(const Option& option, const Verb& verb, std::string_vie
   std::erase(label, ' ');
   const auto named = split(label, ',');
   if (!action_in(verb, named).empty()) return std::ranges::count(named, action) > 0;
-  if (option.name == "since" || option.name == "until") return false;  // a listing names them in its usage
+  if (option.name == "since" || option.name == "until") return false;  // these count only where the usage names them
   return usage.find("[options]") != std::string::npos;
 }
 
@@ -114,7 +114,6 @@ std::string examples_of_command(const Verb& verb, const std::string& command) {
   return examples;
 }
 
-// Counts the letters that are missing, added, replaced, or swapped with the next one.
 std::size_t typing_mistakes(std::string_view typed, std::string_view meant) {
   std::vector counts(typed.size() + 1, std::vector<std::size_t>(meant.size() + 1));
   for (std::size_t i = 0; i <= typed.size(); ++i) {

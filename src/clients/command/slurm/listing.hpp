@@ -100,7 +100,6 @@ class Listing {
     chosen_.push_back(column != nullptr ? column : &unknown);
   }
 
-  // Adds every column that has a letter, separated by "|".
   void add_all(std::string before) {
     for (const char letter : std::string_view("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")) {
       if (const auto* column = find(columns_, letter)) add({.before = std::exchange(before, "|")}, column);

@@ -35,7 +35,6 @@ Result<std::time_t> parse_past_time(std::string text) {
   return time;
 }
 
-// Joins the values of a repeated option with commas.
 std::string all_given(const Args& args, std::string_view name) {
   std::string list;
   for (const auto& [option, value] : args.given) {
@@ -117,7 +116,6 @@ std::string in_units(const std::string& size, const std::string& unit) {
   return text.substr(0, text.find('.') + 3) + units[to];
 }
 
-// Prints the line of a step, or the job's own line if `step` is null.
 void print_accounted(const std::vector<AccountingColumn>& columns, const nlohmann::json& job,
                      const nlohmann::json& step, const Args& args) {
   std::vector<std::string> cells;

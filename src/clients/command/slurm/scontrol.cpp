@@ -72,7 +72,7 @@ Status read_change(const std::string& key, const std::string& value, const nlohm
   return read;
 }
 
-// A job that waits at a host can't be changed there. So it is held, which takes it back, changed, and released.
+// A job that waits at a host can't be changed there. So this holds the job to recall it, changes it, and releases it.
 Outcome change_job(Daemon& daemon, const nlohmann::json& job, const nlohmann::ordered_json& change) {
   const auto id = text_of(job, "id");
   auto done = control_job(daemon, id, "update", &change);

@@ -185,7 +185,7 @@ constexpr Column<SinfoLine> columns_of_pools[] = {
 
 }  // namespace
 
-// A site's digest tells how many nodes are wholly free and how many units in all: the rest are mixed or allocated.
+// Splits a pool's nodes by state. Sites report only free nodes and free units, so all busy nodes get the same state.
 std::vector<NodeGroup> groups_of(const nlohmann::json& pool) {
   const auto nodes = count_in(pool, "nodes");
   const auto state = text_of(pool, "state");

@@ -53,7 +53,7 @@ class HeldAllocation {
 
   Status submit(SubmitForm form, const std::string& site) {
     form.sites = {site};
-    if (!form.image.empty() && ::access(".", W_OK) == 0) {  // in an image, only a job run in the folder can see it
+    if (!form.image.empty() && ::access(".", W_OK) == 0) {  // or steps in the image would not see this folder
       form.in_folder = true;
       form.stdout_path = log_ = ".hansa-allocation-" + random_key();
     }
@@ -162,7 +162,7 @@ std::vector<std::string> srun_in_allocation(const std::string& srun, Args args, 
   return words;
 }
 
-// Runs `local` on this machine if its own site takes the job. Otherwise the allocation is reached through streams.
+// Runs the command `local` here if the user's own site takes the job. Otherwise the command runs in the job, by stream.
 Outcome run_in_allocation(Context& context, const Args& options, StreamedAllocation wanted,
                           const std::vector<std::string>& local) {
   const auto version = read_json(context.daemon, "/v1/version");

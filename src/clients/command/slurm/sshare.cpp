@@ -89,7 +89,7 @@ bool is_selected_user(const Args& args, const char* option, const std::string& u
   return !args.has(option) || std::ranges::any_of(wanted, [&](const auto& each) { return name_of_user(each) == user; });
 }
 
-// A guest's budget is "lab@taihu", as its user is "ana@taihu". Accounts are indented by their depth, as in Slurm.
+// Users and budgets of another site get that site's name, as in "lab@taihu". Accounts are indented as in Slurm.
 nlohmann::json as_slurm_shows(nlohmann::json share, const std::string& site, bool indents) {
   const auto origin = text_of(share, "origin"), budget = text_of(share, "budget"), user = text_of(share, "user");
   const auto at_origin = origin == site ? "" : "@" + origin;

@@ -78,7 +78,7 @@ constexpr StepFact all_step_facts[] = {
     {" TRESUsageInAve TRESUsageInMax TRESUsageInMin TRESUsageInTot ", use_of_only_task},
 };
 
-// The steps' CPU time is subtracted, as the job's total includes it. A script that timed out shows as CANCELLED.
+// Builds the step "batch". Its CPU time is the job's minus the other steps'. Slurm shows its timeout as CANCELLED.
 nlohmann::json accounted_script(const nlohmann::json& job, const std::vector<nlohmann::json>& others) {
   auto step = has_run(job) ? object_of(job, "outcome") : nlohmann::json::object();
   step.update(batch_step(job));

@@ -26,7 +26,7 @@ std::string allocation_socket() {
   return from_environment("HANSA_STEPS") + ".owner";
 }
 
-// Retries while the daemon is unreachable. Each try itself waits a minute, so the tries count minutes.
+// Retries for up to `break_max` while the daemon is unreachable. Each call of `ask` waits a minute before it fails.
 template <class Ask>
 auto ask_through_break(const Ask& ask) {
   auto answer = ask();
@@ -94,7 +94,6 @@ class AllocationClient {
     }
   }
 
-  // Waits until the job runs, and returns the name of its host.
   Result<std::string> await_start() {
     const Interruptions interruptions;
     auto tell_at = std::chrono::steady_clock::now() + std::chrono::seconds(wanted_.at_once ? 10 : 3);
@@ -116,8 +115,8 @@ class AllocationClient {
     return revoked();
   }
 
-  // Forks a child that holds the stream for the exit code. The child sees this process end, and survives a kill of its
-  // group. So it can tell the job at once that the client is gone, which a broken connection does not prove.
+  // Forks a child that holds the stream on which the job gets its exit code. The child outlives this process and its
+  // group, so it can tell the job at once that srun is gone. A broken connection alone could be a network fault.
   Status become_owner(const Interruptions& interruptions) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return revoked();
@@ -134,7 +133,8 @@ class AllocationClient {
     return success();
   }
 
-  // Retries, as a job that has just started may refuse streams. Stays silent, as the command's stream reports breaks.
+  // Runs in the forked child, and keeps the stream for the exit code open. It retries, as a job that has just started
+  // may refuse streams. It is silent about broken connections, which the stream of the user's command reports.
   [[noreturn]] void keep_owning() const {
     const Fd errors(::dup(2));
     ::dup2(Fd(::open("/dev/null", O_WRONLY)).get(), 2);

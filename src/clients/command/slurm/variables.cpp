@@ -67,7 +67,7 @@ bool names_jobs(const Args& args) {
 
 }  // namespace
 
-// SLURM_CLUSTERS in a login profile names Slurm clusters, not sites. So it counts for squeue, but not for hansa-squeue.
+// SLURM_CLUSTERS is read only under Slurm's own names (squeue, not hansa-squeue): it may name clusters, not sites.
 void add_variables(const Verb& alias, bool has_slurms_name, Args& args) {
   if (alias.name == "scancel" && !has_slurms_name && !names_jobs(args)) return;  // variables alone must cancel nothing
   for (const auto& variable : alias_variables) {

@@ -21,7 +21,6 @@
 namespace hansa::client {
 namespace {
 
-// A path that an option leads to.
 struct PathInUse {
   std::string real;
   std::vector<std::string> option;  // the words with which the user can name it
@@ -32,7 +31,7 @@ struct PathInUse {
 
 using PathsInUse = std::vector<PathInUse>;
 
-// A merge follows the links on the way to a log, but not one that has the log's own name.
+// The file to which a log would be written. Links in its folder's path are followed, but a link at its own name is not.
 std::string real_file_of_log(const std::string& pattern, const SubmitForm& form, const std::string& folder) {
   const auto name = staging::expand_stream_path(
       pattern, [&](char letter) { return letter == 'x' ? staging::without_slashes(form.name) : std::string("0"); });
@@ -55,7 +54,8 @@ PathInUse log_in_use(const char* option, const std::string& pattern, const std::
   return log;
 }
 
-// Logs need consent only if this command writes them, away from the site. At a site the script can write there anyway.
+// Logs need consent only if this command will write them, on a machine that the site can't reach. Otherwise the job
+// runs with its user's files, and its script could write to the same paths anyway.
 void add_logs(const SubmitForm& form, const std::string& folder, PathsInUse& paths) {
   if (!form.is_remote || folder.empty()) return;
   const auto& typed = form.only_typed();
@@ -83,7 +83,7 @@ PathInUse workdir_in_use(const SubmitForm& form) {
           .is_typed = form.workdir == form.only_typed().workdir};
 }
 
-// Whether the options on the command line select this path of the bundle by themselves.
+// Returns a test of whether a path in the bundle was selected on the command line, and not just by a directive.
 std::function<bool(const std::string&)> typed_selection(const SubmitForm& form, const Bundle& bundle) {
   const auto& typed = form.only_typed();
   auto inputs = typed.inputs;

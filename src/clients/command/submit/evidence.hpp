@@ -23,7 +23,7 @@ struct RunEvidence {
   std::int64_t ended_s = 0;               // seconds since 1970
   std::set<std::string> paths_in_variables;
   std::set<std::string> missing_paths;  // paths outside the job's folder and mounts that the run did not find
-  // The stamp_of_file() of each binary file that the run used in its folder, such as a 3D scene. Empty for a result.
+  // The stamp_of_file() of each binary file that the run used in its folder, by path. A result has an empty stamp.
   std::map<std::string, std::string> binary_files;
 };
 

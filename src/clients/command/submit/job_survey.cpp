@@ -25,7 +25,6 @@ namespace {
 constexpr const char* empty_job_folder = "/nonexistent/job";
 constexpr std::size_t compiled_files_max = 2'000;
 
-// Empty if Hansa does not know this machine's architecture.
 std::set<std::string> architecture_here() {
   utsname machine{};
   ::uname(&machine);
@@ -110,7 +109,7 @@ class JobSurveyor {
     return success();
   }
 
-  // Reads the --setup command. What it installs goes into the run's own folders, so new paths in ~ are no findings.
+  // Adds the needs of the --setup command. Paths that it creates in ~ don't count, as it creates them at a host too.
   void read_setup(const Work& work) {
     auto found = form_.image.empty() ? find_needs(work, around_) : needs_in_image(work, around_);
     std::erase_if(found.findings, [&](const Finding& finding) {
@@ -133,7 +132,7 @@ class JobSurveyor {
     for (const auto& name : found.modules) add_module(name, needs_.modules);
     const bool chooses_environment = !environment_chosen_by(work.script).empty();
     if (!has_image && (chooses_environment || !found.makes_environment)) makes_own_environment_ = false;
-    // Send the list even if it is empty. Without one, the site would guess the modules from the script's text alone.
+    // Send the list of modules even if it is empty, or the site would guess them from the script's text.
     if (chooses_environment || !found.modules.empty() || !modules_loaded_by(work.script).empty())
       job_["needs"]["modules"] = needs_.modules;
     auto text = work.script + "\n";
@@ -166,7 +165,8 @@ class JobSurveyor {
     return std::ranges::count(split(export_marker(form_.export_words), ','), name) > 0;
   }
 
-  // The image supplies programs and modules. But at its own site, a job run in its folder still sees the user's files.
+  // The needs of a job with an image, which supplies programs and modules. The user's files that the job names still
+  // count if it runs in its submission folder, because at its own site it would then see them.
   JobNeeds needs_in_image(const Work& work, Surroundings around) const {
     if (!is_named_by_export("PATH")) around.variables["PATH"] = "/usr/bin:/bin";
     auto found = find_needs(work, around);
@@ -221,8 +221,8 @@ class JobSurveyor {
     return folders;
   }
 
-  // A job that starts in an empty folder means the paths and programs of whichever site runs it, so few findings count.
-  // A job that is submitted from another job's copy has no home folder at any site.
+  // Drops most findings of a job without a submission folder: its paths and programs are those of the site that runs
+  // it. If a job submits it from a copy of a folder, it has no home folder at any site, so paths in ~ are dropped too.
   void keep_findings_that_count() {
     auto& findings = needs_.findings;
     if (around_.has_workspace) std::erase_if(findings, [](const Finding& f) { return f.kind == NeedKind::home; });

@@ -33,7 +33,7 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
 std::set<std::string> paths_in_variables(const Surroundings& around);
 // Names the unknown programs, in words that complete a sentence beginning with "the job".
 std::string calls_unknown_programs(const JobSurvey& survey);
-// Likewise for the programs and files that only cause a warning. Empty if there are none.
+// Names the unwatched programs and files that cause only a warning, to complete "the job …". Empty if there are none.
 std::string uses_unwatched_parts(const JobSurvey& survey);
 
 // Further steps of survey_job(). Each removes the findings whose files travel in the environment or in a mount.

@@ -45,7 +45,8 @@ bool is_named_like_log(const std::filesystem::path& path) {
          is_among(path.parent_path().filename().native(), " out log logs ");
 }
 
-// Chooses a folder to mount, since programs replace a file by renaming another, and software needs the files around it.
+// Chooses what to mount for a path, often the folder around it. A file that is mounted alone can't be replaced by a
+// rename, and software needs its neighbouring files.
 std::string folder_around(const Finding& finding, bool is_written) {
   const auto& path = finding.path;
   auto above = staging::parent_of(path);

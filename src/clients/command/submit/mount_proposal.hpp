@@ -12,7 +12,7 @@ Status check_mountable(const std::string& path);
 
 // The files whose names are `path` plus an extension, such as genome.fa.fai for genome.fa, or the parts of an index.
 std::set<std::string> companions_of(const std::string& path);
-// Judges by the names between the job's folder and `path`. A host could plant code there, so it is proposed read-only.
+// Whether the path looks like settings or a library. Those are proposed read-only, since a host could plant code there.
 bool is_setting_or_library(const std::string& path, const std::string& job_folder);
 // Whether a folder may be mounted in place of files in it. Not if it holds the job's folder, or is like ~/.config.
 bool may_stand_for_its_files(const std::string& folder, const std::string& job_folder);

@@ -34,7 +34,8 @@ bool is_called_in_copy() {
   return !from_environment("HANSA_FOLDER_COPY").empty();
 }
 
-// `as_released` applies the rule of release 0.4.0: .sif and .sqsh files always, archives only if hansa.toml names them.
+// The image files that need the user's consent. With `as_released`, only those that needed it in release 0.4.0: every
+// .sif or .sqsh file, and an archive that hansa.toml names.
 std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std::string& of_project,
                                                bool as_released) {
   std::vector<MountForm> files;
@@ -48,7 +49,7 @@ std::vector<MountForm> image_files_to_agree_to(const SubmitForm& form, const std
   return files;
 }
 
-// At a site without withhold_credentials, the files that needed no consent in release 0.4.0 go with a warning.
+// Files that release 0.4.0 sent without consent are still sent, with a warning, unless withhold_credentials is set.
 void let_go_as_released(Daemon& daemon, const std::vector<MountForm>& asked_for, std::vector<Finding>& files) {
   const auto went_unasked = [&](const Finding& file) {
     return std::ranges::count(asked_for, file.path, &MountForm::source) == 0;
@@ -161,7 +162,7 @@ std::vector<MountForm> Project::check_consent(SubmitForm& form) const {
     if (!mount->has_consent) lacking.push_back(*mount);
   }
   for (const auto& image : image_files) {
-    // An image in the folder is sent even if .hansaignore names it: that entry only avoids copying a large file.
+    // An image in the folder needs no consent even if .hansaignore lists it, which users do to avoid a second copy.
     const bool is_of_folder = path_is_within(image.source, current_) && !is_private_folder(current_);
     const bool may_leave = staging::holds_secrets(image.source) ? covers(consent, image.source, false)
                                                                 : is_of_folder || may_leave_site(image);

@@ -28,14 +28,14 @@ class Project {
 
   // Fills in from hansa.toml whatever no option, directive or variable has set.
   Status complete(SubmitForm& form) const;
-  // Passes the project's image and setup to jobs that this job submits: its copy may lack the hansa.toml above it.
+  // Passes the image and setup on to jobs that this job submits, as hansa.toml may lie above the folder that is sent.
   void pass_on(nlohmann::ordered_json& job) const;
-  // Sets has_consent on the mounts that may leave. Returns the others, and image files without consent (empty `path`).
+  // Sets has_consent on the mounts that may be sent. Returns the mounts and image files (empty `path`) that may not.
   std::vector<MountForm> check_consent(SubmitForm& form) const;
   // Keeps the job at home, or refuses it, if its image file lacks consent. SubmitMounts does the same for mounts.
   Status enforce_consent(Daemon& daemon, const Work& work, SubmitForm& form) const;
 
-  // The folder whose files a script may send unasked: the current one, or the script's if the current one is private.
+  // The folder that a script may send without consent: the current one, or the script's if the current one is private.
   std::string own_folder(const Work& work) const;
 
   Consent recorded() const;

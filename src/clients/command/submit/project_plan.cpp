@@ -142,7 +142,7 @@ class ProjectPlanner {
     return name.empty() ? success() : refusal(tr("the operator keeps the module {} at this site", name));
   }
 
-  // Whether the path may be writable. After a watched run, a path that it did not write must look like one for results.
+  // Whether to propose the path as writable. If a watched run only read it, its name must suggest results.
   bool is_for_results(const std::string& path) const {
     if (!plan_.was_watched || is_within_any(path, seen_written_)) return true;
     const bool was_only_read = seen_read_.contains(path) || has_path_below(seen_read_, path);
@@ -170,7 +170,7 @@ class ProjectPlanner {
         propose(*mount, finding.text);
       } else if (finding.kind != NeedKind::software && mount->path == staging::parent_of(finding.path) &&
                  std::filesystem::path(finding.path).has_extension() && path_exists(finding.path)) {
-        // The folder was chosen only for the file's companions (genome.fa.fai), and may hold much else.
+        // Mount only the file and its companions (genome.fa.fai for genome.fa), unless their folder holds little else.
         used.listed.insert(mount->path);
         reasons.emplace(finding.path, finding.text);
         for (const auto& path : companions_of(finding.path)) {

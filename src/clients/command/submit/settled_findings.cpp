@@ -25,7 +25,8 @@ void note_installs(JobSurvey& survey) {
       {.text = tr("{} (install them beforehand, or submit with it activated and move pip's line to --setup)", what)});
 }
 
-// A site that declares the environment's folders gets no copy of them, so paths through ~ don't reach them there.
+// Whether the job names paths in ~ that would break at another site. A site that announces the environment's folders as
+// its own is sent no copy of them, and the job's temporary home there does not lead to them.
 bool loses_home_paths(Daemon& daemon, const JobSurvey& survey) {
   if (survey.keeps_home || std::ranges::count(survey.needs.findings, NeedKind::home, &Finding::kind) == 0) return false;
   std::vector<Finding> parts;

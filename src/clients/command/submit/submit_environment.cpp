@@ -59,7 +59,7 @@ void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vec
   });
 }
 
-// Copies a single file into a folder, as a volume must be one. The name is a hash, so parallel submissions agree.
+// A volume must be a folder, so a single file is copied into one. Parallel submissions share it, as its name is a hash.
 static Result<std::string> folder_of_single_file(const EnvironmentPart& part) {
   const auto bytes = part.text ? *part.text : staging::read_file(part.folder, 256u << 20);
   if (!bytes) return bytes.error();

@@ -18,7 +18,7 @@ bool declares_all(const nlohmann::json& site, const std::vector<Finding>& findin
 // False when the job is sure to run at its own site, so that an upload would be in vain.
 bool may_leave(Daemon& daemon, const SubmitForm& form, const std::vector<Finding>& findings);
 
-// Removes the findings whose paths the job's image provides. Paths that this site declares stay: they are mounted.
+// Removes the findings for paths that the job's image provides, except paths that this site mounts into every image.
 void drop_findings_of_image(Daemon& daemon, const Surroundings& around, std::vector<Finding>& findings);
 
 // Uploads the environment's parts, and adds a volume to the job for each: all or none. A quote uploads nothing.

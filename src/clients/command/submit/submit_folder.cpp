@@ -67,7 +67,8 @@ bool SubmitFolder::leaves_to_mount(const std::string& path) const {
   return std::ranges::any_of(mounted_, [&](const std::string& source) { return path_is_within(path, source); });
 }
 
-// The new job waits for the submitting job, whose changes stay in its copy of the folder until it has ended.
+// For a job that is submitted by a job which runs in a copy of its folder. The new job depends on the submitting job,
+// because that job's changes reach the real folder only when it has ended.
 void SubmitFolder::take_parents_folder(const std::string& copy, SubmitForm& form) {
   is_of_parent_ = true;
   path_ = from_environment("HANSA_FOLDER");
@@ -116,8 +117,8 @@ void SubmitFolder::look_at_files(SubmitForm& form) {
   settle_links(form.mounts);
 }
 
-// A copy of the folder lacks the links that lead outside. A link into a mount becomes a mount itself, which hosts of
-// every release support. If that would make too many mounts, the host recreates the links instead.
+// Links that lead out of the folder are not copied to a host. If such a link leads into a mount, it becomes a mount
+// itself, which hosts of every release support. If that would make too many mounts, the host recreates the links.
 void SubmitFolder::settle_links(std::vector<MountForm>& mounts) {
   constexpr std::size_t links_bytes_max = 120'000;  // Linux takes 128 KiB in one variable
   const bool are_few = mounts.size() + links_outside_.size() <= mounts_per_job_max;
@@ -152,7 +153,7 @@ void SubmitFolder::add_to(nlohmann::ordered_json& job, const std::string& need) 
   job["remarks"] = {{"lines", lines}, {"need", shown_as_utf8(need)}, {"obstacle", shown_as_utf8(obstacle())}};
 }
 
-// A folder with no other obstacle is described as too large: only the site knows the limit, and so whether that holds.
+// Only the site knows its size limit. So "too large" is always prepared, and shown only if the folder can't travel.
 std::string SubmitFolder::obstacle() const {
   if (stays() || bytes_ == 0) return why_it_stays_;
   return tr("is too large to travel ({}); name what it does not need in .hansaignore. The largest: {}",
@@ -163,7 +164,7 @@ std::string SubmitFolder::secret_remark() const {
   return tr("files with keys never travel to another site, such as {}", some_paths(secrets_));
 }
 
-// With --parsable, a program may read both streams as one. It is then told only what may cost results or time.
+// With --parsable, print only warnings of lost results or time: a program may read standard error with the job's id.
 void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, const std::string& need) const {
   const auto& manner = form.manner;
   if (manner.quiet || manner.json) return;
@@ -178,7 +179,7 @@ void SubmitFolder::tell(const nlohmann::json& answer, const SubmitForm& form, co
                                        .home_only = flag_of(folder, "home_only") || met == "at_home"};
   const bool has_files = verdict.home_only && (verdict.in_place || verdict.travels);
   if (has_files && (is_asked_to_stay(form) || (manner.parsable && verdict.travels))) return;
-  // Don't mention the need if the user chose the sites, or if every site meets it.
+  // `need` explains why the job can't run everywhere. Omit it if the user chose the sites, or if every site meets it.
   const bool is_expected = met == "everywhere" || (!form.sites.empty() && (has_files || folder.empty()));
   const auto text = gateway::folder_remark(verdict, {.need = is_expected ? "" : need, .obstacle = obstacle()});
   if (!text.empty() && (!manner.parsable || !verdict.travels || form.sites.empty())) remark(text);

@@ -14,7 +14,7 @@ namespace hansa::client {
 
 class SubmitFolder {
  public:
-  // Completes the form for a job that is submitted by another one.
+  // If a job calls this command from a copy of its folder, changes `form` so that the new job waits for that job.
   explicit SubmitFolder(SubmitForm& form);
 
   const std::string& path() const { return path_; }

@@ -234,7 +234,7 @@ Status SubmitMounts::pack(Bundle& bundle) {
   return success();
 }
 
-// Asks for a host that shows the folder at its own path, since programs may reach a mount from there by "..".
+// Also requires a host that shows the job's folder at its original path, since a job may reach a mount by "../data".
 void SubmitMounts::add_to(nlohmann::ordered_json& job, std::string& need) const {
   if (home_.is_remote) job["remote"] = true;
   if (home_.mounts.empty()) return;

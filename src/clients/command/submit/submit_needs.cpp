@@ -86,7 +86,7 @@ class NeedsOfSubmission {
     const auto& environment = survey_.environment;
     const auto name = staging::in_quotes(main_environment());
     need_ = tr("uses the environment {}", name);
-    // An environment inside the folder is always uploaded, because a copy of the folder lacks it even at this site.
+    // Copies of the job's folder omit Python environments. So one in that folder is uploaded even if the job runs here.
     const bool is_inside = std::ranges::any_of(survey_.environments,
                                                [&](const auto& f) { return path_is_within(f, survey_.folder_sent); });
     if (is_inside || form_.is_remote ||
@@ -118,7 +118,8 @@ class NeedsOfSubmission {
     }
   }
 
-  // Adds the job's programs, if the site knows these fields (0.4.0 does not). True if lack of evidence keeps the job.
+  // Adds the programs that a host must have, unless the daemon is too old for that (0.4.0). Returns true if the job
+  // must stay at this site because it calls a program that was never watched under strace.
   bool write_programs() {
     if (is_asked_to_stay(form_) || (survey_.host_programs.empty() && survey_.unknown_programs.empty())) return false;
     const auto version = read_json(context_.daemon, "/v1/version");
@@ -133,7 +134,7 @@ class NeedsOfSubmission {
     return true;
   }
 
-  // Warns a user on another machine than the site. With --quiet or --parsable the warning is stored with the job.
+  // Warns a remote user that the job may need unknown files. --quiet and --parsable store the warning with the job.
   void warn_laptop(const std::string& unknown) {
     if (unknown.empty()) return;
     const auto warning = tr("warning: the job {}; to see them, run: {}", unknown, command_to_watch());
@@ -141,7 +142,7 @@ class NeedsOfSubmission {
     job_["remarks"]["lines"].push_back(warning);
   }
 
-  // An unwatched program in the job's own folder travels with it, so it causes a warning but does not keep the job.
+  // A program in the job's folder is sent along. If it was never watched, the job may still leave, with a warning.
   std::string warning_of_unwatched_parts() const {
     const auto unwatched = uses_unwatched_parts(survey_);
     if (unwatched.empty() || !needs_.findings.empty() || is_asked_to_stay(form_)) return {};

@@ -65,7 +65,7 @@ void add_watched_run(const RunEvidence& run, JobSurvey& survey) {
   }
   survey.host_programs.insert(run.further_programs.begin(), run.further_programs.end());
   survey.system_files.insert(run.system_files.begin(), run.system_files.end());
-  // A scene or a project file may name the job's own folder by its absolute path.
+  // The host must show the job's folder at its original path, as a binary input (a 3D scene, say) may hold that path.
   if (!run.job_hash.empty() && survey.has_own_folder && !is_system_path(survey.around.folder))
     survey.needs.host_labels.insert(mounts_folder_label);
 }
@@ -89,7 +89,7 @@ bool add_evidence_of(const std::string& program, const Evidence& evidence, JobSu
   return !is_outdated(known->second, survey);
 }
 
-// Whether a watched run of this same job knows more exactly what a path in its script is used for.
+// Whether a watched run of this job replaces `named`, a finding that was only guessed from the script's text.
 bool is_overtaken(const Finding& named, const RunEvidence& run, const std::string& home) {
   if (named.is_watched || named.path.empty() || named.kind == NeedKind::environment ||
       staging::holds_secrets(named.path))
@@ -125,7 +125,8 @@ void add_own_run(const RunEvidence& run, const Work& work, JobSurvey& survey) {
   if (is_outdated(run, survey) && survey.unknown_programs.empty()) survey.unknown_programs.insert(work.default_name);
 }
 
-// The run's binary inputs. If the watched job was a different one, prefers this job's files with the same extensions.
+// The binary files that this job probably reads: those of the watched run. If that run had another script or other
+// arguments, the files with the same extensions that this job names are preferred.
 std::vector<std::string> likely_inputs(const RunEvidence& run, const Work& work, const JobSurvey& survey) {
   std::vector<std::string> of_run, named;
   std::set<std::filesystem::path> types;

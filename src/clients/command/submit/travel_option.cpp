@@ -13,7 +13,7 @@
 namespace hansa::client {
 namespace {
 
-// HANSA_STAY_HOME is weaker than "never": a job that fits no pool here leaves with a warning.
+// The value for HANSA_STAY_HOME. Unlike "never", it lets a job leave with a warning if no pool here fits the job.
 constexpr const char* asked_by_variable = "stay";
 
 Status set_travel_from(const std::string& source, const std::string& text, SubmitForm& form) {

@@ -27,8 +27,8 @@ static void tell_withheld(const std::vector<std::string>& names, const std::stri
                      gateway::how_to_send_secrets(names.front()))));
 }
 
-// The command withholds secrets only for a platform's members. Other users' jobs need theirs when they run at their own
-// site, so that site withholds them from hosts.
+// This command removes secret variables only for a platform's members. Other users' jobs need their secrets when they
+// run at their own site, so for them the daemon removes the secrets when it sends a job to another site.
 static Result<Withholding> level_at_client(Daemon& daemon) {
   const auto ask = [&](const char* target) {
     const auto reply = daemon.ask({.target = target});

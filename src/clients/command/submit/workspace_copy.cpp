@@ -50,7 +50,7 @@ Status WorkspaceCopy::take_over(Daemon& daemon, SubmitForm& form) {
   return success();
 }
 
-// Also exports this PATH instead of the image's, since an activated environment still works in the same image and home.
+// The new job also keeps this job's PATH instead of the image's, so that an activated environment stays active.
 void WorkspaceCopy::add_image(nlohmann::ordered_json& job) const {
   if (images_.empty() || job.contains("image")) return;
   for (const auto& image : images_) job["volumes"].push_back(nlohmann::ordered_json::parse(image));

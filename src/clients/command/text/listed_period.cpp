@@ -28,7 +28,7 @@ std::int64_t local_midnight_ms(int year, int month, int day) {
   return static_cast<std::int64_t>(std::mktime(&fields)) * 1000;
 }
 
-// Parses "2026-12" or "2026-12-05". A day ends at the next midnight, as it has 23 or 25 hours when the clocks change.
+// Parses "2026-12" or "2026-12-05". A day's end is not its start plus 24 hours, because of daylight saving time.
 std::optional<NamedTime> read_month_or_day(const std::string& text) {
   if (text.find_first_not_of("0123456789-") != std::string::npos) return std::nullopt;
   int year = 0, month = 0, day = 1, length = 0;

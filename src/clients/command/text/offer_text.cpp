@@ -8,7 +8,6 @@
 
 namespace hansa::client {
 
-// Prints three significant digits of a small number, and a large number without an exponent.
 static std::string estimate_text(double number) {
   char text[400];
   std::snprintf(text, sizeof text, number >= 100 ? "%.0f" : number >= 0.001 || number == 0 ? "%.3g" : "%.6f", number);

@@ -99,8 +99,8 @@ std::string ask_about_reclaim(Daemon&, const Args& args) {
 struct Question {
   std::string_view verb;
   std::string_view action;
-  std::size_t words = 0;  // the fewest words, with the action; the verb refuses fewer, so nothing is asked then
-  // Either a sentence whose slots take the words after the action, or a function.
+  std::size_t words = 0;  // with fewer words, counting the action, the verb fails, so no question is asked
+  // The question is either `sentence`, whose {} are filled with the words after the action, or the result of `compose`.
   const char* sentence = nullptr;
   std::string (*compose)(Daemon&, const Args&) = nullptr;
 };
@@ -142,7 +142,7 @@ const Question* question_for(std::string_view verb, std::string_view action) {
   return found == std::end(questions) ? nullptr : found;
 }
 
-// What a noun alone runs at a terminal. Other nouns, such as machine and rental, list by default even in scripts.
+// The listing that a bare noun, as in `hansa token`, runs at a terminal. Nouns that always list by default are omitted.
 constexpr std::pair<std::string_view, std::string_view> noun_listings[] = {
     {"job", "queue"},        {"template", "template list"},   {"dataset", "dataset list"},
     {"token", "token list"}, {"workspace", "workspace list"}, {"policy", "policy show"},

@@ -93,7 +93,7 @@ void print_capacity_report(const nlohmann::json& report, const std::string& by, 
   print_capacity_spending(report, coloured);
 }
 
-// A month, a day or an age is sent as typed, because the site's intervals begin at its own midnight. Others go in UTC.
+// A month, a day or an age is sent as typed, so that the site reads it in its own time zone. Other times go in UTC.
 Result<std::string> capacity_time_parameter(const Args& args, const std::string& option) {
   auto text = args.last(option).value_or("");
   if (text.empty()) return text;

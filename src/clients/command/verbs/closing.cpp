@@ -67,7 +67,7 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
   if (!guests) return guests.error();
   if (auto done = guests->empty() ? success() : cancel_and_name(daemon, args, *guests); !done) return done;
   add_unreported(daemon, origin, *guests);
-  // Also wait for charges: they are all that is left to send of guests that ended by themselves during a ban.
+  // Wait for charges too: the origin may still lack those of guests that ended while it was banned.
   const bool is_told = wait_until_reported(daemon, *guests) && (origin.empty() || wait_until_charged(daemon, origin));
   if (!is_told && !warn_of_absent(daemon, origins_of(*guests))) complain_of_unreported();
   return success();

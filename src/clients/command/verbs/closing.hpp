@@ -10,7 +10,7 @@
 
 namespace hansa::client {
 
-// `later_or_never` names the verb's option, if any, that closes nothing now, and so excludes --cancel-guests.
+// Refuses --reason without --cancel-guests, and --cancel-guests with the option `later_or_never`, such as "lift".
 Status check_guest_options(const Args& args, const char* later_or_never = "");
 
 // Call this before disconnecting. With --cancel-guests it cancels the guests, and waits until their origins know.
@@ -24,7 +24,7 @@ Result<nlohmann::json> cancel_guests_if_asked(Daemon& daemon, const Args& args);
 // Adds the site's state and the ids of its guests, cancelled or not, to `answer`, and prints that.
 Outcome print_site_state(Daemon& daemon, const nlohmann::json& cancelled, nlohmann::json answer);
 
-// The daemon itself cancels the guests for --cancel-guests, so that a refused leave has changed nothing.
+// Leaves the federation. The daemon itself does --cancel-guests, so that no guest is cancelled if leaving is refused.
 Status leave_federation(Daemon& daemon, const Args& args);
 
 // These tell the operator how to end the guests. `command` is the one to repeat with --cancel-guests.

@@ -28,7 +28,7 @@ Result<std::int64_t> moment_of(const Args& args, const char* option, std::int64_
   return 1000 * *moment;
 }
 
-// A daemon of an older release takes a reason only for the guests that are cancelled.
+// Whether the daemon stores a reason with the drain itself. An older one takes a reason only for cancelling guests.
 bool keeps_reasons(Daemon& daemon) {
   const auto status = read_json(daemon, "/v1/status");
   return !status || status->contains("maintenance_windows");
@@ -65,7 +65,7 @@ void tell_own_runs(Daemon& daemon) {
     complain(tr("jobs of this site that still run here: {}; hansa queue lists them", std::to_string(count)));
 }
 
-// The status counts runs that hold machines. A job may also be fetching its files to start, or storing its results.
+// The site's status counts only runs that hold nodes. So also look for jobs that fetch inputs or store results.
 Result<double> count_jobs_at_work(Daemon& daemon, const nlohmann::json& status) {
   if (const auto runs = number_of(status, "runs_here"); runs > 0) return runs;
   const auto jobs = list_jobs(daemon, {.filters = "&state=CONFIGURING,RUNNING,COMPLETING"});

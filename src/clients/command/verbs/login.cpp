@@ -19,7 +19,6 @@ namespace login {
 using Answer = Result<nlohmann::json>;
 using Body = nlohmann::ordered_json;
 
-// Sends a GET if `body` is null, and otherwise uses `method`.
 Answer ask(const DaemonAddress& site, const char* target, const Body& body = nullptr, const char* method = "POST") {
   const auto reply = Daemon(site).ask(body.is_null() ? Ask{.target = target} : Ask{method, target, &body});
   if (!reply) return reply.error();
@@ -36,7 +35,7 @@ std::string device() {
   return "hansa login, " + harmless(machine_name());
 }
 
-// An outage does not end the wait: the person may be typing a password.
+// Polls until the person has signed in at the identity provider. If the site is unreachable meanwhile, polling goes on.
 Answer await_consent(const DaemonAddress& site, const nlohmann::json& begun) {
   const Body body{{"device_code", text_of(begun, "device_code")}, {"device", device()}};
   using Seconds = std::chrono::duration<double>;
@@ -148,7 +147,6 @@ Answer sign_in(const DaemonAddress& site, const Args& args) {
   return flag_of(*ways, "passwords") && (*ways)["provider"].is_null() ? with_password(site, args) : by_provider(site);
 }
 
-// Returns the site's address without a token.
 Result<DaemonAddress> site_meant(const Args& args, const Logins& logins) {
   if (args.words.size() > 1) return usage_error(tr("unexpected argument '{}'", args.words.back()));
   auto url = args.words.empty() ? from_environment("HANSA_URL") : args.words.front();

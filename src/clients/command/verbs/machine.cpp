@@ -136,7 +136,7 @@ Outcome quote_machine(Context& context, const Args& args) {
   return shown;
 }
 
-// Caps the cost at the quote, so that no dearer site takes the machine. Prices by hour can rise, hence the margin.
+// Caps the job's cost at the quoted one, so that no dearer site takes it. The 2 % allow for prices that vary by hour.
 nlohmann::ordered_json held_to(const nlohmann::json& quotes, nlohmann::ordered_json request) {
   constexpr double margin = 1.02;
   request["limit_s"] = static_cast<std::uint64_t>(number_of(quotes, "limit_s"));

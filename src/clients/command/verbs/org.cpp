@@ -11,7 +11,6 @@
 namespace hansa::client {
 namespace {
 
-// Each column shows the JSON field whose name is the column's heading in lower case.
 Outcome print_org_list(Context& context, const Args& args, const Result<std::string>& target,
                        const std::vector<std::string>& heads) {
   const auto answer = target ? read_json(context.daemon, *target) : target.error();

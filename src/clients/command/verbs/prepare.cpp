@@ -66,7 +66,6 @@ Result<PrepareOptions> take_prepare_options(std::vector<std::string>& words) {
   return options;
 }
 
-// Without a script, only the project's file is looked at.
 Result<Work> work_to_prepare(const std::vector<std::string>& words) {
   SubmitForm form;
   std::span<const std::string> rest = words;

@@ -1,4 +1,4 @@
-// reload: puts the site's files in force, and ends with the daemon's verdict on them.
+// hansa reload: makes the daemon read its configuration files again, and reports whether it accepted them.
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"

@@ -44,7 +44,6 @@ struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> 
   }
 };
 
-// Lists this site first, and then the sites that are not alive or not connected.
 Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
   const auto rank = [](const auto& site) { return std::pair(!flag_of(site, "self"), state_in_top(site) == "alive"); };
   std::stable_sort(sites.begin(), sites.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });

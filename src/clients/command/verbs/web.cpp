@@ -1,7 +1,7 @@
 // web: the site's page on a loopback port, relayed to the site's socket.
 //
-// Every user of the machine can reach that port. So the relay first makes each of its connections to the daemon give up
-// the identity that the socket lent it: from then on only a token counts.
+// Every user of the machine can reach that port, while the daemon trusts the Unix socket's peer. So the relay first
+// asks the daemon to treat each of its connections as anonymous: from then on only a token counts.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>

@@ -20,7 +20,7 @@ Result<JobSurvey> survey_texts(const JobToPrepare& job) {
   return survey_job(job.context, {job.work, form, folder, Bundle(), Evidence()}, unused);
 }
 
-// Adds paths that need no new mount: modules, which a host has or gets whole, and where a mount shows other files.
+// Adds the paths that need no new mount: the files of the job's modules, and the targets of mounts from another path.
 void add_given_paths(const JobSurvey& survey, const SubmitForm& form, std::set<std::string>& paths) {
   if (auto files =
           survey.needs.modules.empty() ? std::nullopt : files_of_modules(survey.needs, survey.around.variables))

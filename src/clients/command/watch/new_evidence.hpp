@@ -1,4 +1,4 @@
-// hansa prepare gets evidence from a watched run or from the user's word. Both record it, and say what it leaves open.
+// How hansa prepare learns what a job's programs need: from a run under strace, or because the user vouches for them.
 #pragma once
 
 #include "src/clients/command/submit/project.hpp"

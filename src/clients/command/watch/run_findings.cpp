@@ -100,7 +100,7 @@ class RunJudge {
     return found == uses_.end() ? none : found->second;
   }
 
-  // A job may depend on a file's mere presence. Ignores the stat() calls of `ls -l`, and a shell's search for commands.
+  // Whether a path that the run only tested for must exist at a host too. Ignores tests by `ls -l` and PATH searches.
   bool counts_by_presence(const std::string& path, const FileUse& use) const {
     return !use.is_written && !use_of(staging::parent_of(path)).is_listed && check_mountable(path).ok() &&
            !is_hansas_own(path.substr(path.rfind('/') + 1));
@@ -142,7 +142,8 @@ class RunJudge {
     inputs_.whole.insert(may_stand_for_its_files(whole, folder_) ? whole : path);
   }
 
-  // Prefers a folder that existed before the run, since other tasks write there too. Empty for temporary files.
+  // Chooses the writable mount for a path that the run wrote; empty for a temporary file. It prefers a folder that
+  // existed before the run, since the other tasks of an array write there too.
   std::string place_of_result(std::string path) {
     while (use_of(staging::parent_of(path)).is_made) path = staging::parent_of(path);
     auto above = staging::parent_of(path);
@@ -174,13 +175,13 @@ class RunJudge {
                   [&](const auto& path) { return is_within_any(path, results_) || place_of_result(path).empty(); });
   }
 
-  // At a host, a program can write its settings and caches into its temporary home, unless a mount is in the way.
+  // Whether the run wrote into this dot folder of ~. A read-only mount of it would make those writes fail at a host.
   bool is_rewritten_setting(const std::string& folder) const {
     return folder.starts_with(home_ + "/.") && has_path_below(written_, folder);
   }
 
   void propose_inputs() {
-    // Mount the folders of other written files read-only, so that a write fails at the host instead of being lost.
+    // Mount the folder of any other written file read-only. At a host the write then fails instead of being lost.
     for (const auto& path : written_) {
       if (!path.starts_with(home_ + "/.") && path_exists(path) &&
           may_stand_for_its_files(staging::parent_of(path), folder_))

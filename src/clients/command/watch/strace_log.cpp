@@ -101,7 +101,7 @@ class StraceReader {
   }
 
  private:
-  // Limits the wait for a parent's fork(): in a PID namespace, its result never matches the id that strace prints.
+  // Caps the lines that wait for fork() to name their process. In a PID namespace, fork()'s id never matches strace's.
   static constexpr std::size_t lines_waiting_max = 1'000;
 
   struct Process {

@@ -15,7 +15,7 @@ bool is_font_file(const std::filesystem::path& file) {
   return is_among(in_lower_case(file.extension().string()), " .ttf .ttc .otf .otc .pfb .t1 .woff .woff2 ");
 }
 
-// Files that need not match at a host, which has its own libraries, locales and caches. A bid checks the programs.
+// Whether a host may have its own version of this file, such as a library or a locale. Programs are checked separately.
 bool differs_between_hosts(const std::filesystem::path& file) {
   const std::string name = file.filename();
   return (name.starts_with("lib") && name.find(".so") != std::string::npos) || name.ends_with(".cache") ||

@@ -27,8 +27,8 @@
 namespace hansa::client {
 namespace {
 
-// Runs its arguments under strace. srun puts it before each task too, since Slurm starts those out of the script's
-// sight. With -D the program keeps this process, so signals and exit codes stay its own.
+// A script that runs its arguments under strace. srun also puts it before each task, because Slurm's tasks are not
+// children of the job's script. With -D the traced program keeps this process id, and so its signals and exit code.
 constexpr const char* trace_script = R"sh(
 grep -q '^TracerPid:.0$' /proc/$$/status || exec "$@"
 options=(-f -q -y -e "$calls" -e signal=none)

@@ -20,7 +20,8 @@ std::string path_at_host(const std::string& path, const std::string& run_folder)
   return path_is_within(path, copy) ? run_folder + "/work" + path.substr(copy.size()) : path;
 }
 
-// Passes the script's umask and limits on. For a job in an image, srun runs outside it and has other limits.
+// The wrapper command to put before each task. It passes on the script's umask. In a job with an image it also passes
+// on the script's resource limits, because Slurm's srun runs outside the image and so does not inherit them.
 std::vector<std::string> words_before_task(const Args& args, const std::string& run_folder, const std::string& start) {
   const auto mask = ::umask(0);
   ::umask(mask);

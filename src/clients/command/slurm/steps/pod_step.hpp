@@ -1,5 +1,5 @@
-// A step of a job on several nodes of a Kubernetes site. Its pods share no files, so each other pod gets the job's
-// folder before the step, and gives its changes back afterwards. hansa-pod does that, and stands in for each task.
+// A step of a Kubernetes job on several nodes. The pods share no files, so the job's folder is copied to the other pods
+// before the step, and their changes are copied back afterwards. hansa-pod copies, and starts each task in its pod.
 #pragma once
 
 #include <string>

@@ -25,8 +25,8 @@ bool create_sign(const std::string& path) {
   return Fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)).valid();
 }
 
-// Slurm's srun needs Slurm's job id, while the tasks and their file names keep Hansa's. The variables for the task
-// prolog begin with SLURM_, so that they pass any --export.
+// The job has an id in Hansa and another in Slurm. Slurm's srun gets Slurm's id, while the tasks and their file names
+// keep Hansa's. The variables for the task prolog begin with SLURM_, because srun passes those despite any --export.
 void use_slurms_number(Args& args, StepVariables& variables) {
   for (auto& [name, value] : args.given) {
     if (name == "output" || name == "error" || name == "input") value = expand_step_file(value, variables, "tnNs");

@@ -12,7 +12,7 @@
 
 namespace hansa::client {
 
-// Nested steps lock their own range of bytes. They wait for each other, but waiting for the outer step would deadlock.
+// Steps that are started inside another step lock a separate range of bytes, or they would wait for that step for ever.
 static off_t first_byte_of_ledger() {
   const auto outer = parse_count(from_environment("SLURM_STEP_ID"));
   return outer ? (off_t{*outer} + 1) << 30 : 1;

@@ -195,7 +195,7 @@ Outcome serve_steps(const std::string& socket, uid_t owner) {
   print_allocation();
   if (std::to_string(owner) == uid_outside()) owner = ::geteuid();
   ::signal(SIGCHLD, SIG_IGN);
-  // Under Slurm, wait without a limit: the owner may be on another machine, never connect, and cancel the job instead.
+  // Under Slurm, wait without a limit: salloc may run on another machine, and then cancels the job without connecting.
   const int patience_ms = from_environment("HANSA_SLURM_JOB_ID").empty() ? 60'000 : -1;
   for (Fd first;;) {
     pollfd waits[] = {{listener.get(), POLLIN}, {first.get(), POLLIN}};

@@ -14,7 +14,7 @@ Outcome run_local_step(const Args& args);
 // Starts a step from outside its job, as after salloc (step_server.cpp). The job serves `socket`: it receives the
 // standard streams, the folder and the command line of each srun, and runs the step on its behalf.
 Outcome run_remote_step(const Args& args, const std::string& socket, const std::string& server_uid);
-// Serves that socket for `owner` alone. The first connection holds the allocation, and ends it with an exit code.
+// Serves `socket` for the user `owner` alone. The job lasts until the first connection sends an exit code or closes.
 Outcome serve_steps(const std::string& socket, uid_t owner);
 // Runs outside the image of a job under Slurm, and starts the job's steps. Standard input is the listening socket.
 Outcome serve_image_steps();
