@@ -83,7 +83,7 @@ EventFile::~EventFile() {
 }
 
 void EventFile::save_soon() {
-  if (!is_due_.exchange(true)) adapter_.tell([](AdapterState&) {});  // the tick that follows saves
+  if (!is_due_.exchange(true)) adapter_.tell([](AdapterState&) {});  // wakes the adapter, whose tick saves
 }
 
 // If the write fails, as on a full disk, the events are still in the ring and are tried again with the next event.

@@ -1,7 +1,7 @@
-// EventFile: keeps the ring's events on disk, so that they outlast a restart.
+// EventFile: keeps the recent events of an EventRing on disk, so that they outlast a restart of the daemon.
 //
-// An adapter appends them a moment after they happened, one line of JSON each. Nobody waits for that, and nothing is
-// synced. A file with as many lines as the ring has places becomes PATH.old. Lines that can't be read are skipped.
+// An adapter appends each event as a line of JSON, a moment later and without fsync. Once the file has as many lines as
+// the ring can hold, it is renamed to PATH.old. Lines that can't be read are skipped.
 #pragma once
 
 #include <atomic>
@@ -22,7 +22,7 @@ class EventFile {
   EventFile(const EventFile&) = delete;
   EventFile& operator=(const EventFile&) = delete;
 
-  // Call it after adding to the ring. Any thread; never blocks.
+  // Has the ring's new events written in the background. Any thread; never blocks.
   void save_soon();
 
  private:

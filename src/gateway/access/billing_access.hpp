@@ -15,7 +15,7 @@ struct BillingAccess {
   double power_price = 0;  // of a kWh; 0: unknown
   std::int32_t utc_offset_minutes = 0;
   bool in_metrics = false;
-  const Signatures* signatures = nullptr;  // signs claims; outlives the gateway
+  const Signatures* signatures = nullptr;  // signs a platform's claims for voucher money; outlives the gateway
 };
 
 }  // namespace hansa

@@ -26,9 +26,9 @@ struct PageAccess {
   std::map<std::string_view, std::string_view> files;  // by path: "/", "/app.js"
   std::string title;
   std::string session_key;  // a secret that outlasts the daemon; empty: sessions end with it
-  std::function<Result<std::string>(std::string script)> read_script;  // gives JSON
+  std::function<Result<std::string>(std::string script)> read_script;  // parses a script to JSON
   std::function<Result<JobPayload>(const Caller&, const JobName&)> source_of;
-  std::function<std::vector<NamedOption>(const JobRequest&, const JobPayload&)> options_of;  // to repeat a job
+  std::function<std::vector<NamedOption>(const JobRequest&, const JobPayload&)> options_of;  // for resubmitting
   std::function<std::vector<LoadSample>()> load;
   // Reads the audit log from its end; see audit::read_backwards().
   std::function<Status(std::uint64_t before, const std::function<bool(std::uint64_t, std::string_view)>&)> read_audit;

@@ -17,7 +17,6 @@ std::string in_small_letters(std::string_view text) {
   return in_lower_case(std::string(text));
 }
 
-// Splits a text such as "a=1; b=2" at its semicolons.
 std::vector<std::string_view> cookie_parts(std::string_view text) {
   std::vector<std::string_view> parts;
   for (auto at = text.find_first_not_of("; \t"); at != text.npos; at = text.find_first_not_of("; \t", at)) {
@@ -45,7 +44,7 @@ const char* end_of_head(bool is_websocket) {
   return is_websocket ? "Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n" : "Connection: close\r\n\r\n";
 }
 
-// Whether a response header affects other origins, opens the job's to them, or controls a proxy. Pass lower case.
+// Whether a response header affects other web origins, opens the job to them, or controls a proxy. Pass lower case.
 bool reaches_beyond_origin(std::string_view name, std::string_view value) {
   if (name == "set-cookie") {
     const auto attributes = cookie_parts(value.substr(std::min(value.find(';'), value.size())));
@@ -71,7 +70,7 @@ bool may_hold_credentials(std::string_view name) {
          name == "sec-websocket-protocol";
 }
 
-// Servers such as FastAPI put the request's Host into their redirects.
+// Makes a redirect to `host` relative. Servers such as FastAPI build absolute redirects from the request's Host header.
 std::string without_host(const std::string& location, std::string_view host) {
   for (const std::string scheme : {"http://", "https://"}) {
     const auto origin = scheme + std::string(host);

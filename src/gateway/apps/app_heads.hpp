@@ -41,7 +41,7 @@ struct AppResponse {
 
 // Filters the head of a job's response, given up to its empty line. Returns nothing if that is not HTTP.
 std::optional<AppResponse> response_for_browser(std::string_view head);
-// The same for a service. It shares the web page's origin, so headers that affect the whole origin are dropped too.
+// Filters the head of a service's response. A service shares the page's origin, so origin-wide headers are dropped too.
 std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix);
 
 }  // namespace hansa::gateway

@@ -27,7 +27,7 @@ AppOrigins::AppOrigins(const std::string& domain, const std::string& secret)
       port_(domain.substr(suffix_.size() - 1)),
       key_(content_hash("apps " + (secret.empty() ? random_token() : secret))) {}
 
-// Browsers accept the cookie only over TLS or from localhost. So for any other name, assume that a proxy adds TLS.
+// Browsers accept an app's cookie only over TLS or from localhost. For any other domain, assume that a proxy adds TLS.
 void AppOrigins::listens_at(std::uint16_t port, bool with_tls) {
   if (suffix_.size() == 1) return;
   const bool is_plain = !with_tls && suffix_.ends_with(".localhost");

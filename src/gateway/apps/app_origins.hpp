@@ -32,7 +32,7 @@ class AppOrigins {
 
   // `domain` is apps_domain, with or without a port.
   AppOrigins(const std::string& domain, const std::string& secret);
-  // Call this before the first request.
+  // Sets the scheme and the port of the apps' URLs. Call this before the first request.
   void listens_at(std::uint16_t port, bool with_tls);
   bool are_served() const { return !scheme_.empty(); }
 
@@ -43,7 +43,7 @@ class AppOrigins {
 
   // Returns a URL that works once, within 30 s. It replaces the previous ticket for that label.
   std::string make_ticket(const std::string& label, const AppGrant& grant, Time now);
-  // Returns the cookie's value.
+  // Redeems a ticket, and returns the value of the cookie to set. Returns nothing if the ticket is not valid.
   std::optional<std::string> use_ticket(const std::string& label, std::string_view ticket, Time now);
   std::optional<AppGrant> open_cookie(std::string_view value) const;
 

@@ -48,7 +48,7 @@ class AppSession final : public ProxySession {
                        "; Path=/; Secure; HttpOnly; SameSite=Lax\r\n"});
   }
 
-  // The cookie's token must still have the right to get a ticket for this same origin.
+  // Checks that the token in the cookie may still open this port of this run.
   Result<Caller> check_grant() {
     const auto name = parse_job_name(grant_.job);
     const auto run = name ? server().options().page.run_of(*name) : std::nullopt;

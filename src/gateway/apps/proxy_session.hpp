@@ -44,7 +44,7 @@ class ProxySession : public Session, protected AppConnection {
   GatewayServer& server() const { return server_; }
   void pass_on(PortStream stream, const std::string& head);
 
-  // Returns a callback that runs `step` on the loop. It holds the session weakly, so no other thread destroys that.
+  // Returns a callback that runs `step` on the loop. Its reference is weak, so no other thread can destroy the session.
   template <class Own, class T>
   AnswerTo<T> on_loop(void (Own::*step)(Result<T>&)) {
     return [server = server_.shared_from_this(), loop = socket.get_executor(), step,

@@ -97,8 +97,8 @@ void download_of_job(ApiHandler& handler, const Caller& caller, const JobName& j
   });
 }
 
-// Lists an array's tasks page by page, and reads the lists of their results one after another. Without a task whose
-// results are here, it answers as for a single job.
+// Builds the archive of an array's results: lists the tasks page by page, then reads each task's list of results. If no
+// task has its results at this site, the request is answered as for a job that is no array.
 class ArrayArchive : public std::enable_shared_from_this<ArrayArchive> {
  public:
   ArrayArchive(ApiHandler& handler, const Caller& caller, JobName array, Respond respond)

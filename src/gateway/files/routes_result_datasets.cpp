@@ -1,5 +1,5 @@
-// Turns a job's results into a data set: a volume of the same chunks. Each request copies missing chunks for a few
-// seconds, and the client asks again. So the quota of uploads applies, and the work goes on after a restart.
+// Turns a job's results into a data set, by copying their chunks into a volume. Each request copies for a few seconds,
+// and the client repeats it until all are there. The copy counts against the upload quota, and survives a restart.
 #include <algorithm>
 #include <future>
 #include <nlohmann/json.hpp>

@@ -15,7 +15,6 @@ HttpResponse not_here() {
   return problem(refusal(ReasonCode::host_files_unavailable));
 }
 
-// Parses "OFFSET,SIZE,PATH", such as "0,4194304,out/model.pt".
 Result<FileSlice> read_slice(std::string_view text) {
   const auto first = text.find(',');
   const auto second = first == std::string_view::npos ? first : text.find(',', first + 1);

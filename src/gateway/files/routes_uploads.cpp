@@ -26,7 +26,6 @@ const FormField<ListedPiece> piece_fields[] = {
     {"length", [](const json& v, ListedPiece& p) { return read_count(v, p.length, bulk_body_bytes_max); }},
 };
 
-// Reads one piece of the list, and takes that piece's bytes from the front of `rest`.
 Complaint read_piece(const json& item, std::string_view& rest, FilePiece& into) {
   ListedPiece piece;
   if (auto complaint = read_form(item, piece, piece_fields); !complaint.empty()) return complaint;

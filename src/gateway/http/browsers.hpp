@@ -12,8 +12,7 @@ namespace hansa::gateway {
 // Adds security and caching headers to the response to a GET. It may also compress the body, or answer 304 instead.
 void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, std::string_view if_none_match);
 
-// Against DNS rebinding: whether a Host header is a numeric address, localhost, the command's "hansa" or one of
-// `names`.
+// Whether a Host header is an IP address, localhost, "hansa" or in `names`. Any other may be a DNS rebinding attack.
 bool is_known_host(std::string_view host, const std::vector<std::string>& names);
 
 }  // namespace hansa::gateway

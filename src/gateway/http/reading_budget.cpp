@@ -34,7 +34,6 @@ class JsonCost {
   static constexpr std::size_t object_bytes = 64;
   static constexpr std::size_t array_bytes = 32;
 
-  // Returns the position of the closing quote.
   std::size_t add_string(std::string_view text, std::size_t begin) {
     auto end = begin + 1;
     while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;

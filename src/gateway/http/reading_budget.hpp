@@ -16,9 +16,9 @@ class ReadingBudget {
  public:
   ReadingBudget(std::size_t body_bytes, std::size_t base_bytes);
 
-  // Call this before parsing a JSON text. The previously parsed text must have been freed.
+  // Fails if parsing this JSON text would exceed the budget. The previously parsed text must have been freed.
   Status admit_json(std::string_view text);
-  // Call this before parsing a policy's TOML.
+  // Fails if parsing this TOML text, a policy, would exceed the budget.
   Status admit_toml(std::string_view text);
   // Counts a job that stays in memory until the request is answered.
   Status keep(const Submission& job);

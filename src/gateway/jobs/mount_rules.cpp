@@ -26,7 +26,8 @@ std::string as_of_user(const std::string& path, const std::string& own_home, con
   return is_in_home ? parent.users_home + path.substr(own_home.size()) : path;
 }
 
-// A mount that a confined run asks for brings no new files: it must be a data set, or lie within an inherited mount.
+// A run without its user's account must gain no files by submitting a job. So a mount that it asks for must be a data
+// set, or lie within one of the run's own mounts.
 Status add_part_of_inherited(Mount asked, JobHome& home) {
   const auto same = std::ranges::find(home.mounts, asked.path, &Mount::path);
   const bool is_new = same == home.mounts.end();
@@ -44,7 +45,7 @@ Status add_part_of_inherited(Mount asked, JobHome& home) {
   return success();
 }
 
-// If the parent was submitted from another machine, this site lacks its copied mounts, so those are not inherited.
+// Gives a job the mounts of the job that submits it, except those whose files came from a remote user as job inputs.
 void take_mounts_of(const JobHome& parent, JobHome& home) {
   home.mounts = parent.mounts;
   if (parent.is_remote) std::erase_if(home.mounts, std::mem_fn(&Mount::is_copied));
@@ -72,8 +73,8 @@ void require_dataset(const std::string& which, PlacementWishes& wishes) {
   wishes.datasets.push_back({which, true});
 }
 
-// A run that sees its user's files needs no mount for a path that is already there, so then only other hosts need to
-// support mounts.
+// Restricts the job to sites that support mounts. Its own site is exempt if the job sees its user's files there, and
+// every mount is at its original path.
 void require_mounting_hosts(JobRequest& request) {
   const auto& home = *request.home;
   const bool is_met_at_home = home.sees_users_files() && std::ranges::all_of(home.mounts, &Mount::is_own_path);

@@ -4,7 +4,7 @@
 
 namespace hansa::gateway {
 
-// Call this before the job's account is settled. A job submitted by a confined run gets only that run's own mounts.
+// Call before settling the account. A job submitted by a run without its user's account gets only that run's mounts.
 Status inherit_mounts(const Caller& caller, JobForm& form);
 
 // Call this after the account is settled. It restricts the job to sites that can and may provide its mounts.

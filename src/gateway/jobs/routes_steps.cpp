@@ -40,7 +40,6 @@ HttpResponse show_steps(const RunSteps& steps) {
   return {.body = to_text({{"steps", running}, {"ended", ended}})};
 }
 
-// Returns the error response, or nothing if the parameters are valid.
 std::optional<HttpResponse> read_signal(const HttpRequest& request, RunSignal& signal) {
   if (!read_number(request, "signal", signal.number) || !signal.is_valid())
     return bad_parameter("signal", must_be_count(1, RunSignal::number_max));

@@ -40,7 +40,7 @@ std::string authorization_in_protocols(std::string_view protocols) {
   return authorization;
 }
 
-// session.cpp handles WebSocket upgrades itself. A plain request comes here, and only learns whether it has the right.
+// session.cpp handles WebSocket upgrades itself. This route gets the other requests, and tells if a stream is allowed.
 void open_stream(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   const auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));

@@ -1,4 +1,4 @@
-// A company's job is told no selling prices, because its host could read them. They are 0 in the controller's answers.
+// A job that calls the API for an organisation gets 0 for each selling price, because the job's host could read it.
 #pragma once
 
 #include <algorithm>

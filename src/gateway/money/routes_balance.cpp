@@ -1,4 +1,4 @@
-// /v1/organisations/{}/…: balance, top-ups, budgets, moves and statements. rights.cpp has checked whose they are.
+// /v1/organisations/{}/…: balance, top-ups, budgets, moves and statements. rights.cpp has already checked the caller.
 #include <algorithm>
 
 #include "hansa/types/platform_user.hpp"
@@ -55,7 +55,6 @@ Result<billing::Customer> customer_of(const RouteContext& context, const std::st
   return customer;
 }
 
-// Finds a member by user name, by id, or else by a name that only one member has.
 Result<std::string> budget_member(const billing::Customer& customer, const std::string& given) {
   std::vector<std::string> namesakes;
   for (const auto& [user, name] : customer.members) {

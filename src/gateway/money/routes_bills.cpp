@@ -1,4 +1,4 @@
-// /v1/bills: what two owners close, sign, object to, correct and pay.
+// /v1/bills: the bills between two sites, which their operators close, sign, object to, correct and pay.
 #include <sstream>
 
 #include "messages/billing.hpp"

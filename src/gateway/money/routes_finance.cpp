@@ -76,7 +76,7 @@ Result<billing::LendingFacts> lending_facts(const RouteContext& context, const H
   filter.first_month = filter.last_month - 11;
   if (auto read = read_month_parameter(request, "from", filter.first_month); !read) return read.error();
   auto sums = access.charges->usage(filter, {.month = true, .origin = true, .budget = true, .pool = true});
-  std::erase_if(sums, [](const UsageSum& sum) { return sum.runs == 0 && sum.booked.amount.is_zero(); });  // no storage
+  std::erase_if(sums, [](const UsageSum& sum) { return sum.runs == 0 && sum.booked.amount.is_zero(); });
   ShowLending call;
   for (const auto& sum : sums) {
     if (std::count(call.pools.begin(), call.pools.end(), sum.pool) == 0) call.pools.push_back(sum.pool);

@@ -5,7 +5,7 @@
 
 namespace hansa::gateway {
 
-// Only an organisation that was approved has money.
+// Fails unless the operator has approved the organisation, since only then does it have a balance.
 Result<std::string> approved_organisation_name(const RouteContext& context, const std::string& id);
 
 }  // namespace hansa::gateway

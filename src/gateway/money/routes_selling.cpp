@@ -1,4 +1,4 @@
-// /v1/selling and /v1/earnings: what a platform asks of its organisations, and what it keeps of that.
+// /v1/selling and /v1/earnings: the prices that a platform charges its organisations, and its margin on them.
 #include "hansa/ports/charge_reader.hpp"
 #include "hansa/types/letter_case.hpp"
 #include "hansa/types/platform_user.hpp"

@@ -1,4 +1,4 @@
-// /v1/cities and /v1/vouchers: whose vouchers count, and what a city owes for each.
+// /v1/cities and /v1/vouchers: the city governments whose vouchers this platform accepts, and what each of them owes.
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"
 #include "protocol/billing/records/voucher_rules.hpp"
@@ -41,7 +41,7 @@ void ask_vouchers(const RouteContext& context, const Caller& caller, const Resul
   ask_billing(context, caller, call, std::move(respond), vouchers_answer);
 }
 
-// Only an operator learns whether an organisation exists.
+// Only an operator is told that the voucher names an unknown organisation, so that others can't probe for ids.
 Result<AddVoucher> read_new_voucher(const RouteContext& context, const HttpRequest& request) {
   const auto voucher = billing::read_voucher_file(billing::parse_signed_file(request.body));
   if (!voucher) return voucher.error();
@@ -50,7 +50,6 @@ Result<AddVoucher> read_new_voucher(const RouteContext& context, const HttpReque
   return AddVoucher{*voucher};
 }
 
-// The claim covers the parameter "month", or else the parameter "year", or else the current year.
 Status read_claim_months(const HttpRequest& request, Month now, billing::Claim& claim) {
   const auto month = request.parameter("month");
   const auto this_year = std::to_string(billing::year_of(now));

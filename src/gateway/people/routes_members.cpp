@@ -1,4 +1,4 @@
-// The members of an organisation, and links of invitation. Without an organisation in the path, a link is a newcomer's.
+// The members of an organisation, and invitation links. A path without an organisation invites to the platform itself.
 #include "hansa/types/platform_user.hpp"
 #include "messages/platform.hpp"
 #include "messages/requests.hpp"

@@ -18,7 +18,8 @@ namespace hansa::gateway {
 namespace {
 namespace signing {
 
-// A provider's sign-in is short, as the provider may close the account. A link's is long, as the link works only once.
+// A sign-in through an identity provider lasts a week, since the provider may close the account meanwhile. A sign-in by
+// link lasts longer, because the link can't be used again.
 constexpr Duration life_by_provider = std::chrono::hours(24 * 7);
 constexpr Duration life_by_link = std::chrono::hours(24 * 90);
 
@@ -137,7 +138,7 @@ void report_account_change(const RouteContext& context, AccountChange::What what
                    .text = address_before.empty() ? "" : "instead of " + address_before});
     if (!address_before.empty()) what = AccountChange::What::address_changed;
   }
-  // Only members get this mail. Anybody can become a newcomer, and could otherwise have it sent to any address.
+  // Mail only members of an organisation. Anybody can sign up, and could otherwise make the site mail any address.
   const auto who = context.platform.directory->person(person);
   if (who && !organisation_id_of(user).empty())
     context.platform.account_changed({what, who->organisation, who->name, {address_before, address}});

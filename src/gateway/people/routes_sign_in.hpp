@@ -12,8 +12,8 @@ namespace hansa::gateway {
 std::string user_of_person(const RouteContext& context, const std::string& person);
 // Returns the person whose sign-in or token has this secret.
 Result<Caller> authenticate_person(const RouteContext& context, std::string_view secret);
-// Mails a member of an approved organisation at the address from before the change, and at the present one. Audits a
-// change of the address.
+// Mails a notice of an account's change to its old and its present address, if the person is a member of an approved
+// organisation. A change of address is also written to the audit log.
 void report_account_change(const RouteContext& context, AccountChange::What what, const std::string& person,
                            const std::string& address_before);
 // Makes the response to an attempt to sign in, and writes the attempt to the audit log.

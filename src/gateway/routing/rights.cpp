@@ -26,8 +26,8 @@ Reason lacking_role(const Route& route, const Caller& caller) {
   return caller.org_role == OrgRole::newcomer ? ReasonCode::organisation_needed : ReasonCode::administrators_only;
 }
 
-// A person's read-only token has the person's role, so this check lets it change only what a reader may change. The
-// same holds for a member of a suspended organisation, who may also stop and revoke things.
+// Limits a read-only token, which has its owner's role, to reading and to the routes that are open to the role
+// "reader". Also limits the members of a suspended organisation, who may in addition stop and revoke things.
 std::optional<HttpResponse> check_limited(const Route& route, const Caller& caller) {
   if ((route.allowed & who::reader) != 0) return std::nullopt;
   if (caller.reads_only && (route.method != "GET" || (route.allowed & who::user) != 0))

@@ -19,8 +19,8 @@ bool is_about_volumes(const Route& route) {
          route.path.starts_with("/v1/images");
 }
 
-// Reading one small job takes less than waking a worker, unless it has an array, volumes, or a folder whose file system
-// may hang. A body with a "\u00" escape goes to a worker too, since escapes could hide those keys from this search.
+// Whether a submission is quicker to handle on this thread than on a worker: one small job without an array, volumes or
+// a folder (whose file system may hang). A "\u00" escape could hide those keys from this search, so it fails the test.
 bool is_one_small_job(const HttpRequest& request) {
   constexpr std::size_t bytes_max = 16u << 10;
   const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
@@ -29,7 +29,7 @@ bool is_one_small_job(const HttpRequest& request) {
          !has("workspace\"") && !has("workspace_copy\"") && !has("image\"") && !has("\\u00");
 }
 
-// A submission may wait for an image fetch or a workspace save. The colon tells the key "image" from a volume's kind.
+// A submission may wait for an image fetch or a workspace save. The colon matches "image" as a key, not as a value.
 bool may_wait_for_minutes(const Route& route, std::string_view body) {
   const auto has = [&](std::string_view text) { return body.find(text) != std::string_view::npos; };
   if (route.run != submit_jobs) return route.run == submit_template || route.run == start_machine;

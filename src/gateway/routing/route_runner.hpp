@@ -1,7 +1,7 @@
-// RouteRunner: runs a route on the gateway's thread if it is quick, else on a worker of its caller.
+// RouteRunner: runs a quick route on the gateway's thread, and any other route on a worker thread.
 //
-// Scripts, large bodies and reads from the disk take long. A party has one worker at a time, so such requests delay
-// only that party's other long requests.
+// Scripts, large bodies and reads from the disk take long. Each party (an organisation, or a user without one) has one
+// worker at a time, so such requests delay only that party's other long requests.
 #pragma once
 
 #include "hansa/types/job_rights.hpp"
@@ -10,7 +10,7 @@
 
 namespace hansa::gateway {
 
-// Visitors count as one party, in which each address counts as a person.
+// Whose share of the workers a request uses. All anonymous visitors have one share, divided among their addresses.
 inline ShareHolder holder_of_request(const HttpRequest& request) {
   auto holder = holder_of(request.caller);
   if (holder.person.empty() && request.authorization.empty()) holder.person = request.address;

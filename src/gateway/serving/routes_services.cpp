@@ -28,7 +28,7 @@ HttpResponse service_acknowledged() {
   return {.body = R"({"acknowledged":true})"};
 }
 
-// During an update a service has several arrays, and one may end just now. So the act succeeds if it does on any array.
+// During an update a service is several job arrays, one of which may have just ended. So success on any array counts.
 void act_on_service(const RouteContext& context, const Caller& caller, const std::string& name, ActOnJob call,
                     Respond respond) {
   if (context.platform.services == nullptr) return respond(no_services_here());

@@ -40,7 +40,6 @@ std::string label_behind(const SiteView& site, std::string_view prefix, const st
   return otherwise;
 }
 
-// Returns this site first, then the sites that are connected and answer.
 std::vector<const SiteView*> sites_in_reach(const SiteList& list) {
   std::vector<const SiteView*> sites;
   for (const auto& site : list.sites) {

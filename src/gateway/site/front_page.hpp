@@ -1,4 +1,4 @@
-// The public front page of a platform. Other sites appear only in its totals, unless they consent by `consent_label`.
+// The public front page of a platform. Another site's name and prices are shown only if it has the label "public=yes".
 #pragma once
 
 #include <chrono>

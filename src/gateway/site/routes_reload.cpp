@@ -1,4 +1,4 @@
-// POST /v1/site/reload: puts the site's files in force, and answers with the daemon's verdict on them.
+// POST /v1/site/reload: makes the daemon read its configuration files again, and answers whether it accepted them.
 #include "src/api/json/json_common.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
