@@ -18,8 +18,8 @@ inline std::uint32_t mode_laid_out(const ManifestEntry& entry, bool is_exact) {
 // Records the identity and ctime of each input file, for find_changes(). Call it after unpacking. Never returns "".
 std::string describe_layout(int folder, const Manifest& inputs);
 
-// Pass all that the folder holds now in `found`; the entries that are unchanged since they were sent are erased from
-// it. An empty `layout` means that the inputs may not all have arrived, so a list with deletions is marked incomplete.
+// Returns what the job deleted or renamed. `found` lists the folder as it is now; unchanged entries are erased from it.
+// An empty `layout` means that inputs may never have arrived, so a result that lists deletions is marked incomplete.
 FolderChanges find_changes(int folder, const Manifest& sent, const std::string& layout,
                            std::vector<ManifestEntry>& found);
 

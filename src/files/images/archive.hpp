@@ -1,7 +1,7 @@
 // Prepares a user's archive for skopeo.
 //
-// skopeo unpacks an OCI archive anew for each question, and as an ordinary user fails on one that has no entries for
-// its folders. Some of its versions can't read what `docker save | gzip` writes.
+// skopeo unpacks an OCI archive anew at each call, and without root fails if the archive does not list its folders.
+// Some versions of skopeo can't read what `docker save | gzip` writes.
 #pragma once
 
 #include <string>

@@ -112,7 +112,7 @@ class ImageFetch {
     return volumes_.empty() ? Status(no_platform(offered)) : success();
   }
 
-  // Takes one platform's image from an index. For an archive, skopeo can't show that image's manifest beforehand.
+  // Fetches one platform's image of a multi-platform index. For an archive, skopeo can't show its manifest first.
   Status take_entry(const Descriptor& entry) {
     Skopeo skopeo{options_, image_, cache_.work(), entry.platform};
     if (image_.is_archive()) return take(skopeo, {});

@@ -35,7 +35,7 @@ struct VolumeSink {
   std::function<Result<Volume>(const std::string& layout)> add;
 };
 
-// Both functions block.
+// Returns the image's volumes, after downloading it if the origin lacks them. This and describe_image() block.
 Result<std::vector<Volume>> fetch_image(Reference reference, const FetchOptions& options, const VolumeSink& sink);
 // For a quote (--test-only): the volumes that fetch_image() would return, without hashes. Downloads no layer.
 Result<std::vector<Volume>> describe_image(Reference reference, const FetchOptions& options);

@@ -39,7 +39,6 @@ struct ImageConfig {
 };
 Result<ImageConfig> parse_image_config(std::string_view text);
 
-// The only image of an OCI layout.
 struct LayoutImage {
   ImageManifest manifest;
   ImageConfig config;

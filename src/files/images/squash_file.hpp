@@ -1,7 +1,6 @@
 // Images that are one squashfs: enroot's .sqsh, and Apptainer's .sif, which has a table of contents before it.
 //
-// The command or the origin turns one into an OCI image of one layer, so that hosts have one kind of image to check and
-// unpack.
+// The command or the origin converts such a file to a one-layer OCI image, so that hosts handle only one format.
 #pragma once
 
 #include <sys/types.h>

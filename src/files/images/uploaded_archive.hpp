@@ -1,7 +1,7 @@
 // An archive that the daemon reads for a user. It is untrusted, and skopeo runs with the daemon's rights.
 //
-// skopeo reads a Docker archive without unpacking it. A user without an account unpacks an OCI archive or a squashfs;
-// skopeo gets only plain blobs and a manifest written anew, so that it follows no link and no address.
+// skopeo reads a Docker archive without unpacking it. An OCI archive or a squashfs is first unpacked under an unused
+// user id. skopeo then gets only regular files and a rewritten manifest, so it can't be led to a link or a URL.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace hansa::images {
 
-// Blocks. `options.cache` is an empty, private folder, and `options.progress` bounds what it holds.
-// The image is called "archive/NAME". Of several architectures it takes the first that is wanted.
+// Returns the upload as the image "archive/NAME", preferring one of `options.architectures`. Blocks. `options.cache`
+// must be an empty, private folder; `options.progress` should return an error when that folder grows too large.
 Result<Reference> open_uploaded_archive(const std::string& file, const std::string& name, const FetchOptions& options);
 
 }  // namespace hansa::images

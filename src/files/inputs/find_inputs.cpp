@@ -33,7 +33,7 @@ struct Place {
 struct Link {
   std::size_t place = 0;
   ManifestEntry entry;
-  bool selected = true;  // false: the globs select at most something below the link
+  bool selected = true;  // false: no glob selects the link itself, but one may select paths below it
 };
 
 bool is_within(const std::string& path, const std::string& folder) {
@@ -163,7 +163,7 @@ class Finder {
 
   void keep(const Link& link, const Place& place, const std::string& target) {
     auto entry = link.entry;
-    if (!stays_inside(link, place)) {  // absolute, or by way of the folder's own name: ../project/data
+    if (!stays_inside(link, place)) {  // the target is absolute, or leaves and re-enters: ../project/data
       const auto path = place.within(entry.path);
       const auto parent = std::filesystem::path(place.folder) / parent_of(path);
       const auto absolute = (parent / entry.target).string();

@@ -1,9 +1,8 @@
 // What a submission sends of a folder, and what becomes of the links in it.
 //
-// Problem: elsewhere a link that leaves the folder leads to nothing, or to another file. Manifests name no such link.
-// Idea: a link to something that travels too stays a link, if need be with a relative target. Any other one is
-// followed, as the policy says: its place in the bundle takes the file or folder that it leads to. A folder that holds
-// the link itself, or more than the bundle has room for, is left out.
+// At another site, a link that leaves the folder would lead to nothing or to another file. So only a link whose target
+// is sent too stays a link, made relative if needed. LinkPolicy says whether any other link is replaced by its target.
+// A linked folder is left out if it contains the link itself, or more than the bundle has room for.
 //
 // This reads whatever the user may read, so it is for the user's own command. A daemon collects with walk_tree().
 #pragma once

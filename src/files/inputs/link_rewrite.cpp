@@ -35,7 +35,7 @@ std::optional<std::string> relative_target(const std::string& folder, const std:
   const auto parent = parts_of(parent_of(entry_path));
   const auto root = parts_of(folder);
   const auto way = parts_of(target);
-  // Keep the part of the target after it last enters the folder as it was written: a '..' there may cross a link.
+  // Find where the target last enters the folder. The rest is kept as written, because a '..' in it may follow a link.
   Parts here;
   bool inside = root.empty();
   std::size_t rest = 0;

@@ -1,7 +1,7 @@
 // Packing a submission's files, by the user's own command.
 //
-// It uploads only what the daemon lacks: it packs with a NullSink first and reads the missing chunks again with
-// PackedChunks, which notices if they changed in between.
+// To upload only what the daemon lacks, the command first packs into a NullSink, which just yields the hashes. It then
+// reads the missing chunks again with PackedChunks, which notices if they changed in between.
 #pragma once
 
 #include <map>

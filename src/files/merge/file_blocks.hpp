@@ -50,7 +50,7 @@ std::uint64_t matching_bytes(int file, std::uint64_t offset, const Blocks& block
 
 // `file` must be empty.
 Status write_blocks(int file, const Blocks& blocks, bool with_holes);
-// Each write ends with a line, so that the lines of another writer land between whole ones.
+// Appends the blocks from byte `from` on. Each write ends at a line's end, so that other writers don't split a line.
 Status append_blocks(int file, const Blocks& blocks, std::uint64_t from);
 
 }  // namespace hansa::staging

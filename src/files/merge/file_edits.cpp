@@ -40,7 +40,7 @@ std::optional<std::uint64_t> FileEdits::appended(int file, const std::string& ke
 Status FileEdits::append(int file, const std::string& key, const ManifestEntry& entry, std::uint64_t from) {
   const auto edit = "append " + key;
   const auto before = appended(file, key, entry, from);
-  // Note the offset again if another process appended to the file while the note was being synced.
+  // Record the file's size before appending. Do it again if another process appended while that record was synced.
   for (int tries = 0; !before && tries < 5 && (tries == 0 || offsets_[edit] != current_size(file)); ++tries) {
     if (auto noted = note(edit, current_size(file)); !noted) return noted;
   }

@@ -18,14 +18,14 @@ class FileEdits {
  public:
   FileEdits(const WriteBack& plan, EntryReader& reader);
 
-  // Appends the entry's bytes behind `from`, unless an earlier attempt did. `file` is open with O_APPEND.
+  // Appends the entry's bytes from offset `from` on, unless an earlier attempt did. `file` is open with O_APPEND.
   Status append(int file, const std::string& key, const ManifestEntry& entry, std::uint64_t from);
   // How many of the bytes after `from` an earlier attempt has appended; nullopt if there is no attempt to continue.
   std::optional<std::uint64_t> appended(int file, const std::string& key, const ManifestEntry& entry,
                                         std::uint64_t from);
 
   Status rewrite(int file, const std::string& key, const ManifestEntry& entry);
-  // Also for a file that is replaced by rename, if a later attempt could not tell by its bytes who wrote it.
+  // Records that the merge overwrites this file. A rename needs this too if another job could leave equal bytes.
   Status note_rewrite(const std::string& key) { return note("rewrite " + key, 0); }
   // Whether the file holds nothing but what an earlier attempt wrote of the entry.
   bool is_partly_rewritten(int file, const std::string& key, const ManifestEntry& entry);

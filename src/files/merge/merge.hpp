@@ -26,14 +26,14 @@ struct PathChange {
   MergeAction action = MergeAction::none;
   std::string draft{};    // temporary name of the new file, until the commit
   std::string old{};      // temporary name of the replaced file, kept for an undo
-  bool is_final = false;  // mode and time need no further step
+  bool is_final = false;  // true: the commit need not set the file's mode and time
   std::string lost{};     // a sent file or folder that this change builds on, and that is gone or changed at home
 
   const ManifestEntry* left() const { return result ? &*result : nullptr; }
   bool changes_content() const { return sent == nullptr || !result || !same_content(*sent, *result); }
   bool changes_kind() const { return sent != nullptr && result && sent->kind != result->kind; }
   bool is_edit() const { return action == MergeAction::append || action == MergeAction::rewrite; }
-  // The path still names the file that was sent there.
+  // Whether the job kept the file that was sent to this path, perhaps edited, and did not put another in its place.
   bool keeps_file() const {
     return source != nullptr && sent != nullptr &&
            (source == sent || (sent->link_group != 0 && sent->link_group == source->link_group));
@@ -95,9 +95,9 @@ bool has_new_names(const Merge& merge, const std::string& folder);
 
 // --- merge_decision.cpp ---
 
-// Sets the actions, and changes nothing at home.
+// Sets the action of each change in the group. It writes nothing to the submission folder.
 Status decide(Merge& merge, MergeGroup& group);
-// Whether equal content can hide two changes, as in SQLite databases and appended files. `file` holds the result.
+// Whether `file`, the job's result, is a SQLite database or is appended to: two jobs can change it to equal bytes.
 bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file);
 Status check_writers(Merge& merge, const std::string& path, Writing allowed = Writing::none);
 
@@ -105,7 +105,7 @@ Status check_writers(Merge& merge, const std::string& path, Writing allowed = Wr
 
 // Decides each group's actions, and writes all new content under temporary names.
 void write_drafts(Merge& merge, std::vector<MergeGroup>& groups);
-// The mode at home with the bits that the job changed.
+// Returns the mode `at_home`, with those bits updated that the job changed between `sent` and `result`.
 mode_t merged_mode(const Merge& merge, const ManifestEntry& sent, const ManifestEntry& result, mode_t at_home);
 
 // --- merge_commit.cpp ---

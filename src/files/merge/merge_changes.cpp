@@ -36,7 +36,7 @@ bool opens_repository(const Merge& merge, const PathChange& change, const Manife
          ("/" + name_to_judge(merge.plan, change.path) + "/").find("/.git/") != std::string::npos;
 }
 
-// For a result that check_harmless() refuses: the part that is safe to write, if any. It never becomes a hard link.
+// Returns the safe part of a result that check_harmless() refuses, such as a git config's plain settings, or an error.
 Result<ManifestEntry> harmless_part(Merge& merge, ManifestEntry entry) {
   if (is_secret_name(name_to_judge(merge.plan, entry.path))) return refusal(ReasonCode::file_is_secret);
   const auto risk = merge.self_running.risk_of(name_to_judge(merge.plan, entry.path), entry.kind);

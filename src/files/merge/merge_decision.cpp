@@ -1,4 +1,4 @@
-// Chooses each path's action from its states as sent, as left by the job, and now. A rerun after a crash ends alike.
+// Chooses each path's action by comparing it as sent, as left by the job, and as it is now. Safe to redo after a crash.
 #include <unistd.h>
 
 #include <algorithm>
@@ -98,7 +98,7 @@ Decision for_same_content(Merge& merge, const PathChange& change, GroupKind kind
   return if_allowed(merge, change, MergeAction::put);
 }
 
-// Whether an earlier attempt has already made this new hard link, to a file whose edit is still to come.
+// Whether the merge made this new hard link before a crash, but has yet to write the linked file's new content.
 bool is_linked_already(Merge& merge, const PathChange& change, const FoundFile& found) {
   if (!change.result || change.result->link_group == 0 || change.keeps_file() || found.facts.st_nlink < 2) return false;
   return std::ranges::any_of(merge.changes, [&](const auto& other) {

@@ -24,7 +24,7 @@ class Drafts {
     }
   }
 
-  // For a file that keeps its inode: edits it through only one of its names, and records it as the target of new links.
+  // Records a file that keeps its inode as a target for new hard links. Cancels a second edit through another link.
   void note_staying(PathChange& change) {
     const auto& found = home_.look(change.path);
     if (change.is_edit() && !edited_.insert(found.id()).second) {
@@ -55,7 +55,7 @@ class Drafts {
   }
 
  private:
-  // The nearest parent that exists and stays. A draft there inherits the same group and ACL as in new folders below it.
+  // The nearest parent folder that the merge keeps. A draft made there inherits the group and ACL that `path` would.
   std::string lasting_folder_above(std::string path) const {
     do {
       path = parent_of(path);
@@ -115,7 +115,7 @@ class Drafts {
   TargetFolder& home_;
   std::set<FileId> edited_;
   std::set<std::string> lost_folders_;
-  std::map<std::pair<std::uint32_t, std::vector<ContentHash>>, std::string> names_;  // one of each link group
+  std::map<std::pair<std::uint32_t, std::vector<ContentHash>>, std::string> names_;  // a path per link group
 };
 
 // Cancels deletions if results are missing: a missing result may be the deleted file, archived or under a new name.

@@ -25,7 +25,7 @@ Writing writing_by(const std::filesystem::path& info_file) {
   return (flags & O_APPEND) != 0 ? Writing::at_end : Writing::anywhere;
 }
 
-// AT_STATX_DONT_SYNC: another user's file system may hang. Before Linux 4.11 the C library refuses the flag.
+// AT_STATX_DONT_SYNC avoids waiting for a remote file system that hangs. Before Linux 4.11 the flag gives EINVAL.
 bool look_at_open_file(int folder, const std::string& number, struct statx& file) {
   const auto look = [&](int flags) {
     return ::statx(folder, number.c_str(), flags, STATX_TYPE | STATX_INO, &file) == 0;

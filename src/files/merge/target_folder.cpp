@@ -101,7 +101,7 @@ Fd TargetFolder::open_to_edit(const std::string& path, int flags) const {
   return opened;
 }
 
-// A default ACL takes the place of the umask. A mode that the umask does not explain is the job's own choice.
+// Whether the folder's default ACL sets a new entry's mode. It does not if the job chose other than the umask's mode.
 bool TargetFolder::inherits_acl(const std::string& folder, mode_t mode, mode_t widest) const {
   return mode == (widest & ~plan_.umask) &&
          ::fgetxattr(open_to_read(folder).get(), "system.posix_acl_default", nullptr, 0) > 0;

@@ -89,7 +89,7 @@ class LogWriter {
     return entries;
   }
 
-  // Links in an absolute path are followed, as the user chose it. The job may have made one, so check the real path.
+  // Opens a log's folder. An absolute path may lead through a link that the job made, so its real path is checked.
   Result<Fd> open_place(const WriteBack& plan, const std::filesystem::path& file) const {
     std::error_code ignored;
     const auto real =
@@ -111,7 +111,7 @@ class LogWriter {
     all.missing.add_all(merge.written.missing);
   }
 
-  // Whether the stream may replace this file. An empty file counts as old: a start that failed at home leaves one.
+  // Whether the job's output may overwrite this file. An empty one always may: a failed start at home leaves one.
   bool is_old_log(const FoundFile& found) const {
     const auto before = folder_.plan.streams_replace_before_ns;
     return found.is_file() && (modified_ns(found.facts) < before || (before > 0 && found.facts.st_size == 0));

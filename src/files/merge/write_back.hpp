@@ -34,16 +34,16 @@ struct WriteBack {
   // The log files: absolute, or relative to the folder (then no link is followed). Empty: the stream is not wanted.
   std::string stdout_file;
   std::string stderr_file;
-  // A stream replaces a file that is older than this, as in Slurm.
+  // Output overwrites an existing log file, as in Slurm, only if that file was last modified before this time.
   std::int64_t streams_replace_before_ns = 0;
-  bool is_strict = true;  // else only git's hooks and settings count as running by themselves
+  bool is_strict = true;  // false: only hansa.toml and git's hooks and settings count as self-running
   bool appends_streams = false;
   std::string log_lines{};    // extra lines to append to the standard output
   std::string home_folder{};  // where results below .hansa/home go; a path like stdout_file
   std::uint32_t umask = 022;
   std::int64_t group = -1;                    // of new files, if their user is a member
   std::vector<std::string> appended_names{};  // sorted names of files that the job only appends to
-  // A step that must not be repeated is noted first. An attempt gets the notes of the earlier ones.
+  // Records of steps that must not be repeated after a crash. `keep_note` stores one; a retry finds it in `notes`.
   std::vector<std::string> notes{};
   std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };
   std::function<OpenFiles()> list_open_files{};  // null: those that this process can see

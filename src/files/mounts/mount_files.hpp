@@ -13,14 +13,14 @@ namespace hansa::staging {
 // Refuses a source that is a home folder, holds keys, or has become a link or another kind of file since submission.
 Status check_mount_source(const Mount& mount, const std::string& users_home);
 
-// Both leave out keys, paths in .hansaignore, and nested roots (mount_layout.hpp). Neither follows a link.
+// Both functions select a root's files, except keys, paths in .hansaignore and nested roots. Neither follows a link.
 InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits);
 VolumeSource source_for_volume(const FileRoot& root);
 
 // Packs the submission folder, if it is sent, and the copied mounts. `followed` has the real paths of mounts' files.
 Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, ChunkSink& sink);
 
-// Call this once the copies are among the job's inputs. It declares the job's changes to them as its results.
+// Makes the job's changes to its folder and copied mounts its results. Call it once those files are among the inputs.
 void ask_for_changes(const JobHome& home, JobPayload& payload);
 // At the host: a link that names a file of its own mount by an absolute path becomes a relative one.
 void make_mount_links_relative(const std::map<std::string, std::string>& options, std::vector<ManifestEntry>& found);

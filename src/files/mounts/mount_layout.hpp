@@ -19,7 +19,7 @@ inline constexpr const char* mounts_folder = ".hansa-mounts";
 inline constexpr const char* mounts_cover = ".hansa-mounts/cover";
 // The job option "shown-at:PLACE" holds the path at which the job sees that root, which absolute links may use.
 inline constexpr std::string_view shown_at_option = "shown-at:";
-// This job option marks a job whose results its user's command merges, and may read the job's inputs again for that.
+// This job option says that the user's command, not the daemon, merges the results. It may download the inputs for it.
 inline constexpr const char* merged_by_user_option = "merged-by-user";
 
 struct FileRoot {

@@ -144,7 +144,7 @@ Result<bool> LaterInputs::change(const std::string& place, const ManifestEntry* 
   return is_same_version(now, left);
 }
 
-// Appends to `file` the lines that `left` added to `sent`. Returns false unless both only added lines to `sent`.
+// Appends to `file` the lines that `left` has beyond `sent`. False unless `file` and `left` are each `sent` plus lines.
 Result<bool> LaterInputs::add_lines(ManifestEntry& file, const ManifestEntry& sent, const ManifestEntry& left) {
   constexpr std::uint64_t bytes_in_memory_max = 256ull << 20;
   EntryReader reader(source_);

@@ -13,7 +13,6 @@ std::string known_chunks_path(const std::string& cache_folder, const std::string
   return cache_folder + "/hansa/volumes/" + to_hex(chunk_hash(std::filesystem::canonical(source, ignored).native()));
 }
 
-// The file holds pairs of a key and a chunk's hash.
 KnownChunks load_known_chunks(const std::string& file) {
   KnownChunks known;
   const auto bytes = read_file(file, 1u << 30);

@@ -41,7 +41,6 @@ std::vector<std::string> rclone_listing() {
   return {"lsjson", "--recursive", "--files-only", "--no-mimetype", "--hash"};
 }
 
-// A message begins with the date and the time, and may go on in further lines.
 std::string rclone_complaint(std::string printed, const BucketKey& key) {
   for (const auto& part : {key.secret, key.id}) {
     for (auto at = part.empty() ? printed.npos : printed.find(part); at != printed.npos; at = printed.find(part, at))

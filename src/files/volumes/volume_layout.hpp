@@ -23,7 +23,7 @@ class VolumeLayout {
 
   // Call this before the first add() to make a user's own copy, which is writable and has the modes of `umask`.
   void leave_writable(mode_t umask) { mode_ = 0777 & ~umask; }
-  // Set this before the first add(). The callback returns true if it has made the file as a hard link to an equal one.
+  // A callback that may create a file as a hard link to an equal one, and then returns true. Set it before add().
   using LinkFile = std::function<bool(const VolumeEntry&, const FileContent&, int folder, const char* name)>;
   void share_files(LinkFile link) { link_ = std::move(link); }
   Status add(const VolumePart& part);

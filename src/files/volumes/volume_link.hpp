@@ -10,7 +10,7 @@
 
 namespace hansa::staging {
 
-// A host requests the bucket's key like a chunk with this hash. The key is not in the volume, so it can be replaced.
+// To get the bucket's access key, a host requests this all-zero hash. Keeping the key out of the volume lets it change.
 inline constexpr ContentHash key_of_link{};
 
 struct VolumeLink {

@@ -175,7 +175,7 @@ class VolumePacker {
     return success();
   }
 
-  // Caching under `key` is safe even if a file changed after the walk: its old stamp, and so the key, never recurs.
+  // Packs files that may have changed since the walk. `key` covers their old timestamps, so a stale key never matches.
   Status add_group_as_it_is(const Group& group, const ContentHash& key) {
     const auto first = part_.chunks.size();
     std::string chunk;

@@ -1,6 +1,6 @@
 // Packs a folder as a volume, with one chunk and one part of the list in memory.
 //
-// Small files share chunks. Their paths decide where a chunk or a part ends, so a change affects few of either.
+// Small files share chunks. File paths, not offsets, decide where chunks and parts end, so an edit changes few of them.
 #pragma once
 
 #include <map>
