@@ -15,8 +15,8 @@
 namespace hansa {
 namespace {
 
-// A line of `ldconfig -p` is "libcuda.so.1 (libc6,x86-64) => /usr/lib/libcuda.so.1". Only the driver's own libraries
-// end in its version; the container toolkit and nvidia-settings have others with such names.
+// Adds the driver's libraries from `ldconfig -p`: "libcuda.so.1 (libc6,x86-64) => /usr/lib/libcuda.so.1". A file's real
+// name must end in the driver's version, because the container toolkit and nvidia-settings use the same prefixes.
 void add_libraries(const AcceleratorVendor& vendor, CdiEdits& edits) {
   const auto beginnings = entries_of(vendor.driver.libraries);
   if (beginnings.empty()) return;
@@ -59,7 +59,7 @@ CdiEdits driver_by_table(const AcceleratorVendor& vendor) {
   return edits;
 }
 
-// On Ascend a job joins the devices' group. Copies would not work: the driver remembers the last opened device's owner.
+// An Ascend job joins its devices' group. A device copy owned by the job won't do: the driver remembers the last owner.
 CdiEdits devices_by_table(const AcceleratorVendor& vendor, const Card& card) {
   CdiEdits edits;
   for (const auto& paths : {card.devices, paths_matching(vendor.files.shared)}) {

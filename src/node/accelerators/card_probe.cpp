@@ -41,7 +41,7 @@ std::vector<std::string> probe_environment(const AcceleratorVendor& vendor, cons
   return variables;
 }
 
-// The runtime counts the cards that are present, so the card's number is looked up anew.
+// The card's number is looked up at each call, because the numbers shift when another card disappears.
 ProbeVerdict CardProbe::run(const AcceleratorVendor& vendor, const std::string& id) {
   if (vendor.interface == CardInterface::none) return ProbeVerdict::untested;
   std::erase_if(stuck_, [](const auto& each) { return ::waitpid(each.second, nullptr, WNOHANG) != 0; });

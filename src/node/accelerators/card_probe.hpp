@@ -15,7 +15,7 @@ inline constexpr const char* probe_name = "hansa-probe";
 
 // The probe's first argument; "none" if the probe does not know the vendor.
 const char* probe_runtime_of(const AcceleratorVendor& vendor);
-// This process's environment plus the variables that select the card. With an `id`, the probe verifies that it got it.
+// This process's environment plus the variables that select card `number`. Given an `id`, the probe checks the card's.
 std::vector<std::string> probe_environment(const AcceleratorVendor& vendor, const std::string& number,
                                            const std::string& id);
 

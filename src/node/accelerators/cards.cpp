@@ -63,7 +63,7 @@ Cards nvidia_cards(const AcceleratorVendor& vendor, const CardPlace& place) {
   return cards;
 }
 
-// An MI300 has eight render nodes, and KFD's topology names the one to use. Like the runtime, skip it if it is absent.
+// Lists the cards in KFD's topology, since an MI300 has eight render nodes. As in ROCm, a card without one is skipped.
 Cards kfd_cards(const AcceleratorVendor& vendor, const CardPlace& place) {
   const auto nodes = paths_matching("/sys/class/kfd/kfd/topology/nodes/*", place.root);
   if (nodes.empty()) return cards_by_devices(vendor, place);

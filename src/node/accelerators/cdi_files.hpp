@@ -14,7 +14,7 @@ class CdiFiles {
  public:
   explicit CdiFiles(const CdiChoice& choice);
 
-  // Finds the entry that has this card's device and no other card's. Names are ignored, as they may count differently.
+  // Finds the entry that has this card's device and no other card's. Entry names may number the cards differently.
   std::optional<CdiEdits> for_card(const Card& card, const Cards& all) const;
   // Finds the entry by its name. For device 3 that is "3", or "gpu3" in the kind "vendor.com/gpu", or else "all".
   std::optional<CdiEdits> for_number(const std::string& number) const;

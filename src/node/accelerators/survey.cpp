@@ -55,8 +55,8 @@ void replace_errors(std::vector<std::string>& products, const std::vector<std::s
   }
 }
 
-// A tool may list the processor's graphics elsewhere than the driver does, or not at all. Jobs get their devices by
-// the driver's order, so the graphics move to their places in that order.
+// Moves integrated graphics to the positions in `found` that the driver gives them, because jobs get their devices by
+// the driver's numbers. The vendor's tool may list integrated graphics at another position, or not at all.
 void mark_built_in(const AcceleratorVendor& vendor, const CardPlace& place, std::vector<FoundAccelerator>& found) {
   const auto cards = find_cards(vendor, place);
   std::vector<std::size_t> places;

@@ -52,7 +52,7 @@ bool is_value(const std::string& cell) {
   return !is_left_blank(cell) && !is_error_of_tool(cell);
 }
 
-// An error for the load alone is no fault: that figure is a statistic, and tells nothing of the card's state.
+// Whether a row of nvidia-smi shows a working card. An error in the load column alone says nothing about its health.
 bool nvidia_card_answers(const Cells& row) {
   constexpr std::size_t total = 1, load = 3, state = 6, name = 7;
   for (std::size_t column = total; column <= name; ++column) {

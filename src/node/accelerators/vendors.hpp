@@ -25,7 +25,6 @@ struct DeviceVariable {
 // The driver's interface that tells the cards' order, use and health.
 enum class CardInterface : std::uint8_t { none, nvidia, kfd, ascend, cambricon };
 
-// How a card gets its model's name.
 struct VendorNaming {
   std::string_view model_prefix;
   const char* chips;              // a regular expression whose first group is a chip's name

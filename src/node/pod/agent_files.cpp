@@ -97,7 +97,7 @@ Agent::CheckpointStamp Agent::stamp_of_checkpoint() const {
   return {stamp_of_folder(checkpoint_, own_since()), stamp_of_folder(checkpoint_, own_since(), true)};
 }
 
-// Sends the checkpoint once two successive scans find it equal, ignoring logs. Pauses at least as long as it worked.
+// Sends the checkpoint folder whenever it has changed and then stayed equal for two scans, apart from log files.
 void Agent::keep_checkpoints() {
   if (checkpoint_.empty()) return;
   auto seen = first_stamp_, sent = first_stamp_;
@@ -114,7 +114,7 @@ void Agent::keep_checkpoints() {
                                                             : stamp.without_logs != sent.without_logs;
     auto channel = is_new && stamp.without_logs == before.without_logs ? dial(Purpose::checkpoint) : std::nullopt;
     if (round > 0 && !is_new) confirm_checkpoint(round);
-    // After a failed transfer, forget what was sent: the daemon may have accepted the state all the same.
+    // After a failed transfer it is unknown which checkpoint the daemon has, so clear `sent` to send it again.
     if (channel) sent = send_checkpoint(*channel, stamp) ? stamp : CheckpointStamp();
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
     pause = std::max(look_at_checkpoint_every, took);

@@ -27,7 +27,7 @@ void add_container_variables(char** container, RunSpec& spec) {
                            names_devices_of(spec, name);
     if (name == "PATH" && !is_hansas) {
       spec.set_variable(name, (has_own_image ? own_programs : spec.variable(name)) + ":" + value);
-    } else if (has_packages && !is_hansas && name.starts_with("CONDA_ENVS_")) {  // conda takes only one spelling
+    } else if (has_packages && !is_hansas && name.starts_with("CONDA_ENVS_")) {  // conda refuses _PATH with _DIRS
       spec.set_variable("CONDA_ENVS_DIRS", spec.variable("CONDA_ENVS_DIRS") + ":" + value);
     } else if (is_of_this_pod(name) || (!is_hansas && (has_own_image || spec.variable(name).empty()))) {
       spec.set_variable(name, value);

@@ -8,8 +8,8 @@
 
 namespace hansa::kubernetes {
 
-// Adds the container's variables to the spec, except those in `spec.inherited`. A pool's default image stands in for a
-// host, so there the job's own values win too, and its PATH only gains the image's folders.
+// Adds the container's variables to the spec, except those in `spec.inherited`. If the job named no image and runs in
+// the pool's default one, all of the job's own values win, and the image's PATH is appended to the job's.
 void add_container_variables(char** container, RunSpec& spec);
 
 // Whether the variable describes this pod. A task started from another pod gets this pod's value, not its sender's.

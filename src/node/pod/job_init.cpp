@@ -33,7 +33,7 @@ void link_commands() {
   }
 }
 
-// Makes this pod serve srun's tasks and not run the script. Its time limit is longer, so that the script's hits first.
+// Makes this pod serve srun's tasks instead of the script. It gets a longer time limit, to outlast the script's pod.
 void make_task_server(RunSpec& spec) {
   spec.script.clear();
   spec.arguments = {in_pod::pod_program, "--serve-tasks"};

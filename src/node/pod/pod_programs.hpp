@@ -15,7 +15,7 @@ int run_agent();
 int run_job_init();
 // The one-byte commands from the agent to run_job_init(). A stop is sent as `first_stop` plus the StopRequest's value.
 inline constexpr char word_to_start = 'G', word_of_signals = 'W', word_to_terminate = 'T', first_stop = '0';
-// The agent gets the start time, and this value at the end. Without it, the job itself may have forged the status file.
+// Sent to the agent in place of a start time once the wrapper has written the status file, which a job could forge.
 inline constexpr std::int64_t status_is_written = -1;
 
 // What the wrapper runs in all pods but the first: tasks of srun, for as long as the run lasts.

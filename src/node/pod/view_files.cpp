@@ -22,7 +22,7 @@ void write_before(const char* target, const std::string& lines, const char* orig
 
 void make_if_missing(const std::filesystem::path& path, bool is_file) {
   namespace files = std::filesystem;
-  std::error_code ignored;  // the kubelet then says what is wrong
+  std::error_code ignored;  // if this fails, the kubelet reports the missing mount point
   if (files::exists(files::symlink_status(path, ignored))) return;
   make_if_missing(path.parent_path(), false);
   files::permissions(path.parent_path(), files::perms::owner_all, files::perm_options::add, ignored);

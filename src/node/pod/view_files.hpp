@@ -9,7 +9,7 @@
 
 namespace hansa::kubernetes {
 
-// The kubelet would create them as root's, or fail in a read-only mount. Returns the new ones, to omit from results.
+// Creates nested mount points, as the kubelet would fail or make them root's. Returns them, to omit from results.
 std::set<std::string> make_mount_points(const RunView& view);
 
 // Adds the job's user to passwd and group, because programs such as PyTorch and ssh fail for a user without a name.

@@ -59,7 +59,7 @@ class FolderPull {
     bool has_more = false;
   };
 
-  // Asks for pages only with `only_newer`, as deleting needs all names at once. An older agent never sends pages.
+  // Gets a folder's entries, in pages only with `only_newer`: deleting needs all names. Older agents never send pages.
   Result<Page> list(const std::string& path) {
     Page page;
     auto& entries = page.entries;
@@ -147,7 +147,7 @@ class FolderPull {
     return pulled;
   }
 
-  // Creates a link, or a named pipe in place of a socket or device, so that the user is told that it can't be sent.
+  // Creates a symbolic link, or a FIFO for any special file. The user is later told that the FIFO can't be sent.
   static Status make_special(int folder, const FileEntry& entry) {
     remove_entry(folder, entry.name);
     const bool is_made = S_ISLNK(entry.mode) ? ::symlinkat(entry.target.c_str(), folder, entry.name.c_str()) == 0

@@ -171,7 +171,7 @@ std::string stamp_of_folder(const std::string& path, std::int64_t changed_since,
   return std::to_string(count) + "-" + std::to_string(sum);
 }
 
-// File systems take their times from the coarse clock.
+// Uses the coarse clock, as file systems do: by the precise one, a file written later could seem older.
 std::int64_t file_clock_now() {
   timespec now{};
   ::clock_gettime(CLOCK_REALTIME_COARSE, &now);

@@ -22,7 +22,7 @@ struct ServedFolder {
   std::string path;                                       // empty: there is none of that name
   std::optional<std::vector<std::string>> patterns = {};  // globs to serve; the puller keeps its other files
   std::int64_t changed_since = 0;                         // files last changed before this are not served
-  std::int64_t laid_out_at = 0;  // a file with a later ctime but an earlier mtime is always sent
+  std::int64_t laid_out_at = 0;  // when the inputs arrived; a file changed since then but backdated is always sent
   std::function<bool(const std::string& path, bool is_folder)> leaves_out = {};  // as if no pattern selected it
 };
 

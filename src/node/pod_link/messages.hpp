@@ -26,7 +26,7 @@ enum class Purpose : std::uint8_t {
   workspace,   // the daemon pulls it, while the job runs
   exec,        // a stream into the job, for each new name in Orders::execs
 };
-// The checkpoint round that a pod confirms once its job has ended. It answers all later rounds too.
+// The daemon asks for checkpoints in numbered rounds. A pod whose job has ended confirms this number, which covers all.
 inline constexpr std::int64_t last_round = INT64_MAX;
 
 // The first frame that the agent sends on each connection.

@@ -81,7 +81,7 @@ int check_count(int seen) {
   return seen;
 }
 
-// Fails unless HANSA_GPU_IDS has `id`. The check is skipped if those ids have another format, told by lacking `form`.
+// Fails unless HANSA_GPU_IDS contains `id`. Skipped if that variable lacks `form`: its ids have another format.
 void check_identity(const char* id, const char* form) {
   const char* given = variable("HANSA_GPU_IDS");
   if (std::strstr(given, form) != nullptr && ::strcasestr(given, id) == nullptr) fail("identity", 0, id);

@@ -13,7 +13,7 @@ constexpr std::string_view launcher_option = "--external-launcher";
 
 struct Launcher {
   const char* arguments;
-  const char* bootstrap;  // if this variable is not "slurm", sbatch sets neither; empty: the launcher has none
+  const char* bootstrap;  // names the launcher's start method, if any; sbatch sets both only for the method "slurm"
 };
 constexpr std::array launchers{Launcher{"OMPI_MCA_plm_slurm_args", ""}, Launcher{"PRTE_MCA_plm_slurm_args", ""},
                                Launcher{"HYDRA_LAUNCHER_EXTRA_ARGS", "HYDRA_BOOTSTRAP"},
@@ -59,7 +59,7 @@ void leave_launchers_to_user(const VariableMap& own, VariableMap& slurms) {
   }
 }
 
-// The spec wins for SLURM variables, which Hansa sets, and for search paths, which a prolog builds without the user's.
+// Whether the spec's value beats Slurm's. Hansa sets SLURM* itself, and a prolog's *PATH lacks the user's folders.
 bool is_kept_from_spec(std::string_view name) {
   return name.starts_with("SLURM") || name.ends_with("PATH");
 }

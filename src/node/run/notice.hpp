@@ -20,7 +20,7 @@ struct RunNotice {
   std::int64_t deadline_ms = 0;
   StatedReason reason = {};
 
-  // The time left, for a reader that sees the notice at most `delay_ms` late. A wrong clock errs by at most `delay_ms`.
+  // The time until the deadline. The notice is taken to be at most `delay_ms` old, which bounds a wrong clock's effect.
   std::int64_t left_ms(std::int64_t now_ms, std::int64_t delay_ms) const;
 
   std::string to_text() const;

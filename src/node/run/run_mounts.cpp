@@ -18,7 +18,7 @@ static constexpr std::pair<const char*, std::vector<Bind> RunMounts::*> mount_li
     {"mounts.home_link", &RunMounts::home_links}};
 
 void RunMounts::add_to(FieldText& out) const {
-  if (empty() && image.empty() && entrypoint.empty()) return;  // a pod's mounts have no `start`
+  if (empty() && image.empty() && entrypoint.empty()) return;  // empty() checks only `start`, which pods lack
   for (const auto& [name, member] : mount_texts) out.add(name, this->*member);
   for (const auto& [name, member] : mount_lists) {
     for (const auto& each : this->*member) {

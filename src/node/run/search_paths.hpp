@@ -1,7 +1,6 @@
 // Lists of folders in an environment that was made on another machine: PATH, PYTHONPATH and the like.
 //
-// The wrapper looks which of them exist, because under a batch system the daemon may run on another machine than the
-// job, and because a file system that does not answer must hold up this job alone.
+// The wrapper checks which folders exist: the daemon may be on another machine, and must not hang on a file system.
 #pragma once
 
 #include <string>

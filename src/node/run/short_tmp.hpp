@@ -13,7 +13,7 @@ namespace hansa {
 // The longest TMPDIR with which PyTorch works.
 inline constexpr std::size_t usable_tmp_bytes_max = 72;
 
-// Call this once the spec has its mounts and isolation. With `other_machines` it uses no link, which they would lack.
+// Shortens a long TMPDIR in the spec, once mounts and isolation are set. `other_machines` would lack a link in /tmp.
 void shorten_tmp(RunSpec& spec, bool other_machines);
 
 // Creates the link if the run needs one, or refreshes its time so that cleaners of /tmp do not remove it.

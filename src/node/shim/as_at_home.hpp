@@ -25,7 +25,7 @@ class FolderAsAtHome {
   struct ShownLog {
     std::string path;
     struct stat facts {};       // when the job started
-    bool is_continued = false;  // the job appends to a log that it has brought
+    bool is_continued = false;  // the job appends to a log file that came with its inputs
   };
 
   Fd open_parent(const std::string& path) const;
@@ -44,7 +44,7 @@ using TextPairs = std::vector<std::pair<std::string, std::string>>;
 // Splits lines of two tab-separated texts, the format of links_variable and system_files_variable.
 TextPairs pairs_in(const std::string& text);
 
-// Call this in the job's process, as its user and after all mounts: root must never follow a link that a job chose.
+// Creates the symbolic links of links_variable. Call it as the job's user, after all mounts: root must not follow them.
 void link_to_mounts(const RunSpec& spec);
 
 // Warns on stderr of system files that this host lacks. It runs in the job's process, and allocates nothing.

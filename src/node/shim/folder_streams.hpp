@@ -12,7 +12,7 @@ namespace hansa {
 
 class FolderStreams {
  public:
-  // The descriptors are the run's own streams.
+  // `output` and `error` are the run's streams, to which the files are copied.
   FolderStreams(const RunSpec& spec, int output, int error);
 
   // For a job in a copy of its folder: makes the job append its stdout (`stream` 0) or stderr (1) to `file`.

@@ -121,7 +121,7 @@ bool GuestInit::join() const {
   return true;
 }
 
-// Any child is reaped: the job can make further children of the wrapper, and a PID namespace waits for all of its own.
+// Reaps every child, not only the init: the init can't finish exiting while its PID namespace has an unreaped process.
 void GuestInit::end() {
   if (!exists()) return;
   ::shutdown(line_.get(), SHUT_RDWR);

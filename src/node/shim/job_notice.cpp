@@ -78,7 +78,7 @@ JobNotice::JobNotice(const RunSpec& spec, const RunMarks& marks, pid_t leader, s
     return !spec.warns_script && would_die_of(each.pid, signal);
   });
   has_cut_a_save_ = !spec.warns_script && would_cut_a_save(processes_, spec);
-  // Signal the script only if that is intended or it has a handler. It goes first, or it would start its next command.
+  // The script gets the signal if it is TERM, asked for, or trapped. It goes first, or it would start its next command.
   if (signal == SIGTERM || spec.warns_script || has_handler(leader, signal))
     signal_unless_srun(ProcessHandle(leader), leader, signal);
   if (spec.warns_script) {

@@ -7,7 +7,7 @@
 namespace hansa {
 namespace {
 
-// The job inherits the wrapper's adjustment. If that is positive, a large program of the job can outrank an exec.
+// Whether the OOM killer picks the exec first. That is unsure if the job inherited a positive oom_score_adj.
 bool is_killed_before_job(pid_t exec) {
   constexpr std::int64_t highest_adjustment = 1000;
   return cgroup_number("/proc/" + std::to_string(exec) + "/oom_score_adj") == highest_adjustment &&
@@ -16,7 +16,7 @@ bool is_killed_before_job(pid_t exec) {
 
 }  // namespace
 
-// The scope's count includes the kills in the cgroups below it.
+// Takes the largest count, not the sum: the count of the systemd scope includes the cgroups below it.
 std::int64_t MemoryKills::count() const {
   auto kills = scope_.empty() ? 0 : cgroup_number(scope_ + "/memory.events", "oom_kill ");
   for (const auto& plan : cgroups_) {

@@ -29,7 +29,7 @@ class MemoryKills {
   std::int64_t count() const;
 
   void exec_opened(pid_t exec, std::int64_t kills_before) { kills_before_[exec] = kills_before; }
-  // Call this when the exec has exited and is not reaped yet, or when the job ends while the exec is open.
+  // Attributes kills to this exec's shell, by the rules above. Call it before the exec is reaped, or at the job's end.
   void exec_survived(pid_t exec, bool command_was_killed);
   void exec_killed(pid_t exec) { kills_before_.erase(exec); }
 

@@ -29,7 +29,7 @@ namespace {
   ::_exit(127);
 }
 
-// A step that was started outside its allocation lacks the image's variables.
+// Adds the job's variables that the task lacks: a step started from outside the allocation has none of the image's.
 void add_variables_of_job(const RunSpec& job, RunSpec& task) {
   for (const auto& variable : job.environment) {
     const auto name = variable.substr(0, variable.find('='));
@@ -37,7 +37,7 @@ void add_variables_of_job(const RunSpec& job, RunSpec& task) {
   }
 }
 
-// The task's variables are Slurm's, but for those that the stand-in and the server changed.
+// Takes the variables that Slurm gave this task, but restores those that Hansa's srun and its step server changed.
 void take_environment_of_task(RunSpec& spec) {
   const auto job = spec;
   spec.environment.clear();

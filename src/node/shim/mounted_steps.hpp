@@ -10,7 +10,7 @@
 
 namespace hansa {
 
-// Call this as the job's user, before entering the image. The wrapper adopts and ends the server. Sets errno if false.
+// Starts the srun server, which the wrapper ends. Call it as the job's user, before entering the image. Sets errno.
 bool start_step_server(const RunSpec& spec);
 
 inline constexpr std::string_view task_option = "--task";

@@ -13,7 +13,7 @@ bool exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
 }
 
-// Only a job's submitter can start steps. A missing socket means that the job emptied $TMPDIR, with $HANSA_STEPS in it.
+// Only the user who called sbatch can start steps. If the socket is gone, the job may have deleted $HANSA_STEPS too.
 bool may_have_steps(const RunSpec& spec) {
   if (spec.switch_user || spec.isolation.own_steps) return false;
   const bool has_stand_in = !spec.variable("HANSA_SLURM_PROLOG").empty();

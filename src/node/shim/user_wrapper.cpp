@@ -41,7 +41,7 @@ bool share_control_folder(int control_folder, RunSpec spec) {
     return file.valid() && write_all(file.get(), bytes) && give(name);
   };
   spec.switch_user = false;
-  // A blank reserves a disk block before the run can fill the disk. The spec is last: it signals that all files exist.
+  // Writing a space reserves each file's disk block while there is room. The spec comes last: it says that all exist.
   return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
          write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
          make(use_file, " ") && write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) &&
@@ -62,7 +62,7 @@ bool accept_status(int control_folder) {
   const auto fields = read_users_file(control_folder, user_status_file, "unsettled");
   auto status = fields ? RunStatus::from_text(fields->text()) : std::nullopt;
   if (!status) return false;
-  // Distrust these fields: only Slurm can confirm a suspension, and only the daemon knows of a notice.
+  // The job may forge these fields. Only Slurm can confirm a suspension, and only the daemon a preemption notice.
   status->suspended_us = std::clamp<std::int64_t>(status->suspended_us, 0, INT64_MAX / 2);
   status->unsettled = status->unsettled || status->suspended_us > 0;
   status->noticed_ms = 0;

@@ -14,7 +14,6 @@
 namespace hansa {
 namespace {
 
-// Parses a list with any one-character separators, such as "0,1;4,5;".
 std::set<std::uint32_t> card_numbers_in(const std::string& list) {
   std::set<std::uint32_t> numbers;
   std::istringstream in(list);
@@ -51,7 +50,7 @@ void count_within_rocr(RunSpec& spec) {
   if (spec.cards.vendor == "AMD" && count > 0) spec.set_variable("HIP_VISIBLE_DEVICES", first_numbers(count));
 }
 
-// Omits hidden cards from /dev for a job without cards. If only covered, Ascend's library would still count them.
+// Removes hidden cards from /dev altogether: Ascend's library still counts a device file that a mount merely covers.
 void remove_covered_cards(RunSpec& spec) {
   std::ranges::copy_if(spec.hidden, std::back_inserter(spec.absent_devices), [](const std::string& path) {
     std::error_code error;
@@ -96,8 +95,8 @@ void JobCards::choose_by_number() {
   are_known_ = true;
 }
 
-// Where the cgroup closes the other cards, it says best which are the job's: Slurm may count them in another order. A
-// task's cgroup may have only some of the job's cards, and the tasks of a node share their devices.
+// Chooses the job's cards under Slurm. If a cgroup blocks some cards, the open ones are the job's, whatever Slurm's
+// numbers say. A task's cgroup may allow fewer than that, and is no guide, because a node's tasks share their devices.
 void JobCards::follow_slurm() {
   auto open = all_;
   std::erase_if(open,
@@ -190,7 +189,7 @@ void JobCards::set_variables(bool counts_from_zero) {
     ids += (ids.empty() ? "" : ",") + card.id;
     listed += (listed.empty() ? "" : ",") + std::to_string(seen);
   }
-  // Slurm's own numbers already count within its cgroup.
+  // Renumber the cards as the job will see them, unless Slurm's cgroup limits them: then Slurm has done that.
   for (auto& each : spec_.environment) {
     const auto name = each.substr(0, each.find('='));
     if (names_cards(name) && !is_constrained_) each = name + "=" + renumbered(each.substr(name.size() + 1), seen_as);
@@ -201,7 +200,7 @@ void JobCards::set_variables(bool counts_from_zero) {
       spec_.set_variable(name, all_.empty() ? cards_on_this_node(spec_) : listed);
     if (is_constrained_ && !all_.empty()) spec_.set_variable("HANSA_SLURM_DEVICE_VARIABLES", "");
   }
-  // Gaudi's variable names slots, and without it the runtime takes the cards that it finds.
+  // Gaudi's variable names physical slots, which can't be renumbered. Without it, the runtime uses all visible cards.
   if (counts_from_zero && !is_constrained_)
     std::erase_if(spec_.environment, [](const auto& each) { return each.starts_with("HABANA_VISIBLE_MODULES="); });
   if (are_known_ && !ids.empty()) spec_.set_variable("HANSA_GPU_IDS", ids);

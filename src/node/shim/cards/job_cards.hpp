@@ -14,7 +14,6 @@ namespace hansa {
 
 class JobCards {
  public:
-  // For a task, the spec has the task's variables.
   explicit JobCards(RunSpec& spec, bool is_task = false);
 
   // The run's cards, or none if it is uncertain which they are. A card that has disappeared is included, as lost.

@@ -61,7 +61,7 @@ TcpAddress address_of_listener(const TcpSocket::End& end) {
   return address;
 }
 
-// A socket's path holds only 107 bytes, so /tmp is the fallback. There the name is random, and its owner is checked.
+// The path of a named port's Unix socket. Where the run's folder won't do (107 bytes at most), a random one in /tmp.
 std::string socket_for_port(const RunSpec& spec, const std::string& name) {
   const auto own = spec.tmp_folder + "/.port-" + name;
   return own.size() < 100 && !spec.socket.empty() && spec.pulse_us == 0 ? own : short_socket_prefix + random_name();

@@ -27,7 +27,7 @@ pid_t fork_for_exec(int connection) {
   return 0;
 }
 
-// Passes on the exit code of the last child, which for an exec is that of its command.
+// Waits for all children, and exits with the code of the last one. In an exec, that is the command's exit code.
 [[noreturn]] void await_children() {
   ::closefrom(0);
   int how = 0;
@@ -36,7 +36,7 @@ pid_t fork_for_exec(int connection) {
 }
 
 [[noreturn]] void serve_port(ExecStream& stream, const JobPort& port, bool only_looks) {
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of user has cleared it
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set again: the kernel cleared it when enter_job() changed the user
   port.serve(stream, only_looks);
   ::_exit(0);
 }
@@ -72,7 +72,7 @@ pid_t fork_for_exec(int connection) {
   await_children();
 }
 
-// After each stream it dials again, so that the next one finds a connection waiting.
+// Connects to the daemon and waits for a stream. A child serves each stream, while this process dials again.
 [[noreturn]] void dial_daemon(const FieldText& call, const RunSpec& spec, pid_t wrapper, pid_t leader) {
   bool has_reached = false;
   for (const auto& address : call.all("address")) {

@@ -1,8 +1,7 @@
 // Execs: how a job's user gets into the running job. An exec is a process in the job that serves one stream.
 //
-// No exec exists until a stream asks for it. On the daemon's machine and in a pod that is a connection to the socket
-// `door` in the control folder. Under a batch system `door` is a file with the daemon's addresses, which a child dials.
-// The wrapper only forks: it reads nothing of a stream and waits for none.
+// A stream starts an exec by connecting to the socket `door` in the control folder. Under a batch system, `door` is a
+// file with the daemon's addresses, and a child of the wrapper dials them. The wrapper never reads or awaits a stream.
 #pragma once
 
 #include <vector>
@@ -25,7 +24,7 @@ class ExecServer {
   void accept(pid_t leader);
   // Under a batch system: dials the daemon if the daemon has rewritten the file `door` since the last call.
   void answer_call(pid_t leader);
-  // Call this when the job has ended, before its remaining processes are killed.
+  // Records which execs survived the job, for MemoryKills. Call it before the job's remaining processes are killed.
   void job_ended();
 
  private:

@@ -38,7 +38,7 @@ std::optional<streams::StreamRequest> ExecStream::read_request() {
   return std::nullopt;
 }
 
-// A command for which no socket can be made still runs, but does not outlive a break.
+// If the socket for resuming can't be made, the command still runs, but ends when the connection breaks.
 void ExecStream::begin_or_resume(const streams::StreamRequest& request, const std::string& tmp_folder) {
   if (request.lasting_name.empty() && !request.resumes_at) return;
   resumption_ = ExecResumption(tmp_folder, request.lasting_name);
@@ -96,7 +96,7 @@ bool ExecStream::read_output(Fd& source, FrameKind kind) {
 void ExecStream::deliver(ExecTarget& target) {
   std::string_view rest = received_;
   while (const auto frame = streams::take_frame(rest)) {
-    if (frame->kind != FrameKind::failed) input_offset_ += frame->size();  // `failed` is not the client's
+    if (frame->kind != FrameKind::failed) input_offset_ += frame->size();  // a daemon sent `failed`
     if (frame->kind == FrameKind::data) input_ += frame->payload;
     if (frame->kind == FrameKind::end) input_ends_ = true;
     if (frame->kind == FrameKind::resize || frame->kind == FrameKind::signal) target.on_control(*frame);

@@ -94,7 +94,7 @@ bool terminals_lack_their_group() {
   return false;
 }
 
-// Whether sshd can run as the job is. It needs an account with a shell, the group `tty`, and as root further user ids.
+// Whether sshd works without a faked account. It needs a login shell, the group `tty` and, as root, other user ids.
 bool suits_sshd(const RunSpec& spec, bool has_other_users) {
   if (::geteuid() == 0) return !has_other_users;
   if (has_other_users && !spec.isolation.own_root && spec.mounts.image.empty()) return false;

@@ -1,6 +1,6 @@
 // Makes a child of the wrapper a part of the running job, with the job's rights and no others.
 //
-// It joins what the job's leader has. A job may have shaped that, so nothing in it is opened before root is given up.
+// The child joins the namespaces of the job's leader. The job controls their files, so none is opened as root.
 #pragma once
 
 #include "src/node/run/run_spec.hpp"

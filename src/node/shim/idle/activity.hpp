@@ -13,8 +13,7 @@ class Activity {
   Activity(int control_folder, const RunSpec& spec, RunMarks marks)
       : control_(control_folder), spec_(spec), marks_(std::move(marks)) {}
 
-  // Whether, since the last call, the job used 5 % of a core, waited for a CPU or disk, or had a busy or unmeasured
-  // GPU.
+  // Whether, since the last call, the job used 5 % of a core, waited for CPU or disk, or had a busy or unmeasured GPU.
   bool has_worked();
   // The time of the last input on any terminal of the processes that has_worked() found.
   std::int64_t last_input() const;

@@ -52,7 +52,7 @@ class SessionWatch {
       tell({ReasonCode::session_ending, {{"left_s", std::max<std::int64_t>(0, left_ms / 1'000)}}});
   }
 
-  // Walking the workspace is slow, so it is done only when a warning would otherwise be due.
+  // Whether to stop the session now; warns first. The slow scan of the workspace runs only if all else looks idle.
   bool is_over(std::int64_t now) {
     const auto notice_ms = std::min<std::int64_t>(idle_ms_ / 3, 300'000);
     const auto is_due = [&] { return now >= active_ + idle_ms_ - notice_ms; };

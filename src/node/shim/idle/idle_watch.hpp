@@ -1,6 +1,5 @@
-// IdleWatch: tells when a session has been idle for its time, and has been warned. It also warns of the time limit.
-//
-// It looks from a process of its own: a driver or a file system that hangs must not keep the wrapper from its lease.
+// IdleWatch: tells the wrapper when to stop an idle interactive session. It warns the user before that stop and before
+// the time limit. It polls in a child process, so that a hung driver or file system can't block the wrapper.
 #pragma once
 
 #include "src/node/run/run_spec.hpp"
@@ -9,7 +8,7 @@ namespace hansa {
 
 class IdleWatch {
  public:
-  // Does nothing for a batch job, nor on several nodes, where it would not see all work. `log` gets the warning.
+  // Starts watching, unless the job is a batch job or has several nodes. Warnings of a coming stop go to `log`.
   IdleWatch(int control_folder, const RunSpec& spec, int log);
 
   // Returns true once, when the session is to be stopped as idle. The wrapper gets SIGCHLD at that moment.

@@ -1,8 +1,8 @@
 // A layer above a job's image, into which the job writes. It lies in the run's temporary folder: so it counts as the
 // run's disk, and ends with it.
 //
-// An overlay keeps the owners of the image's files, and those are the daemon's. So root first mounts the image with
-// its own id mapped to the job's. Under an ordinary daemon the job owns them already.
+// In an overlay, the image's files would keep their owner, the daemon's user. So a root wrapper first makes an idmapped
+// mount of the image, in which the job's user owns them. Without root, the job runs as the daemon's user anyway.
 #pragma once
 
 #include "src/node/run/run_spec.hpp"

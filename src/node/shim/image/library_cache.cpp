@@ -40,8 +40,8 @@ std::string as_lines(const std::vector<std::string>& folders) {
 
 }  // namespace
 
-// Single libraries lie among the image's own, so they get links in a folder that holds nothing else. That folder comes
-// first, because an image may have a driver of another version by mistake.
+// Libraries that are mounted one by one lie among the image's own, so they get links in `driver_folder`. That folder is
+// searched first, because an image may contain a driver of another version by mistake.
 void make_libraries_known(const std::vector<Bind>& driver, const std::vector<std::string>& folders, RunSpec& spec) {
   std::vector<std::string> first, last;
   for (const auto& folder : folders) {
@@ -81,7 +81,7 @@ bool prefer_compat(const std::string& driver_version, RunSpec& spec) {
   return true;
 }
 
-// The file in ld.so.conf.d is for a job that runs ldconfig again, as apt does.
+// With a writable layer it also adds a file to ld.so.conf.d, so that the driver stays known if apt reruns ldconfig.
 LibraryCache::LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer) {
   const auto first = as_lines(spec.mounts.first_libraries), last = as_lines(spec.mounts.last_libraries);
   if (first.empty() && last.empty()) return;

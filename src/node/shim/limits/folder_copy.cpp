@@ -63,7 +63,7 @@ bool copy_sparse_file(int from, int to, const std::function<void(off_t, off_t)>&
       if (copied) copied(at - bytes, bytes);
     }
   }
-  // The size comes last, or a copy that failed would end in zeros.
+  // Extend the file to its full size only now: otherwise a copy that failed would look complete, but end in zeros.
   if (errno != ENXIO) return false;
   const auto size = ::lseek(from, 0, SEEK_END);
   return ::lseek(to, 0, SEEK_END) == size || ::ftruncate(to, size) == 0;
@@ -162,7 +162,7 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
 
 // Frees a copied range on the guest's disk. The loop file shrinks only when ext4 commits, so this syncs now and then.
 void FolderCopy::give_up(int file, off_t at, off_t bytes) {
-  constexpr off_t block = 4096;  // punch whole blocks: a partial one is zeroed, and recopied after a kill
+  constexpr off_t block = 4096;  // punch whole blocks: a partial one keeps zeros, which a retry would copy back
   ::fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, (bytes + block - 1) / block * block);
   given_up_bytes_ += bytes;
   if (given_up_bytes_ < copy_piece_bytes) return;

@@ -1,4 +1,4 @@
-// FolderCopy: copies a folder to a guest's disk, and later makes the original what the guest left of the copy.
+// FolderCopy: copies a folder to a guest's disk, and after the job applies the guest's changes to the original.
 //
 // Write-back knows files by their inodes (folder_changes.hpp). So an unchanged file is not touched, and one that the
 // guest renamed or wrote in place keeps its original inode. No link is followed. Nothing of the guest may be alive.
@@ -32,10 +32,9 @@ class FolderCopy {
   // Removes from the original what the guest changed or deleted in the copy, except files that copy_back() will
   // overwrite. If this object did not do the copy_in(), it compares the files' modification times.
   void drop_changed(const std::string& original, const std::string& copy);
-  // Copies a file or folder back. While the host is short of its reserve, each copied piece is freed in the copy. If
-  // this process is killed, another one can continue.
+  // Copies a file or folder back. If the host's free space is below `reserve_bytes`, it frees each piece of `copy` once
+  // that is copied. If this process is killed, another one can continue.
   bool copy_back(const std::string& copy, const std::string& original);
-  // Whether a copy back failed on a full disk.
   bool lacked_room() const { return lacked_room_; }
 
  private:

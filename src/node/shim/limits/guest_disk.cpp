@@ -79,7 +79,7 @@ bool GuestDisk::leave() {
   const bool are_lost = has_results_ && (!bring_back() || has_lost_writes());
   const bool is_hosts_fault = are_lost && (copy_.lacked_room() || has_lost_writes());
   if (are_lost) remove_quietly(spec_.work_folder);
-  if (has_results_) point_link(run_ + live_link, ".");  // for readers that have just chosen that path
+  if (has_results_) point_link(run_ + live_link, ".");  // the daemon may still read through this link
   ::unlink((run_ + disk_file).c_str());
   remove_quietly(mounted_ + leaving_work);  // otherwise unmounting would first flush these files
   ::umount2(mounted_.c_str(), MNT_DETACH);
@@ -140,7 +140,7 @@ Reason GuestDisk::why_full() const {
   return disk.f_favail == 0 ? Reason(ReasonCode::file_limit_of_site) : Reason();
 }
 
-// A job can make ext4 log errors too, so only a failing syncfs() is proof. That reports an error once, so remember it.
+// Only a failing syncfs() proves a loss, as a job can provoke ext4 errors. It fails only once, so the result is kept.
 bool GuestDisk::has_lost_writes() {
   if (!root_.valid() || has_lost_writes_) return has_lost_writes_;
   const auto before = std::exchange(complaints_, complaints_of_ext4(root_.get()));

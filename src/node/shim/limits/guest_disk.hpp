@@ -20,7 +20,7 @@ class GuestDisk {
 
   // Does nothing for a run that has no such disk.
   Reason enter();
-  // Brings the results back; nothing of the job may be alive. False if a full host has lost them.
+  // Copies the results to the run's folder, once the job is dead. Returns false if the host's full disk lost them.
   bool leave();
   // Whether leave() may take noticeable time.
   bool holds_much() const;

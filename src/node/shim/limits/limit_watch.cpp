@@ -58,8 +58,8 @@ void LimitWatch::blame(RunStatus& status) const {
   status.reason = passed_;
 }
 
-// From Linux 5.14 on, the limit counts within the guest's user namespace. Before, and under root's wrapper, it would
-// count the account's other jobs. The margin lets the watch see a job above its limit.
+// RLIMIT_NPROC counts per user namespace from Linux 5.14 on. On older kernels, or with a root wrapper, it would count
+// the account's other jobs too. It is set 16 too high, so that LimitWatch can see the job exceed its limit.
 void limit_processes(const RunSpec& spec) {
   if (spec.limits.processes_max == 0 || !spec.isolation.own_processes || spec.switch_user || cgroup_of_processes(spec))
     return;

@@ -1,8 +1,7 @@
 // LimitWatch: notices that a guest has run into its limit of processes or of disk space.
 //
-// The kernel only refuses the call, and a script may go on as if nothing had happened. So the run fails with that
-// reason whatever its exit code, and is ended if it does not end by itself. A disk that lost writes is a failure of
-// the node.
+// The kernel only refuses the system call, and a script may ignore that. So the run fails whatever its exit code, and
+// is killed if it does not end by itself. If the guest's disk lost writes, that counts as a failure of the node.
 #pragma once
 
 #include <cstdint>

@@ -54,7 +54,7 @@ bool attach_loop_file(int device, int file) {
   return false;
 }
 
-// By `discard`, the host gets back what the job deletes. Older kernels refuse the last option.
+// `discard` returns the space of deleted files to the host. Older kernels refuse no_prefetch_block_bitmaps.
 bool mount_ext4(const std::string& device, const std::string& folder) {
   const auto with = [&](const char* options) {
     return ::mount(device.c_str(), folder.c_str(), "ext4", MS_NOSUID | MS_NODEV, options) == 0;

@@ -77,7 +77,7 @@ class JobRoot {
     if (is_own_root_ && !begin_own_root()) return std::strerror(errno);
     if (has_image || is_own_root_) want_system_and_run();
     for (const auto& each : mounts.of_host) want_if_there(each);
-    want_in_place(Bind::read_only, spec_.tmp_folder + "/.mounts");  // a job may empty its $TMPDIR
+    want_in_place(Bind::read_only, spec_.tmp_folder + "/.mounts");  // or emptying $TMPDIR would delete mount points
     for (const auto& each : mounts.drivers) need(each, followed(each.path));
     const LibraryCache libraries(spec_, scratch_, has_layer_);
     for (const auto& each : libraries.mounts()) need(each, followed(each.path));
@@ -107,8 +107,8 @@ class JobRoot {
     if (!source.empty() && path.size() > 1) wanted_[path] = {each.kind, source, path};
     return !source.empty();
   }
-  // Links of an image are not followed, because other mounts may replace them, as with /home or /tmp. Links of the host
-  // stay, such as /etc/resolv.conf, so a guest's own root gets the file at the link's target.
+  // Adds a mount if its source exists. Links in its path are resolved on the host, as for /etc/resolv.conf, but not in
+  // an image, where other mounts may replace a link such as /home or /tmp.
   void want_if_there(const Bind& each) {
     if (is_own_root_) return void(want(each, tree_.resolved(each.path)));
     want(each, spec_.mounts.image.empty() ? followed(each.path) : shortest_spelling(each.path).string());
@@ -129,7 +129,7 @@ class JobRoot {
     return ::mount("none", scratch_.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0;
   }
 
-  // Adds the declared paths from the private view. There /tmp is already the job's own, and /dev has the right devices.
+  // Mounts the paths that the spec shows to the job, except devices: the private view has already set up /dev and /tmp.
   void want_declared() {
     const auto want_all = [&](Bind::Kind kind, const std::vector<std::string>& paths) {
       for (const auto& path : paths) {

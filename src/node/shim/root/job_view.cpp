@@ -133,7 +133,7 @@ void copy_closed_devices(const RunSpec& spec, ViewChoice& choice) {
   }
 }
 
-// With the filter lifted, /proc stays whole: a nested container can mount /proc only if no part of it is covered.
+// Hides private parts of system folders. CallFilter::lifted keeps /proc whole, so nested containers can mount it.
 void hide_within_system(const RunSpec& spec, ViewLayers& layers) {
   for (const auto* path : {"/usr/home", "/usr/local/home", "/usr/local/run", "/usr/local/var", "/usr/scratch",
                            "/usr/var", "/etc/munge", "/sys/firmware"})
@@ -172,8 +172,8 @@ bool make_replacements(const RunSpec& spec) {
       return false;
   }
   if (names_guest_to_runtime(spec) && !copy_accounts_with_guest(spec)) return false;
-  // A job's processes find each other by the machine's name, as in MASTER_ADDR. torchrun takes the first node for
-  // its own machine only if both have one address.
+  // Map the machine's name, used in MASTER_ADDR, to the loopback. torchrun recognises that it runs on the first node
+  // only if MASTER_ADDR and its own host name resolve to the same address.
   const char* first_line = spec.isolation.network == GuestNetwork::host ? "127.0.0.1 " : "127.0.0.1 localhost ";
   if (has_own_hosts(spec) && !copy_with_line(spec, "hosts", first_line + machine_name() + "\n" + spec.hosts))
     return false;

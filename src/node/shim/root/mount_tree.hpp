@@ -23,7 +23,7 @@ class MountTree {
   // "" stands for an empty one.
   MountTree(const std::string& root, std::vector<std::string> own);
 
-  // Call this first if the root is a writable layer. If the layer lacks the folder `closed`, that is made read-only.
+  // Call it before add() if the root is a writable overlay. If the folder `closed` must be created, it is read-only.
   void write_to_root(std::string closed);
 
   // Keeps this path reachable, even through a rebuilt folder that the job may enter but not list.

@@ -57,7 +57,7 @@ bool mount_whole_in_assembly(const Bind& each) {
   return mount_in_assembly(each) && (each.kind != Bind::read_only || make_all_read_only(assembly_folder + each.path));
 }
 
-// The assembly is unbindable, or each mount of a folder above it would copy it.
+// Builds the new root in `assembly_folder`, which is unbindable so that recursive mounts of its parents don't copy it.
 bool assemble(const std::vector<Bind>& mounts, bool (*mount_one)(const Bind&)) {
   return ::mount("none", assembly_folder, "tmpfs", 0, nullptr) == 0 &&
          ::mount(nullptr, assembly_folder, nullptr, MS_UNBINDABLE, nullptr) == 0 &&
@@ -104,7 +104,7 @@ std::vector<std::string> apptainer_words(const std::vector<Bind>& mounts) {
   return words;
 }
 
-// This program is static, and gets into the container as a descriptor: the image needs nothing.
+// Executes the runtime, which runs this static program from a descriptor. So the image need not contain any program.
 [[noreturn]] void become_runtime(const std::string& runtime, const std::vector<Bind>& mounts,
                                  const std::string& scratch) {
   const auto slash = runtime.rfind('/');

@@ -16,9 +16,9 @@ bool can_enter_mounts();
 // For a guest's own root, within its private view. Read-only applies to submounts too; the host's root is unmounted.
 bool enter_only_mounts(const std::vector<Bind>& mounts);
 
-// For an image, without privileges. bubblewrap or Apptainer starts this program in a container. That one hands its
-// namespaces out and ends, and the caller joins them. So no process stands between a job and its wrapper or Slurm: its
-// signals, descriptors, variables and exit status are its own. Empty, or what went wrong in the runtime's words.
+// For an image, without privileges. bubblewrap or Apptainer starts a copy of this program in a container. The copy
+// passes its namespaces to the caller and exits, and the caller joins them. So no runtime process stays between the job
+// and its wrapper or Slurm to alter signals, descriptors, variables or exit status. Returns the runtime's error, or "".
 std::string enter_container(const std::string& runtime, const std::vector<Bind>& mounts, const std::string& scratch);
 
 inline constexpr std::string_view hand_out_option = "--hand-out-namespaces";

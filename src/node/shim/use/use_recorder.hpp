@@ -12,7 +12,7 @@ class UseRecorder {
  public:
   // The sample is weighted by the time since the sample before it.
   void add(const UseSample& sample);
-  // The cards' products and sizes are left to the caller.
+  // Returns the summary and the series. The caller fills in the cards' product names and memory sizes.
   RunUse use() const;
 
  private:
