@@ -46,10 +46,11 @@ struct PlatformAccess {
   bool sandboxing_hosts_only = false;
   bool separate_networks_only = false;
 
-  TemplateAccess* templates = nullptr;  // these three are set even without platform.enabled
+  TemplateAccess* templates = nullptr;  // this and the next two are set even without platform.enabled
   MachineAccess* machines = nullptr;
   ServiceAccess* services = nullptr;
-  // The time of a restore, until the site has learnt what was revoked since its backup. Only newer tokens are trusted.
+  // After a restore from backup, returns the time of that restore until peers have told the site what was revoked since
+  // the backup. Meanwhile, older tokens are not trusted. Otherwise returns an unknown time.
   std::function<WallTime()> in_doubt_before = [] { return WallTime{}; };
 };
 

@@ -48,7 +48,7 @@ class BillReader {
 
   Bill read(std::istream& file) {
     const auto hear = [this](int depth, json::parse_event_t event, json& value) { return keeps(depth, event, value); };
-    const bool is_utf16 = file.peek() >= 0xFE;  // as PowerShell saves a command's output
+    const bool is_utf16 = file.peek() >= 0xFE;  // Windows PowerShell redirects output as UTF-16
     const auto rest = is_utf16 ? json::parse(text_of_file(wide_text(file)), hear) : json::parse(file, hear);
     if (!check_ || rest.size() != 2 || !rest.at("charges").is_array()) throw not_a_bill();
     for (const auto& charge : rest.at("charges")) take_charge(charge);  // those that came before the bill in the file
@@ -69,7 +69,7 @@ class BillReader {
   bool keeps(int depth, json::parse_event_t event, const json& value) {
     using Event = json::parse_event_t;
     constexpr int depth_max = 4;
-    constexpr std::size_t values_max = 1'000'000;  // of the bill, or of one charge
+    constexpr std::size_t values_max = 1'000'000;  // the most JSON values in the bill, or in one charge
     if (depth > depth_max || ++values_ > values_max) throw not_a_bill();
     if (event == Event::object_start) names_.emplace_back();
     // Refuse a field that appears twice: a person might read the value that was not checked.
@@ -110,7 +110,7 @@ class BillReader {
   std::optional<BillCheck> check_;
 };
 
-// Anybody can write a bill that names a key. Only a signature ties the key's owner to it.
+// Requires a signature by the key `text`. That the bill names the key proves nothing: anybody can write a bill.
 Status check_signer(const Bill& bill, const std::string& text) {
   const auto key = parse_key<IdentityKey>(text);
   if (!key) return usage_error("--key: " + key.error().text);

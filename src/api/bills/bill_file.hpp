@@ -29,7 +29,7 @@ struct BillVerdict {
   nlohmann::json facts;
 };
 
-// The owner of each of `keys` must also have signed the bill.
+// Checks the file as read_bill() does, and that the bill has a signature by each of the identity keys in `keys`.
 Result<BillVerdict> verify_bill(std::istream& file, const std::vector<std::string>& keys);
 
 }  // namespace hansa::billing

@@ -39,7 +39,7 @@ bool is_objected_to(const Claim& claim, const ChargeRef& charge) {
          });
 }
 
-// A rented day may also count in the month of the award: rentals accepted under release 0.4.0 book all days there.
+// A day of a rental counts in its own month, or in the month of the award, where release 0.4.0 booked every day.
 bool may_count_in(Month month, const Charge& charge) {
   const auto awarded = charge.agreement.month;
   return month == awarded || (is_rented_day(charge.run) && month == month_of_rented_day(charge.ended, awarded));

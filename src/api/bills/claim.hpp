@@ -1,4 +1,4 @@
-// A claim: the subsidy that a platform asks a city to pay under one voucher, with the proof of each run.
+// A claim: the subsidy that a platform asks of a city government under one of its vouchers, with proof of each run.
 //
 // The origin's signature of the award binds a run to the organisation's budget. The host's signature binds the amount
 // to a number in its list, and both owners' signatures bind that number to a bill. So a claim needs no charge of any
@@ -20,7 +20,7 @@ inline constexpr std::size_t claim_lines_max = 50'000;
 struct ClaimLine {
   SignedCharge charge;
   Amount part;                                 // what the voucher pays of this charge
-  Amount margin{};                             // as the platform states it; zero unless the voucher covers margins
+  Amount margin{};                             // the platform's markup, by its own account; 0 unless subsidised
   Month month = charge.value.agreement.month;  // when it was booked; a rented day counts in its own month
 
   bool is_billed() const { return !charge.value.agreement.signature.is_zero(); }

@@ -1,4 +1,4 @@
-// A city's checks of claims whose signatures are valid. The platform that signed a claim may still have lied in it.
+// The checks that a voucher's issuer makes of correctly signed claims, since a platform can also sign a false claim.
 #include "hansa/types/translation.hpp"
 #include "protocol/billing/records/proof.hpp"
 #include "protocol/billing/records/voucher_rules.hpp"

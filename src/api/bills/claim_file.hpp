@@ -1,4 +1,4 @@
-// A claim as the file that a platform signs and a city checks. The check needs no daemon and no secret.
+// The file in which a platform claims subsidies from a city government. Checking it needs no daemon and no secret.
 #pragma once
 
 #include <istream>
@@ -20,7 +20,7 @@ std::string claim_file(const Claim& claim, const Signatures& origin);
 // Checks that the voucher, the bills and the file are as they were signed.
 Result<Claim> read_claim_file(std::string bytes, const Signatures& crypto);
 
-// Checks a city's claims together: no run may be claimed twice, and the sums may not exceed a voucher's cap.
+// Checks all claims on one issuer's vouchers: no run may be claimed twice, and no voucher's cap may be exceeded.
 class ClaimCheck {
  public:
   // If `hosts` is empty, any host's key is accepted. `crypto` must outlive the check.
@@ -28,7 +28,7 @@ class ClaimCheck {
       : city_(city), hosts_(std::move(hosts)), crypto_(crypto) {}
 
   Status add(const Claim& claim);
-  // Call after add(). Compares with a file of `hansa bill export`, to find a swapped charge or an omitted refund.
+  // Compares the added claims with a file of `hansa bill export`, to find a swapped charge or an omitted refund.
   Status compare_with(std::istream& bill_file);
   const std::vector<std::string>& verdict() const { return verdict_; }
   // For programs: a list with the sums of each claim, and the hosts' signatures of its bills.

@@ -20,8 +20,8 @@ nlohmann::ordered_json usage_json(const UsageSum& sum, const UsageGroups& groups
 nlohmann::ordered_json charge_json(const ChargeRow& row);
 nlohmann::ordered_json bills_json(const BillingReport& report);
 
-// The two parts of a bill's file. Every field follows from the bytes in "signed", and bill_file.hpp checks that: a
-// change here invalidates the bill files that site owners already keep.
+// These write the file of `hansa bill export`. Do not change their fields: bill_file.hpp verifies a file by deriving
+// each field from the signed bytes again, so files that were exported earlier would become invalid.
 nlohmann::ordered_json signed_bill_json(const std::string& name, const Bill& bill);
 nlohmann::ordered_json signed_charge_json(const SignedCharge& charge, const ChargeList& list);
 

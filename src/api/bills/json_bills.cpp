@@ -58,7 +58,7 @@ ordered_json charge_as_written(const Charge& charge, const SiteName& host, const
   return line;
 }
 
-// A legal name in the owner's signature overrides the one in the bill's text.
+// An owner who signs a bill may state a legal name. That name overrides the one in the bill's text.
 ordered_json owner_json(const Bill& bill, bool of_host) {
   const auto& text = bill.text.value;
   const auto* act = signature_of(bill, of_host);

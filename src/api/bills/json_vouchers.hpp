@@ -1,4 +1,4 @@
-// A voucher as the file that a city hands out, and as the API shows it.
+// A voucher (a city government's promise to pay part of a company's charges) as a signed file, and in the API.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -14,7 +14,6 @@ nlohmann::ordered_json voucher_file(const Signed<Voucher>& voucher);
 // Checks that the readable fields say what the bytes say, but not the signature.
 Result<Signed<Voucher>> read_voucher_file(const nlohmann::json& file);
 
-// Lists the vouchers, each with the amount used in the report's year.
 nlohmann::ordered_json vouchers_json(const BillingReport& report);
 nlohmann::ordered_json cities_json(const BillingReport& report);
 

@@ -21,7 +21,7 @@ struct LentUse {
   Amount earned;
   BidCount bids;
 
-  // Counts measured hours. Billed hours would count a rented day and the runs within it twice.
+  // Adds measured hours, not billed ones: a rented day is billed whole, so its runs would count a second time.
   void add(const UsageSum& sum, bool is_guest) {
     (is_guest ? guest_hours : own_hours) += sum.unit_hours;
     if (!is_guest) return;

@@ -36,7 +36,7 @@ struct Paper {
   void add(const Charge& charge, Amount amount);
 };
 
-// The caller adds the charges. A name or tax number in an owner's signature overrides the one in the bill's text.
+// Returns the bill's first page without charges. A name or tax number that an owner gave when signing takes precedence.
 Paper paper_of(const Bill& bill);
 // Each pool's sum is rounded to cents. The field "rounding" holds the difference between those sums and the total.
 nlohmann::ordered_json paper_json(const Paper& paper);

@@ -54,17 +54,17 @@ struct Spending {
 std::string member_name(const Customer& customer, const std::string& user) {
   if (const auto found = customer.members.find(user); found != customer.members.end()) return found->second;
   if (customer.former_members.contains(user)) return customer.former_members.at(user);
-  if (person_id_of(user) == std::string(person_id_size, '0')) return customer.name;  // a rented day has no person
+  if (person_id_of(user) == std::string(person_id_size, '0')) return customer.name;  // rentals are charged to id 0
   return is_platform_user(user) ? person_id_of(user) : user;
 }
 
-// Lines are sorted by their content, because a restore writes them to the journal in another order.
+// The sort key of a statement's line. The journal's order is of no use, because it changes in a restore from backup.
 using LinePlace = std::tuple<std::int64_t, RunKey, bool>;
 LinePlace place_of_line(const Charge& charge) {
   return {(charge.is_of_a_run() ? charge.ended : charge.written).unix_ms, charge.run, !charge.is_of_a_run()};
 }
 
-// Under release 0.3.0, a balance without a currency could pay in any currency. Use the first one that it paid in.
+// Release 0.3.0 allowed a balance without a currency. Its statement uses the currency of its earliest charges.
 std::string statement_currency(const Customer& customer, const BillingReport& report, const ChargeReader& charges) {
   if (!report.currency.empty()) return report.currency;
   for (const auto& sum : charges.usage({.origin = customer.site, .organisation = customer.id}, {.month = true})) {

@@ -1,6 +1,6 @@
 // An organisation's balance, and its statement of one month. `report` is the answer to ShowBalance.
 //
-// A charge counts in the month of its award. If that month was closed before the booking, the first open month gets it.
+// A charge counts in the month in which its run was awarded. If that month is closed, it counts in the first open one.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ struct Customer {
 
 nlohmann::ordered_json balance_json(const Customer& customer, const BillingReport& report);
 
-// Null while the month is open.
+// Returns the record of the month's closing, or null while the month is open.
 const StatementClosing* closing_of(const BillingReport& report, Month month);
 
 // The statement's sums count all charges, but it lists only the first 1,000.

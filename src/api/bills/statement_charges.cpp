@@ -19,7 +19,7 @@ void each_found(const ChargeReader& charges, ChargeQuery query, const TakeRow& t
   } while (query.cursor != 0);
 }
 
-// The query finds all charges of earlier months that appear in the statements from `month` on, and a few others.
+// Returns a query for the charges of earlier months that were booked in `month` or later. It also finds a few others.
 ChargeQuery carried_into(const Customer& customer, Month month) {
   return {.filter = months_of(customer, 0, month - 1), .from = earliest_start_of(month)};
 }
@@ -35,7 +35,8 @@ void each_charge(const Customer& customer, const BillingReport& report, Month mo
   each_found(charges, {.filter = months_of(customer, month, month)}, take_own);
 }
 
-// A late charge may be booked between the two queries, so they are repeated until the sum stays the same.
+// Subtracts the late charges from the total. A booking between those two queries would skew the result, so both are
+// repeated until the total stays the same.
 Amount charged_before(const Customer& customer, const BillingReport& report, Month month, const std::string& currency,
                       const ChargeReader& charges) {
   const auto counted = [&](const Money& money) {

@@ -23,7 +23,7 @@ bool is_private_address(const std::string& word) {
   return bytes[0] == 10 || (bytes[0] == 172 && bytes[1] >> 4 == 1) || (bytes[0] == 192 && bytes[1] == 168);
 }
 
-// Judges by the word's place in the line and by its neighbours: alone, it may be a plain word or a version number.
+// Whether the line uses `word` as a host, as in a URL or after ssh. "1.2.3.4" alone could also be a version number.
 bool is_used_as_address(const std::string& word, std::string_view line, const std::vector<std::string>& words) {
   const auto has = [&](const std::string& part) { return line.find(part) != line.npos; };
   const auto colon = line.find(word + ":");

@@ -1,4 +1,4 @@
-// Which programs a job calls: those that its commands name, and those that it may put together while it runs.
+// Finds the programs that a job calls: those that its commands name, and those whose names it may build at run time.
 #include <algorithm>
 #include <cctype>
 #include <filesystem>

@@ -11,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-// A Makefile writes variables as $(NAME), and runs each line of a recipe in a shell of its own.
+// Reads each recipe line as a separate shell script, as make runs it, after rewriting $(NAME) as ${NAME}.
 void read_makefile(const std::string& word, const TextScope& scope, NeedCollector& found) {
   const auto file = found.note_path(word, scope, PathUse::read);
   read_named_file(file, scope, found);

@@ -61,7 +61,8 @@ std::string root_of_micromamba(const TextScope& scope) {
   return home + (path_exists(home + "/micromamba") ? "/micromamba" : "/.local/share/mamba");
 }
 
-// A .condarc may hold tokens, so it is not sent. If it leads to the environment, the job gets CONDA_ENVS_PATH instead.
+// Returns the folder of the conda environment `name`, or "". A .condarc may hold tokens and is never sent, so a folder
+// that only a .condarc lists is passed to the job in CONDA_ENVS_PATH.
 std::string environment_named(const std::string& name, const std::string& root, const TextScope& scope,
                               NeedCollector& found) {
   if (name.find('/') != name.npos) return scope.path_of(name);

@@ -37,7 +37,7 @@ void read_libraries(int file, const Elf64_Shdr& section, std::uint64_t texts, El
   }
 }
 
-// Library and version records have the same size, so all are read as versions. A library's record matches no version.
+// Reads .gnu.version_r as an array of Vernaux. Its Verneed records have the same size, and yield no "GLIBC_2." name.
 void read_glibc_version(int file, const Elf64_Shdr& section, std::uint64_t texts, ElfFile& into) {
   constexpr std::string_view prefix = "GLIBC_2.";
   const auto count = section.sh_size / sizeof(Elf64_Vernaux);

@@ -1,4 +1,4 @@
-// NeedCollector: what a job names inside its folder, and whether a copy of the folder has it.
+// NeedCollector: finds files that a job names inside its folder, but that are not among the files sent with the job.
 #include <fnmatch.h>
 
 #include <filesystem>
@@ -28,7 +28,7 @@ bool matches_pattern(const std::string& pattern, const std::string& relative) {
   return ::fnmatch(pattern.c_str(), relative.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
 }
 
-// Earlier jobs may write into the folder after it was listed. A file that they added counts as not existing yet.
+// Whether `file` appeared after the job's folder was listed for sending, for example as the output of an earlier job.
 bool came_after_listing(const std::string& file, const Surroundings& around) {
   if (!around.left_out) return false;
   const auto& left_out = *around.left_out;
@@ -70,7 +70,7 @@ std::string NeedCollector::note_inside(const std::string& path, const TextScope&
   return {};
 }
 
-// Returns an unsent file that matches the glob `relative`, or that lies in that folder if none of it is sent; else "".
+// `relative` is a glob, or a folder of which nothing is sent. Returns one of its files that is not sent, or "".
 std::string NeedCollector::unsent_file_of(const std::string& relative) {
   const bool is_pattern = is_telling_pattern(relative);
   const auto top = is_pattern ? staging::parent_of(relative.substr(0, relative.find_first_of("*?") + 1)) : relative;
@@ -105,7 +105,7 @@ std::vector<std::string> NeedCollector::files_matching(const std::string& word, 
   return files;
 }
 
-// Git looks for its repository in each folder above. In a worktree or a submodule, .git is a file that names it.
+// Adds a finding if the job's git repository, the nearest .git in or above its working directory, is not sent.
 void NeedCollector::note_repository(const TextScope& scope) {
   auto folder = plain_path(without_marks(scope.folder));
   while (!folder.empty() && !path_exists(folder + "/.git")) folder = staging::parent_of(folder);

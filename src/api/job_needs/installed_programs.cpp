@@ -17,7 +17,7 @@ bool is_taken_for_granted(const std::string& name) {
   return gateway::is_base_utility(name) || is_python_name(name) || is_hansas_own(name);
 }
 
-// pip starts a script through sh where the path of its Python is too long for the first line.
+// Also recognises the "#!/bin/sh" header that pip writes when the path of Python is too long for a #! line.
 bool is_python_script(const std::string& text) {
   const auto first_line = text.substr(0, text.find('\n'));
   return text.starts_with("#!") &&

@@ -30,7 +30,7 @@ struct Surroundings {
   // The files and folders that were skipped when `sent_files` was listed. Unset unless the whole folder was listed.
   std::optional<std::set<std::string>> left_out = {};
 
-  // Whether this absolute path is a sent file, or a folder within the job's that holds one.
+  // Whether this absolute path is a file that is sent with the job, or a subfolder that holds such a file.
   bool sends_any_of(const std::string& path) const;
 };
 

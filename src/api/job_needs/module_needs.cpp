@@ -46,7 +46,7 @@ void read_module_command(const std::vector<std::string>& typed, const std::vecto
   }
 }
 
-// Skips module names with variables in them, since the files that define `module` call it that way.
+// Skips module names that hold a variable: the scripts that set up the `module` command contain such calls.
 void read_modules_outside(const std::string& word, const TextScope& scope, NeedCollector& found) {
   constexpr std::size_t bytes_max = 64u << 10;
   const auto path = plain_path(without_marks(scope.resolve(word)));

@@ -20,7 +20,6 @@
 namespace hansa::client {
 namespace {
 
-// `depth_left` stops the recursion in a cycle of symbolic links.
 void list_modules_in(const std::filesystem::path& folder, const std::string& above, int depth_left,
                      std::map<std::string, std::string>& files) {
   std::error_code error, unused;
@@ -39,7 +38,7 @@ void add_software_folder(const std::string& path, std::set<std::string>& folders
   if (const auto real = real_path(path); !is_on_every_machine(real)) folders.insert(installation_of(real));
 }
 
-// A program may be a link to another folder, or find libraries by its run path, as in Spack. Only 8 are sampled.
+// Adds the installations that the programs in `folder` use by symbolic link or RPATH, as in Spack. Samples 8 programs.
 void add_folders_of_programs(const std::string& folder, std::set<std::string>& folders) {
   if (is_on_every_machine(folder)) return;
   std::error_code error;

@@ -34,7 +34,7 @@ std::optional<std::vector<InstalledModule>> find_modules(std::vector<std::string
 
 // Where Lmod or Environment Modules is installed: the first of the usual folders that this machine has, or "".
 std::string usual_module_home();
-// The folders outside the system's that the `module` command installed in `home` needs.
+// The folders that the `module` command installed in `home` needs, except for standard ones such as /usr.
 std::set<std::string> folders_of_module_command(const std::string& home);
 
 // "/apps/gcc" for "/apps/gcc/bin" and "/apps/gcc/lib/pkgconfig". Never a home folder, nor one directly below "/".

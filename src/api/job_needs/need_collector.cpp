@@ -21,7 +21,8 @@ constexpr std::size_t named_path_bytes_max = 1'000;
 constexpr std::size_t files_read_max = 1'000;
 constexpr std::size_t bytes_spent_max = 8u << 20;
 
-// Tells paths from awk or sed patterns by the top folder. Usual cluster folders count even if only the nodes have them.
+// Whether `path` looks like a real path at this site, and not like a pattern such as awk's /error/. Its top folder must
+// exist here, or have a name such as /scratch, which may be mounted only on compute nodes.
 bool is_path_of_site(const std::string& path) {
   const auto parts = split_at_any(path, "/");
   if (parts.empty() || is_on_every_machine(path)) return false;
@@ -88,7 +89,7 @@ std::string NeedCollector::note_path(const std::string& word, const TextScope& s
   const auto marked = scope.resolve(word);
   const auto path = plain_path(without_marks(marked));
   if (!path_is_within(path, around_.folder)) {
-    // Skip plain words, since any could be a relative path. Their folder was noted when the job changed into it.
+    // Skip relative words, since any word could be a file name. The working directory was noted at the job's `cd`.
     if (marked == word || word.find("..") != word.npos || is_left_out_of(scope.variable("CONDA_PREFIX"), path))
       note_outside(word, marked, scope, use);
     return mounted_file(path);
@@ -196,7 +197,7 @@ void NeedCollector::add(Finding finding, const TextScope& scope) {
     return;
   }
   if (all.size() > findings_max) return;
-  // The list is full. A last finding without a path keeps the job at home, as no site can vouch for the rest.
+  // At the limit, add a last finding without a path. No other site can meet it, so the job stays at this site.
   if (all.size() == findings_max) finding = {.text = finding.text};
   all.push_back(std::move(finding));
 }

@@ -1,4 +1,4 @@
-// Judges the paths, programs and addresses that the readers of a job's texts come across, and keeps the findings.
+// Collects what a job needs from outside its folder: the paths, programs and addresses found in its scripts.
 #pragma once
 
 #include <optional>
@@ -55,7 +55,7 @@ class NeedCollector {
   std::string note_path(const std::string& word, const TextScope& scope, PathUse use);
   std::string note_software(const std::string& path, const std::string& name, const TextScope& scope);
 
-  // The first sent files that match a word with a pattern or unknown text in it.
+  // Returns up to 32 of the job's sent files that match `word`, which holds wildcards or unknown text.
   std::vector<std::string> files_matching(const std::string& word, const TextScope& scope);
 
   void note_mounts(const std::string& list, const TextScope& scope);  // "SOURCE:TARGET,…"
@@ -69,7 +69,7 @@ class NeedCollector {
 
   // As split_at_any(), but the path of the job's folder stays whole, whatever its name holds.
   std::vector<std::string> split_paths(std::string_view text, std::string_view marks) const;
-  // Returns the beginning of a text file. Returns nothing if it was read before, or the job's reading limits are used.
+  // Returns the beginning of a text file. Returns nothing if it was read before, or the job has used its read limit.
   std::optional<std::string> read_once(const std::string& file, std::size_t bytes_max);
   // Counts text that was read or expanded against the limit for one job. Returns false once that limit is reached.
   bool spend(std::size_t bytes);
@@ -77,7 +77,7 @@ class NeedCollector {
   const Surroundings& around() const { return around_; }
 
   JobNeeds needs;
-  std::set<std::string> prefixes;  // folders of which a tool takes only the parts that were noted
+  std::set<std::string> prefixes;  // folders of which the job needs only the subfolders that were noted
   std::string conda_root;          // the installation of conda that the script has set up
   bool is_of_wrapper = false;      // this collector only lists the programs that an installed wrapper calls
   bool has_conda_function = false;

@@ -27,7 +27,7 @@ struct PythonEnvironment {
   bool holds(const std::string& path) const;
 };
 
-// Whether a path lies in what a copy of this installation lacks: conda's other environments, caches and settings.
+// Whether `path` is in a part of `installation` that is never sent: conda's other environments, caches and settings.
 bool is_left_out_of(const std::string& installation, const std::string& path);
 
 // The folder of the environment that these variables activate; empty: none.
@@ -43,7 +43,6 @@ PythonEnvironment inspect_environments(const std::set<std::string>& folders, con
 using PartFilter = std::function<bool(const std::string& relative, bool is_folder)>;
 PartFilter filter_of(const EnvironmentPart& part, const std::string& job_folder);
 
-// Lists the folders lib/python*/site-packages below `prefix`.
 std::vector<std::string> package_folders(const std::string& prefix);
 
 }  // namespace hansa::client

@@ -49,7 +49,8 @@ void note_cache_folder(const std::string& marked, bool is_written, const TextSco
             scope);
 }
 
-// Notes only subfolders, since the cache's top folder holds tokens. Hugging Face writes lock files to read data sets.
+// Notes each subfolder of the cache, but not its top folder, which holds login tokens. The subfolders for data sets
+// must be writable, because Hugging Face creates lock files even to read them.
 void note_cache(const LibraryCache& cache, const TextScope& scope, NeedCollector& found) {
   for (const auto& name : split_at_any(cache.further, " "))
     note_cache_folder(scope.variable(name), name == "HF_DATASETS_CACHE", scope, found);

@@ -24,7 +24,7 @@ std::string value_of_parameter(std::string_view text, const TextScope& scope, Ne
   const auto sign = rest.starts_with(':') ? rest.substr(1) : rest;
   if (value.empty() && (sign.starts_with('-') || sign.starts_with('=')))
     return expand_word(sign.substr(1), one_deeper(scope), found);
-  // PATH stays unexpanded: its folders are no needs, because each program that the job calls is looked up itself.
+  // Leave $PATH unexpanded, or all its folders would count as needs. Programs are looked up one by one instead.
   if (value.empty() || name == "PATH") return unknown_text;
   if (rest.ends_with("%/*")) return value + "/..";
   const auto ending = rest.substr(std::min(rest.size(), rest.find_first_not_of('%')));
@@ -52,7 +52,6 @@ bool is_tilde_of_home(const std::string& before, std::string_view word) {
   return word.starts_with("~/") && (before.empty() || std::string_view("=:, \"'(").find(before.back()) != word.npos);
 }
 
-// True for a word such as "~ann/data".
 bool begins_with_users_home(std::string_view word) {
   return word.starts_with('~') && word.size() > 1 && std::isalpha(static_cast<unsigned char>(word[1])) != 0 &&
          word.substr(1 + name_length(word.substr(1))).starts_with('/');

@@ -45,7 +45,7 @@ bool is_interpreter(const std::string& name) {
   return name.starts_with("python") || is_among(name, " perl ruby node julia Rscript R ");
 }
 
-// `word` must refer to an element of `words` after the first, because its address is used.
+// Guesses whether the command writes the path `word`, which must be a reference into `words`, past the first.
 PathAccess access_to(const std::string& word, CommandWords words) {
   if (is_among(words[0], " mkdir touch tee rm rmdir mv ") ||
       (is_among(words[0], " cp rsync ln ") && &word == &words.back()))
@@ -108,7 +108,7 @@ class CommandReader {
     }
     if (words.empty() || change_folder(words)) return unknown_text;
     if (looks_for_program(words)) {
-      // Many scripts call `which` only to put the program's path into their log.
+      // A program that the job tests for is optional. A bare `which X` is no test: it only logs the path of X.
       if (words[0] != "which" || command.is_tested || command.words[0] != "which")
         found_.needs.optional_programs.insert(words.begin() + 1, words.end());
       if (auto path = in_search_path(words.back()); must_be_at_host(path)) return path;
@@ -125,7 +125,7 @@ class CommandReader {
     found_.note_address(line, scope_);
     read_mounts(line);
     if (command_calls_apptainer(words)) note_apptainer(line, found_);
-    // Find a launcher's command in the text: its program may be missing here. Quotes are gone, so stop at a separator.
+    // A launcher or a quoted argument may carry a command that loads software. Read it up to the first separator.
     if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
       read_software(line.substr(0, line.find_first_of(";&|(\n")));
     if (words[0] == "for" && words.size() > 3) {

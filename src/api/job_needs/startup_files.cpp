@@ -20,14 +20,13 @@ bool ends_for_scripts(const std::vector<std::string>& lines, std::size_t at) {
   return std::ranges::any_of(forms, [&](const char* form) { return text.starts_with(form); });
 }
 
-// Removes the comment at the end of the line. A # within quotes does not begin a comment.
 std::string without_last_comment(const std::string& line) {
   auto before = line.substr(0, line.find(" # "));
   const auto next = shell_commands(before + "\n:");
   return !next.empty() && next.back().words == std::vector<std::string>{":"} ? before : line;
 }
 
-// The part of a startup file that a script runs, without comments and aliases: those do nothing and may be private.
+// Returns the lines of a startup file that a non-interactive shell runs. Drops comments and aliases, for privacy.
 std::string as_scripts_read_it(const std::string& text) {
   const auto lines = split_at_any(text, "\n");
   std::string kept;

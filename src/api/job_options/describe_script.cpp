@@ -14,7 +14,7 @@
 
 namespace hansa::client {
 
-// Parsing multiplies memory: two bytes of a dependency list become several hundred. Host lists and arrays add more.
+// Allows 1 KiB of memory per byte of directives, because parsed dependencies, host lists and arrays are far larger.
 static Status check_directive_bytes(std::string_view script, std::size_t memory_bytes) {
   const auto bytes = directive_bytes(script);
   const auto bytes_max = memory_bytes / 1'024;
@@ -29,7 +29,7 @@ static Result<std::size_t> count_tasks(const SubmitForm& form) {
   return array->tasks.size();
 }
 
-// A script posted to the API comes without the user's files. Refuse mounts of those: the job would see other files.
+// Adds the mounts of data sets. Refuses mounts of the user's files, since a script posted to the API lacks them.
 static Status add_described_mounts(const SubmitForm& form, nlohmann::ordered_json& job) {
   for (const auto& text : split(form.image.empty() ? "" : form.container_mounts, ',')) {
     const auto mount = parse_pyxis_mount(text, "/");

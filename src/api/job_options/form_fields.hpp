@@ -1,4 +1,4 @@
-// set_field<&SubmitForm::region> reads an option that only stores its value. The field's type says how.
+// Generic setters for options that only store their value in a field, as in set_field<&SubmitForm::region>.
 #pragma once
 
 #include <tuple>

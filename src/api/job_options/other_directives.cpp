@@ -19,7 +19,7 @@ struct OtherOption {
   char letter = 0;
   std::string_view name;
   bool has_value = true;
-  std::string_view sbatch = {};  // sbatch's option for the same value; with no `translate` either, it is ignored
+  std::string_view sbatch = {};  // the equivalent sbatch option; ignored if neither this nor `translate` is set
   void (*translate)(const std::string& value, Words& out) = nullptr;
 };
 

@@ -10,7 +10,7 @@ namespace hansa::client {
 // Omits default values, the job's dependencies, and what the job's JSON shows anyway: size, time limit and image.
 std::vector<NamedOption> options_to_submit_again(const JobRequest& request, const JobPayload& payload);
 
-// One value for each time that the option is given. A flag has an empty value.
+// The values with which to pass one option, one for each occurrence. A flag that is set has one empty value.
 using OptionValues = std::vector<std::string>;
 using RepeatOption = OptionValues(const JobRequest& request, const JobPayload& payload);
 
@@ -36,7 +36,7 @@ const Value& field_of_job(Value Part::*field, const JobRequest& request, const J
   return std::get<const Part&>(parts).*field;
 }
 
-// For an option that one field holds: repeat_field<&PlacementWishes::region>.
+// Rebuilds an option whose value is stored in a single field of the job, such as &PlacementWishes::region.
 template <auto Field>
 OptionValues repeat_field(const JobRequest& request, const JobPayload& payload) {
   return option_values(field_of_job(Field, request, payload));

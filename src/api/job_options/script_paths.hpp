@@ -9,7 +9,7 @@ namespace hansa::client {
 
 struct WorkflowTool {
   std::string name;
-  bool is_step = false;  // true: the job only shares files with the tool; false: it calls back or awaits other jobs
+  bool is_step = false;  // true: the job only shares files with the tool; false: it needs the tool or other jobs live
 };
 
 std::optional<WorkflowTool> workflow_tool_of(std::string_view script);

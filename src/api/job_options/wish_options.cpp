@@ -11,7 +11,7 @@
 namespace hansa::client {
 namespace {
 
-// Accepts only a span with a unit, such as "8h". "07:00" and "90" are spans for --time, but here they are moments.
+// Parses a duration with a unit, such as "8h". Rejects "07:00" and "90", which the caller tries as times or dates.
 std::optional<std::time_t> span_of(std::string_view text) {
   if (text.starts_with("now+")) text.remove_prefix(3);
   if (text.starts_with('+')) text.remove_prefix(1);

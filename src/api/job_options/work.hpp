@@ -21,7 +21,6 @@ Result<Work> read_script(const std::string& path, std::vector<std::string> argum
 Result<Work> read_standard_input(const std::string& default_name);
 Error nothing_to_run();
 
-// Turns a Work::source into a Reason, which another message can take as a value.
 Reason script_called(std::string_view source);
 Result<Work> script_of_text(std::string text, Work work);
 Work wrapped_command(const std::string& command);

@@ -7,7 +7,7 @@
 
 namespace hansa::gateway {
 
-// Adds the SLURM_ARRAY_ variables, and what the origin keeps of the job's options and folder.
+// Adds the SLURM_ARRAY_ variables, and copies the options and folder that the origin needs into the job's request.
 void complete_job(JobForm& form, std::int32_t array_step);
 
 }  // namespace hansa::gateway

@@ -1,4 +1,4 @@
-// What a job costs, and what it could cost, as parts of the API's answers.
+// Adds a job's actual and estimated costs to the API's answers.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

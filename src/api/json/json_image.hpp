@@ -1,5 +1,5 @@
-// The field "image" of a job and of its variants. The command or the daemon fetches what it names, and puts volumes in
-// its place before the job is read.
+// Replaces the field "image" in the JSON of a job and of its variants with the volumes of the fetched image. The
+// `hansa` command or the daemon does this before the job is parsed.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,3 @@
-// A job's mounts in JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -52,14 +52,14 @@ Complaint add_service_port(LaunchOptions& launch) {
 void add_service_defaults(const json& job, JobForm& form) {
   auto& request = form.request;
   if (!std::exchange(form.names_time_limit, true)) request.resources.time_limit = std::chrono::hours(24);
-  // A replica is useless without its origin, so let a lease end it. Under Slurm, jobs of several nodes get no lease.
+  // A replica cut off from its origin gets no requests, so let it expire. Under Slurm only one-node jobs can.
   if (!job.contains("on_partition") && request.resources.nodes == 1) request.on_partition = OnPartition::rerun;
   // A cap on the total cost would end the service one day, so the cap applies to each run instead.
   if (auto& home = request.home.edit(); !home.cost_caps.empty())
     home.run_cost_max = std::min(home.run_cost_max, std::exchange(home.cost_caps, {}).front().amount);
   auto& passed = form.payload.passed_through;
   passed.idle_s.reset();
-  // The default warning, SIGTERM, would end the server before its successor is ready. SIGCONT is harmless.
+  // Warn of the time limit by a harmless signal: the default, SIGTERM, would end the server before it has a successor.
   if (!passed.signal) passed.signal = WarningSignal{.number = SIGCONT, .to_script = true};
 }
 

@@ -1,4 +1,4 @@
-// The field "service" of a job, and what it makes of the job.
+// Reads the field "service" of a submitted job, which turns the job into an array of server replicas.
 #pragma once
 
 #include "src/api/json/json_fields.hpp"

@@ -1,4 +1,4 @@
-// Volumes as a submission names them, and as a job shows them.
+// The volumes of a job in JSON, for submissions and for the API's answers.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -15,7 +15,7 @@ Reason read_deadline_ms(const nlohmann::json& value, PlacementWishes& into);
 Reason read_deadline_in(const nlohmann::json& value, PlacementWishes& into);
 Reason read_max_cost(const nlohmann::json& value, JobRequest& into);
 Reason read_max_run_cost(const nlohmann::json& value, JobRequest& into);
-// As in Slurm, cancels the job once it can't end by its deadline. A default time limit does not count towards that.
+// Sets the latest start, after which the job is cancelled: its deadline minus its time limit, if the user gave one.
 Reason cancel_at_deadline(JobRequest& request, bool names_time_limit);
 
 void add_wishes(const JobRequest& request, nlohmann::ordered_json& into);

@@ -19,7 +19,6 @@ constexpr std::string_view secret_parts[] = {
     "api_key",   "apikey",     "access_key", "accesskey", "private_key", "access_token",
     "api_token", "auth_token", "tf_token_",  "bearer",    "webhook",     "connection_string"};
 
-// Calls `visit` with each longest run of the characters that `belongs` accepts.
 template <class Belongs, class Visit>
 void for_each_word(std::string_view text, Belongs belongs, Visit visit) {
   for (auto at = text.begin(); (at = std::find_if(at, text.end(), belongs)) != text.end();) {
@@ -68,7 +67,7 @@ std::string secrets_named_by(const JobPayload& payload, const std::vector<std::s
   return list;
 }
 
-// A typed --export replaces the job's own. So a plain ALL could send more than the job did, or drop a NAME=VALUE.
+// An --export on the command line replaces the script's, so the advice tells the user to keep the script's list.
 std::string how_to_send_secrets(const std::string& names) {
   return tr(
       "add --export=ALL,{} to the command line; if the job already has an --export, write its list in place of ALL",

@@ -33,7 +33,8 @@ std::string finding_of(const JobForm& form) {
   return ties.need.empty() ? "needs this site" : ties.need;
 }
 
-// Keeps a job at home that activates an unsent environment, unless an older `hansa` has listed the paths it needs.
+// Keeps a job at this site if its script activates an environment that is not sent with it. Skips a job for which an
+// older `hansa` has listed the paths that a host must have.
 void keep_near_environment(const std::string& script, JobForm& form) {
   constexpr std::size_t shown_bytes_max = 200;
   auto& needs = form.needs;
@@ -76,7 +77,7 @@ std::string need_without_request(const std::string& need, const ScriptNeeds& nee
 void settle_software(bool are_listed, JobForm& form) {
   auto& modules = form.needs.modules;
   for (const auto& name : std::exchange(modules, {})) add_module(name, modules);
-  // For a platform's user, the site has discarded what `hansa` found on the user's own machine, so scan again.
+  // The needs that a platform user's `hansa` listed were discarded, since they describe another machine.
   if (!are_listed || is_platform_user(form.request.user)) read_software_of(form, are_listed);
   if (modules.empty()) return;
   auto& need = (form.remarks ? *form.remarks : form.remarks.emplace()).ties.need;

@@ -48,7 +48,7 @@ std::string frame_of(FrameKind kind, std::string_view payload = {});
 std::optional<Frame> take_frame(std::string_view& bytes);
 bool begins_oversized(std::string_view bytes);
 
-// Both use big-endian byte order.
+// append_number() and number_in() use big-endian byte order.
 void append_number(std::string& out, std::uint64_t number, std::size_t bytes);
 std::uint64_t number_in(std::string_view bytes);
 // Takes the text up to the next NUL off the front, and drops the NUL.

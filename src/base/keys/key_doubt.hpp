@@ -19,7 +19,7 @@ class KeyDoubt {
   bool exists() const { return !cause().empty(); }
   // True once one peer has accepted the key. Other peers may still lack it.
   bool is_settled() const { return cause() == "settled"; }
-  // A restored key may have been replaced since the backup. Only then may a peer's report make the site change it.
+  // True after a restore, when peers may know a newer key than the backup's. Only then may their report change the key.
   bool may_be_retired() const { return cause() == "restored"; }
 
  private:

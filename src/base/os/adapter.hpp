@@ -23,7 +23,7 @@ using AnswerTo = std::function<void(Result<T>)>;
 class AdapterState {
  public:
   virtual ~AdapterState() = default;
-  // Called `tick_every` after a call, and again as long as it returns true.
+  // First called `tick_every` after the adapter has handled a call, then at that interval until it returns false.
   virtual bool tick() = 0;
 };
 

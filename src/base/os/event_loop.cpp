@@ -73,7 +73,7 @@ void EventLoop::unwatch(const Fd& descriptor) {
   ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, descriptor.get(), nullptr);
 }
 
-// The timeout for epoll_wait(); -1: none. Checks the queue, as a look() between tasks may have consumed a wake-up.
+// The timeout for epoll_wait(); -1: none. It is 0 if tasks are queued, as their wake-up may have been consumed already.
 int EventLoop::patience_ms() {
   if (const std::lock_guard lock(mutex_); !tasks_.empty()) return 0;
   auto until = deadline_;

@@ -67,7 +67,7 @@ inline bool may_be_same_file(std::string_view identity, std::string_view other) 
   return identity.empty() || other.empty() || identity == other || (agree_up_to('/') && !agree_up_to('='));
 }
 
-// On overlayfs, a folder gets a new birth time at its first change. A no-op chown forces that change beforehand.
+// Returns a folder's identity. On overlayfs the first write would change it, so a no-op chown forces the copy-up first.
 inline std::string lasting_folder_identity(const std::string& folder) {
   const Fd opened = open_path_of_folder(folder);
   if (file_system_of(opened.get()) == OVERLAYFS_SUPER_MAGIC &&

@@ -1,4 +1,3 @@
-// Whether a file has changed since it was read.
 #pragma once
 
 #include <sys/stat.h>

@@ -35,7 +35,7 @@ struct IpRange {
   unsigned bits = 128;
 
   bool has(const IpAddress& address) const { return prefix_of(address, bits) == first; }
-  // Only for a range of IPv4: its first address in the machine's byte order, and the length of its prefix.
+  // For an IPv4 range only: these return its first address in host byte order, and the length of its prefix.
   std::uint32_t first_ipv4() const { return first[12] << 24U | first[13] << 16U | first[14] << 8U | first[15]; }
   std::uint8_t ipv4_bits() const { return bits - 96; }
   auto operator<=>(const IpRange&) const = default;

@@ -1,4 +1,3 @@
-// This machine's host name.
 #pragma once
 
 #include <limits.h>

@@ -1,4 +1,3 @@
-// Finds the existing folder below which a new one will be made.
 #pragma once
 
 #include <filesystem>

@@ -55,7 +55,8 @@ bool write_draft(int fd, const ReplaceOptions& options, const Fill& fill) {
   return fill(fd) && (options.draft != Draft::reserved || end_here(fd)) && (!options.is_synced || ::fsync(fd) == 0);
 }
 
-// Linux before 3.15 lacks renameat2(), so three steps do the swap, and `name` stays whole. glibc would hide ENOSYS.
+// Swaps the two files. Linux before 3.15 lacks renameat2(), so a link and two renames stand in, during which `name`
+// always exists. The raw system call is used because glibc would turn ENOSYS into EINVAL.
 inline bool exchange_with_draft(int folder, const char* draft, const char* name) {
   if (::syscall(SYS_renameat2, folder, draft, folder, name, RENAME_EXCHANGE) == 0) return true;
   if (errno != ENOSYS) return false;

@@ -53,7 +53,7 @@ constexpr SharedResourceRow table[] = {
     {workspace_saves, {"saves of workspaces", long_work(64, 4)}},
     {workspace_packings, {"packing of guests' workspaces", long_work(16, 2)}},
 
-    // An origin lets one party follow 512 logs (request_limit.hpp).
+    // The total is four times the 512 logs that one party may follow at its origin (request_limit.hpp).
     {followed_logs, {"followed logs", {.total = 2'048, .percent = 50}}},
     {log_pieces, {"large pieces of logs from one host", long_work(16, 2)}},
     {file_requests, {"requests for files of runs", for_each_site(16, 75)}},

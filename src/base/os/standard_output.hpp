@@ -11,7 +11,7 @@
 
 namespace hansa {
 
-// Fills closed standard streams, or a new file or socket would get their number and output. Writes to them still fail.
+// Opens /dev/null read-only for each closed standard stream. Otherwise a new file could become stdout by accident.
 inline void reserve_standard_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (::fcntl(stream, F_GETFD) < 0) (void)::open("/dev/null", O_RDONLY);

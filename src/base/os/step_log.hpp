@@ -25,7 +25,7 @@ RunSteps steps_in_text(std::string_view text);
 // Ignores errors: a step must run even if it can't be logged.
 void log_step(const std::string& log, const RunStep& step);
 RunSteps read_step_log(const std::string& log);
-// A step whose srun was killed has no end in the log, so the caller says which steps run.
+// Adds the ended steps of the log to `running`. Skips those without an end: their srun may have been killed.
 RunSteps with_ended_steps(RunSteps running, const std::string& log);
 
 }  // namespace hansa

@@ -1,4 +1,3 @@
-// Base64, by libsodium.
 #pragma once
 
 #include <sodium.h>

@@ -26,7 +26,7 @@ bool is_user_of(const Caller& caller, const std::string& user, const JobHome& ho
 }
 
 bool speaks_for(const Caller& caller, const JobId& id, const JobRequest& request) {
-  // A replica may act only on itself, not on its whole service, because its host can use the replica's socket.
+  // A replica may act only on itself: the operator of its host could pose as it, and must not control the service.
   if (caller.job.number != 0 && is_of_service(request)) return id == caller.job;
   if (caller.is_operator || administers(caller, request.user)) return true;
   if (!is_user_of(caller, request.user, *request.home)) return false;

@@ -86,7 +86,7 @@ void mark_conflicts(Reason& reason, std::uint64_t count) {
 bool lacks_results(const Outcome& outcome) {
   const auto stayed_away = [](const MissingResult& one) {
     const auto code = one.why.coded->code;
-    // Hosts up to release 0.4.0 report the links that libraries leave in the temporary home.
+    // Links that libraries leave in the job's temporary home are no lost results, though hosts up to 0.4.0 report them.
     if (code == ReasonCode::link_leaves_folder && one.path.starts_with("~/")) return false;
     return code != ReasonCode::file_not_made && code != ReasonCode::file_not_in_backup;
   };

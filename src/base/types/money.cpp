@@ -85,7 +85,7 @@ Amount cost_of(Amount per_unit_hour, MicroUnits units, Duration time) {
   return {static_cast<std::int64_t>((rate * time.count() + divisor / 2) / divisor)};
 }
 
-// The steps may come from a peer, unsorted. Clamping makes sure that each moment still counts exactly once.
+// Averages the price over `time`. A peer may send unsorted price steps, so clamping keeps a moment from counting twice.
 Amount HourlyPrices::mean(WallTime start, Duration time) const {
   const WideAmount length = std::max<std::int64_t>(time.count(), 1);
   WideAmount at = WideAmount{start.unix_ms} * 1000, sum = 0;

@@ -10,7 +10,7 @@ Duration within_a_year(Duration duration) {
   return std::clamp<Duration>(duration, Duration{0}, std::chrono::days(365));
 }
 
-// A queued job may start a quarter of its wait later than offered before the host has broken its promise.
+// The latest time by which the run should end. A host may start a queued job late by a quarter of the promised wait.
 Duration latest_end(const Option& option, Duration run) {
   const auto start = within_a_year(option.start);
   return start + (option.deferred ? Duration{0} : start / 4) + within_a_year(option.transfer) +

@@ -46,7 +46,6 @@ std::optional<std::uint64_t> slurm_time(std::string_view text) {
   return parts[0] * 3'600 + parts[1] * 60 + parts[2];
 }
 
-// Reads a sequence of numbers with units, such as "1h30m", as seconds.
 std::optional<std::uint64_t> units_of_time(std::string_view text) {
   constexpr std::string_view units = "dhms";
   constexpr double unit_s[] = {86'400, 3'600, 60, 1};

@@ -7,7 +7,6 @@ namespace {
 
 std::span<const Translation> catalogue_in_use;
 
-// A slot without a value stays as it is written.
 std::string fill_slots(std::string_view text, std::span<const std::string_view> values) {
   std::string filled;
   for (std::size_t next = 0; !text.empty();) {

@@ -63,7 +63,6 @@ bool is_second_half(char32_t unit) {
   return unit >= 0xDC00 && unit < 0xE000;
 }
 
-// An unpaired surrogate becomes the replacement character, U+FFFD.
 std::string from_utf16(std::string_view bytes, bool big_endian) {
   const auto unit_at = [&](std::size_t at) -> char32_t {
     if (at + 1 >= bytes.size()) return 0;

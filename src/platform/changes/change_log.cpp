@@ -10,7 +10,7 @@ using sealed::Kind;
 
 // The SQL below writes sealed::Kind and OrgState as their numbers.
 //
-// Rows that are older than this log get the lowest version: they may come from a backup, and every change must win.
+// Rows that predate the table `changes` get version 1, the lowest: they may be from a backup, so any change must win.
 constexpr const char* change_tables = R"(
 CREATE TABLE changes (
   kind INTEGER NOT NULL, id TEXT NOT NULL, version INTEGER NOT NULL, is_sent INTEGER NOT NULL, PRIMARY KEY (kind, id));
@@ -40,7 +40,8 @@ constexpr const char* former_member_changes = R"(
 CREATE TRIGGER name_kept AFTER INSERT ON former_members BEGIN INSERT INTO changed VALUES (4, new.user); END;
 )";
 
-// A newcomer's row is not sent to peers. A replaced password always is, as the person's id and the end of the old hash.
+// Peers get the new password only of a member of an approved organisation. They hear of every replaced password, by the
+// person's id and the end of the old hash, so that a restore can't make that password valid again.
 constexpr const char* password_triggers = R"(
 CREATE TRIGGER password_changed AFTER UPDATE OF email, password_hash ON people BEGIN
   INSERT INTO changed SELECT 1, new.id FROM organisations WHERE id = new.organisation AND state IN (1, 3);

@@ -25,7 +25,7 @@ class ChangeLog final : public sealed::ChangeSource {
   Result<sealed::Batch> next_batch() const override;
   Status mark_sent(const sealed::Batch& batch) override;
   Status apply(const sealed::Batch& batch) override;
-  // Adds each unknown id as a suspended organisation, so that an operator can reach its money.
+  // Creates a suspended organisation for each id that the directory lacks, so that an operator can manage its balance.
   Status add_unknown(const std::vector<std::string>& organisations);
 
  private:

@@ -144,7 +144,7 @@ Status DevMachines::check_restart(const Caller& caller, const std::string& name,
                : refusal({ReasonCode::machine_not_saved, {{"machine", name}, {"why", reason_of(saved.error())}}});
 }
 
-// Checks that a new job may start, and on a restart cancels the old one. The new job waits for the workspace by itself.
+// Checks that a new job may start. With `restarts`, cancels the current job; the new one then waits for its workspace.
 Status DevMachines::make_way(const Caller& caller, const std::string& name, bool restarts) const {
   const auto before = find(caller, name);
   if (!before && before.error().kind != ErrorKind::not_found) return before.error();

@@ -16,7 +16,7 @@ namespace hansa::dev_machines {
 class DevMachines final : public MachineAccess {
  public:
   explicit DevMachines(Surroundings around) : around_(std::move(around)) {}
-  // Call this once the controller runs.
+  // Starts the timers that stop machines at their chosen times. Call it once the controller runs.
   void begin_watching() const { watch_.begin(); }
 
   Result<std::string> list(const Caller& caller) override;

@@ -29,7 +29,6 @@ Quote with_only(Quote quote, const QuoteLine& offer) {
 
 }  // namespace
 
-// The site chose its offer by what the budget covers now, so choose again with the larger amount.
 Quote with_freed(Quote quote, Amount freed) {
   if (freed.is_zero() || quote.lines.empty()) return quote;
   quote.available.amount += freed;

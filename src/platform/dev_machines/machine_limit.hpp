@@ -17,7 +17,7 @@ struct LimitChoice {
   Quote for_limit;  // only the offer that allows `limit`; it has no lines if no site offers
 };
 
-// Returns the quote as it will be once the run that a restart replaces has given `freed` back to the budget.
+// Adds `freed`, the money that a cancelled run will return, to the quote's budget, and picks the best offer again.
 Quote with_freed(Quote quote, Amount freed);
 
 using AskForQuote = std::function<Result<Quote>(Duration time_limit)>;

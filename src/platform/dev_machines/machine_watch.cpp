@@ -10,15 +10,15 @@ namespace hansa::dev_machines {
 namespace {
 
 constexpr std::int64_t look_again_ms = 2'000;
-constexpr std::int64_t rest_ms_max = 60'000;  // check this often: the job may end early, or the clock may jump
-// Cancel this early: a run is charged until its host has stopped it, and the user must not pay beyond the chosen time.
+constexpr std::int64_t rest_ms_max = 60'000;  // the longest sleep, as a job may end early or the clock may jump
+// Cancel this long before the user's chosen stop time, because the run is charged until its host has stopped it.
 constexpr std::int64_t stop_lead_ms = 5'000;
 
 Caller owner_of(const JobView& job) {
   return {.user = job.user, .kind = job.request->home->by_token ? UserKind::token : UserKind::local};
 }
 
-// A shell line that prints the warning on the user's terminals, like `wall`. The warning must hold no single quote.
+// A shell line that prints `warning` on the user's terminals, like `wall`. `warning` must hold no single quote.
 std::string line_that_tells_terminals(const Reason& warning) {
   return R"(for t in /dev/pts/[0-9]*; do [ -O "$t" ] && printf '\r\nhansa: %s\r\nhansa: %s\r\n' ')" +
          to_text(warning, Language::en) + "' '" + to_text(warning, Language::zh) + R"(' >"$t"; done)";

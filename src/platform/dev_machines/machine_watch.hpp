@@ -1,6 +1,6 @@
 // MachineWatch: warns a machine's user before the chosen time is over, and then cancels the machine's job.
 //
-// Any thread; no call waits. After a restart it goes on from the machines' records.
+// Any thread; no call waits. When the daemon restarts, the watch resumes from the machines' stored records.
 #pragma once
 
 #include "hansa/volume_handler.hpp"
@@ -22,16 +22,16 @@ struct Surroundings {
 
 // Checks owner and workspace: after a restore, the job number in a machine's record may belong to another job.
 bool is_job_of(const Workspace& machine, const JobView& job);
-// When the machine is to stop. The time is unknown until its job has started.
+// Returns the time at which the machine is to stop. That time is unknown until the machine's job has started.
 WallTime stop_of(const MachineRecord& machine, const JobView& job);
 
 class MachineWatch {
  public:
   explicit MachineWatch(const Surroundings& around);
 
-  // Call this once the controller runs.
+  // Starts watching all machines. Call it once the controller runs.
   void begin() const;
-  // Call this after each change of a machine's record.
+  // Makes the watch use the machine's new job and stop time. Call it after each change of the machine's record.
   void follow(const Workspace& machine) const;
 
  private:

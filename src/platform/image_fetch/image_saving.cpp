@@ -22,7 +22,7 @@ std::string uploaded_file(const staging::UserVolumes& store, const UploadName& u
   return file;
 }
 
-// A small file can unpack to any size. Like an upload, the work takes at most half of the room on the disk.
+// Stops the unpacking if the image exceeds its size limit, or takes more disk space than is still free.
 Status check_opened_size(const images::FetchOptions& options) {
   constexpr std::uint64_t copies_max = 4;  // the image as uploaded, uncompressed, unpacked, and as an OCI layout
   const auto bytes = staging::tree_bytes(options.cache);

@@ -13,9 +13,9 @@
 
 namespace hansa {
 
-// Warns of results that will expire. Each round covers the jobs that ended since the last round's cut-off time, which
-// is stored, so a restart neither repeats nor skips a job. Rounds are a third of the notice apart: with the full
-// notice of 72 hours, a person gets one mail a day at most.
+// Warns users by mail before their job results are deleted. Each round covers the jobs that ended since the last
+// round's cut-off, which is stored, so a restart of the daemon neither repeats nor skips a job. Rounds are a third of
+// the warning period apart, so with the usual 72 hours a person gets one mail a day at most.
 class PlatformMail::Expiry final : public AdapterState {
  public:
   explicit Expiry(const PlatformMail& site) : site_(site) {}
@@ -86,8 +86,8 @@ class PlatformMail::Expiry final : public AdapterState {
   std::map<std::string, Due> due_;  // by user
 };
 
-// Mails the warnings that a session will stop, since a notebook's user sees neither log nor terminal. Only the log
-// carries a wrapper's warning to the origin on every backend, so each round reads the new part of each session's log.
+// Mails a notebook's user, who sees no terminal, when the session is about to stop for idleness or its time limit. The
+// wrapper writes that warning into the job's log on every backend, so this class polls each session's log.
 class PlatformMail::IdleSessions final : public AdapterState {
  public:
   explicit IdleSessions(const PlatformMail& site) : site_(site) {}
@@ -102,7 +102,7 @@ class PlatformMail::IdleSessions final : public AdapterState {
 
  private:
   static constexpr std::uint64_t log_bytes_max = 64u << 20, reads_max = 32;
-  static constexpr Duration mails_apart = std::chrono::minutes(10);  // a job could fake the warning in a loop
+  static constexpr Duration mails_apart = std::chrono::minutes(10);  // limits mail if a job fakes warnings
   static constexpr std::string_view idle_warning = "hansa: this session is idle";
   static constexpr std::string_view limit_warning = "hansa: this session reaches its time limit";
 
@@ -221,7 +221,7 @@ void PlatformMail::send_to(const std::set<std::string>& addresses, const std::st
   for (const auto& to : addresses) mailer_.post({.party = "org:" + organisation}, to, title, body, "");
 }
 
-// A member without an address can't be told, so the administrators are.
+// Mails a member that their account was changed. If the member has no address, the administrators get the mail.
 void PlatformMail::account_changed(const AccountChange& change) const {
   adapter_.tell([this, change](Expiry&) {
     using What = AccountChange::What;

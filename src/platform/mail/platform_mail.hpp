@@ -35,7 +35,7 @@ class PlatformMail {
   void account_changed(const AccountChange& change) const;
   void machine_ending(const JobView& job) const;
   void about_service(const serving::Mail& letter) const;
-  // Call this once the controller runs.
+  // Starts polling jobs for expiring results and sessions about to stop. Call it once the controller runs.
   void watch_jobs() const;
 
  private:

@@ -173,7 +173,7 @@ class Step {
     return without_error(post_as_client("device_authorization_endpoint", form));
   }
 
-  // The PKCE verifier is put in front of the device code. So the site stores nothing, and any client sends it back.
+  // The client gets the PKCE verifier as a prefix of its device code and sends both back, so the site stores neither.
   json begin_device() {
     const auto verifier = takes_pkce_from_devices() ? random_token() : "";
     Form form{{"scope", scopes()}};

@@ -48,12 +48,12 @@ class Directory {
   Status complete(Caller& caller) const;
 
   // --- organisations.cpp
-  // The person becomes the administrator. The new registration replaces the person's pending or rejected one.
+  // Registers an organisation with the person as administrator. Replaces the person's pending or rejected registration.
   Result<Organisation> register_organisation(const std::string& person_id, const Registration& form);
   Result<Organisation> organisation(const std::string& id) const;
   Result<std::vector<Organisation>> organisations() const;
   Result<Organisation> decide(const std::string& id, OrgState state, const std::string& reason);
-  // Only for an organisation that was approved. Any other changes its number by registering again.
+  // Refuses an organisation that was never approved: that one changes its number by registering again.
   Result<Organisation> set_registry_number(const std::string& id, const std::string& number);
 
   // --- links.cpp
@@ -79,7 +79,7 @@ class Directory {
 
 inline constexpr std::string_view link_prefix = "invite_";
 
-// A caller without an organisation yet. The gateway adds that at each request, by Directory::complete().
+// Returns a Caller without organisation and role. The gateway adds those at each request, by Directory::complete().
 Caller caller_of_person(const std::string& id);
 
 }  // namespace hansa::platform

@@ -27,7 +27,7 @@ std::vector<Organisation> organisations_where(Transaction& db, const std::string
   return found;
 }
 
-// Only approved organisations hold a name, so a registration can neither block a name nor find out who is a customer.
+// Checked at approval, against approved organisations only. So registering neither blocks a name nor reveals customers.
 Status check_name_is_free(Transaction& db, const std::string& name) {
   for (const auto& row :
        db.rows("SELECT name FROM organisations WHERE state NOT IN (?, ?)", {pending_state, rejected_state})) {

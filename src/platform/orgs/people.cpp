@@ -107,8 +107,8 @@ Status Directory::remove(const std::string& id, bool by_operator) {
   });
 }
 
-// A caller that is a job keeps its user name and gets no role. It counts as suspended unless its user is a member of
-// the same, active organisation.
+// A job that calls the API keeps its user name and gets no role. It counts as suspended if the organisation in that
+// user name is suspended, or if the user no longer belongs to it.
 Status Directory::complete(Caller& caller) const {
   return store_.transact([&](Transaction&) -> Status {
     const auto who = person(person_id_of(caller.user));

@@ -63,8 +63,8 @@ struct Link {
   std::string organisation;
   std::string person;   // the person whom a sign_in link signs in
   std::string name;     // the name of the invited person
-  std::string made_by;  // the person who made it; it ends with that person's role. Empty: an operator
-  std::string token;    // the id of the token that made the link, if any; a sign-in by the link ends with it
+  std::string made_by;  // the link's creator, empty for an operator; losing the role voids the link
+  std::string token;    // the API token that made the link, if any; revoking it ends the link's sign-in
   WallTime expires;
   std::string secret;  // set only in a link that was just made
 };

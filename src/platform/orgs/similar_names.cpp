@@ -28,7 +28,6 @@ utf8proc_int32_t usual_shape(utf8proc_int32_t letter) {
   return letter;
 }
 
-// Only the Unicode categories of letters, marks and numbers count.
 bool tells_names_apart(utf8proc_int32_t letter) {
   return std::string_view("LMN").find(utf8proc_category_string(letter)[0]) != std::string_view::npos;
 }

@@ -49,7 +49,7 @@ void Entrance::try_next(Instant now, std::uint64_t number) {
 
 void Entrance::opened(std::uint64_t number, const JobId& replica, Result<PortStream> stream) {
   const auto found = requests_.find(number);
-  if (found == requests_.end()) return;  // another replica was quicker
+  if (found == requests_.end()) return;  // the request has been answered already
   auto& request = found->second;
   const auto service = services_.find(request.service);
   auto place = std::exchange(request.opening[replica], {});

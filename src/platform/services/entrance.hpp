@@ -1,5 +1,4 @@
-// Entrance: opens a connection for each request, to the least busy replica that is ready. Part of the supervisor's
-// state.
+// Entrance: the part of the supervisor that opens a connection for each request, to the least busy ready replica.
 //
 // Another replica is tried when a connection fails or takes long. No byte of the request has been sent by then, so no
 // request is served twice.

@@ -16,7 +16,6 @@ constexpr Duration check_time_max = 10s;
 constexpr unsigned failed_checks_max = 3;
 constexpr std::size_t status_line_bytes = std::string_view("HTTP/1.1 200").size();
 
-// Returns 0 if the response is not HTTP.
 unsigned status_in(std::string_view response) {
   unsigned status = 0;
   if (response.starts_with("HTTP/1.") && response.size() >= status_line_bytes)

@@ -12,7 +12,7 @@ std::size_t count_ready(const std::vector<PlannedReplica>& replicas, bool are_le
   return static_cast<std::size_t>(std::ranges::count_if(replicas, counts));
 }
 
-// Staying and leaving replicas are counted apart. In each group, keep the ready first, then the started, then the old.
+// Keeps `needed` replicas, preferring ready, then started, then older ones. Leaving ones only cover for unready ones.
 VersionPlan plan_version(std::vector<PlannedReplica> replicas, std::size_t needed) {
   const auto rank = [](const PlannedReplica& each) { return std::tuple(!each.is_ready, !each.has_started, each.id); };
   std::ranges::sort(replicas, {}, rank);

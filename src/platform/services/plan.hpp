@@ -11,7 +11,7 @@ namespace hansa::serving {
 struct PlannedReplica {
   JobId id;
   bool is_ready = false;
-  bool is_leaving = false;  // it needs a successor, and serves until that is ready
+  bool is_leaving = false;  // the replica must be replaced, and serves until its successor is ready
   bool has_started = false;
 };
 
@@ -20,7 +20,7 @@ struct PlannedVersion {
   std::uint32_t wanted = 0;
   bool may_work = false;  // one of its replicas has been ready, or may have been before the daemon restarted
   std::vector<PlannedReplica> replicas;
-  bool is_on_trial = false;  // it has not served for long enough yet to drop the version before it
+  bool is_on_trial = false;  // it has served too briefly for the previous version to be dropped
   bool is_failing = false;   // a replica has failed, and no replica has stayed ready for long since
 };
 
@@ -34,12 +34,12 @@ struct VersionPlan {
 // While the newest is on trial, one older version is kept without replicas. It starts again if the newest fails.
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions);
 
-// When each replica needs its successor. `ends` has the ends of their time limits (`term`), ascending. Replicas that
-// would end together are renewed one after the other, so that the service needs room for only one more replica.
+// Returns the time at which to start each replica's successor. `ends` lists when their time limits (`term`) expire,
+// ascending. The times are staggered, so that the service needs room for only one extra replica.
 std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term);
 
-// The sites that a new replica should avoid, given how many of its siblings run at each. Among the sites that could
-// start it soon and within its budget, find the lowest number of siblings. Every site with more is avoided.
+// Returns the sites that a new replica should avoid, to spread the service. `siblings` counts its replicas by site. A
+// site is avoided if it has more replicas than some site that could start one soon and within the budget.
 std::vector<SiteName> sites_to_avoid(const Quote& quote, const std::map<SiteName, unsigned>& siblings);
 // The offers within --max-cost that start at most a quarter of an hour after the earliest, the best first.
 std::vector<QuoteLine> timely_offers(const Quote& quote);

@@ -14,11 +14,11 @@ struct Replica {
   Instant ends = end_of_time;      // when its time limit is reached
   Health health;
   bool is_leaving = false;         // it needs a successor
-  std::optional<Instant> retired;  // since when it gets no more requests
+  std::optional<Instant> retired;  // the time from which it gets no more requests
   Instant next_cancel{};
   bool has_lasted = false;  // it was ready for long enough to count as a good start
   std::uint64_t last_turn = 0;
-  Share place = std::make_shared<char>();  // each open request holds a copy
+  Share place = std::make_shared<char>();  // each open request holds a copy, so use_count() counts them
 
   JobName name() const { return {job.origin, job.id.number, job.id.task}; }
   std::uint64_t open_requests() const { return static_cast<std::uint64_t>(place.use_count() - 1); }
@@ -54,7 +54,7 @@ struct Service {
   std::optional<double> days_left;  // for how many more days its budget can pay
   bool is_warned_of_money = false;
   bool is_suspended = false;          // its organisation is suspended
-  std::optional<Instant> last_ready;  // reset when the mail that the service is down is sent
+  std::optional<Instant> last_ready;  // when a replica was last ready; cleared once an outage is mailed
 
   const Version& newest() const { return versions.rbegin()->second; }
   const JobRequest& request() const { return *newest().array.request; }

@@ -1,4 +1,3 @@
-// A service, as GET /v1/services shows it.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// After an administrator's update, the submitter of the older version may act on the service until that version ends.
+// Whether the caller may act on any of the service's arrays. After an update, those can have different submitters.
 bool has_a_say(const Caller& caller, const std::vector<RunIndex::ServiceArray>& arrays) {
   return std::ranges::any_of(arrays, [&](const auto& each) { return speaks_for(caller, each.id, *each.request); });
 }
@@ -75,7 +75,7 @@ std::vector<RunIndex::ServiceArray> Services::arrays_of(const ServiceName& servi
   return arrays;
 }
 
-// A stopped service's keys open the next service of that name, so a colleague's keys reserve the name.
+// Refuses a name for which a colleague still has keys: keys outlive a service, and would open the new one too.
 Result<std::uint32_t> Services::may_submit(const Caller& caller, const JobRequest& request) const {
   if (caller.job.number != 0) return refusal(ReasonCode::service_not_from_job);
   const auto& name = request.home->options->service;

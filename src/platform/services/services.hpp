@@ -14,7 +14,7 @@ class Services final : public ServiceAccess {
  public:
   explicit Services(Surroundings around);
 
-  // Makes the supervisor read the services' arrays. Call it once the controller runs, and after each submission of one.
+  // Makes the supervisor reread the arrays. Call it once the controller runs, and whenever a service is submitted.
   void look() const;
 
   Result<ServiceName> open_with(std::string_view key) const override;

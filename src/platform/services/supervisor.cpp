@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 constexpr Duration start_time_max = 20min;  // a running replica must become ready within this time
 constexpr Duration good_start = 10min;      // a replica that ends sooner has failed
 constexpr Duration drain_time_max = 15min;
-constexpr Duration wait_apart_max = 20min;  // how long a replica may wait for a site without siblings
+constexpr Duration wait_apart_max = 20min;  // how long a replica may queue in order to get a site of its own
 
 void update(Now now, const JobView& job, Replica& replica) {
   if (job.epoch != replica.job.epoch || replica.job.state.empty()) {
@@ -46,7 +46,7 @@ void mark_leaving(Instant now, Version& version) {
     running[i]->is_leaving = running[i]->is_leaving || now >= renewals[i] || running[i]->has_notice();
 }
 
-// The host of a replica in state UNKNOWN gets a minute to answer, since it may only be this daemon that has restarted.
+// Whether a replica must be replaced. State UNKNOWN gets a minute's grace: it also follows a restart of this daemon.
 bool is_lost(Instant now, const Replica& replica) {
   const bool is_unheard = replica.job.state == "UNKNOWN" && !replica.health.is_ready();
   return replica.health.is_failing(now) || (is_unheard && now > replica.first_seen + 1min);
@@ -64,7 +64,7 @@ PlannedVersion planned(Instant now, const Version& version) {
   return planned;
 }
 
-// A site where a replica failed in the last hour counts as full. Otherwise, being empty, it would get each new replica.
+// Counts replicas by site. A site where one failed within the hour counts as full, or it would get each replacement.
 std::map<SiteName, unsigned> siblings_by_site(Instant now, const Version& version) {
   std::map<SiteName, unsigned> siblings;
   for (const auto& [site, failed] : version.failed_at) {
@@ -77,7 +77,7 @@ std::map<SiteName, unsigned> siblings_by_site(Instant now, const Version& versio
   return siblings;
 }
 
-// The next start waits up to 5 s until each replica has a host, because only then can it avoid those hosts.
+// Whether a new replica has no host yet. The next replica waits up to 5 s for that host to be known, to avoid it.
 bool is_being_placed(Instant now, const Version& version) {
   return std::ranges::any_of(version.replicas, [now](const auto& each) {
     return each.second.job.host.empty() && now < each.second.first_seen + 5s;
@@ -131,7 +131,7 @@ bool Supervisor::tick() {
   return entrance_.tick(now.instant) || !services_.empty() || has_stray_replicas_ || !stopped_.empty();
 }
 
-// An array that is found at the first look may have served well before the restart, so it counts as `may_work`.
+// Arrays found by the first call predate this supervisor and may have had ready replicas, so they get `may_work`.
 void Supervisor::look_at_arrays() {
   std::set<JobId> arrays;
   for (auto& array : around_.jobs.service_arrays()) {
@@ -168,7 +168,7 @@ void Supervisor::end_stray_replicas(Instant now) {
   }
 }
 
-// Drops a list of tasks that was asked for before a start was answered, because it lacks the new replica.
+// Polls the array's tasks. A list requested before a replica's start was confirmed may lack it, and is dropped.
 void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool asks) {
   if (version.start.take()) version.list = {};
   if (version.start.is_open()) return;
@@ -179,7 +179,7 @@ void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool 
   around_.controller(submitter_of(*version.array.request), tasks, version.list.ask());
 }
 
-// A replica may end before any list shows it. Every task below the array's waiting task has existed, so add those.
+// Adds a replica for each task that has started since the last poll, even one that ended before any poll saw it.
 void Supervisor::add_new_replicas(const JobView& array, Version& version) const {
   const auto waiting = parse_array(array.array_waiting);
   if (!waiting || waiting->empty()) return;
@@ -265,7 +265,7 @@ void Supervisor::follow_plan(Instant now, Service& service) {
   }
 }
 
-// If the replica has siblings, a quote is fetched first, to see whether a site without them could start it.
+// Starts one more replica. If others exist, first gets a quote, to find a site that runs none of them.
 void Supervisor::start_replica(Instant now, Version& version) {
   const bool is_free_to_start = version.view->reason.code == ReasonCode::array_task_limit;
   if (version.is_list_outdated || !is_free_to_start || now < version.next_start || is_being_placed(now, version))
@@ -284,7 +284,7 @@ void Supervisor::start_replica(Instant now, Version& version) {
                      version.start.ask());
 }
 
-// A replica that is being reclaimed is left to its host: a run that the host ends costs less than a cancelled one.
+// Cancels a retired replica once it is drained. One that its host is reclaiming is left to the host, which is cheaper.
 void Supervisor::end_retired(Instant now, const Version& version, Replica& replica) const {
   if (now < replica.next_cancel || replica.job.state == "COMPLETING") return;
   if (now < *replica.retired + drain_time_max && (replica.open_requests() > 0 || replica.has_notice())) return;
@@ -310,7 +310,7 @@ void Supervisor::tell_if_down(Instant now, Service& service) const {
                 .is_about_money = lacks_money});
 }
 
-// Mails the reason for which an operator stopped a service. Only a replica has that reason; its array has just counts.
+// Mails the submitter why an operator stopped a service. The reason is stored in the replicas, not in their array.
 void Supervisor::tell_of_operators_stops() {
   for (auto& stopped : stopped_) {
     const auto answer = stopped.take();

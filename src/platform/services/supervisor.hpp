@@ -1,7 +1,7 @@
 // Supervisor: keeps each service at its number of replicas, by the rules of plan.hpp. It is the state of one actor.
 //
-// It looks at the service's arrays twice a second, and starts and cancels tasks with the rights of their submitter. A
-// new supervisor goes on from the journal, and cancels nothing before its health checks have had their time.
+// It polls the service's arrays twice a second, and starts and cancels tasks with the rights of their submitter. After
+// a restart it resumes from the journal, and cancels nothing until its health checks have had time to run.
 #pragma once
 
 #include "src/platform/services/entrance.hpp"

@@ -62,7 +62,8 @@ std::vector<Credential> valid_where(Transaction& db, WallTime now, const std::st
   return found;
 }
 
-// An administrator could use a colleague's sign-in link in person, so that sign-in must end with the maker's role.
+// Returns the administrator who made a sign-in link for a colleague, else "". The administrator could have used that
+// link personally, so its sign-in must end when the administrator loses the role.
 std::string sponsor_of(const Link& link) {
   const bool is_for_colleague = link.kind == LinkKind::sign_in && link.made_by != link.person;
   return is_for_colleague ? link.made_by : std::string();
@@ -109,7 +110,7 @@ Result<Credential> Credentials::add(Transaction& db, Credential made) {
   return made;
 }
 
-// Returns a sign-in with the maker's rights and expiry, without storing it.
+// Builds, without storing it, a sign-in that has the rights and expiry of the credential `maker_id`.
 Result<Credential> Credentials::child_of(Transaction& db, const std::string& maker_id, const std::string& name) const {
   const auto found = with_id(db, maker_id);
   if (!found) return found.error();

@@ -27,15 +27,15 @@ struct Credential {
   bool is_token = false;  // else a sign-in
   bool reads_only = false;
   std::string parent;   // the id of the token with which this credential ends; empty: none
-  std::string sponsor;  // the administrator whose link it stems from, if any; it ends when that person loses the role
+  std::string sponsor;  // the administrator whose link led to this credential, which ends with that role
   WallTime created;
   WallTime expires;
   std::string secret;   // set only in a credential that was just made
-  bool resets = false;  // it came by a sign-in link that another person made, and has set no password yet
+  bool resets = false;  // made by a password reset link, and no new password has been set yet
 };
 
 inline constexpr Duration token_life_usual = std::chrono::hours(24 * 30);
-// The limit per person, counted apart for tokens, direct sign-ins and each token's sign-ins. The oldest sign-in yields.
+// Applies separately to a person's tokens, direct sign-ins and each token's sign-ins. A new sign-in evicts the oldest.
 inline constexpr std::int64_t credentials_max = 20;
 
 class Credentials {
@@ -54,8 +54,8 @@ class Credentials {
   Result<Credential> make_token(const std::string& maker_id, const std::string& name, bool reads_only,
                                 std::optional<Duration> life);
 
-  // Returns Link::token for a sign-in link made with this credential. Refuses a credential that has a sponsor, since
-  // the link would outlast the sponsor's role.
+  // Returns the id of the token that a link made with credential `id` must depend on (Link::token). Refuses a
+  // credential that has a sponsor, since the link would outlast the sponsor's role.
   Result<std::string> token_for_link(const std::string& id) const;
 
   Result<Credential> find(std::string_view secret) const;
@@ -67,7 +67,6 @@ class Credentials {
   Status revoke(const std::string& person, const std::string& id);
   // Deletes a sign-in. Does nothing if `id` is a token.
   Status sign_out(const std::string& id);
-  // The person's mail address; empty if there is none.
   std::string address_of(const std::string& person) const;
   // Stores the mail address that an identity provider gave. A text that is not an address is ignored.
   Status note_address(const std::string& person, const std::string& address);

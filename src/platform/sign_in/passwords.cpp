@@ -11,7 +11,7 @@ namespace hansa::platform {
 namespace {
 
 constexpr Duration life_by_password = std::chrono::hours(24 * 30);
-constexpr std::int64_t reset_ms_max = 3'600'000;  // a reset link's sign-in may skip the old password for this long
+constexpr std::int64_t reset_ms_max = 3'600'000;  // how long a reset link waives the old password
 
 ThrottleOptions attempts(double burst, double per_minute) {
   return {burst, per_minute, 600, 600, 16'384};
@@ -37,7 +37,7 @@ Status store_password(Transaction& db, const Credential& by, const std::string& 
 
 }  // namespace
 
-// One source's limit for an account (`pairs_`) is below the account's own, so one attacker can't lock the owner out.
+// `pairs_` allows one client fewer attempts on an account than `accounts_` does, so one attacker can't lock it.
 Passwords::Passwords(PlatformStore& store, Credentials& credentials, std::function<Instant()> clock,
                      AdapterHost& adapters)
     : store_(store),

@@ -35,9 +35,9 @@ class Passwords {
   Passwords(PlatformStore& store, Credentials& credentials, std::function<Instant()> clock, AdapterHost& adapters);
 
   void sign_in(const PasswordForm& form, const AnswerTo<Credential>& done);
-  // Signs in the person whom `enrol` adds, with this password. If that fails, the changes of `enrol` are undone.
+  // Adds a person by calling `enrol`, sets this password, and signs the person in. A failure undoes all three.
   void apply(const PasswordForm& form, const std::function<Result<Person>()>& enrol, const AnswerTo<Credential>& done);
-  // A replacement or reset ends the person's other sign-ins, and open sign-in links. Tokens stay.
+  // Sets a password. Replacing or resetting one ends the person's other sign-ins and sign-in links, but no tokens.
   void set(const std::string& credential, const PasswordForm& form, const AnswerTo<Unit>& done);
 
   Result<PasswordState> state(const std::string& credential) const;

@@ -24,7 +24,7 @@ class StorageMeter::Readings final : public AdapterState {
   }
 
  private:
-  // Reports 0 bytes while storage is free, and not nothing: an organisation may still owe for earlier days.
+  // While storage is free of charge, still reports 0 bytes, so that the controller bills what earlier days have cost.
   void measure(const SellingPrices& prices) {
     rests_ = !prices.changed.known();
     if (rests_) return;

@@ -18,7 +18,7 @@ class StorageMeter {
   StorageMeter(AskController controller, const platform::Directory& directory, VolumeHandler& volumes,
                AdapterHost& adapters);
 
-  // Call this once the controller runs, and whenever the selling prices may have changed.
+  // Fetches the selling prices and measures. Call it once the controller runs, and when the prices may have changed.
   void read_prices() const;
 
  private:

@@ -44,7 +44,6 @@ bool takes_setting(const std::string& option) {
   return option.find_last_of("oOWX") == option.size() - 1 || option == "--rcfile" || option == "--init-file";
 }
 
-// As in "env A=b" and "awk -v a=b".
 bool is_assignment(const std::string& word) {
   const auto sign = word.find('=');
   return sign != std::string::npos && is_option_name(word.substr(0, sign));

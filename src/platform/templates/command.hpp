@@ -18,7 +18,7 @@ struct Argument {
 using Command = std::vector<Argument>;
 using Values = std::map<std::string, std::string>;  // checked values, by the field's name
 
-// A field is written "{name}" or "--option={name}". Only a choice field may stand where the program to run is named.
+// A field is written "{name}" or "--option={name}". The program's name may be a field only if that has fixed choices.
 Result<Command> parse_command(const std::vector<std::string>& words, const std::vector<Field>& fields);
 // A field without a value adds nothing to its argument.
 client::Work fill_command(const Command& command, const Values& values);

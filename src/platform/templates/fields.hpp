@@ -36,7 +36,6 @@ struct Field {
 
 // The shortest decimal text that reads back as the same number, without an exponent.
 std::string decimal_text(double number);
-// Returns a JSON string as it is, and a JSON number as its decimal text.
 Result<std::string> scalar_text(const nlohmann::json& value);
 // Checks what the user typed against the field, and returns the value as the program gets it.
 Result<std::string> checked_value(const Field& field, const std::string& typed);

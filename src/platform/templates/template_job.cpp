@@ -104,7 +104,7 @@ Result<std::string> job_of(const Template& chosen, const json& request, bool is_
   const auto form = values ? form_with(chosen, *values, typed.options) : values.error();
   const auto shape = form ? client::shape_of(*form) : form.error();
   if (!shape) return shape.error();
-  // The web page reads HANSA_TEMPLATE to fill in the form again. The job gets none of the daemon's own variables.
+  // HANSA_TEMPLATE lets the web page refill the form for a rerun. The job inherits no variables from the daemon.
   const auto origin =
       "HANSA_TEMPLATE=" + gateway::to_text({{"name", chosen.name}, {"values", *values}, {"options", typed.options}});
   // Without PYTHONUNBUFFERED, the page would show an empty log while a Python program runs.

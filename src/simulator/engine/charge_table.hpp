@@ -1,4 +1,3 @@
-// The charges on a simulated disk.
 #pragma once
 
 #include <map>

@@ -163,7 +163,7 @@ client::Cell account_cell(const Json& value, const AccountColumn& column) {
                                   : fmt::format("{:.{}f}", column.scale * value.get<double>(), column.digits));
 }
 
-// `rows` and `isolated` list the same things in the same order. A column without any figure is left out.
+// `rows` and `isolated` must list the same sites, wishes or users in the same order. Empty columns are left out.
 client::Table account_table(const Json& rows, const Json* isolated, const std::vector<AccountColumn>& columns) {
   client::Table table;
   table.rows.resize(rows.size());

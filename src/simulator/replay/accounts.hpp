@@ -8,7 +8,7 @@ namespace hansa::replay {
 // The accounts of one mode, as means over its repeats. A figure that the trace has no data for is null.
 Json accounts_of(const Trace& trace, const std::vector<Replayed>& runs, Mode mode);
 
-// Returns each table with its title. `isolated` adds columns to compare with, unless it is the mode that is shown.
+// Returns titled tables of the accounts `shown`. Unless those are the isolated mode's, adds columns from `isolated`.
 std::vector<std::pair<std::string, client::Table>> tables_of_accounts(const Json& shown, const Json& isolated,
                                                                       std::size_t users_max);
 

@@ -15,7 +15,6 @@ double quantile_of(const std::vector<double>& ascending, double share) {
   return ascending.empty() ? 0 : ascending[static_cast<std::size_t>(std::min(share * count, count - 1))];
 }
 
-// Each user counts once, however many jobs they have.
 double mean_wait_over_users(const Json& users) {
   double sum = 0, count = 0;
   for (const auto& user : users) {

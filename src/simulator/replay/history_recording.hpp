@@ -1,5 +1,5 @@
 // HistoryRecording: the capacity history that the first site of a replay would keep, from the gossip that reaches it.
-// In the central mode, each pool counts for the site that brought it, and all waiting work for the first site.
+// In the central mode, each pool is shown under its site in the trace, and all waiting work under the first site.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ class HistoryRecording {
  public:
   HistoryRecording(const std::string& path, const Trace& trace, WallTime now);
 
-  // When the next sample is due, in seconds since the trace's first submission.
+  // Returns the time at which the next sample is due, in seconds since the trace's first submission.
   double next_sample_s() const { return static_cast<double>(next_s_); }
   void sample(const Membership& membership);
   void sample_central(const CapacityDigest& digest);

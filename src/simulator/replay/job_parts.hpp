@@ -1,4 +1,4 @@
-// The runs of a reclaimable job: each does a share of the work, and the next goes on from there.
+// A reclaimable job may run several times. Each run does a share of the work, and the next continues from there.
 #pragma once
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 
 namespace hansa::replay {
 
-// Traces say nothing of checkpoints. A job saves at its notice, and its next run loads that before it works.
+// Traces have no data on checkpoints, so assume these times to save one when a job is reclaimed, and to load it again.
 inline constexpr double saving_s = 120;  // or the whole notice period, if that is shorter
 inline constexpr double loading_s = 60;
 inline constexpr double checkpoint_gb = 10;

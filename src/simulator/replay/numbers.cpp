@@ -55,7 +55,7 @@ double Records::number(Column column, double most) const {
   const auto with_point = number_with('.', cell), with_comma = number_with(',', cell);
   auto found = with_point ? with_point : with_comma;
   if (with_point && with_comma && with_point != with_comma) {
-    // Only spreadsheets write decimal commas, and then separate cells by another mark, or quote them.
+    // Decimal commas come from spreadsheets, which then quote the cell or use a separator other than ',' and ' '.
     const bool may_be_either = separator_ != ',' && separator_ != ' ';
     const char mark =
         may_be_either || cell.find(',') != std::string::npos ? convention_of(*column, decimal_mark_of) : '.';

@@ -19,7 +19,7 @@ std::vector<TraceJob> jobs_of_swf(Records& table) {
       table.fail(tr("a trace without a header must have the 18 fields of SWF{}", tr(how_to_get_jobs)));
     if (!is_known(3)) continue;
     TraceJob job{.id = table.text(0), .user = is_known(11) ? table.text(11) : "", .name = table.text(13)};
-    for (auto& c : job.name) c = static_cast<char>('a' + (c & 15));  // as letters: a job's kind ignores digits
+    for (auto& c : job.name) c = static_cast<char>('a' + (c & 15));  // run-time estimates ignore digits in names
     job.submit_s = field(1, 1e10);
     job.run_s = field(3, trace_seconds_max);
     job.limit_s = field(8, trace_seconds_max);

@@ -179,7 +179,8 @@ double offset_of_clock(const TraceSite& site, double local_s) {
   return 60.0 * offset_at(site.rules, {local_ms - offset_at(site.rules, {local_ms}) * std::int64_t{60'000}});
 }
 
-// Makes times relative to the first job. A zoneless date is local to the job's site, plain seconds to the first site.
+// Converts submit times to seconds since the first job. A date without a zone is read in the time zone of the job's
+// site. Times given as plain offsets count from midnight at the first site.
 void count_from_first(Trace& trace) {
   for (auto& job : trace.jobs) {
     if (job.is_local_time) {

@@ -21,7 +21,7 @@ enum class Wish : std::uint8_t { fastest, cheapest, greenest, local, patient };
 inline constexpr const char* wish_words[] = {"fastest", "cheapest", "greenest", "local", "patient"};
 std::optional<Wish> wish_called(std::string_view word);
 
-// An image or a data set: hosts keep it by its name.
+// An image or a data set. Hosts cache it under its name.
 struct TraceVolume {
   std::string name;
   double gb = 0;
@@ -51,7 +51,7 @@ struct TraceSite {
   std::vector<Pool> pools;                      // cores and memory may be unknown
   std::map<std::string, std::string> settings;  // keys of hansad.toml, with values in TOML
   std::string policy_text;
-  std::optional<double> rtt_ms;  // the round trip to an imagined hub; two sites add theirs
+  std::optional<double> rtt_ms;  // the round trip to an imagined hub; between two sites it is the sum
   double mbit_s = 0;             // the bandwidth of the site's links to other sites
   SiteConfig config;
   PolicyRules rules{};
