@@ -19,7 +19,7 @@ class ClosedPools {
   ClosedPools() = default;
   explicit ClosedPools(const LoadReported& load);
 
-  // The first fitting pool's obstacle, if all pools that fit are closed to the job. An empty `kept_to` allows any pool.
+  // Returns why the job is kept out, if all pools that fit are closed to it. A non-empty `kept_to` limits the pools.
   std::optional<Obstacle> obstacle_to(const ResourceRequest& request, const std::vector<Pool>& pools,
                                       const std::vector<std::string>& kept_to = {}) const;
 

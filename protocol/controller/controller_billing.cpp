@@ -1,4 +1,3 @@
-// Controller: what concerns billing.
 #include "protocol/billing/calls/calls.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
@@ -36,8 +35,8 @@ void Controller::on(Now now, const SiteName& from, const Charges& m, Effects& ou
   if (!m.bills.empty()) placement_.market.picture_improved(now.instant);  // a payment frees credit
   billing_->sync.step(now, from, m, out);
 }
-// AskCharges can announce a restored site's new store too, since its Hello may have been missed. A late message from an
-// earlier store differs from the site's newest record, and changes nothing.
+// AskCharges also tells of a restored peer's new store, in case its Hello was missed. The store is believed only if the
+// peer's newest site record names it too, so a delayed message cannot bring an old store back.
 void Controller::on(Now now, const SiteName& from, const AskCharges& m, Effects& out) {
   const auto* member = membership_.find(from);
   const bool names_new_store = member && member->record->value.store == m.restored && stores_.of(from) != m.restored;
@@ -56,7 +55,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const Billing
   billing::only_reads(*call.request) ? answer(now, out) : when_sure(now, out, answer);
 }
 
-// Each run counts against the credit limit before the next task of the same award is looked at.
+// Handles one task of an award. Its run is metered at once, so that the next task's credit check includes it.
 void Controller::take_award(Now now, const SiteName& from, AwardTask task, Effects& out) {
   auto refusal = condition_.closed_to_guests();
   if (!billing_->admit(from, task) && !refusal) refusal = DeclineReason::policy;

@@ -17,7 +17,7 @@
 namespace hansa {
 namespace {
 
-// Warns of awaited sites without a link. A job may have gone there after the backup, which only the operator can know.
+// Warns of sites that a restore waits for, but has no link to. Only an operator can know if jobs went there.
 void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, const Membership& membership,
                                std::vector<SiteProblem>& problems) {
   for (const auto& site : awaited) {
@@ -27,7 +27,7 @@ void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, co
   }
 }
 
-// A daemon that starts while a peer is down may never get that peer's record, so gossip can't declare it failed.
+// Warns of peers that were never heard. Gossip cannot declare them failed, because it has no record of them.
 void add_never_heard(Now now, const PeerDirectory& peers, const Membership& membership,
                      std::vector<SiteProblem>& problems) {
   const auto silence = std::chrono::duration_cast<std::chrono::milliseconds>(now.instant - peers.last_added());
@@ -100,7 +100,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJo
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {
   auto list = site_queries_.list(now);
-  if (!membership_.own_record()) list.sites.front().record.value = own_record();  // no signed record yet
+  if (!membership_.own_record()) list.sites.front().record.value = own_record();  // not signed yet
   reply(out, ticket, ApiAnswer{std::move(list)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
@@ -143,7 +143,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const QuoteJo
     return reply(out, ticket, paid.error());
   if (auto fits = billing::check_named_rental(now, *billing_, *request); !fits) return reply(out, ticket, fits.error());
   request = sent_to_rental(request, placement_.placer.rentals().choose(now, {}, request).rental);
-  if (caller.family_only) request.edit().home.edit().budget.clear();  // hide the balance from a host
+  if (caller.family_only) request.edit().home.edit().budget.clear();  // a job's host must not see the balance
   if (caller.family_only && billing_->budgets.selling().has_prices_for(request->user))
     request.edit().home.edit().cost_caps.clear();  // a cap would reveal the selling price
   placement_.quotes.ask(now, ticket, request, out);

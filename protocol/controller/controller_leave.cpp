@@ -1,7 +1,7 @@
 // Controller: a site settles with its peers before it leaves (B36).
 //
-// may_leave() holds every refusal, and nothing changes before it has passed. From then on the site shares no new job
-// with others, so no reason for a refusal can arise while it waits for its peers.
+// may_leave() makes all checks before anything changes. After that the site shares no new job with others, so the
+// checks stay true while it waits for its peers.
 #include "messages/federation.hpp"
 #include "messages/rentals.hpp"
 #include "protocol/billing/calls/calls.hpp"
@@ -13,7 +13,7 @@
 namespace hansa {
 namespace {
 
-// An origin whose ban was just lifted needs a moment to connect.
+// How long a leaving site waits for a disconnected origin to reconnect and learn that its jobs were cancelled.
 constexpr Duration origin_connects_within = std::chrono::seconds(15);
 constexpr Duration guests_reported_within = std::chrono::minutes(1);
 constexpr Duration last_bills_within = std::chrono::seconds(5);
@@ -79,7 +79,7 @@ bool Controller::has_reported_guests(Duration waited) const {
 void Controller::close_accounts(Now now, Leaving& leaving, Effects& out) {
   billing::CallHandler handler{now, *billing_, leaving.caller, out};
   for (const auto& [id, rental] : billing_->rentals.all()) {
-    (void)handler(EndRental{rental.name()});  // a restored site may refuse this call
+    (void)handler(EndRental{rental.name()});  // may fail at a restored site; leave anyway
     if (!billing_->rentals.is_host(rental)) continue;
     // Close the rental today. The renter frees the money of the later days if it hears of that before the link ends.
     const auto days = billing::days_begun(rental.offer(), now.wall);

@@ -3,7 +3,7 @@
 
 namespace hansa {
 
-// Returns true if the message must wait. Beyond the limit it is dropped, which is safe because peers repeat it.
+// Postpones a message about jobs or money, and returns true if so. Excess messages are dropped: peers resend them.
 bool Controller::postpone(const SiteName& from, const Message& message) {
   constexpr std::size_t postponed_messages_max = 10'000;
   const auto tag = std::visit([](const auto& content) { return content.tag; }, message);

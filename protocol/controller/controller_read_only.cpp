@@ -1,7 +1,7 @@
-// Controller, read-only: what a daemon does that failed the same invariant again after its restart.
+// Controller: the read-only mode. A daemon enters it when the same invariant fails again after a restart.
 //
-// It shows what is on disk and changes nothing. Peers repeat what they want until it is answered, and runs go on
-// without a daemon, so nothing is lost or started twice meanwhile.
+// The daemon shows what is on disk and changes nothing. Peers resend their messages until they are answered, and runs
+// go on without a daemon, so nothing is lost or started twice meanwhile.
 #include "messages/limits.hpp"
 #include "protocol/billing/calls/calls.hpp"
 #include "protocol/controller/controller.hpp"

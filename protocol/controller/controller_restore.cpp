@@ -1,4 +1,4 @@
-// Controller: runs that outlive a journal, and the daemon that used that journal before.
+// Controller: after a restore, handles the runs that are still alive, and a second daemon that may control them.
 #include <algorithm>
 
 #include "messages/health.hpp"
@@ -27,7 +27,7 @@ void Controller::hear_backend(Now now, const StrayRunsStopped& event, Effects& o
   open_to_peers(now, out);
 }
 
-// A daemon that another has replaced has an outdated journal, so it becomes a restored site, as in H55.
+// Another daemon controls this site's runs. If it took them from this one, this journal is marked as outdated (H55).
 void Controller::hear_backend(Now now, const FencedOut& event, Effects& out) {
   condition_.degraded = to_text(Reason(ReasonCode::fenced_out));
   if (event.was_replaced) out.persist.emplace_back(PutDocument{documents::place, documents::outdated});
@@ -38,12 +38,12 @@ void Controller::hear_backend(Now now, const FencedOut& event, Effects& out) {
   if (!event.was_replaced && !restored_.copied_from().is_zero()) takeover_.fenced_out(now, out);
 }
 
-// Once all peers have answered, copied_from() is zero, and reports of the original no longer block this site.
+// Blocks new jobs while peers say that the original of this restored site still runs, until the restore is complete.
 void Controller::follow_reports_of_original() {
   condition_.original = restored_.copied_from().is_zero() ? Reason() : takeover_.objection();
 }
 
-// Connect only when ready. A fenced-out daemon would take its original's connections, and deny files of unknown runs.
+// Connect to peers only once ready: a second daemon would take the original's connections, and deny its runs' files.
 void Controller::connect_when_ready(Effects& out) {
   if (!parts_.abilities.spares_runs) return;
   if (out.roster) roster_ = std::exchange(out.roster, std::nullopt);

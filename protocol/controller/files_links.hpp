@@ -17,7 +17,7 @@ namespace hansa {
 
 class FilesLinks {
  public:
-  // How long the connection for files may be missing. Both sides dial, at most three seconds apart.
+  // A missing files connection is reported after this long. A working one is dialled within three seconds.
   static constexpr Duration patience = std::chrono::seconds(5);
 
   struct Change {

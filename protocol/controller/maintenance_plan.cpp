@@ -33,7 +33,7 @@ std::vector<Maintenance> windows_in_the_way(const MaintenancePlan& plan, WallTim
   return found;
 }
 
-// The drain counts even if the clock was set back to before its beginning.
+// A drain is in force even if the wall clock was set back to before the drain began.
 Maintenance present_drain(const MaintenancePlan& plan, WallTime now) {
   constexpr Duration a_moment{1};
   auto present = plan.drain.is_over(now) ? Maintenance{} : plan.drain;

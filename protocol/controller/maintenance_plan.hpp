@@ -1,4 +1,4 @@
-// What follows from a site's drain and its maintenance windows, and how the journal keeps them.
+// Computes when a site's drain and maintenance windows keep jobs from starting, and stores both in the journal.
 #pragma once
 
 #include <cstddef>
@@ -29,8 +29,8 @@ Maintenance present_drain(const MaintenancePlan& plan, WallTime now);
 inline constexpr const char* draining_fact = "draining";
 
 void save_plan(const MaintenancePlan& plan, Effects& out);
-// Releases up to 0.5.0 store only a drain flag and a single window. If such a release has run since the plan was saved,
-// those are newer, so they are merged into the plan.
+// Reads the plan from the journal. Releases up to 0.5.0 store only a drain flag and a single window. If one of those
+// releases has run since the plan was saved, its flag and window are newer, and are merged into the plan.
 MaintenancePlan restore_plan(WallTime now, const std::map<std::string, std::uint64_t>& facts,
                              const std::map<std::string, std::string>& stored_documents, Effects& out);
 

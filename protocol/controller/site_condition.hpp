@@ -19,14 +19,14 @@ struct SiteCondition {
   bool ready = false;     // no run of an older store is left, so the site may talk to peers
   bool draining = false;  // as of the last check of `maintenance`
   MaintenancePlan maintenance;
-  bool leaving = false;  // it settles with its peers before it leaves the federation
+  bool leaving = false;  // the site is leaving the federation, and settles with its peers first
   bool disk_full = false;
   std::uint64_t disk_free_bytes = 0;
   std::string degraded;         // what the daemon found wrong with itself
   std::string read_only;        // why nothing may change; empty: the site works
   std::string backend_problem;  // why its batch system does not answer; empty: it answers
-  Reason trial;                 // the verdict of JobTried
-  Reason original;              // why a restored copy takes no jobs: peers report its original
+  Reason trial;                 // the result of the site's trial job; empty: it passed
+  Reason original;              // why a restored site takes no jobs: its original may still run
   ClosedPorts closed_ports;     // connected sites that no files can travel to and from
   ClosedPools closed_pools;
   std::vector<Reason> backend_warnings;

@@ -1,8 +1,7 @@
 // ArrayViews: shows an array as one job, with the combined state of its tasks.
 //
-// A task becomes a job of its own when it is split off, and the array's record ends with the last split. But a user who
-// asks for the array means its tasks. So it runs while one task runs, and has ended when all have: as COMPLETED only if
-// each task completed.
+// A task becomes a job of its own when it is split off, and the array's record ends with the last split. Users still
+// see the array as running while any task runs, and as COMPLETED only if every task completed.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -29,7 +28,7 @@ class ArrayViews {
 };
 
 bool is_task_of(const JobId& id, const JobId& array);
-// Whether the job has ended, its outputs are home, and no task waits in it.
+// Whether the job has ended and its outputs are home. An array must also have no tasks left to split off.
 bool is_settled(const JobRecord& record);
 
 }  // namespace hansa

@@ -13,8 +13,8 @@ static bool has_files_of(const JobHome& run, const JobHome& other) {
          (other.mounts.empty() || run.mounts == other.mounts);
 }
 
-// A run that is not under the account may have changed the files that another job would run under it. Two tokens of
-// one user may have different accounts.
+// A sandboxed run must not trigger another job that runs under the user's real account: it may have edited that job's
+// files. A caller with a token must have the job's own account, since one user's tokens may map to different accounts.
 Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home) {
   if (caller.is_operator || (!home.runs_as_account && (!home.has_users_files() || home.is_remote))) return success();
   if (caller.confined_to && home.runs_as_account && id != caller.job) {
@@ -30,7 +30,7 @@ Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, c
                   {{"job", format_job(site, id)}, {"account", home.account}, {"act", to_word(act)}}});
 }
 
-// A child of a job at another site inherits its limits. Else the parent's host could read files at home through it.
+// A job inherits the restrictions of the run that submits it. Else that run's host could read files at home through it.
 static void pass_on_bounds(const Caller& caller, JobHome& home) {
   home.family_only = home.family_only || caller.family_only;
   if (caller.family_only || (caller.confined_to && home.runs_as_account)) home.runs_as_account = home.in_place = false;

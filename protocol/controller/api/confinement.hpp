@@ -1,7 +1,7 @@
 // Confinement: a job gets no more of a local account, and no more rights, than the caller who makes it run.
 //
-// Submit, rerun, requeue, release and update all pass here. The account of a new submission is chosen before, where
-// the machine's accounts are known (src/site/local_users/local_accounts.hpp).
+// Submit, rerun, requeue, release and update all pass these checks. The account of a new submission is chosen earlier,
+// in src/site/local_users/local_accounts.hpp.
 #pragma once
 
 #include "hansa/types/api.hpp"
@@ -10,13 +10,13 @@ namespace hansa {
 
 bool leads_to_a_run(JobAct act);
 
-// Whether the caller may have this job use its account or folder.
+// Refuses the act if the job would run with a local account or a folder that the caller may not use.
 Status may_use_account(const Caller& caller, JobAct act, const SiteName& site, const JobId& id, const JobHome& home);
 
 // Records who made a new job, by submit or rerun, and passes that caller's limits on to the job.
 void mark_new_job(const Caller& caller, Shared<JobRequest>& request);
 
-// Passes a confined run's limits on to an existing job that the run has acted on.
+// Call it when a sandboxed run has changed an existing job through the API. That job inherits the run's restrictions.
 void confine_after(const Caller& caller, const ActOnJob& call, JobHome& home);
 
 }  // namespace hansa

@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// With these figures, one user's broken array and two mistakes of other users are not yet a streak.
+// A streak needs 6 failures, of which at most 3 count per user, so one user's broken array raises no warning.
 constexpr std::size_t streak_failures_min = 6;
 constexpr std::size_t streak_counted_per_user = 3;
 // These bound the memory. Beyond them, a user's oldest failures, further users and further nodes are left out.
@@ -75,7 +75,7 @@ void EarlyFailures::worked(const std::string& pool, const Nodes& nodes, WallTime
 std::vector<FailureStreak> EarlyFailures::streaks(WallTime now) {
   const WallTime too_old{now.unix_ms - remembered_for.count()};
   std::vector<FailureStreak> found;
-  // By pool, the latest failure in `found`. A node's streak from before its pool last worked explains no newer one.
+  // By pool, the latest failure in `found`. A node's streak hides its pool's only if the pool has not worked since.
   std::map<std::string, WallTime> last_named;
   for (auto& [place, history] : places_) {
     history.forget_until(too_old);

@@ -1,4 +1,4 @@
-// EarlyFailures: where the jobs of several users keep failing soon after their start. Time is an argument.
+// EarlyFailures: finds the nodes and pools on which jobs of several users keep failing soon after their start.
 //
 // Problem: a broken node ends each job at once, so it is always free and gets the next one. But an exit code does not
 // tell a broken node from a broken script.
@@ -38,7 +38,7 @@ class EarlyFailures {
  private:
   struct History {
     WallTime worked;
-    std::map<std::string, std::vector<Failure>> by_user;  // failures after `worked`, the oldest first
+    std::map<std::string, std::vector<Failure>> by_user;  // failures of runs that started after `worked`, oldest first
 
     void add(const std::string& user, const Failure& failure);
     void forget_until(WallTime time);

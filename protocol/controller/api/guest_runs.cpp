@@ -19,7 +19,7 @@ bool is_shown(const Host& host, const RunRecord& run) {
   return has_ended_here(run) && (next == host.runs().end() || next->first.job != run.key.job);
 }
 
-// A name holds no store, and its site may have had several. So the number is looked up in each store.
+// A job name lacks the store id, and a restored origin has had several stores. So each store's runs are searched.
 std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& name) {
   std::vector<const Host::Run*> found;
   const auto& runs = host.runs();

@@ -1,4 +1,4 @@
-// The runs that this site hosts for other sites, by the names that people use: to show them, and to cancel them.
+// Finds the runs that this site hosts for other sites by their job names, to show them and to cancel them.
 #pragma once
 
 #include <vector>
@@ -12,7 +12,7 @@ namespace hansa {
 
 // Whether the run ended at this site, rather than left it before its start.
 bool has_ended_here(const RunRecord& run);
-// Whether this run stands for its job: it is the job's latest here, and did not leave before its start.
+// Whether lists show this run for its job: it is live, or it has ended here and is the job's latest run here.
 bool is_shown(const Host& host, const RunRecord& run);
 // The runs that is_shown() accepts for a job or a task. For an array, those of all its tasks.
 std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& name);

@@ -54,7 +54,7 @@ Status JobActions::carry_out(Now now, const Caller& caller, const JobId& id, con
   return success();
 }
 
-// The task has no record of its own yet, so its owner and its state are those of its array.
+// Cancels a task that is not split off its array yet. It has no record, so the array's owner and state apply.
 ApiReply JobActions::cancel_waiting_task(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
   const auto array = jobs_.find(caller, {.site = self_, .number = call.job.number});
   if (!array) return array.error();
@@ -74,7 +74,7 @@ Status JobActions::may_act(const Caller& caller, const JobId& id, JobAct act) co
 Status JobActions::update(Now now, const Caller& caller, const JobId& id, JobChange change, Effects& out) {
   if (change.needs_hold()) {
     auto request = changed(*origin_.find(id)->record.request, change);
-    if (!change.dependencies) request.dependencies.clear();  // they were checked when they were set
+    if (!change.dependencies) request.dependencies.clear();  // do not check unchanged dependencies again
     if (auto error = submission_.refuse(now, caller, request)) return *error;
   }
   if (change.dependencies) change.dependencies = origin_.resolve(*change.dependencies);

@@ -66,7 +66,7 @@ Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
       quoting({ReasonCode::job_elsewhere, {{"job", text_of(name)}, {"site", name.site.value}}}, "next", next));
 }
 
-// The origin may be down, so its holders are named too. This site is left out, since it has just found no copy.
+// The error names the holders of the origin's copies too, because the origin may be down. This site is left out.
 Error JobLookup::ask_elsewhere(const JobName& name) const {
   auto members = membership_.reachable_members();
   members.push_back(self_);

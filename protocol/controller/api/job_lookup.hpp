@@ -37,7 +37,7 @@ class JobLookup {
 // Like Origin::resolve(), but only among the jobs that the caller sees.
 std::optional<JobId> resolve_for(const Caller& caller, const Origin& origin, std::uint64_t number, std::int32_t task);
 
-// "wujiang-1042_7"
+// Formats a job's name, such as "wujiang-1042_7".
 std::string text_of(const JobName& name);
 
 }  // namespace hansa

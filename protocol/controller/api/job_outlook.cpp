@@ -25,7 +25,7 @@ Reason planned(const Maintenance& maintenance) {
   return reason;
 }
 
-// Names only the first window and the last: they say why the job can't start now, and when it can.
+// Names the first and last maintenance window in a job's way: they say why the job can't start now, and when it can.
 Reason planned(const std::vector<Maintenance>& windows) {
   auto reason = windows.empty() ? Reason() : planned(windows.front());
   if (windows.size() > 1) reason.add(planned(windows.back()));
@@ -233,7 +233,7 @@ Reason JobOutlook::of_silence(Now now, const Origin::Job& job, const SiteName& h
           {{"site", host.value}, {"job", format_job(self_, job.record.id)}}};
 }
 
-// When the host itself was last heard, or when this daemon started if it has not heard the host since.
+// Returns the time at which the host was last heard directly, or this daemon's start if it was not heard since.
 Instant JobOutlook::silent_since(const Origin::Job& job, const SiteName& host) const {
   const auto* member = membership_.find(host);
   const auto heard = member ? std::max(member->heard_at, job.dealings->heard) : job.dealings->heard;

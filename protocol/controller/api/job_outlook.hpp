@@ -19,21 +19,21 @@ class JobOutlook {
              const PromiseTracker& promises)
       : self_(std::move(self)), condition_(condition), origin_(origin), membership_(membership), promises_(promises) {}
 
-  // Fills in `since` and `next`, and why a job waits here that could start.
+  // Fills in the view's `since` and `next`. For a job that waits despite free nodes, it also fills in the reason.
   void fill(Now now, const Origin::Job& job, JobView& view) const;
-  // Names the port that does not answer when the job waits for files from or to this other site.
+  // Changes the reason of a job that waits for a file transfer with `other`, if the port for files is unreachable.
   void explain_files(const SiteName& other, JobView& view) const;
   // Explains a job that waits in its host's batch system, or because this site's batch system takes no jobs in `pools`.
   void explain_batch_system(const std::vector<Pool>& pools, JobView& view) const;
   // Explains a job that fits only sites to which this site has no link.
   void explain_missing_link(Now now, JobView& view) const;
-  // All that keeps a job from being placed, as sentences that name the job. For an array, each kind of obstacle is
-  // named once, with the first task that has it. A lack of free machines is no obstacle.
+  // Returns all that keeps a job from being placed, as sentences that name the job. For an array, each kind of obstacle
+  // is named once, with the first task that has it. A lack of free machines is not listed.
   std::vector<Reason> still_waits(const JobId& id) const;
 
  private:
   Reason still_waits(const Origin::Job& job, ReasonId reason) const;
-  // What has to happen to end this reason of Origin::waiting_reason(); empty if there is nothing to say.
+  // Returns what must happen before the job stops waiting for `reason`; empty if there is no advice to give.
   Reason after_obstacle(const Origin::Job& job, ReasonId reason) const;
   void explain_drained_sites(JobView& view) const;
   bool waits_for_this_site(const JobView& view) const;

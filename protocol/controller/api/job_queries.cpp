@@ -40,7 +40,7 @@ ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) c
     const auto& record = run.record;
     const bool ended = has_ended_here(record);
     if (record.origin == self_ || !is_listed(ended) || !is_shown(host_, record)) continue;
-    if (ended && !call.only_guests && !call.live_and_ended) continue;  // so each job is in one site's history
+    if (ended && !call.only_guests && !call.live_and_ended) continue;  // ended guests are listed by their origin
     const bool copy_is_listed = !call.only_guests && custodian_.has_adopted(record.origin) && shelf_.find(key.job);
     if (copy_is_listed || !sees_guest(caller, record.origin, *record.request)) continue;
     selection.offer(record, ended ? to_word(record.outcome->state) : views_.state_of(run),

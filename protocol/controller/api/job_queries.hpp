@@ -38,7 +38,7 @@ class JobQueries {
   ApiReply why(Now now, const Caller& caller, const WhyJob& call) const;
   // Answers at once, or when the job is over if the caller asks to wait for that.
   void get(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out);
-  // Counts jobs by the state that users see. It makes no views, because there may be a hundred thousand jobs.
+  // Counts jobs by the state that users see. It builds no JobView, which would be slow for 100,000 jobs.
   SiteFigures::Counts count_by_state() const;
   // The longest wait among jobs that wait only for a site. Held jobs, arrays and jobs with dependencies are left out.
   Duration longest_wait(Now now) const;

@@ -1,4 +1,4 @@
-// JobSelection: filter, order and page of a list of jobs. Only the jobs on the page are made into views.
+// JobSelection: filters, sorts and pages a list of jobs. A JobView is built only for the jobs on the requested page.
 #pragma once
 
 #include <functional>

@@ -28,7 +28,7 @@ static Submission completed(Submission submission, Duration limit, const Eligibi
   return submission;
 }
 
-// Whether a job fits a pool depends on the time limit that it will have.
+// Returns the request with the default time limit filled in, because that limit decides which pools the job fits.
 static Shared<JobRequest> with_usual_time_limit(const Submission& submission, const Eligibility& eligibility) {
   auto request = submission.request;
   const auto limit = submission.names_time_limit ? Duration{0} : eligibility.usual_time_limit(*request);
@@ -54,7 +54,7 @@ ApiReply JobSubmission::submit_again(Now now, const Caller& caller, const Submis
 ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs& call, Source source, Effects& out) {
   const bool is_new = source == Source::user;
   for (const auto& submission : call.jobs) {
-    // A repeated submission whose answer got lost: the job exists, so the checks for new jobs do not apply.
+    // The client is retrying after a lost answer. The job exists already, so the checks for new jobs do not apply.
     if (origin_.submitted_before(submission)) continue;
     const auto& request = *submission.request;
     const auto timed = with_usual_time_limit(submission, eligibility_);
@@ -88,7 +88,7 @@ ApiReply JobSubmission::take_in(Now now, const Caller& caller, const SubmitJobs&
     if (auto warnings = billing::choose_budget(now, billing_, caller, whole.request))
       submitted.budget_warnings = std::move(*warnings);
     auto id = origin_.submit(now, whole, out);
-    // This keeps "all or none": after the checks above only the first job can fail here, before anything has changed.
+    // Only the first job can fail here, given the checks above. So a call still submits all of its jobs or none.
     if (!id) return id.error();
     submitted.jobs.push_back(*id);
     submitted.time_limit = limit;

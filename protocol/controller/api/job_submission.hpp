@@ -30,9 +30,8 @@ class JobSubmission {
 
   // Submits all jobs of the call, or none.
   ApiReply submit(Now now, const Caller& caller, const SubmitJobs& call, Effects& out);
-  // Submits an earlier job again, as a new job.
   ApiReply submit_again(Now now, const Caller& caller, const Submission& submission, Effects& out);
-  // Why this job would be refused now. Quotes and updates are refused for the same reasons.
+  // Returns the error with which a submission of this job would be refused now. Quotes and updates use this check too.
   std::optional<Error> refuse(Now now, const Caller& caller, const JobRequest& request,
                               const ScriptNeeds& needs = {}) const;
   void job_changed(const JobId& id, Effects& out) { journal_.follow(id, out); }

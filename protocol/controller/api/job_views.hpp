@@ -1,5 +1,4 @@
-// JobViews: what users see of a job: Slurm's words for what origin and host know. The table is
-// docs/contributors/internals/job-states.md.
+// JobViews: shows a job to users, with its state in Slurm's words (docs/contributors/internals/job-states.md).
 #pragma once
 
 #include <algorithm>
@@ -35,7 +34,6 @@ class JobViews {
         outlook_(outlook),
         planner_(planner) {}
 
-  // The one place that says in which state a job is.
   std::string_view state_of(const Origin::Job& job) const;
   std::string_view state_of(const Host::Run& run) const;
 

@@ -1,4 +1,4 @@
-// JobWaits: who waits for the end of a job, and until when.
+// JobWaits: keeps the API calls that wait for a job's end, and answers them at that end or after their timeout.
 #pragma once
 
 #include <map>

@@ -27,8 +27,8 @@ class SiteActions {
 
   void restore(Now now, const std::map<std::string, std::uint64_t>& facts,
                const std::map<std::string, std::string>& stored_documents, Effects& out);
-  // Adds a window, or replaces the one with the same beginning. If `when` names no beginning, it drains the site at
-  // once, and replaces an earlier drain. A replacement without a reason keeps the former reason.
+  // Adds a maintenance window, or replaces the one with the same beginning. If `when` names no beginning, it drains the
+  // site at once, and replaces an earlier drain. A replacement without a reason keeps the former reason.
   Status plan(Now now, Maintenance when, Effects& out);
   // Ends the drain and the windows that have begun. If the site is not drained, it cancels the next window instead,
   // and returns that window.
@@ -38,11 +38,11 @@ class SiteActions {
   std::optional<Instant> deadline() const { return look_again_; }
   ApiReply forget(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
 
-  // Refuses while jobs are shared with other sites, unless the call says what becomes of them.
+  // Refuses to leave the federation while jobs are shared with other sites, unless the call says what becomes of them.
   Status may_leave(const LeaveFederation& call) const;
   // Until open_again(), the site takes no guests and sends no job away. Guests that wait go home.
   void wind_down(Now now, Effects& out);
-  // Call it when the site has left the federation and works on alone. An operator's drain and windows stay.
+  // Undoes wind_down() once the site has left the federation. An operator's drain and maintenance windows stay.
   void open_again();
 
  private:
@@ -58,7 +58,7 @@ class SiteActions {
   Placer& placer_;
   Origin& origin_;
   Host& host_;
-  std::optional<Instant> look_again_;  // set while maintenance is planned
+  std::optional<Instant> look_again_;  // when follow_plan() is due next; set while maintenance is planned
   WallTime announced_until_;           // windows that begin after this time are not announced yet
 };
 

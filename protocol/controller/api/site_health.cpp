@@ -33,7 +33,7 @@ const Outcome* outcome_in(const BackendEvent& event) {
   return found != nullptr ? &found->outcome : nullptr;
 }
 
-// Every user of the site can read this, so it names no job and no user.
+// Describes a streak of early job failures. Every user of the site can read the text, so it names no job and no user.
 Reason reason_of_streak(const FailureStreak& streak) {
   const auto& [pool, node] = streak.place;
   if (pool.empty()) return {ReasonCode::jobs_fail_at_site, {{"users", streak.users}}};
@@ -112,7 +112,7 @@ void SiteHealth::look_at_site(Problems& found) const {
     found.push_back({.what = condition_.trial, .is_warning = true});
 }
 
-// Nothing says when a shortage is over, so the warning stays for a day.
+// Warns for a day after a run was killed because the machine lacked memory. No event reports that memory is back.
 void SiteHealth::look_at_memory(Now now, Problems& found) const {
   const std::chrono::milliseconds age(now.wall.unix_ms - last_memory_shortage_.unix_ms);
   if (last_memory_shortage_.known() && age < std::chrono::hours(24))

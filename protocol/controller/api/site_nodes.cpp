@@ -11,7 +11,7 @@ bool has_worked(const Outcome& outcome) {
   return outcome.state == FinalState::completed || outcome.usage.elapsed > EarlyFailures::soon;
 }
 
-// Cancels, limits and reclaims say nothing about a node. Nor does a lost result, since the run's length is not known.
+// Whether a broken node could have caused this outcome. Cancels, limits, reclaims and lost results never count.
 bool may_be_fault_of_node(const Outcome& outcome) {
   const auto code = outcome.reason.coded->code;
   return (outcome.state == FinalState::failed || outcome.state == FinalState::node_fail) &&
@@ -74,7 +74,7 @@ void SiteNodes::follow(WallTime now, const RunKey& key) {
   const auto& run = found->record;
   const auto& outcome = *run.outcome;
   const bool failed_to_start = run.state == RunState::returned && run.return_reason == ReturnReason::start_failed;
-  const auto started = std::min(now, failed_to_start ? outcome.ended : outcome.started);  // clocks may differ
+  const auto started = std::min(now, failed_to_start ? outcome.ended : outcome.started);  // a node's clock may lead
   if (!started.known()) return;
   if (run.state == RunState::started && found->looked && !found->collecting) young_[key] = started;
   if (run.state != RunState::finished && !failed_to_start) return;
@@ -85,7 +85,7 @@ void SiteNodes::follow(WallTime now, const RunKey& key) {
                    {key, run.origin, started, failed_to_start ? run.text.why() : outcome.reason.why()});
 }
 
-// A job may run for days, so its node counts as working long before the job ends.
+// Counts a node as working once a job has run there for EarlyFailures::soon, since the job's end may be days away.
 void SiteNodes::count_survivors(WallTime now) {
   const auto count = [&](const std::pair<const RunKey, WallTime>& young, const Allocation& allocation) {
     const bool has_survived = young.second.unix_ms < now.unix_ms - EarlyFailures::soon.count();

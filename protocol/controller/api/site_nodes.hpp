@@ -1,6 +1,6 @@
 // SiteNodes: which runs are on which nodes of this site, and how they fare there: `hansa nodes`.
 //
-// A batch system chooses nodes itself, so with one, its report counts instead of the planner's allocation.
+// At a site with a batch system, a run's nodes come from that system's report, since it ignores the planner's choice.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ class SiteNodes {
 
   // Call it for each run that has changed, and after a restart for all runs of the journal.
   void follow(WallTime now, const RunKey& key);
-  // The failure streaks, except on nodes that are down: draining a node is the remedy, so those need no warning.
+  // Returns the streaks of early job failures to warn of. Nodes that are down are left out: they get no more jobs.
   std::vector<FailureStreak> open_failures(WallTime now);
   NodeList list(WallTime now);
 

@@ -57,7 +57,7 @@ class CustodyService {
   Shelf& shelf_;
   Custodian& custodian_;
   std::set<RunKey> results_under_way_;             // results of adopted jobs that are being fetched
-  std::set<std::pair<SiteName, SiteName>> asked_;  // the refused requests: which site asked for which origin's jobs
+  std::set<std::pair<SiteName, SiteName>> asked_;  // refused AskCustody requests, as (asking site, lost origin)
 };
 
 }  // namespace hansa

@@ -49,14 +49,14 @@ bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello
     remember(site.copies, site.daemon);
     note_second(now, from, site, out);
   } else if (waited && waited->daemon != hello.daemon) {
-    note_second(now, from, site, out);  // only the original's return shows that it had not died before the restore
+    note_second(now, from, site, out);  // the original is back, so the copy was really a second daemon
   }
   change_daemon(site, hello.daemon);
   site.heard = site.greeted = now.instant;
   return true;
 }
 
-// If this daemon has never heard the site, the original's last message is unknown, so the silence counts from now.
+// Whether this Hello is from a copy that must be ignored for now. If the original was never heard, the wait starts now.
 bool DaemonWatch::is_second(Now now, const SiteName& from, Site& site, const Hello& hello) const {
   const bool is_restored = !hello.copied_from.is_zero() && !stores_.knows(from, hello.record.value.store);
   if (!is_restored && !is_in(site.copies, hello.daemon)) return false;
@@ -108,7 +108,7 @@ bool DaemonWatch::has_another(Now now, const SiteName& site) const {
   return now.instant - *found->second.second_heard < second_remembered;
 }
 
-// Only a greeting says which daemon speaks, so the original must have greeted since the copy did.
+// Only a Hello names its daemon, so messages prove the original alive only if it sent a Hello after the copy did.
 bool DaemonWatch::original_lives(const SiteName& site) const {
   const auto found = sites_.find(site);
   if (found == sites_.end()) return false;

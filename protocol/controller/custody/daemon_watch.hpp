@@ -1,12 +1,12 @@
 // DaemonWatch: notices two daemons that speak for one site, and listens to one of them.
 //
 // Problem: somebody restores a site elsewhere, or copies its machine, while the original runs. Both have the site's
-// keys. If the copy were believed, the original's runs would be taken for lost and placed again. Idea: a daemon has an
-// id of its own. A restored site says so in its Hello; it counts only once the original has been silent for `silence`.
-// If two speak in turns, the one that was there first counts. The other is heard again when the first is silent.
+// keys. If the copy were believed, the original's runs would be taken for lost and placed again. Idea: each daemon has
+// its own id, and this site accepts one daemon of each peer. A daemon whose Hello says that it is restored, or a clone
+// that came second, is ignored until the original has been silent for `silence`.
 //
-// Invariant: of the daemons of one site no more than one counts at a time. Contract:
-// docs/contributors/protocol/04-handoff.md, "Two daemons of one site".
+// Invariant: at most one daemon of a site is accepted at a time. Contract: docs/contributors/protocol/04-handoff.md,
+// "Two daemons of one site".
 #pragma once
 
 #include <map>
@@ -26,27 +26,27 @@ class DaemonWatch {
 
   explicit DaemonWatch(const StoreBook& stores) : stores_(stores) {}
 
-  // Call it for each message of a site. Returns false if the message comes from a daemon that does not count.
+  // Call it for each message of a site. Returns false if the sender is a second daemon of that site, to be ignored.
   bool hears(Now now, const SiteName& from, const Message& message, Effects& out);
-  // Returns a waiting daemon's Hello once the original has been silent long enough. That daemon counts from then on.
+  // Returns an ignored daemon's Hello once the original has been silent long enough, and accepts that daemon from then.
   std::optional<Hello> take_greeting(Now now, const SiteName& from);
-  // Voids a waiting Hello, because the next connection may be of another daemon, with another store.
+  // Voids the Hello that is kept for an ignored daemon: the site's next connection may come from another daemon.
   void link_down(const SiteName& site);
-  // Whether another daemon of that site spoke within the last minutes.
+  // Whether a second daemon of that site, beside the accepted one, was noticed within the last two minutes.
   bool has_another(Now now, const SiteName& site) const;
-  // Whether the daemon that counts was still heard `silence` after the waiting one first greeted.
+  // Whether the site's original daemon was still heard `silence` after the first Hello of the ignored copy.
   bool original_lives(const SiteName& site) const;
 
  private:
   struct Site {
-    DaemonId daemon;  // the daemon that counts
+    DaemonId daemon;  // the daemon whose messages are accepted
     Instant heard{};
     Instant greeted{};
-    std::vector<DaemonId> former;  // the daemons that counted before it, the latest last
+    std::vector<DaemonId> former;  // the daemons that were accepted earlier, the latest last
     std::vector<DaemonId> copies;  // daemons that turned out to run beside the original
-    std::optional<Hello> waiting;  // the Hello of a daemon that does not count
-    bool has_hung_up = false;      // the connection has ended since that Hello
-    bool said_goodbye = false;     // the daemon that counts has announced its stop
+    std::optional<Hello> waiting;  // the Hello of a second daemon, which is ignored for now
+    bool has_hung_up = false;      // the connection that brought `waiting` has ended
+    bool said_goodbye = false;     // `daemon` has announced that it stops
     bool has_warned = false;       // the event about a second daemon was logged
     std::optional<Instant> second_heard;
     std::map<DaemonId, Instant> waiting_since;  // the first greeting of each daemon that had to wait

@@ -9,7 +9,7 @@
 namespace hansa {
 namespace {
 
-// The most runs, and the most copies, in one answer.
+// An answer to AskCustody holds at most this many runs, and this many copies of job records.
 constexpr std::size_t told_at_once_max = 32;
 
 constexpr auto task_max = std::numeric_limits<std::int32_t>::max();
@@ -22,8 +22,8 @@ bool has_ended(const RunRecord& record) {
   return record.state == RunState::revoked || record.state == RunState::returned || record.state == RunState::finished;
 }
 
-// Whether a copy shows that its store did work (H51). A job that was not in the backup is never placed (H61), and a
-// member that ran it reports that run itself. So such a job counts only if it ran at home, which leaves no other trace.
+// Whether this copy of a job's record shows that its origin ran jobs under that store (H51). A job that a restored
+// origin only learned of from members is never placed (H61), so it is evidence only if it ran at the origin itself.
 bool shows_work(const JobRecord& copy, const SiteName& origin) {
   const auto* ended = std::get_if<Ended>(&copy.state);
   const auto* host = ended ? &ended->host : host_of(copy.state);
@@ -38,8 +38,7 @@ bool JournalGuard::is_same_job(const RunRecord& record, const AwardTask& task) c
   return !payload || *payload == task.payload;
 }
 
-// An origin that sends AskCustody for itself asks only for its newest job. Older releases answer that they do not
-// agree.
+// AskCustody with the sender's own name as `origin` asks for its newest job. Older releases answer `agreed = false`.
 void JournalGuard::ask(const SiteName& peer, Effects& out) const {
   const auto last = last_of(store_, origin_.last_number());
   out.send_durable.push_back(
@@ -129,7 +128,7 @@ void JournalGuard::refuse(const SiteName& from, const AskCustody& m, bool origin
 
 void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out) {
   constexpr Duration told_every = std::chrono::minutes(10);
-  // Don't warn yet: a peer also refuses a copy at first if the original died just before the restore.
+  // Wait before warning of two daemons: peers also refuse a restored site for a while when its original has just died.
   if (!counts && now.instant - refused_since_.try_emplace(from, now.instant).first->second < DaemonWatch::silence)
     return;
   const auto [told, is_new] = told_.try_emplace(from, now.instant);
@@ -143,7 +142,7 @@ void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool count
   out.events.push_back({.kind = "site_runs_twice", .at = now.wall, .site = from, .text = text});
 }
 
-// A daemon that does not count disconnects for a while, because its connection keeps the original from reconnecting.
+// If the peer prefers another daemon of this site, disconnect for a while, so that the other daemon can reconnect.
 void JournalGuard::step(Now now, const SiteName& from, const CustodyReport& m, Effects& out) {
   if (m.other_daemon) report_other_daemon(now, from, m.agreed, out);
   if (m.other_daemon && !m.agreed) out.cut_off.push_back(from);
@@ -151,10 +150,9 @@ void JournalGuard::step(Now now, const SiteName& from, const CustodyReport& m, E
   origin_.run_seen(now, from, {.job = m.last_copy}, out);
 }
 
-// A new award from an origin that has forgotten the run names a live bid. If the run is alive and has the same request
-// and payload, it is taken for the same job, and the award is answered for it. An award with a dead bid is a
-// repetition: of that job's award, or of one whose refusal got lost. The latter is ignored until its origin gives it
-// up.
+// An origin with an outdated journal may award an epoch again, with a valid bid. That is refused, unless the recorded
+// run is alive and has the same request and payload. An award with a used bid is a retransmission. It is ignored if it
+// differs from a live run on record, since it was then refused before.
 bool JournalGuard::refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out) {
   const auto* run = host_.find(task.run);
   if (!run || run->record.origin != from) return false;

@@ -23,7 +23,6 @@ namespace hansa {
 
 class JournalGuard {
  public:
-  // Reads the payload of a guest's run from the journal.
   using PayloadOfRun = std::function<std::optional<EncodedPayload>(const RunKey& run)>;
 
   // The arguments that are passed by reference must outlive this object.
@@ -44,9 +43,9 @@ class JournalGuard {
 
   // --- As a host. `other_daemon` says that a second daemon speaks for the asking site.
   void step(Now now, const SiteName& from, const AskCustody& m, bool other_daemon, Effects& out) const;
-  // Answers a daemon that does not count, because another daemon speaks for its site.
+  // Tells the asking daemon that this site ignores it, because another daemon of the same site was here first.
   void refuse(const SiteName& from, const AskCustody& m, bool original_lives, Effects& out) const;
-  // Returns true if another run had this epoch. The award is then refused, or ignored if it was refused before.
+  // Returns true if the award reuses the job id and epoch of a different run here. The award must then not be accepted.
   bool refuse_used_epoch(const SiteName& from, const AwardTask& task, Effects& out);
 
  private:

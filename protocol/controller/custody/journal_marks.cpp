@@ -13,7 +13,7 @@ namespace {
 // A mark is text that sorts by its count: the count, then the daemon, the store and the signature in hex.
 constexpr std::size_t count_digits = 20, id_letters = 32, signed_letters = count_digits + 2 * id_letters,
                       mark_letters = signed_letters + 128;
-// A lead that no journal ever reaches by counting.
+// Added to the count in a mark for a former store, so that a daemon which still uses that store can never catch up.
 constexpr std::uint64_t far_ahead = std::uint64_t{1} << 40;
 constexpr const char* mark_word = "journal_mark";
 
@@ -73,8 +73,8 @@ std::optional<std::uint64_t> JournalMarks::count_of(const std::string& mark) con
   return count;
 }
 
-// A higher mark outdates this journal only soon after the start. Later this daemon stays the site, and counts on from a
-// copy's marks. But a mark of this very daemon that it does not remember always shows a snapshot of its memory.
+// A higher mark from another daemon outdates this journal only soon after the start. Later it is taken for a clone's,
+// and the counter skips past it. A higher mark from this very daemon always shows that a snapshot was rolled back.
 void JournalMarks::hear(Now now, const SiteName& from, const std::string& mark, Effects& out) {
   constexpr Duration established_after = std::chrono::minutes(10);
   if (!first_answer_) first_answer_ = now.instant;
@@ -109,7 +109,7 @@ void JournalMarks::journal_changed(Now now) {
   next_ = std::min(next_.value_or(end_of_time), now.instant + std::chrono::milliseconds(250));
 }
 
-// A holder that has not answered gets no mark, which would replace the one that may prove this journal outdated.
+// A holder gets no new mark until it has reported its old one, which may be the proof that this journal is outdated.
 void JournalMarks::mark(Now now, const std::vector<SiteName>& holders, bool has_work, Effects& out) {
   next_.reset();
   if (has_work || repeats_-- > 0) next_ = now.instant + period;

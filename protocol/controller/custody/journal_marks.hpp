@@ -1,8 +1,8 @@
 // JournalMarks: notices an outdated journal when nothing on its own machine shows that it is outdated.
 //
 // Problem: after a snapshot is rolled back, or on a cloned machine, a start looks like any restart. Idea: a working
-// site counts up in its journal and leaves each count, signed, with the holders of its copies. A daemon that starts
-// hears from each peer the highest mark there. One above the journal's proves that the journal went on elsewhere.
+// site keeps a counter in its journal, and sends each value, signed, to the holders of its copies: a "mark". At its
+// start, a daemon asks its peers for their highest mark. One above its own counter proves its journal outdated.
 //
 // Invariants: (1) a mark is on disk before it is sent; (2) only this site's own signature is proof. Contract:
 // docs/contributors/protocol/04-handoff.md, "A snapshot or a cloned machine".
@@ -21,17 +21,17 @@ namespace hansa {
 
 class JournalMarks {
  public:
-  // How long a starting daemon waits for silent peers. A copy of the journal that is at least this old is noticed.
+  // The time between marks, so a journal that is this far behind is noticed. A start waits as long for silent peers.
   static constexpr Duration period = std::chrono::seconds(5);
 
   JournalMarks(const StoredState& stored, const DaemonId& daemon, const Signatures& signatures);
 
   // --- This site's own marks.
-  // While the journal is in doubt, no job is taken or changed, and no run moves.
+  // Whether the journal is outdated, or not yet confirmed by peers. Meanwhile no job is accepted, changed or placed.
   bool is_in_doubt() const { return is_waiting_ || is_outdated_; }
   bool is_outdated() const { return is_outdated_; }
   void await(Now now, const std::vector<SiteName>& peers);
-  // A question or its answer may get lost: connected peers are asked again until they have answered.
+  // Schedules another request for this peer's highest mark, because the first request or its answer may get lost.
   void connected(Now now, const SiteName& peer);
   std::optional<Instant> asks_again() const { return asks_again_; }
   std::vector<SiteName> take_unanswered(Now now, const std::set<SiteName>& links);
@@ -40,7 +40,7 @@ class JournalMarks {
   // Sends marks again to a peer that has just asked or answered (H44). It may have missed marks, or lost them.
   void renew(Now now, const SiteName& peer, Effects& out);
   void journal_changed(Now now);
-  // Sends the next mark; call it at deadline(). A journal that `has_work` is marked even while nothing changes.
+  // Sends the next mark to `holders`. With `has_work`, marks follow every `period` even if the journal does not change.
   void mark(Now now, const std::vector<SiteName>& holders, bool has_work, Effects& out);
   std::optional<Instant> deadline() const;
 
@@ -59,7 +59,7 @@ class JournalMarks {
   const Signatures& signatures_;
   std::uint64_t opened_at_ = 0, count_ = 0;
   bool is_waiting_ = false, is_outdated_ = false;
-  std::vector<std::string> of_former_stores_;  // marks by which a restored site outdates the journals that it replaces
+  std::vector<std::string> of_former_stores_;  // very high marks that outdate each journal from before a restore
   std::set<SiteName> answered_;
   std::optional<Instant> waits_until_, asks_again_, first_answer_, next_;
   int repeats_ = 0;  // how often to repeat the mark: marks are not acknowledged, and may get lost

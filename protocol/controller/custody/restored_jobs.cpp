@@ -11,10 +11,10 @@
 namespace hansa {
 namespace {
 
-// How often silent members are asked again, and the hosts of runs that are still alive.
+// The pause before a member is asked again, if it has not answered or still runs a restored job.
 constexpr Duration ask_every = std::chrono::seconds(30);
 constexpr Duration look_every = std::chrono::seconds(1);
-// How long the other members are awaited after the first answer, before jobs follow their runs.
+// After the first member's answer, wait this long for the others before restored jobs are reattached to their runs.
 constexpr Duration others_awaited = std::chrono::seconds(15);
 
 }  // namespace
@@ -139,7 +139,7 @@ void RestoredJobs::look_for_strays(Effects& out) {
   }
 }
 
-// A run that was alive when the daemon started has been stopped as a stray, so it counts as a node failure.
+// The daemon stops runs that its journal lacks when it starts. A run that was stopped so counts as a node failure.
 void RestoredJobs::step(const RunFound& event) {
   if (looked_for_.erase(event.run) == 0) return;
   if (event.state != FoundState::running && event.state != FoundState::ended) return;
@@ -178,7 +178,7 @@ void RestoredJobs::learn(const SiteName& from, const CustodyRun& told) {
   learn(told.run.job, {.epoch = told.run.epoch, .source = source, .host = from, .outcome = told.outcome});
 }
 
-// Learns from a copy of a job's record. A started run counts as lost, unless its host or the backend knows more.
+// Notes the run that a member's copy of a job record shows. A started run is assumed lost until its host reports it.
 void RestoredJobs::learn(const JobRecord& copy) {
   if (const auto* ended = std::get_if<Ended>(&copy.state)) {
     // An array's record also ends when its last task is split off. Ignore that end: the tasks have copies of their own.
@@ -215,8 +215,8 @@ void RestoredJobs::tick(Now now, Effects& out) {
   decide(now, out);
 }
 
-// Whether the site has worked, since the copy was made, under a store that this journal does not know. The same backup
-// may then have been restored before, and its jobs have run under other names.
+// Whether members saw this site work, since the backup, under a store that this journal does not know. The backup may
+// then have been restored once before, and its jobs may have run under that store's job ids.
 bool RestoredJobs::was_replaced_since(Now now, const std::vector<StoreUse>& uses) const {
   return std::any_of(uses.begin(), uses.end(), [&](const StoreUse& use) {
     const auto is_it = [&](const FormerStore& former) { return former.store == use.store; };
@@ -235,7 +235,7 @@ void RestoredJobs::decide(Now now, Effects& out) {
   std::set<SiteName> busy;  // hosts at which an undecided job is still running
   for (const auto& [id, job] : open_) decide(now, job, busy, out);
   for (const auto& site : busy) answers_[site] = {.ask_again = now.instant + ask_every};
-  std::erase_if(traces_, [&](const auto& trace) {  // the host reports it again if it is still alive
+  std::erase_if(traces_, [&](const auto& trace) {  // drop these traces: the next answer says if the run still lives
     return trace.second.source == Trace::Source::alive && busy.contains(trace.second.host);
   });
   std::erase_if(runs_, [&](const auto& run) { return busy.contains(run.second.host); });
@@ -298,7 +298,7 @@ bool RestoredJobs::end(Now now, const JobId& job, const Trace& trace, Effects& o
 }
 
 void RestoredJobs::job_changed(const JobId& id, Effects& out) {
-  // A job that has dropped out of the history must not return as a lost job when a member answers very late.
+  // Raise last_copied_ past a recreated job that has left the history, or a very late answer would recreate it again.
   if (last_copied_ && id.store == store_ && id.number > *last_copied_ && origin_.find(id) == nullptr) {
     last_copied_ = id.number;
     out.persist.emplace_back(PutDocument{documents::last_copied_job, std::to_string(id.number)});

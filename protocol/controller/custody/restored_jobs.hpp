@@ -6,8 +6,8 @@
 // knows a run of it, it is placed. If it ran, it ends as that run did. A trace does not last for ever: a job whose
 // journal was copied longer ago than members remember is left to its user.
 //
-// A job whose run is alive, or has results to give, follows that run (restored_runs.cpp). Jobs that are newer than the
-// copy are entered from what members tell (restored_lost_jobs.cpp).
+// A job whose run is alive, or still has results, is reattached to that run: it "follows" it (restored_runs.cpp). Jobs
+// that are newer than the copy are recreated from members' reports (restored_lost_jobs.cpp).
 //
 // A journal may also be an older copy without anybody having said so, as after the machine went back to a snapshot.
 // suspect() then does the same for the jobs that were pending in it.
@@ -31,7 +31,7 @@
 
 namespace hansa {
 
-// What RestoredJobs asks other parts of the site about runs. With the defaults, no run is followed.
+// Lookups into other parts of the site. With the defaults, no restored job is reattached to its run.
 struct KnownOfRuns {
   const Host* host = nullptr;
   std::function<std::optional<StoreId>(const SiteName&)> store_of = [](const SiteName&) { return std::nullopt; };
@@ -43,8 +43,7 @@ struct KnownOfRuns {
 
 class RestoredJobs {
  public:
-  // `remembered_here`: how long this site's backend, and the holders of its copies, keep what has ended. The references
-  // must outlive this object.
+  // `remembered_here`: how long the backend and the holders keep records of ended jobs. References must outlive this.
   RestoredJobs(SiteName self, const StoreId& store, const PeerDirectory& peers, Origin& origin,
                Duration remembered_here, KnownOfRuns known = {})
       : self_(std::move(self)),
@@ -56,24 +55,24 @@ class RestoredJobs {
 
   // Call it after Origin is restored.
   void restore(const std::map<std::string, std::string>& documents);
-  // Starts the check when peers show that this journal is outdated, although nobody has restored it.
+  // Checks the pending jobs as after a restore. Call it when peers show that this journal is outdated.
   void suspect(Effects& out);
 
   bool is_checking() const { return !former_.empty(); }
   // The store that the journal had when it was copied; zero when this is no copy, or all is decided.
   StoreId copied_from() const;
 
-  // Whether a job may yet follow this run. Until that is decided, its host must not be told that nobody wants it.
+  // Whether a restored job may still be reattached to this run. If so, its host must not be told to drop the run.
   bool is_undecided(const RunKey& run) const;
   // Call it before a submission. It skips job numbers, so that no new job gets one that members may still report.
   void leave_numbers();
 
-  // --- Who must answer.
+  // --- The members whose answers are awaited.
   void greeted(const SiteName& site);
   // Stops waiting for a site that an operator has declared dead.
   void excuse(const SiteName& site, Effects& out);
 
-  // --- What is answered.
+  // --- Answers of members and of the backend.
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   // `runs` are all runs that the backend has and the journal does not.
   void strays_stopped(const std::vector<RunKey>& runs, Effects& out);
@@ -84,14 +83,14 @@ class RestoredJobs {
   std::optional<Instant> deadline() const { return is_checking() ? std::optional(next_) : std::nullopt; }
 
  private:
-  // What a member has answered in this daemon's life.
+  // The progress of one member's report on this site's old jobs. It is not stored, so a restart asks again.
   struct Answer {
     std::size_t stores = 0;  // for how many of the former stores it has answered in full
     bool whole = false;
     bool remembers = false;  // the member would still have a record of any run since the copy
     Instant ask_again{};
   };
-  // The last thing that is known of a job.
+  // The latest evidence that a job has run since the journal was copied.
   struct Trace {
     enum class Source : std::uint8_t { copy, alive, over, final };
     Epoch epoch;
@@ -133,7 +132,7 @@ class RestoredJobs {
   // Adds to `busy` the hosts at which a run of the job is still alive. They are asked again until the run is over.
   void decide(Now now, const RestoredJob& job, std::set<SiteName>& busy, Effects& out);
   bool do_all_remember(Now now) const;
-  // Ends the job as its trace says. Returns false if the job is to run again instead, as its user asked.
+  // Ends the job with the outcome in `trace`. Returns false if the job is to run again instead, as its user asked.
   bool end(Now now, const JobId& job, const Trace& trace, Effects& out);
   void forget_former_stores(Effects& out);
 
@@ -149,9 +148,9 @@ class RestoredJobs {
   std::map<JobId, Trace> traces_;
   std::map<JobId, ToldRun> runs_;                    // for each job, the last run that a host reports
   std::set<std::pair<RunKey, SiteName>> witnessed_;  // runs whose host another member confirms
-  std::map<JobId, JobRecord> lost_;                  // jobs newer than the copy, not entered yet
-  std::optional<std::uint64_t> last_copied_;         // the copy's last job number; absent: all lost jobs are entered
-  std::optional<Instant> follows_at_;                // when runs are followed, even if some members are silent
+  std::map<JobId, JobRecord> lost_;                  // jobs that members report and the copy lacks, to be recreated
+  std::optional<std::uint64_t> last_copied_;         // the copy's last job number, until all newer jobs are recreated
+  std::optional<Instant> follows_at_;                // when jobs are reattached to runs, even if members are silent
   bool has_decided_ = false;
   std::map<SiteName, Answer> answers_;
   std::vector<RunKey> strays_;

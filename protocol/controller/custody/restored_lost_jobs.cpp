@@ -1,7 +1,7 @@
 // RestoredJobs: jobs that were submitted after the copy was made.
 //
-// Hosts and holders know their requests, but not their scripts. So such a job can follow its run, but is never placed.
-// A member could also invent a job, so one that only members report gets no folder, account, mail or data set.
+// Hosts and holders know these jobs' requests, but not their scripts. So a job can be reattached to its run, but never
+// placed. A member could invent a job, so one that only members report gets no folder, account, mail or data set.
 #include <algorithm>
 
 #include "protocol/controller/custody/restored_jobs.hpp"
@@ -18,7 +18,7 @@ JobRequest without_rights(const JobRequest& told) {
   request.user = told.user;
   request.resources = told.resources;
   request.home.edit().budget = told.home->budget;
-  request.home.edit().options.edit().service = told.home->options->service;  // so that its replicas are ended
+  request.home.edit().options.edit().service = told.home->options->service;  // keeps a replica stoppable
   return request;
 }
 
@@ -64,7 +64,7 @@ void RestoredJobs::note_job(const SiteName& from, const JobRecord& told) {
     job.array = told.array;
 }
 
-// The map's order puts an array before its tasks, so the array is entered first.
+// Adds the jobs that the backup lacked to the origin. In `lost_` an array sorts before its tasks, so it is added first.
 void RestoredJobs::enter_lost_jobs(Now now, Effects& out) {
   for (auto& [id, job] : std::exchange(lost_, {})) {
     const JobId array_id{.store = store_, .number = id.number};

@@ -1,7 +1,7 @@
-// RestoredJobs: jobs follow the runs that they had under a former store.
+// RestoredJobs: reattaches jobs to the runs that they had before the restore. A job then "follows" its run.
 //
-// Such a job is Delegated, so it can be watched and cancelled, and its results come home. Following starts nothing. The
-// job stays withheld: if its run does not end it, it is checked like any other before it is placed.
+// A reattached job is Delegated, so it can be watched and cancelled, and its results come home. Reattaching starts no
+// run. If the job must run again, it is first checked for later runs, like any other restored job.
 #include <algorithm>
 
 #include "protocol/controller/custody/restored_jobs.hpp"
@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// Whether the results were kept on this site's disk. Those in a user's folder survived, and must not be merged again.
+// Whether the results go to the site's own storage, which a restore may lack, and not into the user's folder.
 static bool results_lay_here(const JobRequest& request) {
   return !request.home->merges_results() || request.home->is_remote;
 }
@@ -48,7 +48,7 @@ void RestoredJobs::note_own_runs(Effects& out) {
   }
 }
 
-// A host can read the job's inputs and write its results, so its own claim to be the host needs other evidence.
+// Whether to believe a site that says it hosts the run. It would get to read the job's inputs and write its results.
 bool RestoredJobs::is_credible(const ToldRun& told, const JobRecord& job) const {
   if (told.host == self_ || job.former->is_hearsay) return true;
   if (witnessed_.contains({told.run, told.host}) || known_.was_awarded(told.run, told.host)) return true;
@@ -85,8 +85,8 @@ void RestoredJobs::follow_runs(Now now, Effects& out) {
   }
 }
 
-// Asks the host for the run's state, since the former daemon may have acknowledged its end. The question is a Revoke
-// `if_not_started`, which would return a queued run. So a run that may still be queued is not asked about.
+// Makes the host send the run's state again, since the daemon before the restore may have acknowledged the run's end. A
+// Revoke with `if_not_started` does that. It would also take back a queued run, so those runs are skipped.
 void RestoredJobs::ask_for_state(const JobRecord& job, Effects& out) const {
   const auto* followed = std::get_if<Delegated>(&job.state);
   if (followed == nullptr) return;
@@ -101,7 +101,7 @@ void RestoredJobs::ask_for_state(const JobRecord& job, Effects& out) const {
                                                      .wants_outputs = results_lay_here(*job.request)}});
 }
 
-// Call it when the followed run is over and the job is to run again. Only traces of later runs count from then on.
+// Detaches a job from its old run once the job is pending again. From then on, only evidence of later runs matters.
 void RestoredJobs::leave_run(const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   auto& open = open_.at(id);

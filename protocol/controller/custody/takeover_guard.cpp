@@ -9,7 +9,7 @@
 
 namespace hansa {
 
-// Only entries for this store count: a backup also has the listeners of the store that it was copied from.
+// Skips entries of other stores: a backup also lists the peers that accepted the site from which it was copied.
 void TakeoverGuard::restore(const std::map<std::string, std::string>& documents) {
   for (const auto& [name, store] : documents) {
     if (name.starts_with(documents::listeners) && store == to_hex(store_))
@@ -29,10 +29,10 @@ void TakeoverGuard::hear(Now now, const SiteName& from, const CustodyReport& m, 
   if (refusers_.insert(from).second)
     out.persist.emplace_back(PutDocument{std::string(documents::refusers) + from.value, to_hex(store_)});
   if (!first_refusal_) first_refusal_ = now.instant;
-  // This site measures the wait too, so that a peer that lies can't decide before the others have answered.
+  // Also time the original's survival by our own clock, or a lying peer could stop this site before others answer.
   if (!m.original_lives || now.instant - *first_refusal_ < DaemonWatch::silence) return;
   witnesses_.insert(from);
-  // A refuser of an older release never becomes a witness. But if the original were dead, it would listen by now.
+  // Older releases never report `original_lives`. After a long refusal, one peer's report is therefore enough.
   const bool has_waited_long = now.instant - *first_refusal_ >= 3 * DaemonWatch::silence;
   const auto needed = has_waited_long ? 1 : std::min<std::size_t>(2, refusers_.size());
   if (witnesses_.size() > listeners_.size() && witnesses_.size() >= needed)
@@ -45,15 +45,15 @@ void TakeoverGuard::drop_refusal(const SiteName& peer, Effects& out) {
     out.persist.emplace_back(PutDocument{std::string(documents::refusers) + peer.value, {}});
 }
 
-// Peers also refuse at first when the original died just before the restore. One of them may then go down before it
-// listens, so a mere refusal counts only while fewer peers listen than refuse.
+// Peers also refuse a restored site for a while if its original has just died, and one may go down before it accepts.
+// So refusals without proof of a live original block jobs only while they outnumber the peers that have accepted.
 Reason TakeoverGuard::objection() const {
   if (!witnesses_.empty()) return {ReasonCode::original_runs, {{"peer", witnesses_.begin()->value}}};
   if (refusers_.size() <= listeners_.size()) return {};
   return {ReasonCode::original_may_run, {{"peer", refusers_.begin()->value}}};
 }
 
-// The copy stops without a wait, because it would take over the fence as soon as the original stopped.
+// The backend says that the original controls the runs. Stop at once, or this copy would seize them at its next stop.
 void TakeoverGuard::fenced_out(Now now, Effects& out) {
   if (listeners_.empty()) hold(now, "the original of this site is still in charge of its runs", out);
 }

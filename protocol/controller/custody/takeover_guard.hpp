@@ -1,9 +1,9 @@
 // TakeoverGuard: stops a restored site whose original still runs.
 //
-// Problem: a copy that goes on waiting takes the site over when the original next stops, perhaps weeks later, with a
-// journal that is weeks old. Idea: once peers or the fence show that the original lives, the copy notes that in its
-// journal and stops. The daemon refuses to start with that note, and only an operator removes it. From the
-// first refusal until that is decided, the copy takes no jobs, since the original would never learn of them.
+// Problem: a restored copy that keeps waiting takes the site over when the original next stops, perhaps weeks later,
+// with an outdated journal. Idea: once peers or the backend show that the original lives, the copy notes that in its
+// journal and stops. The daemon refuses to start until an operator removes the note. While peers refuse the copy, it
+// takes no jobs, since the original would never learn of them.
 //
 // Invariant: no single peer can stop a site that any peer has listened to. Contract:
 // docs/contributors/protocol/04-handoff.md, "Two daemons of one site".
@@ -23,13 +23,13 @@ class TakeoverGuard {
   explicit TakeoverGuard(const StoreId& store) : store_(store) {}
   void restore(const std::map<std::string, std::string>& documents);
 
-  // Call these only for a restored site that still waits for answers (H49).
+  // Both report evidence that the original daemon lives. Call them only while a restored site awaits answers (H49).
   void hear(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void fenced_out(Now now, Effects& out);
-  // An operator has declared the peer dead, so its refusal counts no more.
+  // Forgets that this peer refused the restored site. Call it when an operator has declared the peer dead.
   void excuse(const SiteName& peer, Effects& out) { drop_refusal(peer, out); }
 
-  // Why this site takes no jobs; empty while no peer reports its original.
+  // Returns why this restored site takes no jobs: peers say that its original may still run. Empty if it may take jobs.
   Reason objection() const;
 
  private:
@@ -37,9 +37,9 @@ class TakeoverGuard {
   void hold(Now now, const std::string& evidence, Effects& out);
 
   StoreId store_;
-  std::set<SiteName> listeners_;  // the peers that have listened to this store, also before a restart
-  std::set<SiteName> refusers_;   // the peers that have refused it instead, also before a restart
-  std::set<SiteName> witnesses_;  // the refusers that still heard the original after the wait
+  std::set<SiteName> listeners_;  // the peers that have accepted this restored site; kept in the journal
+  std::set<SiteName> refusers_;   // the peers that refuse it in favour of the original; kept in the journal
+  std::set<SiteName> witnesses_;  // the refusers that still hear the original after DaemonWatch::silence
   std::optional<Instant> first_refusal_;
   bool is_held_ = false;
 };

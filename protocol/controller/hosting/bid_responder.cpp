@@ -16,7 +16,7 @@
 namespace hansa {
 namespace {
 
-// A bid has only one size and one speed. They are set so that size ÷ speed is the time to fetch and copy to each node.
+// Adds the copying of volumes to each node. A bid has one size and one speed, so size ÷ speed gives the total time.
 VolumeEstimate with_copies(VolumeEstimate fetch, const std::vector<Volume>& volumes, std::uint32_t nodes,
                            std::uint64_t copy_speed) {
   std::uint64_t copied = 0;
@@ -147,7 +147,7 @@ std::optional<Reason> BidResponder::keep_within_credit(const SiteName& from, Bid
   return billing_.credit.refuse(from, bid.terms->most());
 }
 
-// Leases work only up to lease_nodes_max nodes. A request in PFLOPS, or one that is spread, may take any number.
+// Whether the backend can enforce a lease on this job's nodes. A request in PFLOPS may exceed lease_nodes_max.
 bool BidResponder::can_hold_lease(const JobRequest& request) const {
   if (!abilities_.holds_leases || abilities_.lease_nodes_max == ~0u) return abilities_.holds_leases;
   const auto& pools = planner_.pools();
@@ -157,7 +157,7 @@ bool BidResponder::can_hold_lease(const JobRequest& request) const {
          });
 }
 
-// Terms are also sent to report energy: with terms the run gets a charge that both sites keep, which has its energy.
+// A free run's bid also carries terms if it uses energy: only a run with terms gets a charge, which records the energy.
 static Bid bid_of(const PoolOffer& offer, const JobRequest& request, std::vector<BidId> ids) {
   const bool has_terms = offer.terms.involves_money() || offer.terms.loan.exists() || offer.energy_per_hour.kwh > 0 ||
                          request.wishes.tells_pools_apart() || !offer.terms.rental.empty();
@@ -193,7 +193,7 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   }
 }
 
-// Whether the policy allows another bid in this pool. Each bid counts against the shares of guests.
+// Whether the policy allows one more bid in this pool, given that open bids count towards its limits for guests.
 bool BidResponder::takes_more(const PoolOffers& offers, const std::string& pool) const {
   if (!policy_.in_force()) return true;
   const auto left = policy_.terms_for(offers.now, offers.origin, offers.request).pools;

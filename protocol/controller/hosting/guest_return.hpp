@@ -1,4 +1,4 @@
-// When this host gives waiting jobs of other sites back. Jobs that have started keep running.
+// Functions that give waiting jobs of other sites back to their origins. Jobs that have started keep running.
 #pragma once
 
 #include <string>

@@ -64,7 +64,7 @@ class MaintenancePlanner final : public Planner {
   std::unique_ptr<Planner> clone() const override { return std::make_unique<MaintenancePlanner>(*this); }
 
  private:
-  // The first time from `start` on at which a run with this limit reaches into no window.
+  // Returns the first time from `start` on at which a run with this time limit would overlap no maintenance window.
   Instant first_gap(Instant start, Duration limit) const;
   bool collides(Instant start, Duration limit) const { return first_gap(start, limit) != start; }
   bool collides(const RunKey& run, Instant start) const;

@@ -12,10 +12,10 @@
 namespace hansa {
 namespace {
 
-// These limit the search for a better hour: a peer chooses its range, and each hour tried costs a pass over the rules.
+// Limits on the search for a cheaper start: a peer chooses how far ahead, and each try evaluates all price rules.
 constexpr Duration deferral_max = std::chrono::days(14);
 constexpr std::size_t hours_tried_max = 512;
-// Prices are listed beyond the latest expected end, for a run that starts later still.
+// An offer lists hourly prices this far beyond the run's latest expected end, in case the run starts late.
 constexpr Duration listed_beyond_end = std::chrono::days(3);
 constexpr Duration listed_max = std::chrono::days(64);
 
@@ -56,7 +56,7 @@ double PoolOffers::mean_price(const Pool& pool, Duration starts_in, Duration len
                         : policy.guest_price(now, origin, request, pool, starts_in, length);
 }
 
-// After the last step, the offer's own price holds. That step is at a price change, so equal jobs have equal terms.
+// The price list ends at a price change, not at a time relative to now, so that equal jobs get identical terms.
 PoolOffer PoolOffers::with_hours(PoolOffer offer, Duration first, Duration last) const {
   if (!by_hour) return offer;
   const auto limit = std::clamp(request.resources.time_limit, Duration{0}, listed_max);
@@ -76,7 +76,7 @@ PoolOffer PoolOffers::with_hours(PoolOffer offer, Duration first, Duration last)
   return offer;
 }
 
-// The prices cover any start from now to 1.25 × the wait: jobs ahead may end at once, or shorter jobs may overtake.
+// Makes the offer for this estimate. Its prices cover any start up to 1.25 × the expected wait, as the queue may shift.
 PoolOffer PoolOffers::at(const Estimate& estimate) const {
   const auto wait = std::clamp(estimate.start - now.instant, Duration{0}, listed_max);
   return with_hours(at_one_price(estimate), {}, wait + wait / 4);
@@ -100,8 +100,8 @@ PoolOffer PoolOffers::at_one_price(const Estimate& estimate) const {
           .terms = std::move(terms)};
 }
 
-// An average over the run is lowest where the run begins or ends at a change, or at the last possible start. The queue
-// may be as long then as it is now, so its wait is kept in reserve.
+// The mean price is lowest when the run begins or ends at a price change, or starts as late as allowed, so only those
+// starts are tried. The latest start leaves time for a wait in the queue as long as the present one.
 std::optional<PoolOffer> PoolOffers::at_best_hour(const Estimate& estimate, Duration defer_max) const {
   const auto limit = request.resources.time_limit;
   const auto wait = std::max(Duration{0}, estimate.start - now.instant);
@@ -121,7 +121,7 @@ std::optional<PoolOffer> PoolOffers::at_best_hour(const Estimate& estimate, Dura
   std::optional<PoolOffer> best;
   const auto queued = at_one_price(estimate);
   auto lowest = figures_by_wish(queued, request);
-  // Staying in the queue is cheap only if the jobs ahead use all their time. If a start now costs more, defer instead.
+  // If the job is cheap only thanks to its expected wait, defer it explicitly: the jobs ahead may end early.
   if (by_hour && amount_of(mean_price(*queued.pool, {}, limit)) > lowest.second) best = queued;
   auto later = estimate;
   std::size_t tried = 0;

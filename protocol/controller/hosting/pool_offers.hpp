@@ -13,13 +13,13 @@ namespace hansa {
 struct PoolOffer {
   const Pool* pool = nullptr;
   Duration starts_in{0};
-  double tflops = 0;  // this and the next two are for the whole shape
+  double tflops = 0;  // speed, price and energy are totals for all of the job's nodes
   double price_per_hour = 0;
   Energy energy_per_hour;
   Terms terms;
 };
 
-// Makes the offers for one job within one step. All that it refers to must outlive it.
+// Computes this site's offers for one job at one moment. The referenced objects must outlive it.
 struct PoolOffers {
   const BillingOptions& site;
   const SitePolicy& policy;
@@ -31,7 +31,7 @@ struct PoolOffers {
 
   // The names of the pools among `only` that could hold the job.
   PoolNames fitting(const PoolNames& only) const;
-  // Returns `waiting`, or a sooner start in one of these pools if lent runs can be preempted for it.
+  // Returns the estimate `waiting`, or a sooner one if preempting lent runs would make room in a pool among `only`.
   std::optional<Estimate> or_by_reclaiming(std::optional<Estimate> waiting, Planner& planner,
                                            const PoolNames& only) const;
   PoolOffer at(const Estimate& estimate) const;

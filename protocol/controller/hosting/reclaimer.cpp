@@ -8,7 +8,7 @@
 namespace hansa {
 namespace {
 
-// The prefix of a fact. It is followed by a pool's name, and holds the time until which that pool lends nothing.
+// The journal's fact "reclaimed/POOL" holds the time until which that pool lends nothing.
 constexpr std::string_view reclaim_fact = "reclaimed/";
 
 WallTime wall_time_at(Now now, Instant at) {

@@ -29,7 +29,7 @@ class Reclaimer {
   // Sends the notices that are due. Call it after Planner::starts().
   void give_notices(Now now, Effects& out);
 
-  // Schedules a lent run's notice so that it is gone by `gone_by`, but never within its least run. This is not stored.
+  // Schedules a lent run's notice so that the run is gone by `gone_by`, if its least run allows. A restart forgets it.
   void vacate(const RunKey& key, Instant gone_by, const Reason& why);
   // `hansa reclaim`: all lent runs leave, and nothing is lent for `pause` after that. A `pause` of 0 resumes lending.
   ApiReply order(Now now, const std::string& pool_name, Duration pause, Effects& out);
@@ -59,7 +59,7 @@ class Reclaimer {
   Timers<RunKey> notices_;
   std::map<std::string, Instant> ordered_;  // pools that an operator has reclaimed, and until when
   std::set<std::string> wanted_;            // pools for which the batch system's own users wait
-  std::set<std::string> seen_;              // the pools that existed at the batch system's last report
+  std::set<std::string> seen_;              // the pools at the last report, to recognise new ones
   bool has_resumed_ = false;
 };
 

@@ -148,7 +148,7 @@ std::vector<StartDecision> RentalPlanner::starts(Instant now) {
   return out;
 }
 
-// Returns false if a run's turn came too late for the rental, which frees its units. RentalService returns that run.
+// Adds this rental's starts. Returns false if it dropped a run for lack of time; RentalService sends that run home.
 bool RentalPlanner::add_starts(Queue& queue, Instant now, std::vector<StartDecision>& out) {
   bool are_in_time = true;
   for (auto& decision : queue.planner->starts(now)) {

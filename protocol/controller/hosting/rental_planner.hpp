@@ -68,7 +68,7 @@ class RentalPlanner final : public Planner {
   std::unique_ptr<Planner> blank_;
   std::unique_ptr<Planner> site_;
   std::map<std::string, Queue> queues_;
-  std::map<RunKey, Shared<JobRequest>> requests_;  // of runs that were queued while there are rentals
+  std::map<RunKey, Shared<JobRequest>> requests_;  // the requests of runs that were queued while any rental existed
   std::shared_ptr<const LoadReported> load_;
 };
 

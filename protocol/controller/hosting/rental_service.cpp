@@ -19,7 +19,7 @@ Instant RentalService::instant_at(WallTime time) const {
   return clocks_.instant + std::chrono::milliseconds(time.unix_ms - clocks_.wall.unix_ms);
 }
 
-// A run may come to wait after its rental has ended: by a late award, or when it is found after a restart.
+// Schedules a check of the rentals: a late award or a restart may queue a run whose rental has already ended.
 void RentalService::runs_changed(Now now, const std::vector<Host::Change>& changes) {
   const auto is_rented = [this](const Host::Change& change) {
     const auto* run = host_.find(change.run);
@@ -36,7 +36,7 @@ bool RentalService::has_news(Now now) {
   nodes.load = planner_.load();
   const bool contracts_changed = changes_ != billing_.rentals.changes();
   const bool clock_was_set = std::chrono::abs(instant_at(now.wall) - now.instant) > std::chrono::seconds(1);
-  // Also look if the clock was set, because it may have gone back into a rental that was over.
+  // A change of the wall clock also needs a check, because the clock may have gone back into a rental that was over.
   if (!look_at_ && !contracts_changed && !(clock_was_set && changes_ > 0)) return false;
   if (clock_was_set) clocks_ = now;
   std::size_t ready = billing_.recovery.is_complete() ? 1 : 0;
@@ -65,7 +65,7 @@ void RentalService::plan(Now now) {
     const auto& pool = rental.offer().day.pool;
     const auto nodes = billing_.rented_nodes.of(now.wall, rental);
     const auto from = instant_at(rental.offer().from);
-    // A node that a newer rental has taken is not open to others before that one begins.
+    // If a newer rental has taken over some of these nodes, keep them closed too, so no other job gets them in between.
     const auto& promised = nodes.size() < rental.offer().nodes.size() ? rental.offer().nodes : nodes;
     closed.push_back({pool, promised, from - rental_margin, instant_at(billing::end_of(rental.contract))});
     if (billing::is_binding(rental.contract))
@@ -73,7 +73,7 @@ void RentalService::plan(Now now) {
   }
   if (billing_.rented_nodes.are_kept_by_planner()) planner_.close_nodes(closed);
   const bool is_new = planner_.set_rentals(rented, now.instant);
-  // An offer's nodes were chosen by the started runs alone, so a run that is about to start may be in the way.
+  // Nodes are rented out without regard to runs that are about to start, so those runs must be planned again.
   if (std::exchange(closed_, closed) != closed || is_new) queue_.undo_pending_starts();
   if (is_new) queue_.put_waiting(now);
   for (auto run = host_.runs().begin(); is_new && run != host_.runs().end(); ++run) {
@@ -82,7 +82,7 @@ void RentalService::plan(Now now) {
   }
 }
 
-// Lent runs leave before a rental begins on their nodes, and the renter's own before it ends.
+// Schedules notices, so that lent runs leave nodes before a rental begins, and a renter's lent runs before it ends.
 void RentalService::clear_nodes(Now now) {
   for (const auto& pool : planner_.pools()) {
     const auto runs = billing_.rented_nodes.runs_in(now.wall, pool.name);

@@ -1,7 +1,7 @@
 // RentalService: makes a host's queues and runs follow its rentals.
 //
-// Rentals go by the wall clock, and planners by instants. So it looks at all of them again whenever a contract changes,
-// a day ends or the clock is set, and a second after runs have changed.
+// Rentals are in wall-clock time, and planners use the monotonic clock. So all rentals are converted again whenever a
+// contract changes, a day ends or the clock is set, and a second after runs have changed.
 #pragma once
 
 #include "protocol/controller/hosting/reclaimer.hpp"
@@ -19,7 +19,7 @@ class RentalService {
   RentalService(const BackendAbilities& abilities, const SiteCondition& condition, RentalPlanner& planner,
                 RunQueue& queue, Reclaimer& reclaimer, Host& host, Billing& billing);
 
-  // Call it before the planner starts any run.
+  // Applies changed rentals to the planner, the queue and lent runs. Call it before the planner starts any run.
   void follow(Now now, Effects& out);
   void runs_changed(Now now, const std::vector<Host::Change>& changes);
   std::optional<Instant> deadline() const { return look_at_; }
@@ -41,7 +41,7 @@ class RentalService {
   Now clocks_{};  // both clocks, read at one moment, so that a wall time always maps to the same instant
   std::uint64_t changes_ = 0;
   std::size_t peers_ready_ = 0;
-  std::optional<Instant> look_at_;  // nothing: no rental is open
+  std::optional<Instant> look_at_;  // when the rentals are checked next; unset if no rental is open
   std::vector<ClosedNodes> closed_;
 };
 

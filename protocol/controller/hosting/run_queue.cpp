@@ -8,7 +8,7 @@ void RunQueue::follow(Now now, const std::vector<Host::Change>& changes) {
   for (const auto& change : changes) {
     if (follow(now, change)) kept.insert(*change.bid);
   }
-  // Release the units of dead bids, except those that have just passed to a run.
+  // Release the units of expired or used bids, except for bids whose units a run has just taken over.
   for (const auto& bid : host_.bidder().take_dead()) {
     if (kept.contains(bid)) continue;
     planner_.release(bid);
@@ -63,7 +63,7 @@ bool RunQueue::follow(Now now, const Host::Change& change) {
     looks_.clear(change.run);
     planner_.remove(change.run);
     policy_.gone(change.run);
-    // An own job that had to wait for this run's end may be placed at home again.
+    // A job of this site is not placed here while its earlier run is alive. That run is over now, so try again.
     if (change.run.job.store == store_ && origin_.is_placeable(change.run.job)) origin_.look_again(change.run.job);
   }
   return false;
@@ -112,7 +112,7 @@ void RunQueue::put(Now now, const Host::Run& run) {
 
 // Only completed and timed-out runs count: a crash or a cancellation says nothing of how long the work takes.
 void RunQueue::learn_from(const RunRecord& run) {
-  if (run.request->reclaimable.wished) return;  // it may have resumed from a checkpoint
+  if (run.request->reclaimable.wished) return;  // a resumed run's time covers only a part of the work
   const auto& outcome = *run.outcome;
   const bool counts = outcome.state == FinalState::completed || outcome.state == FinalState::timeout;
   if (counts && outcome.usage.elapsed > Duration{0}) planner_.learn_run_time(*run.request, outcome.usage.elapsed);
@@ -124,14 +124,13 @@ void RunQueue::recall_run_times() {
 
 static constexpr Duration estimate_looked_at_every = std::chrono::minutes(1);
 
-// When to check an estimate next: less often for a distant start, and on whole minutes, so that one tick serves many.
+// Returns when to recheck an expected start: later for a distant one, and on a whole minute, so that checks coincide.
 static Instant next_look(Instant now, Instant start) {
   const auto pause = std::clamp<Duration>((start - now) / 16, estimate_looked_at_every, std::chrono::hours(1));
   return std::chrono::floor<std::chrono::minutes>(now + pause);
 }
 
-// Nobody answers a Progress, and one can get lost while the link stays up, as when the transport changes connections.
-// So it is repeated, more rarely as its phase grows older (H6a).
+// Returns when to resend a Progress, which is not acknowledged and may get lost (H6a). The pause grows with time.
 static Instant next_repetition(Instant now, const Progress& progress) {
   return now + std::clamp<Duration>(4 * progress.since, std::chrono::seconds(10), std::chrono::hours(1));
 }

@@ -35,7 +35,7 @@ class RunQueue {
   // Counts the guests' use again, after the policy has changed.
   void count_guests(Now now);
   void put_waiting(Now now);
-  // Runs that still wait for their folder give their units back, and queue again once they have the folder.
+  // Takes back the units of runs that were chosen to start, but whose job folder is not ready yet. They queue again.
   void undo_pending_starts();
   // At the daemon's start, teaches the planner the run times of the runs in the journal.
   void recall_run_times();
@@ -62,8 +62,8 @@ class RunQueue {
   Origin& origin_;
   SitePolicy& policy_;
   std::set<RunKey> occupying_;  // runs that the planner counts as started
-  std::set<RunKey> freed_;      // of those, the ones that have given their units back
-  // Runs that start on these units once they have their folder. A run without units queues again instead.
+  std::set<RunKey> freed_;      // the runs in `occupying_` that have given their units back
+  // Runs whose job folder is being made, with the units on which each then starts. Without units, it queues again.
   std::map<RunKey, std::optional<Allocation>> getting_folders_;
   std::set<RunKey> got_folders_;
   std::map<RunKey, Instant> told_starts_;

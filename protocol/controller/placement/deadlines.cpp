@@ -24,7 +24,7 @@ void Deadlines::follow(Now now, const JobId& id, const Origin::Job* job, Effects
   remove(now, *job, out);
 }
 
-// The job's host may have just started it. So the job is first taken back, and cancelled only when it is pending again.
+// Cancels a job that has missed its latest start. A delegated job is taken back first, as its host may have started it.
 void Deadlines::remove(Now now, const Origin::Job& job, Effects& out) {
   const auto id = job.record.id;
   if (std::holds_alternative<Delegated>(job.record.state)) return origin_.move(now, id, out);
@@ -39,7 +39,7 @@ void Deadlines::defer_until(const JobId& id, Instant until) {
   timers_.set(id, until);
 }
 
-// The job waits until a second after the better hour begins, so that the new price holds by the host's clock too.
+// Puts off a job until a cheaper or greener hour, plus a second, so that the new price holds by the host's clock too.
 void Deadlines::defer(Now now, const Verdict& verdict, const Money& cost) {
   using std::chrono::hours, std::chrono::minutes;
   const auto wait = std::max(Duration{0}, verdict.promise.start - now.instant) + std::chrono::seconds(1);

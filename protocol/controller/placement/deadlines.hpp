@@ -26,7 +26,7 @@ class Deadlines {
   void follow(Now now, const JobId& id, const Origin::Job* job, Effects& out);
   void defer(Now now, const Verdict& verdict, const Money& cost);
   bool is_deferred(Now now, const Origin::Job& job);
-  // Ends all waits for a better hour, because prices may have changed.
+  // Wakes all jobs that wait for a cheaper or greener hour, because prices may have changed.
   void end_deferrals() { deferred_.clear(); }
 
   std::vector<JobId> take_due(Instant now) { return timers_.take_due(now); }

@@ -41,7 +41,7 @@ void Eligibility::add_one_label_of(JobRequest& request, const std::vector<std::s
   }
 }
 
-// The default is cut to the pool's maximum, since the user has not asked for it.
+// A default above the pool's maximum is lowered to it, so that no job is refused for a limit that its user never set.
 Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   const auto& resources = request.resources;
   const auto limit_in = [&](const Pool& pool) {
@@ -60,7 +60,7 @@ Duration Eligibility::usual_time_limit(const JobRequest& request) const {
   return resources.time_limit;
 }
 
-// Only a job that could run here gets a home node. Organisations' jobs are guests everywhere, so they never do.
+// Records the size of a node here, from which hosts derive the job's default memory. Organisations' jobs get none.
 void Eligibility::settle_memory(Shared<JobRequest>& request) const {
   if (request->resources.per_node.memory_mib > 0) return;
   const bool is_of_organisation = is_platform_user(request->user);
@@ -117,8 +117,8 @@ Reason Eligibility::reason_against(const JobRequest& request, const SiteName& si
   return {peers_.knows(site) ? ReasonCode::pools_unknown : ReasonCode::site_unknown, {{"site", site.value}}};
 }
 
-// The reasons against the sites that the job names. If it names none: against this site, against the others as a whole,
-// and against one that lacks only an ability, a driver, larger accelerators or a longer time limit.
+// Returns why each site that the job names cannot run it. If it names none, the reasons cover this site, the others as
+// a whole, and one near miss: a site that lacks only an ability, a driver, larger accelerators or a longer time limit.
 std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) const {
   const auto& named = request.wishes.sites;
   if (named.empty()) {

@@ -24,11 +24,11 @@ class Eligibility {
 
   std::optional<Reason> why_not_here(const JobRequest& request) const;
   bool fits_somewhere(const JobRequest& request) const;
-  // Restricts the request to the sites that have what its script needs. A need that no fitting site meets is ignored; a
-  // missing module is ignored only if the user sends the job away.
+  // Restricts the request to the sites that have what its script needs. A need that no fitting site meets is ignored. A
+  // missing environment module is ignored only if the user insists that the job runs at another site.
   Shared<JobRequest> narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const;
-  // For a new job that passes its files on to its next run. Returns a warning that names the older sites, without that
-  // ability, at which it may run. If there are none, the job is also kept from older sites that join later.
+  // Call it for a new job whose runs pass files on to the next run, which older releases cannot do. Returns a warning
+  // that names such older sites if the job may run at any. Else it keeps the job from older sites that join later.
   Reason settle_handing_on(Shared<JobRequest>& request) const;
   // For a new job without --mem: records in the request how much memory it would get at this site.
   void settle_memory(Shared<JobRequest>& request) const;
@@ -39,7 +39,7 @@ class Eligibility {
   Duration usual_time_limit(const JobRequest& request) const;
   // Refuses a request that no site could ever meet, once this site has heard its peers or waited long enough.
   std::optional<Error> refuse(Now now, const JobRequest& request) const;
-  // Like refuse(), and also checks the script's needs: its architecture, and its home if the submitter is strict.
+  // Like refuse(), but with the script's needs. With `needs.strict`, it also refuses a job whose needs no site meets.
   std::optional<Error> refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const;
   // The request as it applies to a run in this pool of this site: one variant, and only the volumes that it needs.
   Shared<JobRequest> as_run_here(const Shared<JobRequest>& request, const std::string& pool_name) const;

@@ -51,14 +51,14 @@ std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const S
   return sites;
 }
 
-// A job that fits only a pool of another architecture at its own site runs there, as under Slurm: it may compile first.
+// If the script's programs rule out every site, a job that names a pool here stays here: it may recompile them first.
 void Eligibility::keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const {
   if (needs.architectures.empty()) return;
   auto kept = request;
   auto& allowed = kept.resources.architectures;
   if (allowed.empty()) allowed = needs.architectures;
   std::erase_if(allowed, [&](const auto& name) { return std::ranges::count(needs.architectures, name) == 0; });
-  if (allowed.empty()) return;  // a conflict: the choice of the image or the user wins
+  if (allowed.empty()) return;  // the request names other architectures, and overrules the script
   if (!fits_somewhere(kept) && !why_not_here(request) && !request.resources.pools.empty()) {
     request.wishes.sites = {options_.site};
   } else {
@@ -66,12 +66,12 @@ void Eligibility::keep_to_architectures(JobRequest& request, const ScriptNeeds& 
   }
 }
 
-// A site that declares the environment's folders has it already, and would not mount a copy over it.
+// Drops the copy of the job's software environment if another site has those folders on a shared file system.
 void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& needs) const {
   auto shared = needs;
   for (const auto& volume : request.volumes) {
     if (volume.kind != VolumeKind::environment) continue;
-    if (path_is_within(volume.mount, request.home->folder)) return;  // the job's folder would hide it
+    if (path_is_within(volume.mount, request.home->folder)) return;  // the copy of the job's folder would hide it
     shared.paths.push_back(volume.mount);
   }
   if (shared.paths.size() == needs.paths.size()) return;
@@ -82,11 +82,11 @@ void Eligibility::prefer_shared_environment(JobRequest& request, ScriptNeeds& ne
   needs = std::move(shared);
 }
 
-// Requires the host labels that the job needs. Returns false if it has to do without them, and without its environment.
+// Adds the host labels that the script needs. If no site would be left, it drops the environment and returns false.
 bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const {
   if (needs.host_labels.empty()) return true;
   auto kept = request;
-  // Put these first: a host is explained by its first missing label, and the text for a later one would mislead.
+  // Put the new labels first: a user is told only the first label that a host lacks, and these explain the most.
   kept.wishes.host_labels.insert(kept.wishes.host_labels.begin(), needs.host_labels.begin(), needs.host_labels.end());
   auto lighter = without_environment(request);
   const bool can_stay = needs.travel != TravelWish::always && !why_not_here(kept);
@@ -95,7 +95,7 @@ bool Eligibility::keep_to_able_hosts(JobRequest& request, const ScriptNeeds& nee
   return is_kept;
 }
 
-// Keeps the job to sites with its modules; this site may have unannounced ones. False if it may start without one.
+// Restricts the job to sites with its environment modules. Returns false if it may start where one is missing.
 bool Eligibility::keep_near_modules(JobRequest& request, const ScriptNeeds& needs, bool is_overruled) const {
   if (needs.modules.empty()) return true;
   auto kept = request;

@@ -33,19 +33,19 @@ class HomeOffers {
         market_(market),
         planner_(planner) {}
 
-  // The offer that the job would take, among those that are not deferred to a better hour.
+  // Returns this site's best offer for the job, leaving out offers for a later, cheaper or greener hour.
   std::optional<HomeOffer> offer(Now now, const JobRequest& request);
-  // Returns offer() first, then the offers of other pools and better hours. A job that may use any pool gets those
-  // others only with `all`.
+  // Returns offer() first, then the offers of other pools and later hours. For a job with no preference among pools,
+  // the other pools' offers are included only if `all` is set.
   std::vector<HomeOffer> offers(Now now, const JobRequest& request, bool all = false);
-  // What a run that waits here has agreed to, and when it is expected to start.
+  // Returns the agreed terms and the expected start of a run that waits here, in the form of an offer.
   std::optional<HomeOffer> offer_of(Now now, const RunRecord& run);
   bool is_full() const { return planner_.is_full(); }
 
   void pass_over(Now now, const JobId& job);
   bool is_passed_over(Now now, const JobId& job) const;
   void forget(const JobId& job);
-  // The jobs whose pause is over, so that this site's queue may take them again.
+  // Returns the jobs that this site gave back and whose backoff has ended, so that its queue may take them again.
   std::vector<JobId> take_due(Instant now) { return again_.take_due(now); }
   std::optional<Instant> deadline() const { return again_.next(); }
 

@@ -20,7 +20,7 @@ class OwnLoad {
   // The arguments that are passed by reference must outlive this object.
   OwnLoad(const Planner& planner, const Origin& origin) : planner_(planner), origin_(origin) {}
 
-  // Call it when a job has changed or is gone. Returns the load, with the job, when it entered its present queue.
+  // Updates the count for a changed or removed job. Returns the load in percent at the time when the job was queued.
   std::uint32_t follow(const JobId& id);
   // The load with one more job, in percent. 0 when no pool of this site could hold the job.
   std::uint32_t percent_with(const JobRequest& request) const;
@@ -35,7 +35,7 @@ class OwnLoad {
 
   const Planner& planner_;
   const Origin& origin_;
-  absl::btree_map<std::pair<std::uint64_t, std::int32_t>, Part> parts_;  // by number and task; all share one store
+  absl::btree_map<std::pair<std::uint64_t, std::int32_t>, Part> parts_;  // by job number and task
   std::uint64_t accelerators_ = 0;
   std::uint64_t cores_ = 0;
 };

@@ -18,7 +18,7 @@ Reason policy_against(const Explanation& explanation) {
   return first;
 }
 
-// Whether the last host could not start the job. That reason tells the user more than "no site has room", so it stays.
+// Whether the last host could not start the job. That reason is then kept, as it says more than "no site has room".
 bool failed_at_last_host(const JobRecord& record) {
   const auto& last = *record.reason.coded;
   const auto code = last.code == ReasonCode::returned ? last.within("why").code : ReasonCode::none;
@@ -49,7 +49,7 @@ void Placer::job_changed(Now now, const JobId& id, const Origin::Job* job, Effec
   }
 }
 
-// A job that waits in a queue stays on the market, here or elsewhere.
+// Keeps a job that waits in a queue, here or at another site, on the market, so that it can move to a better offer.
 void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated& delegated, Effects& out) {
   const auto& id = job.record.id;
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
@@ -96,11 +96,11 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
     const auto held = moves_.extract(move);
     return award(now, id, held.mapped().target, held.mapped().promise, out);
   }
-  drop_move(id, out);  // the bid is too old by now
+  drop_move(id, out);  // a bid that was kept for a move is expired or unaffordable by now
   if (deadlines_.is_deferred(now, *origin_.find(id)) || !billing_.funding.may_ask(now, id)) return market_.remove(id);
   if (place_in_rental(now, origin_.find(id)->record)) return;
   auto request = origin_.find(id)->record.request;
-  if (origin_.awaits_folder_retry(id)) request.edit().wishes.sites = {options_.site};  // only in this copy
+  if (origin_.awaits_folder_retry(id)) request.edit().wishes.sites = {options_.site};  // folder unreadable: stay here
   auto offers = home_.is_passed_over(now, id) ? std::vector<HomeOffer>() : home_.offers(now, *request);
   if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
   std::erase_if(offers, [&](const HomeOffer& offer) { return !billing_.funding.covers(now, id, offer); });
@@ -110,7 +110,7 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   market_.place(now, {.job = id, .request = request, .home = home, .others = std::move(offers)});
 }
 
-// covers() is called for its side effect: it ends the wait for money that another, unaffordable offer has begun.
+// The result of covers() is not needed. The call ends the job's wait for money if the deferred offer is affordable.
 void Placer::defer(Now now, const Verdict& verdict) {
   if (!origin_.is_placeable(verdict.job)) return;
   const auto& request = *origin_.find(verdict.job)->record.request;
@@ -135,7 +135,7 @@ void Placer::go_home(Now now, const JobId& id, const HomeOffer& offer, Effects& 
                    billing_.funding.award(now, id, offer, out));
 }
 
-// The money is set aside in the award's commit.
+// Awards the job to another site, and sets its money aside in the same commit.
 void Placer::award(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out) {
   if (keeps_jobs_here_) return;
   const bool is_awarded = origin_.is_placeable(id);
@@ -186,7 +186,7 @@ void Placer::carry_out(Now now, const Verdict& verdict, Effects& out) {
   }
 }
 
-// Returns true while the job's award waits for its folder to be read, and when this call has just made that award.
+// Resumes an award that waited for the job's folder to be read. Returns false if the job must be placed as usual.
 bool Placer::follow_folder(Now now, const JobId& id, Effects& out) {
   if (!postponed_.contains(id)) return false;
   if (origin_.awaits_folder(id)) return true;
@@ -228,7 +228,7 @@ bool Placer::may_not_leave(Now now, const Verdict& verdict, Effects& out) {
 // Starts to move a waiting job to a better place. The job is taken back first, unless it has started meanwhile.
 void Placer::start_move(Now now, const JobId& id, const AwardTarget& target, const HomeOffer& promise, Effects& out) {
   drop_move(id, out);
-  // The bid expires after bid_hold: the host holds its units no longer, and its promise was for about now.
+  // Keep the bid only for bid_hold: after that the host frees its units, and its promised start no longer holds.
   moves_.emplace(id, Move{.target = target, .promise = promise, .until = now.instant + options_.bid_hold});
   const auto* job = origin_.find(id);
   if (job) promises_.moved(id, job->since);
@@ -272,7 +272,7 @@ bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, 
   if (!is_better || market_.is_too_dear(now.instant, request, *home, queue, aims)) return false;
   if (!billing_.funding.covers(now, id, *home)) return false;
   billing_.funding.move(now, id, *home, out);
-  // The job asks all sites again, so pass over an unreliable host: it might repeat the promise that it broke.
+  // The job goes back on the market, so skip an unreliable host for a while: it might again promise what it can't keep.
   if (!queue.site.empty() && total(queue).drawback >= Drawback::unreliable) market_.failed(now.instant, id, queue.site);
   called_home_ = id;
   called_home_until_ = now.instant + options_.bid_hold;
@@ -291,7 +291,7 @@ void Placer::drop_move(const JobId& id, Effects& out) {
 
 void Placer::note(const Verdict& verdict, Effects& out) {
   if (!verdict.explanation || !origin_.find(verdict.job)) return;
-  // The note would say that the job names only this site, which its user never did.
+  // Write no placement note while place() keeps the job here: the note would blame a site choice of the user.
   if (origin_.awaits_folder_retry(verdict.job)) return;
   if (noted_ != verdict.explanation) {
     noted_ = verdict.explanation;
@@ -301,7 +301,7 @@ void Placer::note(const Verdict& verdict, Effects& out) {
 }
 
 void Placer::load_changed(Now now) {
-  const JobRequest* hopeless = nullptr;  // the last request without an offer; equal jobs are adjacent, and skipped
+  const JobRequest* hopeless = nullptr;  // the last request that got no offer; the jobs that share it are skipped
   for (const auto& id : without_home_offer_) {
     const auto* job = origin_.find(id);
     if (!job || &*job->record.request == hopeless) continue;

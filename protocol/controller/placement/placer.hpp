@@ -46,15 +46,14 @@ class Placer {
 
   // Call it when a job has changed, or should be considered again. `job` is null when it is gone.
   void job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out);
-  // Carries out what the market decided.
   void hear_market(Now now, Effects& out);
   // Call it when units may have become free here. It takes back a job that waits elsewhere and could start here.
   void call_home(Now now, Effects& out);
   // Considers all pending jobs again, as after a site has opened or a policy has changed.
   void look_again_at_all();
-  // While this holds, no job is awarded to another site. Call look_again_at_all() afterwards.
+  // While `keeps` is true, no job is awarded to another site. Call look_again_at_all() after setting it to false.
   void keep_jobs_here(bool keeps) { keeps_jobs_here_ = keeps; }
-  // Call it after a report of the batch system: nodes that were down, or taken without a time limit, may be free again.
+  // Retries the jobs that got no offer here. Call it after each report of the batch system: nodes may be usable again.
   void load_changed(Now now);
   // Notes that a host has refused or returned the run. That host is not asked for this job again for a while.
   void not_kept(Now now, const SiteName& host, const RunKey& run);
@@ -101,7 +100,7 @@ class Placer {
   Host& host_;
   Billing& billing_;
   RentalChoice rentals_{membership_, eligibility_, billing_};
-  std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait for a folder, with their expiry
+  std::map<JobId, std::pair<Verdict, Instant>> postponed_;  // awards that wait until the job's folder is read
   std::set<JobId> without_home_offer_;                      // jobs that fit here, but got no offer from this site
   std::set<JobId> could_come_home_;                         // jobs that wait elsewhere, and could run here
   bool keeps_jobs_here_ = false;

@@ -6,7 +6,7 @@ namespace hansa {
 
 // Returns false if the job is to be placed like any other.
 bool Placer::place_in_rental(Now now, const JobRecord& job) {
-  if (origin_.awaits_folder_retry(job.id)) {  // rented nodes need a copy of the folder
+  if (origin_.awaits_folder_retry(job.id)) {  // the job's folder is unreadable, so it cannot travel to rented nodes
     market_.remove(job.id);
     return !job.request->home->rental.empty();
   }

@@ -42,7 +42,7 @@ class PromiseTracker {
   std::vector<JobId> take_overdue(Instant now, Hears hears_of) {
     return promises_.take_overdue(now, hears_of);
   }
-  // For a job that waits longer than its host promised: where it waits, and the start that is expected there by now.
+  // If the job has waited beyond its promised start, returns its host and the start that is now expected there.
   std::optional<HomeOffer> overdue(Instant now, const JobId& job) const { return promises_.overdue(now, job); }
   std::optional<HomeOffer> waiting(Instant now, const JobId& job) const { return promises_.waiting(now, job); }
 

@@ -1,4 +1,4 @@
-// What a job without a placement preference pays in another site's queue. Other offers are compared with that.
+// The price of a job that waits at another site, against which other offers are compared if the job has no preference.
 #pragma once
 
 #include "protocol/billing/billing.hpp"
@@ -7,7 +7,7 @@
 
 namespace hansa {
 
-// Adds the agreed price, since a restart forgets the bid. A rental counts only if the job's turn comes before its end.
+// Adds the agreed price to `queue`, as a restart forgets the bid. It drops a rental that ends before the job's start.
 inline std::optional<HomeOffer> with_agreed_terms(Now now, const Billing& billing, const JobRecord& job,
                                                   std::optional<HomeOffer> queue) {
   const auto& request = *job.request;

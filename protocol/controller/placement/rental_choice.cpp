@@ -49,7 +49,7 @@ void RentalChoice::asked(Now now, const JobRecord& job) {
   if (stages_.emplace(job.id, Stage::asking).second) timers_.set(job.id, now.instant + rental_asked_for);
 }
 
-// A job that left a rental's queue for a sooner start does not come back for this run.
+// Notes a job that leaves a rental's queue for a sooner start, so that choose() does not send it straight back.
 void RentalChoice::follow(const JobId& id, const JobRecord* job) {
   if (in_force_.empty() && stages_.empty()) return;
   const auto* delegated = job ? std::get_if<Delegated>(&job->state) : nullptr;

@@ -31,7 +31,7 @@ class RentalChoice {
   Choice choose(Now now, const JobId& id, const Shared<JobRequest>& request) const;
   bool is_in_rental(const JobRecord& job) const;
 
-  // Notes that the job is asking a rental for a bid. If no award follows, it looks elsewhere for a while.
+  // Notes that the job is asking a rental's host for a bid. If no award follows, choose() skips rentals for a while.
   void asked(Now now, const JobRecord& job);
   // Call it when a job has changed. `job` is null when it is gone.
   void follow(const JobId& id, const JobRecord* job);

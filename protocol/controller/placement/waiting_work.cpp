@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// Capacity planning needs to hear of an "h200" that no site has. Any other text that a user typed stays out of gossip.
+// Names a requested model that no site has. Only text that looks like a model, such as "h200", is gossiped as typed.
 std::string unknown_model(const std::string& word) {
   const auto model = in_lower_case(word);
   const bool looks_like_model = model.size() <= 24 && model.find_first_of("0123456789") != std::string::npos &&
@@ -86,7 +86,7 @@ bool WaitingWork::is_free_to_start(const JobRecord& record) const {
   return origin_.is_placeable(record.id) && record.reason.coded->code != ReasonCode::better_hour;
 }
 
-// The tasks that are still in their array wait for whatever the last task before them waits for.
+// If `task` is its array's last waiting task, returns how many tasks that are not split off yet could run as well.
 std::uint64_t WaitingWork::tasks_behind(const JobId& task) const {
   if (task.task == JobId::no_task) return 0;
   const auto next = unstarted_.upper_bound(task);

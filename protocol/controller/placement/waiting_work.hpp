@@ -1,9 +1,9 @@
-// WaitingWork: the units for which this origin's jobs wait, by model, for its digest.
+// WaitingWork: counts the units that this origin's waiting jobs ask for, by model. The site's digest announces them.
 //
 // Only the origin counts a job, so the federation counts it once, wherever it queues. A job that more machines would
 // not start is left out: it is held or throttled, or it waits for another job, for its time or for money.
 //
-// The count follows a change after a pause. By then a job that found room has started, and bids have been answered.
+// The count is updated a moment after a change, so that a job which finds room at once never shows as waiting.
 #pragma once
 
 #include <absl/container/btree_set.h>
@@ -21,7 +21,7 @@ namespace billing {
 class Funding;
 }
 
-// The units that one job asks for. They are counted under the name that `pools` have for the job's first model.
+// The units that one job asks for, under the full model name by which `pools` know the first model in its request.
 WaitingUnits units_asked(const ResourceRequest& request, const std::vector<const Pool*>& pools);
 
 class WaitingWork {

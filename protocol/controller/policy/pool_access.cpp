@@ -17,7 +17,7 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
   if (policy_ && (origin != self_ || is_platform_user(request.user)))
     account = policy_->account_of(origin, request.user);
   if (abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
-    account = abilities_.organisation_accounts.front();  // any will do: all should have the same rights
+    account = abilities_.organisation_accounts.front();  // all these accounts should have equal pool access
   if (origin == self_ && request.home->runs_as_account) account = request.home->account;
   auto found = all.find({origin.value, account});
   if (found == all.end() && origin != self_) found = all.find({PoolAccess::any_guest, account});
@@ -79,7 +79,7 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
   return std::nullopt;
 }
 
-// Whether the job needs an object store that it could not reach. Without `outbound`, `internet` has only a loopback.
+// Whether the job needs an object store, but would have no network here. A sandbox needs `outbound` for any network.
 bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest& request) const {
   if (std::ranges::count(request.wishes.host_labels, object_stores_label) == 0) return false;
   const auto network = rules().network_of(origin, request.user).value_or(abilities_.usual_network);

@@ -8,17 +8,17 @@ std::optional<LendTerms> SitePolicy::lending_for(const JobRequest& request, cons
   const auto& pools = planner_.pools();
   if (const auto known = std::ranges::find(pools, pool, &Pool::name); known != pools.end())
     return rules().lending_in(*known, request.reclaimable);
-  return rules().lending_in({.name = pool}, request.reclaimable);  // a run may outlast its pool
+  return rules().lending_in({.name = pool}, request.reclaimable);  // the run's pool has been removed
 }
 
-// Tenure splits equal requests into separate groups in the queue, so a site that never lends gives all jobs the same.
+// Until a site lends, its own jobs count as guests too: differing tenures would split the planner's groups needlessly.
 Tenure SitePolicy::tenure_of(const SiteName& origin, const JobRequest& request, bool is_lent) const {
   if (is_lent) return Tenure::lent;
   const bool is_own = (origin.empty() || origin == self_) && !is_platform_user(request.user);
   return lending_.has_begun && is_own && !request.home->family_only ? Tenure::owner : Tenure::guest;
 }
 
-// A paused pool makes no firm bid either: that would bring the reclaimed job back, and it could not be reclaimed again.
+// A paused pool must not bid without a loan either: a reclaimed job would return, and could not be preempted again.
 std::optional<Reason> SitePolicy::without_paused(PoolNames& names, const JobRequest& request) const {
   if (lending_.paused.empty() || !request.reclaimable.holds()) return std::nullopt;
   PoolNames open;

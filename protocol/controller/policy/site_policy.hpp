@@ -35,7 +35,7 @@ class SitePolicy {
   bool in_force() const { return policy_ != nullptr; }
   // Replaces the policy; null removes it. The caller must then count the guests' use again.
   void exchange(std::shared_ptr<const Policy> policy);
-  // Prices of a unit-hour: the pool's list price, and what this site's own users pay for a run.
+  // Returns the pool's list price for a unit-hour. own_price() returns what this site's own users pay instead.
   double price_of(const Pool& pool) const;
   std::vector<WallTime> price_changes(WallTime from, WallTime until) const {
     return policy_ ? policy_->price_changes(from, until) : std::vector<WallTime>();

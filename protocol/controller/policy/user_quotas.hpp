@@ -25,7 +25,7 @@ class UserQuotas {
   void count(const JobId& id, const Origin::Job* job);
   // Why the caller may not submit these jobs now. If there is no reason, they are counted as submitted.
   std::optional<Error> refuse(Now now, const Caller& caller, const SubmitJobs& call);
-  // Whether a job with a range of nodes must not grow. It is counted at its fewest, so more could exceed the quota.
+  // Whether a job with a node range must stay at its minimum. The quota counts only that, so growing could exceed it.
   bool keeps_at_fewest(const Caller& caller, const ResourceRequest& resources) const;
 
  private:

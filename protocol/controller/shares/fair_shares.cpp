@@ -10,7 +10,7 @@
 namespace hansa {
 namespace {
 
-// Names and figures come from peers, so both are limited.
+// Account names come from peers, so their length is limited.
 constexpr std::size_t share_name_bytes_max = 256;
 
 ShareFigures within_limits(const ShareFigures& told) {

@@ -43,7 +43,7 @@ class FairShares final : public ShareOrder {
   // The usage figures that this site sends with a call or an award for its own job.
   Shared<ShareClaim> claim_for(Instant now, const JobRequest& request);
 
-  // --- Usage. Call these when a run or a job has changed, with a null pointer when it is gone.
+  // --- Usage. follow() counts a run or a job that has changed. Pass a null pointer when it is gone.
   void follow(Instant now, const RunKey& key, const Host::Run* run);
   void follow(Instant now, const JobId& id, const Origin::Job* job);
 

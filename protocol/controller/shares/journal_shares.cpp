@@ -12,7 +12,7 @@ namespace {
 // An organisation may always use this much, however full the disk is.
 constexpr std::uint64_t journal_share_min = 1u << 20;
 
-// Each task gets a record with the whole request.
+// Estimates a job's bytes in the journal. Each task of an array gets a record with the whole request.
 std::uint64_t bytes_of_records(const Shared<JobRequest>& request, const ArraySpec& array) {
   return encode(JobRecord{.request = request}).size() * (1 + array.tasks.size());
 }
@@ -62,8 +62,8 @@ void JournalShares::forget(const JobId& id) {
   }
 }
 
-// Notes a payload that may be dropped; an array has one for all its tasks. The inputs of a job with results don't
-// count, because its user may still need their list to merge the results.
+// Once a job and all its tasks have ended, notes how many bytes dropping its payload would free. The inputs of a job
+// with results are not counted, because its user may still need their list to merge the results.
 void JournalShares::note_if_ended(const JobId& whole, Party& party) const {
   const auto* job = origin_.find(whole);
   if (job == nullptr || job->record.request->home->payload_bytes == 0 || origin_.active_tasks(whole) > 0) return;

@@ -27,7 +27,7 @@ void FairShares::restore(Now now, const std::map<std::string, std::string>& stor
   }
 }
 
-// All accounts are one document, so more of them are written less often. A crash forgets an hour at most.
+// All accounts are saved as one document, so the pause between saves grows with their number, up to an hour.
 void FairShares::keep_if_due(Now now, Effects& out) {
   const auto pause = std::min<Duration>(std::chrono::seconds(30) * accounts_.size(), std::chrono::hours(1));
   if (!out.persist.empty() && now.instant >= kept_at_ + pause) keep(now, out);
@@ -55,7 +55,7 @@ ShareView FairShares::view_of(Instant now, const Account& account) const {
           .usage_here = here};
 }
 
-// Callers who may not see others' jobs see only their own accounts and budgets. Top-level parts use this site's usage.
+// Lists the accounts that the caller may see. Top-level ones show usage at this site, the others usage at all sites.
 ShareList FairShares::list(Instant now, const Caller& caller) const {
   const auto usage_of = [&](const Account& each) { return (each.parent ? each.everywhere : each.here).at(now).usage; };
   std::map<const Account*, std::pair<double, double>> sums;  // (weight, usage) by parent; never iterated

@@ -37,7 +37,7 @@ void UsageMeter::raise(Instant now, const ShareFigures& told) {
   spread_told_ = told.spread;
 }
 
-// The spread is the standard error of a sum of runs. Equal tasks have none, so their owners get exactly their weights.
+// The third figure is the usage's relative standard error. It is 0 for equal runs, so any difference in usage counts.
 ShareFigures UsageMeter::figures(Instant now, double weight) const {
   const auto& sums = at(now);
   const auto variance = sums.sizes > 1 ? sums.squares / (sums.sizes * sums.sizes) - 1 / sums.runs : 0;

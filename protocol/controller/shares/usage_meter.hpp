@@ -30,7 +30,7 @@ class UsageMeter {
   double spread_told_ = 0;
 };
 
-// What a run counts for each second: its cores, and at least eight for each accelerator.
+// Returns the usage that a run adds per second: its cores, but at least eight for each accelerator.
 double cores_counted(std::size_t nodes, const NodeResources& per_node);
 
 // Whether `first` has used less than `second`, relative to their weights, by more than two standard errors.

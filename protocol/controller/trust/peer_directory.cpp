@@ -9,14 +9,14 @@
 namespace hansa {
 namespace {
 
-// Takes the record's transport key; false if it is retired. An older record, as may come after a restart, retires none.
+// Adopts the record's transport key, or returns false if that key is retired. Only a newer record retires the old key.
 bool take_key(const SiteRecord& record, KeptAddress& kept) {
   constexpr std::size_t retired_max = 256;
   const bool is_same = record.transport == kept.key;
   if (is_same && (kept.key_version != 0 || kept.key == kept.instead_of)) return true;
   if (record.transport == kept.instead_of || std::ranges::count(kept.retired, record.transport) > 0) return false;
   if (std::tie(record.incarnation, record.version) > std::tie(kept.key_incarnation, kept.key_version)) {
-    if (kept.key_version != 0) kept.retired.push_back(kept.key);  // a key without a record may be the newer one
+    if (kept.key_version != 0) kept.retired.push_back(kept.key);  // version 0: not known to be older, so not retired
     if (kept.retired.size() > retired_max) kept.retired.erase(kept.retired.begin());
     kept.key_incarnation = record.incarnation;
     kept.key_version = record.version;
@@ -140,7 +140,6 @@ void PeerDirectory::follow_admissions(Now now, Effects& out) {
   if (admissions_->take_changed()) refresh(now, out);
 }
 
-// Stores the endpoints and the transport key from the site's newest record.
 void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) {
   const auto* member = membership_.find(site);
   const auto* known = find(site);

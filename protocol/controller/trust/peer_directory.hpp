@@ -28,7 +28,7 @@ class PeerDirectory {
 
   void restore(const std::map<std::string, std::string>& documents);
 
-  // --- Changes. Each is passed on to Membership, and puts the roster of who may connect into the same effects.
+  // --- Changes. Each one updates Membership, and adds the new roster of allowed peers to `out`.
   void set_configured(Now now, std::vector<KnownSite> peers, Effects& out);
   void set_own_key(const TransportKey& key) { own_key_ = key; }
   // Applies what the federation has decided since the last call, and cuts off peers that sent false signatures.
@@ -44,15 +44,15 @@ class PeerDirectory {
   const IdentityKey* identity_of(const SiteName& site) const;
   // Whether the name is known at all, even if that site may not connect.
   bool knows(const SiteName& site) const;
-  // Whether the site may connect only to show trust statements (Admissions::doubted).
+  // Whether the site's membership looks expired, so that it may connect only to prove a renewal (Admissions::doubted).
   bool is_doubted(const SiteName& site) const { return doubted_.contains(site); }
   bool announces(const SiteName& site, const char* label) const;
-  // Until set_configured() has been called, the views may lack peers.
+  // False until set_configured() has been called. Until then, find() and known() may lack peers.
   bool is_configured() const { return is_configured_; }
   const std::vector<KnownSite>& configured() const { return configured_; }
   const std::vector<KnownSite>& known() const { return known_; }
   std::size_t size() const { return known_.size(); }
-  // When a peer was last added. Shortly after that, a peer's silence is no sign of a failure.
+  // The time at which a peer was last added. A new peer needs a moment to connect before its silence means a failure.
   Instant last_added() const { return last_added_; }
 
  private:

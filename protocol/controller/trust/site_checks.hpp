@@ -1,7 +1,6 @@
 // SiteChecks: the controller's part of `hansa site check`: name, connection, certificate, protocol version, clock.
 //
-// The other site gets one Inquiry, with a short timeout. The client then continues the check with a bid and a canary
-// job.
+// The other site gets one Inquiry, with a short timeout. The client then goes on with a bid and a canary job.
 #pragma once
 
 #include <map>

@@ -16,7 +16,6 @@ namespace hansa {
 
 class TrustService {
  public:
-  // The callbacks by which this service reaches the rest of the site.
   struct Site {
     // Makes the site's record announce this transport key from now on.
     std::function<void(const TransportKey& key)> announce_key;
@@ -41,7 +40,7 @@ class TrustService {
 
   // Why this site is no longer a member, and what to do about it; empty if it has not lost its membership.
   std::string lost_standing() const;
-  // When this site's certificate expires; unknown if the site is in no federation.
+  // Returns the time at which this site's certificate expires; unknown if the site is in no federation.
   WallTime membership_expires() const;
   // A problem if the federation has too few sponsors, or all other members look expired.
   std::optional<SiteProblem> problem_of_members() const;
