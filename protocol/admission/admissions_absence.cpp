@@ -50,7 +50,7 @@ void Admissions::find_doubted(const Now& now) {
   }
 }
 
-// The peer may doubt this site as well, so it gets the proof of this site's own membership.
+// Greets a peer that looks expired. This site may look expired to the peer too, so it sends proof of its membership.
 void Admissions::greet_doubted(const SiteName& peer, Effects& out) const {
   if (is_member()) answer_with(peer, book_.with_chain({own()->admission}), {}, out);
   out.send.push_back({peer, summary(true)});

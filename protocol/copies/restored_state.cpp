@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::string_view without_inputs = " without inputs";
 
-// Reads a number, and returns what follows it.
 template <class Number>
 std::string_view read_number(std::string_view text, Number& number) {
   const auto* end = text.data() + text.size();
@@ -23,7 +22,6 @@ std::string_view read_number(std::string_view text, Number& number) {
   return {read.ptr, static_cast<std::size_t>(end - read.ptr)};
 }
 
-// Calls `take` for each document whose name has this prefix. It passes the name without the prefix, and the bytes.
 template <class Take>
 void for_each_document(const std::map<std::string, std::string>& documents, std::string_view prefix, Take take) {
   for (auto at = documents.lower_bound(std::string(prefix)); at != documents.end(); ++at) {
@@ -38,7 +36,7 @@ std::string document_name(const JobId& job) {
   return name;
 }
 
-// A backup says when it was made. Any other copy was made no earlier than the last time in it.
+// Returns the time at which a backup was made. For a plain copy of a journal, it returns the latest time found in it.
 WallTime time_of_copy(const StoredState& copy) {
   WallTime last;
   if (const auto told = copy.documents.find(documents::copied_at); told != copy.documents.end()) {
@@ -60,7 +58,7 @@ void rename_store(JobRecord& record, const StoreId& fresh) {
   }
 }
 
-// Records the former store, by which the host knows the job, so that results at the host can still be fetched.
+// Adapts an ended job to the restore. Its host knows it by the former store, so that id is kept to fetch results.
 void settle_results(JobRecord& record, Ended& ended, const StoreId& former, JobFiles files) {
   if (!ended.host.empty() && record.former->epoch != record.epoch) {
     record.former.edit().store = former;

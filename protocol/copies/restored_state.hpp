@@ -31,7 +31,7 @@ struct RestoredJob {
   bool operator==(const RestoredJob&) const = default;
 };
 PutDocument document_of(const RestoredJob& job);
-PutDocument no_document_of(const JobId& job);  // the effect that removes the job's document
+PutDocument no_document_of(const JobId& job);  // deletes what document_of() has stored for the job
 std::vector<RestoredJob> restored_jobs_in(const std::map<std::string, std::string>& documents, const StoreId& store);
 // The highest job number in the copy; nothing once the jobs that came after the copy are known.
 std::optional<std::uint64_t> last_copied_job_in(const std::map<std::string, std::string>& documents);

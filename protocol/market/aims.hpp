@@ -19,15 +19,14 @@ struct Aims {
                  const std::string& model) const;
 };
 
-// The cost that offers are measured against: that of the best value for money among the offers that end `gain_min`
-// sooner than every free one. It is at most the cost of `home`, where each job has a start of its own.
+// Returns the reference cost for comparing offers: that of the paid offer with the lowest cost × time, among those that
+// end `gain_min` sooner than every free offer. It is capped at the cost of `home`, if that is not free.
 CostBasis cost_basis_of(const Score& score, const JobRequest& request, std::vector<Option> offers,
                         const std::optional<Option>& home, Duration gain_min);
 
-// Converts a wall time, read by this site's own clock, into an instant.
 Instant instant_of(Now now, WallTime time);
 
-// How long the job may wait for a better hour. A quarter of its time limit and half a minute are kept in reserve.
+// How long the job may wait for a cheaper or greener hour: until its deadline, less 1.25 time limits and 30 seconds.
 Duration time_to_spare(Now now, const JobRequest& request);
 
 // The job's speed on its fastest model, as it states it.

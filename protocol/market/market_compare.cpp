@@ -59,7 +59,7 @@ std::optional<Market::Taken> Market::take_best(Instant now, const Call& call, co
       offer.passed_over = true;
       continue;
     }
-    // A peer that bids an immediate start holds units for each bid id. In any other offer, each job delays the next.
+    // Jobs that took this offer earlier delay this one, unless the bidder has reserved units for each of them.
     const auto before = static_cast<double>(offer.used) * offer.share();
     const bool at_once = offer.option.start == Duration{0};
     const auto turns = offer.option.deferred || (at_once && has_ids) ? 0 : at_once ? std::floor(before + 1e-9) : before;
@@ -75,8 +75,8 @@ std::optional<Market::Taken> Market::take_best(Instant now, const Call& call, co
   return taken;
 }
 
-// The offer's rank with a start delayed by `behind`. Nothing for a later hour that leaves too little time for this job,
-// its array, and the work that is already planned for that pool.
+// Returns the offer's rank if its start is delayed by `behind`. Returns nothing for an offer of a later hour if the job
+// would miss its deadline, counting the rest of its array and the work that is already planned for that pool.
 std::optional<OfferRank> Market::rank_after(Duration behind, const Call& call, const JobId& job,
                                             const Standing& offer) const {
   if (behind == Duration{0} && !offer.option.deferred) return offer.total;

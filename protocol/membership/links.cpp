@@ -1,5 +1,4 @@
-// Members that this site has no link to, as when both only dial out. They are probed through others, and told no
-// gossip.
+// Membership: members without a link to this site, as when both only dial out. Others probe them; they get no gossip.
 #include "messages/links.hpp"
 #include "protocol/membership/membership.hpp"
 
@@ -19,7 +18,7 @@ bool Membership::anybody_listens() const {
   return std::any_of(members().begin(), members().end(), [](const auto& each) { return !each.second.only_dials(); });
 }
 
-// Whether both sites only dial out. If no record at all names an endpoint, configuration links them, so it is false.
+// Whether this site and `member` only dial out. False if no member announces an endpoint, as links are then configured.
 bool Membership::neither_listens(const Member& member) const {
   return member.only_dials() && own_record() != nullptr && own_record()->value.endpoints.empty() && anybody_listens();
 }

@@ -10,7 +10,7 @@
 
 namespace hansa {
 
-// How much the sender has of one list.
+// Summarises the sender's copy of one list of charges, so that the receiver can tell what the sender lacks.
 struct ListHead {
   ListId list;
   std::uint64_t count = 0;
@@ -42,7 +42,7 @@ struct RentalNews {
   bool operator==(const RentalNews&) const = default;
 };
 
-// A part of one list. Its values (hansa/types/charges.hpp) travel encoded, as they are hashed and kept.
+// Carries a part of one list of charges. Each value (hansa/types/charges.hpp) stays in the encoding that is hashed.
 struct Charges {
   static constexpr std::uint8_t tag = 64;
   Shared<std::string> list;
@@ -53,14 +53,14 @@ struct Charges {
   bool operator==(const Charges&) const = default;
 };
 
-// Asks the receiver to send the charges that the sender lacks by `heads`, and to answer with its own heads.
+// Tells in `heads` how much of each list the sender has. The receiver sends the missing charges, and its own heads.
 struct AskCharges {
   static constexpr std::uint8_t tag = 65;
   std::vector<ListHead> heads;
   std::vector<RunKey> runs;  // given-up runs for which the sender still has money set aside
-  StoreId restored;          // the sender's new store: it asks for the open runs of its former ones
+  StoreId restored;          // after a restore: the sender's new store; it asks for its uncharged runs
   Shared<RentalNews> rentals{};
-  bool leaves = false;  // the sender asks for its last bills
+  bool leaves = false;  // the sender leaves the federation, and asks for its last bills
 
   HANSA_FIELDS(heads, runs, restored, appended_group, rentals, leaves)
   bool operator==(const AskCharges&) const = default;
@@ -70,7 +70,7 @@ struct ChargesAck {
   static constexpr std::uint8_t tag = 66;
   std::vector<ListHead> heads;
   std::vector<RunKey> over;  // those of AskCharges::runs that will get no charge beyond `heads`
-  StoreId restored;          // repeats AskCharges::restored, if `open` is complete
+  StoreId restored;          // equals AskCharges::restored once `open` lists all uncharged runs
   std::vector<OpenRun> open;
   std::string legal_name;  // the name of the sender's owner
   Shared<RentalNews> rentals{};

@@ -1,4 +1,4 @@
-// The text that a Decline carries beside its DeclineReason: the rule and its ruling for a policy, else further detail.
+// Builds and reads the text of a Decline. If a policy declined, the text names the rule and says why.
 #pragma once
 
 #include <string_view>

@@ -6,7 +6,7 @@
 namespace hansa::wire {
 namespace {
 
-// An outcome's sentence ends with the missing results. They are cut off before the code is looked up.
+// An old outcome's sentence may end with a list of missing results, which is cut off before the code is looked up.
 void add_code_of_end(StatedReason& reason, const MissingResults& missing) {
   if (reason.has_code()) return;
   const auto named = to_text(missing);
@@ -54,7 +54,7 @@ void add_codes(JobRecord& value) {
   ended ? add_code_of_end(value.reason, ended->outcome->missing) : add_code(value.reason);
 }
 
-// A policy's sentence is "RULE: WHY".
+// Older releases send a policy's decline as the sentence "RULE: WHY".
 void add_codes(Decline& value) {
   if (value.reason != DeclineReason::policy) return add_code(value.text);
   if (value.text.has_code() || value.text.empty()) return;

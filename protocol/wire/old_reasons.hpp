@@ -1,5 +1,5 @@
-// Gives codes to the reasons in what older releases stored or sent. The decoder calls these for each value that it has
-// read, so nothing behind it sees a sentence in the place of a code. A reason that came with its code stays as it is.
+// Older releases stored and sent reasons as plain sentences. The decoder calls these functions to add the matching
+// codes, so that the rest of the program always sees a code. A reason that came with its code stays as it is.
 #pragma once
 
 #include "protocol/wire/bulk_messages.hpp"

@@ -1,5 +1,5 @@
-// The rules that the promises of reclaiming rest on. The explorer takes each out in turn, and must then find a
-// violation (tests/model/whole). It does so by linking its own definition of the function below.
+// Switches for the safety rules of preemption; all are on in the product. The model checker (tests/model/whole) links
+// its own claim_rule() to turn each off in turn, and must then find a violation.
 #pragma once
 
 #include <cstdint>

@@ -15,11 +15,11 @@
 namespace hansa {
 namespace {
 
-// A claim is redone this long after its due start: runs take a moment to stop, and a batch system may reassign nodes.
+// A claim is redone this long after its run was due: victims take a moment to stop, or their nodes go to others.
 constexpr Duration claim_checked_every = std::chrono::seconds(10);
 
-// How much sooner a guest must start to justify preempting. A victim loses its notice, two transfers and its place, and
-// a run on many nodes is hard to start again.
+// Returns how much sooner a guest must start to justify preempting lent runs. A victim loses time for its notice, two
+// file transfers and queueing again. The figure grows with the victims' nodes, since a wide run is hard to start again.
 Duration least_gain_of_guest(const Vacancy& vacancy) {
   const auto ratio = std::clamp<std::size_t>(vacancy.victim_nodes / vacancy.allocation.nodes.size(), 1, 1'000);
   return std::max<Duration>(std::chrono::minutes(1), 5 * vacancy.notice * static_cast<std::int64_t>(ratio));
@@ -30,7 +30,7 @@ bool is_worth_it(const Vacancy& vacancy, Tenure tenure, Instant otherwise) {
   return vacancy.start + (needs_gain ? least_gain_of_guest(vacancy) : Duration{0}) < otherwise;
 }
 
-// When the shape fits even if every run takes its whole time limit.
+// Returns the time at which the pool has room for the shape if every running job uses its whole time limit.
 Instant surely_fits_at(PoolLedger ledger, const Shape& shape) {
   ledger.extend_overdue(end_of_time);
   return when_fits(ledger, shape);
@@ -85,8 +85,8 @@ std::vector<bool> EasyPlanner::nodes_open_to(const GroupKey& key, const Choice& 
   return open;
 }
 
-// A run that fits now waits only for a reservation, and may pass only that of a lent run. The nodes reserved for a firm
-// head of the queue stay closed to a claim that would delay it, unless an owner claims them and the head is a guest.
+// Finds room by preempting, without delaying the reservation of the queue's head. There are two exceptions: any run may
+// delay a head that would run on lent nodes, and an owner's run that must preempt may delay a guest.
 std::optional<Vacancy> EasyPlanner::vacancy_in(const GroupKey& key, const Choice& choice, Instant now) {
   const auto borrowers = borrowers_for(choice.pool, key.tenure, key.limit);
   if (borrowers.empty()) return std::nullopt;
@@ -151,7 +151,7 @@ bool EasyPlanner::make_claims(Instant now) {
   return claims_.size() > before;
 }
 
-// Claims nodes for a job of the batch system's own users, even if it fits already, so the next can't count on them.
+// Claims nodes for a job that waits in the batch system's own queue, even free ones, so that later claims skip them.
 void EasyPlanner::claim_for_outside(const LoadReported::OwnerWaits& waits, Instant now) {
   const auto pool = pool_index(waits.pool);
   if (pool >= ledgers_.size() || waits.shape.nodes == 0 || claims_.contains(waits.key)) return;
@@ -177,7 +177,7 @@ void EasyPlanner::claim_along_line(std::size_t pool, Tenure tenure, Instant now)
   }
 }
 
-// An owner's job reclaims unless it would start as soon by time limits alone: learned run times may be wrong.
+// Claims nodes if preempting starts the run sooner. Owners compare by time limits, as learned run times may be wrong.
 bool EasyPlanner::claim_for(const WaitingRun& waiting, Instant now) {
   const auto& key = *waiting.second.group->key;
   const auto found = vacancy_for(key, now);
@@ -251,7 +251,7 @@ void EasyPlanner::claims_changed(std::size_t pool) {
 
 // --- Serving claims -------------------------------------------------------------------------------------------------
 
-// Each claim is checked against the earlier claims only, because a later one on its node may wait for another victim.
+// Starts the runs whose claimed nodes are free. Later claims on a node are ignored, as they may wait for other victims.
 void EasyPlanner::serve_claims(Instant now, std::vector<StartDecision>& out) {
   std::vector<std::pair<RunKey, Commitment>> all;
   for (const auto& [run, claim] : claims_) {
@@ -272,7 +272,7 @@ void EasyPlanner::serve_claims(Instant now, std::vector<StartDecision>& out) {
     if (!taken.foreign) claim_for(*line_.entry_of(run), now);
   }
   if (lending_.loans.empty()) return;
-  // Keys with the same job id are one queue of the batch system, in which nothing passes a job that does not fit.
+  // Entries with the same key.job share one queue of the batch system. If one does not fit, those behind it wait too.
   std::optional<JobId> blocked;
   for (const auto& waits : lending_.outside) {
     if (waits.key.job == blocked) continue;

@@ -1,5 +1,5 @@
-// EasyPlanner: nodes that are closed for a time. For a run that would last into that time, they are as good as taken
-// already. They take nothing in the ledger, since shorter runs may still use them.
+// EasyPlanner: nodes that are closed for a period, as for a rental. A run that would last into that period cannot use
+// them. The ledger does not mark them as taken, since shorter runs may still use them.
 #include <algorithm>
 
 #include "src/scheduling/planner/easy_planner.hpp"
@@ -64,7 +64,7 @@ std::optional<Allocation> EasyPlanner::place_on_open(std::size_t pool, const Sha
   return ledger.place(shape, &open, expected_end);
 }
 
-// The ledger as a run that lasts until `end` sees it: each closed node is taken whole, instead of by what runs there.
+// Returns a copy of the ledger in which each node that closes before `end` is fully taken until it opens again.
 PoolLedger EasyPlanner::ledger_until(std::size_t pool, Instant end) const {
   auto ledger = ledgers_[pool];
   auto closed = closed_before(pool, end);
@@ -89,7 +89,7 @@ std::vector<PoolLedger> EasyPlanner::ledgers_until(Instant end) const {
   return all;
 }
 
-// A later start may reach into further closings, so repeat until the set of closed nodes no longer changes.
+// Reserves around closed nodes. A later start may overlap further closed periods, so it repeats until none is added.
 Reservation EasyPlanner::reserve_on_open(const Choice& choice, Duration limit, Instant not_before) const {
   for (auto start = std::max(not_before, ledgers_[choice.pool].quota_allows_from(choice.shape));;) {
     const auto end = end_after(start, limit);
@@ -105,7 +105,7 @@ Instant EasyPlanner::start_on_open(const Choice& choice, Duration limit, Instant
   return reserve_on_open(choice, limit, estimated).start;
 }
 
-// Whether a run needs closed nodes. It must not head the queue, or all others would lack a reservation for weeks.
+// Whether too few nodes are open for the run. It must not head the queue, or others would lack a reservation for weeks.
 bool EasyPlanner::waits_for_closed(const Choice& choice, Duration limit) const {
   if (closed_.empty()) return false;
   const auto closed = closed_before(choice.pool, end_after(now_, limit)).size();

@@ -1,4 +1,4 @@
-// EasyPlanner: what must hold before a start is persisted or a bid leaves. The numbers are those of easy_planner.hpp.
+// EasyPlanner: checks the invariants that easy_planner.hpp numbers, before a start is persisted or a bid is sent.
 //
 // Each check takes constant time for each pool, however many runs wait.
 #include "hansa/invariant.hpp"
@@ -6,7 +6,7 @@
 
 namespace hansa {
 
-// Call it at the end of a pass. `after_starts` says that the pass has started all runs that may start.
+// Checks each pool's head of the queue after a pass. `after_starts` says that the pass has started all that may start.
 void EasyPlanner::check_heads(bool after_starts) {
   for (std::size_t pool = 0; pool < states_.size(); ++pool) {
     auto& state = states_[pool];

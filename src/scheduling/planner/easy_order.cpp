@@ -1,17 +1,17 @@
 // The order of EasyPlanner's queue (its "line").
 //
 // With short_first, a run is ordered as if it had arrived later by its expected run time. That alone lets a burst of
-// short runs delay it without bound. So each run has a latest start, its bound. It goes to the front as soon as the
-// timetable would miss that, before the runs that would delay it have started.
+// short runs delay a long one for ever. So each run has a latest start, its "bound". The run goes to the front as soon
+// as the timetable shows that it would miss its bound.
 //
 // The timetable knows nothing of future runs that will overtake. Once a site has had a late start or a varied queue,
 // its promised starts leave room for such runs, and are protected like a bound.
 //
-// In a long burst every run is at the front for its promise, and a run of a minute would wait for hours. So brief runs
-// go before promises, though not before the bound, for a small share of the pool's time.
+// In a long burst of jobs, all move to the front to keep their promised starts, and a one-minute run would wait for
+// hours. So brief runs may pass them, for a small share of the pool's time. They never pass a run at its bound.
 //
-// Such a burst also fills other sites, whose own jobs would otherwise not wait. So a small run of an origin with a low
-// load goes before the promises to the burst, if its wait would be noticed. rank.hpp has all ranks.
+// A burst also fills other sites' queues, and delays those sites' own jobs. So a small run of an origin with a low load
+// passes the burst if it would otherwise wait for seven minutes or more. rank.hpp has all ranks.
 #include <algorithm>
 #include <utility>
 
@@ -27,7 +27,7 @@ constexpr std::size_t varied_line = 8;  // a queue with this many different requ
 // The most credit that a run gets for waiting elsewhere. It is limited because another site reports that time.
 constexpr Duration waited_max = hours(12);
 
-// A run's bound: 1.5 times its wait at the end of the queue plus an hour, less five minutes for wrong estimates.
+// Returns a run's latest start: 1.5 times the wait that it would have at the end of the queue, plus 55 minutes.
 Instant latest_start(Instant now, Instant at_end_of_line) {
   const auto wait = std::clamp(at_end_of_line - now, Duration{0}, rank_step / 2);
   return now + wait + wait / 2 + minutes(55);
@@ -39,7 +39,7 @@ bool is_large(const Choice& choice, const std::vector<Pool>& pools) {
 
 }  // namespace
 
-// All waiting runs age at the same rate, so age is a fixed place in the queue. A wide run's credit moves it forward.
+// Returns the arrival time by which a run is ordered. Time waited elsewhere, and a large size, move it earlier.
 Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) const {
   const auto since = entry.queued_at - std::clamp(entry.waited, Duration{0}, waited_max);
   if (options_.gang_credit <= Duration{0} || key.choices.empty()) return since;
@@ -49,8 +49,8 @@ Instant EasyPlanner::arrival_of(const QueueEntry& entry, const GroupKey& key) co
   return since - std::chrono::duration_cast<Duration>(options_.gang_credit * std::min(1.0, share));
 }
 
-// Whether the run's origin has a load of at most 200 %, so that alone it would start the run now or soon. Large and
-// long runs never count, because they would take the nodes that multi-node runs wait for.
+// Whether a run may pass a burst: its origin's jobs ask for at most 200 % of the origin's own capacity. Large and long
+// runs never qualify, because they would take the nodes that multi-node runs wait for.
 bool EasyPlanner::is_within_share(const GroupKey& key, Duration expected_run, std::uint32_t load_percent) const {
   return load_percent > 0 && load_percent <= 200 && expected_run <= hours(1) && !is_large(key.choices[0], pool_facts_);
 }
@@ -120,7 +120,7 @@ void EasyPlanner::order_line(Instant now) {
     if (holder_of_turn(pool) == nullptr) states_[pool].turn.reset();
     has_new_turn = give_turn(pool, now) || has_new_turn;
   }
-  // The timetable of a long queue is costly. Runs become late mostly by arrivals and turns, so skip it without those.
+  // Finding late runs is costly in a long queue, so do it only after an arrival or a new turn, or every 5 minutes.
   if (has_new_turn) watched_.first = 0;
   if (line_.size() > 16 && watched_.first == line_.arrivals() && now < watched_.second + minutes(5)) return;
   protect_late_runs(now);
@@ -152,8 +152,8 @@ void EasyPlanner::protect_late_runs(Instant now) {
   }
 }
 
-// With a reservation for the head alone, small runs take each node that the next large one waits for. So large runs
-// have one too, for their latest start.
+// Gives a large run behind the queue's head a reservation too, for its latest start. Else small runs would take each
+// node that it waits for.
 void EasyPlanner::reserve_behind_head(const Group& group) {
   constexpr std::size_t followers_max = 8;
   if (!options_.short_first) return;
@@ -169,7 +169,7 @@ void EasyPlanner::reserve_behind_head(const Group& group) {
   }
 }
 
-// Each start adjusts slack_, the margin in promises, so that it settles where 1 start in 20 is late.
+// Moves a run from the queue to the running ones, and tunes slack_, the margin in promised starts, so 1 in 20 is late.
 void EasyPlanner::leave_line(const RunKey& run, const Under& under, Instant now) {
   const auto terms = line_.find(run)->terms;
   line_.erase(run);

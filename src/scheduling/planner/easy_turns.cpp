@@ -14,7 +14,7 @@
 namespace hansa {
 namespace {
 
-// Usage shows a burst of long runs only hours after their start. Without this check, its owner would get every turn.
+// Whether `rival` queues many far longer runs. It is skipped: usage lags hours behind them, so it would win each turn.
 bool is_longer_burst(const Group::Line& rival, Duration first_run, std::size_t first_count) {
   const auto run = rival.begin()->run->second.terms.expected_run;
   return rival.size() > 1 && run > first_run + std::chrono::hours(1) &&
@@ -80,7 +80,7 @@ void EasyPlanner::end_turn(std::size_t pool) {
   if (turn && line_.find(turn->run) != nullptr) move_in_line(turn->run, turn->own_order);
 }
 
-// Decides whether the turn stands before or behind the runs at their bound.
+// Puts the run that has the turn ahead of the runs at their latest start, or behind them if it would make one late.
 void EasyPlanner::review_turn(std::size_t pool, Instant now) {
   auto& turn = states_[pool].turn;
   const auto* holder = holder_of_turn(pool);

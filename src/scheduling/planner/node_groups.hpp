@@ -24,7 +24,7 @@ using FreeSteps = std::vector<FreeStep>;
 
 void take_between(FreeSteps& steps, const NodeResources& share, Instant from, Instant until);
 
-// A run that outlasts its expected end counts until its limit.
+// Returns the time at which a run will probably end: its expected end, or its time limit once that end has passed.
 inline Instant likely_end(const Commitment& taken, Instant now) {
   return taken.expected_end > now ? std::min(taken.expected_end, taken.end) : taken.end;
 }

@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// The first gap from `from` on with room for `share` during `length`. If none begins by `latest`, some later time.
+// Returns the first time from `from` on with room for `share` during `length`. The search gives up beyond `latest`.
 FreeStep first_gap(const FreeSteps& steps, const NodeResources& share, Duration length, Instant from, Instant latest) {
   FreeStep gap{from, {}};
   for (auto step = steps.begin(); step != steps.end() && gap.at <= latest; ++step) {
@@ -52,7 +52,7 @@ std::vector<Profile::Gap> Profile::unsearched_gaps(const Booked& booked) const {
   return gaps;
 }
 
-// Puts the earliest gaps first, the fullest among equals, and returns the start of the one that completes `nodes`.
+// Sorts the gaps by start, then fullest first. Returns the start of the gap at which `nodes` nodes have been gathered.
 FreeStep Profile::last_needed(std::vector<Gap>& gaps, std::uint32_t nodes) {
   const auto enough = gaps.begin() + std::min<std::ptrdiff_t>(nodes, std::ssize(gaps));
   std::partial_sort(gaps.begin(), enough, gaps.end(), [](const Gap& a, const Gap& b) { return a.start < b.start; });
@@ -61,7 +61,7 @@ FreeStep Profile::last_needed(std::vector<Gap>& gaps, std::uint32_t nodes) {
   return last->start;
 }
 
-// Of the nodes that are as good as the last one needed, those with the lowest numbers are taken.
+// Returns `count` nodes: all whose gap sorts before `last`, and the lowest-numbered of those that tie with `last`.
 std::vector<std::uint32_t> Profile::nodes_up_to(const FreeStep& last, const std::vector<Gap>& gaps,
                                                 const Booked& booked, std::uint32_t count) {
   std::vector<std::uint32_t> taken, tied;
@@ -83,7 +83,7 @@ std::vector<std::uint32_t> Profile::nodes_up_to(const FreeStep& last, const std:
   return taken;
 }
 
-// Advances to the time at which the last of the soonest nodes is free, and repeats until all are free at the same time.
+// Each round moves to the time by which enough nodes have had a gap. It ends when all those gaps begin at that time.
 Booking Profile::earliest_on_nodes(const Booked& booked, const Shape& shape, Duration length, Instant from) const {
   if (shape.nodes == 0 || shape.nodes > groups_.node_count()) return {};
   auto gaps = unsearched_gaps(booked);

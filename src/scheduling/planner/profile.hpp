@@ -36,7 +36,7 @@ class Profile {
   void reserve(const Booking& booking) { reserve(booked_, booking); }
 
  private:
-  // What bookings have changed. A node with a booking counts by itself, and no longer with its group.
+  // The free resources after bookings. A node with a booking is tracked by itself, and no longer with its group.
   struct Booked {
     QuotaProfile quota;
     std::map<std::uint32_t, FreeSteps> nodes{};

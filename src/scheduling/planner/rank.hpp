@@ -11,13 +11,13 @@ namespace hansa {
 // From the back of the queue to its front; easy_order.cpp has the reasons.
 enum class Rank : std::uint8_t {
   ordinary,
-  promised,        // it would start later than it was promised
-  within_share,    // it is small, and its origin asks for little relative to its size
+  promised,        // the run would otherwise miss its promised start
+  within_share,    // the run is small, and its origin asks for little relative to its size
   promised_first,  // like `promised`, for a run that is large or within its origin's share
   brief,
-  turn,  // fair shares have given it the turn (easy_turns.cpp)
+  turn,  // fair shares have chosen the run to go next (easy_turns.cpp)
   at_bound,
-  turn_first,  // it has the turn, and the runs at their bound have time to spare for it
+  turn_first,  // like `turn`, when going first makes no `at_bound` run miss its latest start
 };
 
 inline constexpr Duration rank_step = std::chrono::hours(24 * 3'650);

@@ -1,4 +1,4 @@
-// RunTimes: which part of their time limits people use, by user and kind of job.
+// RunTimes: learns what fraction of its time limit a job really uses, by user and kind of job.
 //
 // A kind is a job's name without its digits. A new kind is estimated like its user's other jobs. A new user has no
 // history, so the time limit is used.

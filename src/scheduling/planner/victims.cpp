@@ -68,7 +68,7 @@ double work_at_risk(const Borrower& borrower, Instant now) {
          (all.accelerators > 0 ? all.accelerators : all.cores);
 }
 
-// The first moment by which enough borrowers can be gone.
+// Returns the earliest time at which enough lent runs can have left for the shape to fit; nothing if it never fits.
 std::optional<Instant> soonest_fit(Clearing pool, Borrowers all, Instant now) {
   if (pool.fits()) return now;
   std::ranges::stable_sort(all, {}, [&](const Borrower* each) { return gone_at(*each, now); });
@@ -80,7 +80,7 @@ std::optional<Instant> soonest_fit(Clearing pool, Borrowers all, Instant now) {
 }
 
 struct NodePrice {
-  double runs = 0;  // a run on several of the nodes that are needed counts in part
+  double runs = 0;  // the runs to preempt; one that frees n needed nodes counts 1/n on each
   double work = 0;
   Borrowers victims;  // pointers into one vector, so comparing them is defined
 
@@ -106,7 +106,7 @@ std::optional<NodePrice> price_of_node(NodeResources lack, Borrowers here, const
   return price;
 }
 
-// Orders victims node by node, the cheapest node first. All others follow, since a quota may need more to leave.
+// Orders the candidates for preemption, those on the cheapest node first. The rest follow, as a quota may need more.
 Borrowers in_order_of_choice(const Clearing& pool, const Shape& shape, const std::vector<bool>& open,
                              Borrowers candidates, Instant now) {
   std::map<std::uint32_t, Borrowers> by_node;
@@ -130,7 +130,7 @@ Borrowers in_order_of_choice(const Clearing& pool, const Shape& shape, const std
   return ordered;
 }
 
-// Puts back the borrowers whose room the shape does not need, the last first. Returns those that must leave.
+// Spares each run in `taken_out`, the last first, if the shape still fits with it. Returns the runs that must leave.
 Borrowers spare_the_needless(Clearing& pool, const Borrowers& taken_out) {
   Borrowers needed;
   for (auto each = taken_out.rbegin(); each != taken_out.rend(); ++each) {

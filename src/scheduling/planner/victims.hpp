@@ -1,4 +1,4 @@
-// Which lent runs must leave a pool so that a shape fits.
+// Chooses the lent runs that must leave a pool so that a shape fits.
 //
 // The soonest start comes first. Runs that leave anyway cost nothing. Of the others as few as possible go, preferring
 // those with the least work since their last checkpoint. The search is greedy, but no run of its answer can be spared.
@@ -27,7 +27,7 @@ struct Vacancy {
   Instant start;       // equals `now` if the shape fits without preempting
 };
 
-// `open` says for each node whether the shape may use it. Nothing if the shape does not fit even without all borrowers.
+// Returns nothing if the shape would not fit even with all `borrowers` gone. `open` says which nodes it may use.
 std::optional<Vacancy> find_vacancy(const PoolLedger& ledger, const Shape& shape, const std::vector<bool>& open,
                                     const std::vector<Borrower>& borrowers, Instant now);
 

@@ -13,7 +13,6 @@ bool covers(const std::string& prefix, const std::string& repository) {
   return (repository + "/").starts_with(prefix + "/");
 }
 
-// The image's name without its tag and digest.
 std::string repository_in(const std::string& name) {
   return name.substr(0, name.find_first_of(":@", name.find('/')));
 }

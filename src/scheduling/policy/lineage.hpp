@@ -1,5 +1,4 @@
-// Lineage: the names under which rules reach a pool. Those are its own, and those of the pools that it was derived
-// from.
+// Lineage: the names under which rules reach a pool: its own, and those of the pools that it was derived from.
 //
 // So a rule about "a100" also holds for the pool "a100-2" that Hansa split off from it. A rule that names "a100-2" but
 // not "a100" singles the derived pool out, and then takes the place of the rules that the pool only inherits.
