@@ -11,7 +11,7 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
-set(CMAKE_CXX_FLAGS_QUICK "-O0 -g1")  # a build type for the first demo, and for work on unit tests
+set(CMAKE_CXX_FLAGS_QUICK "-O0 -g0")  # a build type for the first demo, and for work on unit tests
 set(HANSA_SANITIZE OFF CACHE STRING "ON: address and undefined-behaviour sanitizers; thread: the thread sanitizer")
 option(HANSA_FUZZ "Build what tests/fuzz feeds with any bytes; needs clang, and no tests are built" OFF)
 option(HANSA_TESTS "Build the tests" ON)

@@ -4,6 +4,7 @@
 
 #include "hansa/policy.hpp"
 #include "hansa/types/api.hpp"
+#include "hansa/types/billing_api.hpp"
 #include "hansa/types/records.hpp"
 #include "protocol/effects.hpp"
 
@@ -25,18 +26,12 @@ void use_types() {
   (use_type<Types>(), ...);
 }
 
-template <class... Types>
-void use_lists() {
-  (use_type<std::vector<Types>>(), ...);
-  (std::vector<Types>().push_back(Types{}), ...);
-}
-
 inline void use_hansa() {
   use_types<HANSA_API_CALLS>();
   use_types<HANSA_API_ANSWERS>();
   use_types<HANSA_STORE_RECORDS>();
   use_types<HANSA_MESSAGES>();
-  use_types<Effects>();
+  use_types<BillingReport, BillingRequest, Effects>();
 }
 
 }  // namespace hansa::precompiled

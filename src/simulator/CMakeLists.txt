@@ -1,6 +1,6 @@
 find_package(fmt REQUIRED)
 hansa_library(hansa_simulation UNITS "engine/*" LINKS hansa_protocol hansa_scheduling)
-hansa_library(hansa_replay
+hansa_library(hansa_replay LIGHT
   UNITS "replay/*"
   LINKS hansa_site
   PRIVATE_LINKS hansa_command hansa_simulation hansa_toml fmt::fmt ZLIB::ZLIB)
