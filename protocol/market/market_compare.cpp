@@ -38,7 +38,8 @@ std::vector<Market::Taken> Market::choose_by_figure(Instant now, const Call& cal
   std::vector<Taken> all;
   for (const auto& job : call.jobs) {
     const auto* entry = book_.find(job);
-    if (entry == nullptr || entry->group != call.group) continue;  // the job has left this call's group
+    if (entry == nullptr || entry->group != call.group)
+      continue;  // the job has gone or changed since the call for bids
     const auto taken = take_best(now, call, job, offers);
     if (!taken) continue;
     if (taken->of->option.deferred) plan(*taken, *call.request);

@@ -16,6 +16,7 @@ configure_file(backup/state_kinds.cpp.in state_kinds.cpp @ONLY)
 
 # The parts that compute little.
 hansa_library(hansa_site_light LIGHT
+  SOURCES enrolment/enrolment_server.cpp  # alone, because its class has members of types that are private to the file
   UNITS "config/* backup/* ${CMAKE_CURRENT_BINARY_DIR}/state_kinds" "audit/* enrolment/* local_users/* metrics/* streams/*"
   LINKS hansa_site
   PRIVATE_LINKS absl::time hansa_toml prometheus-cpp::core sodium ZLIB::ZLIB)

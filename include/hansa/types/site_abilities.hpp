@@ -24,7 +24,7 @@ inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest ca
 
 inline constexpr const char* reach_label = "hansa:reach";  // users can open a shell or port in jobs, if policy allows
 
-// The host mounts single files of an environment, and lets a job use the modules that it brings.
+// Two abilities: to mount single files of a job's software, and to load environment modules that came with the job.
 inline constexpr const char* environment_files_label = "hansa:environment-files";
 inline constexpr const char* brought_modules_label = "hansa:brought-modules";
 // A volume is always a folder. To mount a single file, a job sends a volume that holds the file under this name.

@@ -1,4 +1,4 @@
-// Budgets: the currency of a budget, or of a job that has none.
+// Budgets: the currency of a budget, or of a job without a budget.
 #include "protocol/billing/budgets/budgets.hpp"
 
 namespace hansa::billing {

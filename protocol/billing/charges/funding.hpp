@@ -30,7 +30,7 @@ class Funding {
 
   // The offer's terms. For a bid without terms, they are derived from its price.
   Terms terms_of(const JobRequest& request, const HomeOffer& offer) const;
-  // What a voucher would pay of the most that the offer can cost.
+  // Returns the part of the offer's highest possible cost that a voucher would pay.
   Subsidy subsidy_for(Now now, const JobRequest& request, const HomeOffer& offer) const;
   // Returns why a bid can't be taken, whatever its score; nothing if it can. `jobs` is empty for a quote.
   std::optional<Reason> why_not_taken(Now now, const JobRequest& request, const std::vector<JobId>& jobs,

@@ -208,11 +208,11 @@ nlohmann::ordered_json manifest_json(const Manifest& manifest) {
     has_times = has_times || entry.modified_ns;
     times.push_back(entry.modified_ns ? nlohmann::ordered_json(format_file_time(*entry.modified_ns)) : nullptr);
   }
-  nlohmann::ordered_json json{{"size_bytes", manifest.size_bytes()}, {"entries", std::move(entries)}};
-  if (has_times) json["modified"] = std::move(times);
-  if (!manifest.shared_chunks.empty()) json["shared"] = shared_json(manifest);
-  add_merge_facts(manifest, json);
-  return json;
+  nlohmann::ordered_json out{{"size_bytes", manifest.size_bytes()}, {"entries", std::move(entries)}};
+  if (has_times) out["modified"] = std::move(times);
+  if (!manifest.shared_chunks.empty()) out["shared"] = shared_json(manifest);
+  add_merge_facts(manifest, out);
+  return out;
 }
 
 Result<Manifest> read_manifest(const json& value) {

@@ -1,7 +1,7 @@
 // ShardSize: whether what a pod has saved since the last checkpoint looks like its whole shard.
 //
-// No job says when a rank has finished, and many write a log or a small state before their weights. But ranks save in
-// the same proportions each time, and at first they are taken to save equal parts.
+// No job says when a rank has finished, and many write a log or a small state before their weights. But each rank saves
+// the same share of every checkpoint. Before the first checkpoint, all ranks are assumed to save equal shares.
 #pragma once
 
 #include <algorithm>

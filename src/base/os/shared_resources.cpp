@@ -5,7 +5,7 @@
 namespace hansa {
 namespace {
 
-// Threads for work that can take hours. A party gets fewer of them as the pool fills, so that many parties find one.
+// Threads for work that can take hours. A company or user gets fewer as the pool fills, so some stay free for others.
 constexpr ShareLimits long_work(std::uint64_t threads, std::uint64_t per_party) {
   return {.total = threads, .per_party = per_party, .percent = 25};
 }
@@ -53,7 +53,7 @@ constexpr SharedResourceRow table[] = {
     {workspace_saves, {"saves of workspaces", long_work(64, 4)}},
     {workspace_packings, {"packing of guests' workspaces", long_work(16, 2)}},
 
-    // The total is four times the 512 logs that one party may follow at its origin (request_limit.hpp).
+    // Four companies or users fit, each following the 512 logs that request_limit.hpp allows.
     {followed_logs, {"followed logs", {.total = 2'048, .percent = 50}}},
     {log_pieces, {"large pieces of logs from one host", long_work(16, 2)}},
     {file_requests, {"requests for files of runs", for_each_site(16, 75)}},

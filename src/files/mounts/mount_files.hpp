@@ -13,7 +13,7 @@ namespace hansa::staging {
 // Refuses a source that is a home folder, holds keys, or has become a link or another kind of file since submission.
 Status check_mount_source(const Mount& mount, const std::string& users_home);
 
-// Both functions select a root's files, except keys, paths in .hansaignore and nested roots. Neither follows a link.
+// Both select a folder's files, but no secret keys, ignored paths, or subfolders sent apart. Neither follows a link.
 InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits);
 VolumeSource source_for_volume(const FileRoot& root);
 

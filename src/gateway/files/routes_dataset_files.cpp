@@ -1,5 +1,5 @@
-// The files of a data set or a workspace, for clients that know nothing of chunks. These routes block, on the workers
-// of volumes.
+// The files of a data set or a workspace, for clients that know nothing of chunks. These routes wait for the disk, so
+// they run in the thread pool for volumes.
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/dataset_choice.hpp"

@@ -68,7 +68,7 @@ double work_at_risk(const Borrower& borrower, Instant now) {
          (all.accelerators > 0 ? all.accelerators : all.cores);
 }
 
-// Returns the earliest time at which enough lent runs can have left for the shape to fit; nothing if it never fits.
+// Returns the earliest time at which enough borrowers can have left for the owner's job to fit; nothing if never.
 std::optional<Instant> soonest_fit(Clearing pool, Borrowers all, Instant now) {
   if (pool.fits()) return now;
   std::ranges::stable_sort(all, {}, [&](const Borrower* each) { return gone_at(*each, now); });

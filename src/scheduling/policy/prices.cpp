@@ -60,8 +60,8 @@ std::int64_t next_change(const PriceRules& rules, std::int64_t local_ms) {
   const auto midnight = local_ms - local_ms % day_ms;
   auto next = midnight + day_ms;
   for (const auto* rule : rules) {
-    for (const auto& hours : rule->hours) {
-      for (const auto edge : {midnight + hours.from * minute_ms, midnight + hours.to * minute_ms}) {
+    for (const auto& span : rule->hours) {
+      for (const auto edge : {midnight + span.from * minute_ms, midnight + span.to * minute_ms}) {
         if (edge > local_ms) next = std::min(next, edge);
       }
     }

@@ -1,5 +1,5 @@
 // HistoryRecording: the capacity history that the first site of a replay would keep, from the gossip that reaches it.
-// In the central mode, each pool is shown under its site in the trace, and all waiting work under the first site.
+// When one central queue is simulated, pools keep the sites that the trace names, and the first site has the queue.
 #pragma once
 
 #include <string>

@@ -108,8 +108,8 @@ Result<Json> parse_pod_template(std::string_view text) {
   return read;
 }
 
-// A pool inherits settings from the pools in its `derived_from`, but never overrides its own node selector with them.
-// It inherits tolerations only from `former_pools`: others could open tainted nodes that the operator did not choose.
+// A pool inherits settings from the pools in its `derived_from`, but always keeps its own node selector.
+// Tolerations come only from pools that had the same nodes before. Any other pool's could open more tainted nodes.
 Status apply_pool_settings(const KubernetesSettings& settings, PodPool& pool) {
   const auto of_its_kind = pool.selector;
   const auto name_in = [&](const std::vector<std::string>& list) { return name_in_list(list, pool.pool); };
