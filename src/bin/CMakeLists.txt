@@ -67,6 +67,6 @@ foreach(name IN LISTS slurm_commands)  # Slurm's commands: the same program by o
     COMMAND ${CMAKE_COMMAND} -E create_symlink ../hansa $<TARGET_FILE_DIR:hansa>/slurm/${name})
 endforeach()
 
-hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-pod hansa-shim hansa-simulate hansa-top)
+hansa_compile(light hansad hansa hansa-init hansa-oidc hansa-pod hansa-shim hansa-simulate)
 add_custom_target(demo_programs DEPENDS hansad hansa hansa-init hansa-shim)
 add_custom_target(programs ALL DEPENDS demo_programs hansa-oidc hansa-tls hansa-top hansa-simulate hansa-pod hansa-loader hansa-probe)

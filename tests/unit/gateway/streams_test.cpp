@@ -28,13 +28,13 @@ TEST_F(Streams, AnEventReachesWhoeverListens) {
   const auto& text = listener.read();
   EXPECT_NE(text.find("event: job_placed\n"), std::string::npos);
   const auto data = text.substr(text.find("data: ") + 6);
-  const auto json = nlohmann::json::parse(data.substr(0, data.find('\n')));
-  EXPECT_EQ(json, (nlohmann::json{{"kind", "job_placed"},
-                                  {"at", "2026-03-01T08:34:56.125Z"},
-                                  {"job", "wujiang-1042"},
-                                  {"site", "taihu"},
-                                  {"user", nullptr},
-                                  {"text", ""}}));
+  const auto event = nlohmann::json::parse(data.substr(0, data.find('\n')));
+  EXPECT_EQ(event, (nlohmann::json{{"kind", "job_placed"},
+                                   {"at", "2026-03-01T08:34:56.125Z"},
+                                   {"job", "wujiang-1042"},
+                                   {"site", "taihu"},
+                                   {"user", nullptr},
+                                   {"text", ""}}));
 }
 
 TEST_F(Streams, TheHeadersAloneOpenNoStream) {

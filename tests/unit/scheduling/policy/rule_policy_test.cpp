@@ -77,8 +77,8 @@ TEST(GuestRules, ADeclineNamesTheRuleThatCameClosestAndWhatDidNotHold) {
   EXPECT_THAT(to_text(size.why), HasSubstr("it accepts jobs of at most 8 accelerators, and this one asks for 16"));
   const auto length = Guest{}.under(only({.name = "short", .time_max = 90min}));
   EXPECT_THAT(to_text(length.why), HasSubstr("it accepts jobs of at most 1.5 h, and this one asks for 2 h"));
-  const auto hours = Guest{}.under(only({.name = "night", .hours = {{20 * 60, 6 * 60}}}));
-  EXPECT_THAT(to_text(hours.why), HasSubstr("only 20:00-06:00, and it is 12:00 on mon"));
+  const auto night = Guest{}.under(only({.name = "night", .hours = {{20 * 60, 6 * 60}}}));
+  EXPECT_THAT(to_text(night.why), HasSubstr("only 20:00-06:00, and it is 12:00 on mon"));
   const auto nobody = Guest{}.under(only({.name = "others", .sites = {"taihu"}}));
   EXPECT_EQ(nobody.rule, "otherwise");
   EXPECT_THAT(to_text(nobody.why), HasSubstr("no rule matches"));
