@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <clocale>
 #include <cstdlib>
+#include <functional>
 #include <future>
 
 #include "src/base/os/find_program.hpp"
@@ -76,8 +77,9 @@ void follow_key(int key, const TopScreen& screen, TopView& view) {
     const auto now = std::chrono::steady_clock::now();
     follow_key(key, screen, view);
     if (!answer.valid() && (now >= due || view != asked_for)) {
-      answer = std::async(std::launch::async,
-                          named_thread("reader", std::bind_front(read_top_screen, std::ref(daemon), asked_for = view)));
+      answer = std::async(
+          std::launch::async,
+          hansa::named_thread("reader", std::bind_front(read_top_screen, std::ref(daemon), asked_for = view)));
       due = now + 1s;
     }
     if (answer.valid() && answer.wait_for(20ms) == std::future_status::ready) {

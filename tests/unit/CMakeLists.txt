@@ -8,7 +8,7 @@ unit_test(files_test SOURCES files/* files/*/* LINKS hansa_api hansa_scheduling 
   SCALE WriteBack.KilledAtAnyMoment*)
 unit_test(api_test SOURCES api/*/* LINKS hansa_api)
 unit_test(scheduling_test SOURCES scheduling/*/* LINKS hansa_scheduling rapidcheck SCALE EasyScale.*)
-unit_test(kubernetes_test SOURCES backends/kubernetes/* backends/kubernetes/*/* LINKS hansa_backends OpenSSL::SSL)
+unit_test(kubernetes_test SOURCES backends/kubernetes/* backends/kubernetes/*/* LINKS hansa_backends hansa_pod_core OpenSSL::SSL)
 unit_test(backends_test SOURCES node/* backends/* backends/*/* LINKS hansa_backends hansa_pod_core PkgConfig::SYSTEMD)
 unit_test(staging_test SOURCES site/staging/* LINKS hansa_site)
 unit_test(site_test SOURCES site/*/* site/*/*/* LINKS failing_sync hansa_site hansa_toml SQLite::SQLite3)
