@@ -1,6 +1,10 @@
-hansa_library(hansa_api_json UNITS "json/*" LINKS hansa_types PRIVATE_LINKS sodium)
+# By themselves, for the wrapper of a run.
+hansa_library(hansa_stream_frames LIGHT UNITS "stream_frames/*" LINKS hansa_essentials)
 
-# The wrapper of a run links the frames of streams, and nothing else of this layer.
+hansa_library(hansa_api_json UNITS "json/*" LINKS hansa_types PRIVATE_LINKS sodium)
 hansa_library(hansa_api LIGHT
-  UNITS "stream_frames/*" "bills/*" "job_options/* job_options/*/* job_needs/*"
-  LINKS hansa_api_json hansa_base hansa_files)
+  UNITS "job_options/* job_options/*/* job_needs/*"
+  LINKS hansa_api_json hansa_files hansa_stream_frames)
+
+# Apart, because the static programs need neither signatures nor the wire format.
+hansa_library(hansa_bills LIGHT UNITS "bills/*" LINKS hansa_api_json hansa_base)

@@ -1,4 +1,4 @@
 hansa_library(hansa_backends LIGHT
   UNITS "* shared/* shared/*/*" "process/* fake/*" "slurm/*" "kubernetes/*" "kubernetes/cluster/*"
-  LINKS hansa_node
+  LINKS hansa_base hansa_node
   PRIVATE_LINKS OpenSSL::Crypto PkgConfig::SYSTEMD ZLIB::ZLIB sodium yaml)

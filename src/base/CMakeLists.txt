@@ -1,12 +1,12 @@
+# The wrapper of a run links no more of this layer, so that it starts in a millisecond.
 pkg_check_modules(ABSL_STRINGS REQUIRED absl_strings)  # by their short names, for the static programs
-# The wrapper of a run links only the first unit and the table of messages, so that it starts in a millisecond.
-hansa_library(hansa_types
-  UNITS
-    "types/reason* types/stated_reason types/old_sentence* types/mount_path types/cards types/option_texts
-      os/subprocess text/*"
-    "types/*"
+hansa_library(hansa_essentials
+  UNITS "types/reason* types/stated_reason types/old_sentence* types/mount_path types/cards types/option_texts
+    os/subprocess text/*"
   SOURCES ${HANSA_GENERATED}/messages/table.cpp
   PRIVATE_LINKS ${ABSL_STRINGS_LIBRARIES})
+
+hansa_library(hansa_types UNITS "types/* os/step_log" LINKS hansa_essentials)
 
 hansa_library(hansa_base UNITS "os/* keys/*" LINKS hansa_wire Threads::Threads PRIVATE_LINKS sodium)
 

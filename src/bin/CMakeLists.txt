@@ -9,7 +9,7 @@ add_link_options(-Wl,--disable-new-dtags)
 add_link_options(-Wl,--as-needed)
 
 add_executable(hansa-shim hansa_shim.cpp)
-target_link_libraries(hansa-shim PRIVATE hansa_node)
+target_link_libraries(hansa-shim PRIVATE hansa_shim_core)
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
 endif()
@@ -51,7 +51,7 @@ if(NOT HANSA_SANITIZE)
 endif()
 add_executable(hansa-init)  # beside hansa, which starts it for `hansa init`, backups and more
 hansa_units(hansa-init "hansa_init/*")
-target_link_libraries(hansa-init PRIVATE hansa_command hansa_site)
+target_link_libraries(hansa-init PRIVATE hansa_command hansa_site_config)
 add_executable(hansa-tls hansa_tls.cpp)  # beside hansa, which starts it for an https address
 target_link_libraries(hansa-tls PRIVATE hansa_tls_pipe)
 pkg_check_modules(CURSES REQUIRED IMPORTED_TARGET ncursesw)

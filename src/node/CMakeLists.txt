@@ -1,7 +1,9 @@
-# Programs link the first unit without the wrapper, and the wrapper needs neither the second nor all of Hansa's types.
-hansa_library(hansa_node
-  UNITS "run/* accelerators/* channel/*" "shim/run_steps pod_link/*" "shim/* shim/*/*"
-  LINKS hansa_api
+# What needs all of Hansa's types, which the wrapper does not link.
+hansa_library(hansa_node UNITS "shim/run_steps pod_link/*" LINKS hansa_api hansa_shim_core)
+
+hansa_library(hansa_shim_core
+  UNITS "run/* accelerators/* channel/*" "shim/* shim/*/*"
+  LINKS hansa_stream_frames
   PRIVATE_LINKS seccomp sodium yaml)
 hansa_embed_text(shim/image/hansa_workspace.py)
 

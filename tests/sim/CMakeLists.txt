@@ -10,7 +10,7 @@ target_link_libraries(sim_seeds PRIVATE sim_checks)
 hansa_compile(light sim_seeds)
 set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sales_* wish* LINKS hansa_api sim_checks
+hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sales_* wish* LINKS hansa_bills sim_checks
   LABELS unit SCALE LendingSeeds.* SalesSeeds.* WishSeeds.*)
 hansa_test(sim_test SOURCES *_test LINKS hansa_backends sim_checks LABELS unit TIMEOUT 1800
   SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)

@@ -13,15 +13,15 @@ CountedStore::CountedStore(Store& store, Metrics& metrics)
       failures_(metrics.counter("hansa_store_failures_total", "Commits that failed; the site then stops.")) {}
 
 Result<CommitResult> CountedStore::commit(std::span<const StoreRecord> records) {
-  using Clock = std::chrono::steady_clock;
-  const auto began = Clock::now();
+  using SteadyClock = std::chrono::steady_clock;
+  const auto began = SteadyClock::now();
   auto result = store_.commit(records);
   if (!result) {
     failures_.add();
   } else if (*result == CommitResult::disk_full) {
     disk_full_.add();
   } else {
-    seconds_.observe(std::chrono::duration<double>(Clock::now() - began).count());
+    seconds_.observe(std::chrono::duration<double>(SteadyClock::now() - began).count());
     records_.add(static_cast<double>(records.size()));
   }
   return result;
