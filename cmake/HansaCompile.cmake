@@ -31,6 +31,8 @@ function(hansa_precompiled level)
   # In angle brackets: else CMake writes the checkout's path into the header, and a second checkout misses the cache.
   target_precompile_headers(${target} PRIVATE <cmake/precompiled/libraries.hpp> <cmake/precompiled/types.hpp> ${ARGN})
   target_compile_options(${target} PRIVATE ${options_${level}})
+  set_target_properties(${target} PROPERTIES
+    CXX_COMPILER_LAUNCHER "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/precompiled/launch;${CMAKE_CXX_COMPILER_LAUNCHER}")
   if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
     add_dependencies(${target} system_stamp)
     target_precompile_headers(${target} PRIVATE <system_stamp.hpp>)

@@ -11,6 +11,7 @@ project(small CXX)
 set(CMAKE_UNITY_BUILD ON)
 set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
 include_directories(${CMAKE_SOURCE_DIR} ${HANSA_GENERATED})
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
 include(cmake/HansaCompile.cmake)
 add_library(hansa_wire INTERFACE)
 add_executable(program)
@@ -19,15 +20,21 @@ hansa_compile(full program)
 """
 
 
-class QuickBuild(Repository):
+class SmallProject(Repository):
+    COMPILER = "clang++"
+
     def setUp(self):
         super().setUp()
         self.write({"CMakeLists.txt": PROJECT, "cmake/precompiled/libraries.hpp": "#include <kernel.h>\n",
                     "cmake/precompiled/types.hpp": "", "cmake/precompiled/instances.cpp": "",
                     "parts/main.cpp": "int main() { return VERSION; }\n"})
         shutil.copy(ROOT / "cmake/HansaCompile.cmake", self.root / "cmake")
+        shutil.copy(ROOT / "cmake/precompiled/launch", self.root / "cmake/precompiled")
         self.install_header("#define VERSION 1\n", packed_at=1_000)
-        self.passes(self.run_here("cmake", "-B", "build", "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++",
+        self.configure()
+
+    def configure(self):
+        self.passes(self.run_here("cmake", "-B", "build", "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={self.COMPILER}",
                                   "-DCMAKE_CXX_COMPILER_LAUNCHER=ccache", f"-DCMAKE_CXX_FLAGS=-isystem {self.root}/system"))
 
     def install_header(self, text, packed_at):
@@ -37,9 +44,11 @@ class QuickBuild(Repository):
 
     def build_and_run(self):
         self.passes(self.run_here("ninja", "-C", "build", CCACHE_DIR=str(self.root / "cache"),
-                                  CCACHE_SLOPPINESS="pch_defines,time_macros"))
+                                  CCACHE_SLOPPINESS="pch_defines,time_macros,include_file_mtime,include_file_ctime"))
         return self.run_here("build/program").returncode
 
+
+class QuickBuild(SmallProject):
     def edit_source(self):
         self.write({"parts/main.cpp": "int main() { return VERSION + 0; }\n"})
 
@@ -59,6 +68,22 @@ class QuickBuild(Repository):
         self.build_and_run()
         self.write({"parts/more.cpp": "int more() { return 7; }\n", "parts/main.cpp": "int more();\nint main() { return more(); }\n"})
         self.assertEqual(self.build_and_run(), 7)
+
+
+class OptimisedBuild(SmallProject):
+    COMPILER = "g++"
+
+    def build_with_type(self, number):
+        self.write({"cmake/precompiled/types.hpp": f"constexpr int number = {number};\n"})
+        return self.build_and_run()
+
+    def test_the_cache_gives_no_precompiled_header_of_an_earlier_change_to_the_types(self):
+        self.write({"parts/main.cpp": "int main() { return number; }\n"})
+        for number in (2, 3):
+            shutil.rmtree(self.root / "build")
+            self.configure()
+            self.assertEqual(self.build_with_type(1), 1)
+            self.assertEqual(self.build_with_type(number), number)
 
 
 if __name__ == "__main__":
