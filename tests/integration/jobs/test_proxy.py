@@ -52,9 +52,9 @@ class Proxy(WebSite):
                               cwd=os.path.dirname(__file__))
 
     def test_a_job_with_a_file_goes_through_it_and_its_log_comes_back(self):
-        done = self.hansa("/portal/", "submit", "--parsable", "--wait", "--input", "sites.py", "--wrap", "ls")
+        done = self.hansa("/portal/", "submit", "--parsable", "--wait", "--input", "test_proxy.py", "--wrap", "ls")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(self.hansa("/portal", "logs", done.stdout.strip()).stdout, "sites.py\n")
+        self.assertEqual(self.hansa("/portal", "logs", done.stdout.strip()).stdout, "test_proxy.py\n")
 
     def test_the_page_is_named_below_the_path(self):
         self.assertRegex(self.hansa("/portal/#/jobs", "web", "--no-open").stdout, f"^{self.url}/portal/#code=")

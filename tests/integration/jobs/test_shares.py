@@ -5,8 +5,8 @@ import resource
 import socket
 import unittest
 
-from hanging_folder import with_hanging_folder
 import support  # noqa: F401
+from hanging_folder import with_hanging_folder
 from person import USER, AtHome, Person, needs_root
 from sites import DEADLINE_S, free_port_pair, wait_until
 from web_site import Client
