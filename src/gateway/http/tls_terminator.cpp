@@ -132,7 +132,16 @@ Result<TlsContext> load_tls_files(const std::string& certificate, const std::str
   if (::stat(key.c_str(), &about) == 0 && (about.st_mode & 077) != 0) {
     return refusal("tls_key " + key + " is a secret and open to others: run chmod 600 " + key);
   }
+  // Without a callback, OpenSSL would ask for a passphrase at the daemon's terminal, and wait.
+  const auto has_passphrase = std::make_shared<bool>(false);
+  context->set_password_callback([has_passphrase](std::size_t, tls::context::password_purpose) {
+    *has_passphrase = true;
+    return std::string();
+  });
   context->use_private_key_file(key, tls::context::pem, error);
+  if (error && *has_passphrase)
+    return refusal("tls_key " + key +
+                   " has a passphrase: write a copy without one with openssl pkey -in KEY -out COPY");
   if (error) return refusal("tls_key " + key + " can't be used with its certificate: " + error.message());
   if (SSL_CTX_check_private_key(context->native_handle()) != 1)
     return refusal("tls_key " + key + " can't be used with its certificate: it is of another kind");

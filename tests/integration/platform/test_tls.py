@@ -6,6 +6,7 @@ import shutil
 import socket
 import subprocess
 import unittest
+from pathlib import Path
 
 import support  # noqa: F401
 from sites import PROGRAMS, Federation, Site, free_port_pair
@@ -70,6 +71,16 @@ class OverTls(unittest.TestCase):
         os.replace(key, os.path.join(self.federation.folder, "tls.key"))
         self.assertEqual(self.over_tls("sites", HANSA_CA_FILE=self.pem).returncode, 0)
         self.assertNotIn("former certificate", self.site.hansa("status").stdout)
+
+    def test_a_key_with_a_passphrase_is_refused_without_a_prompt(self):
+        key = Path(self.site.folder, "locked.key")
+        subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-aes128", "-pass", "pass:abcd", "-out", key], check=True)
+        config = Path(self.site.folder, "locked.toml")
+        config.write_text(re.sub(r"(?m)^tls_key = .*", f'tls_key = "{key}"', Path(self.site.config).read_text()))
+        done = subprocess.run([f"{PROGRAMS}/hansad", "--check", config], text=True, capture_output=True, check=False,
+                              stdin=subprocess.DEVNULL, start_new_session=True)
+        self.assertIn("has a passphrase", done.stderr)
+        self.assertNotIn("Enter PEM", done.stderr)
 
     def test_the_signer_may_come_through_a_pipe_of_the_shell(self):
         environment = {"HANSA_URL": f"https://localhost:{self.http}", "HANSA_TOKEN": self.token}
