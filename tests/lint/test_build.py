@@ -64,6 +64,13 @@ class QuickBuild(SmallProject):
         self.edit_source()
         self.assertEqual(self.build_and_run(), 1)
 
+    def test_a_new_comment_in_a_precompiled_header_breaks_nothing(self):
+        self.write({"cmake/precompiled/types.hpp": "constexpr int number = 1;\n"})
+        self.build_and_run()
+        self.write({"cmake/precompiled/types.hpp": "constexpr int number = 1;  // any\n"})
+        self.edit_source()
+        self.assertEqual(self.build_and_run(), 1)
+
     def test_a_new_source_is_compiled_without_a_line_that_names_it(self):
         self.build_and_run()
         self.write({"parts/more.cpp": "int more() { return 7; }\n", "parts/main.cpp": "int more();\nint main() { return more(); }\n"})

@@ -98,7 +98,7 @@ TEST(GuestRules, PricesComeFromTheRuleElseFromThePolicyElseFromThePool) {
   EXPECT_EQ(Guest{}.under(rules).price_per_unit_hour, 5);
 }
 
-TEST(Shares, WhatIsKeptForOwnUsersIsGivenToNoGuest) {
+TEST(SharesOfGuests, WhatIsKeptForOwnUsersIsGivenToNoGuest) {
   const PolicyRules rules{.kept_for_own_users = 0.25};  // of 32
   EXPECT_TRUE((Guest{.units = 8, .units_of_guests = 16}.under(rules).accepted));
   const auto ruling = Guest{.units = 8, .units_of_guests = 17}.under(rules);
@@ -107,18 +107,18 @@ TEST(Shares, WhatIsKeptForOwnUsersIsGivenToNoGuest) {
   EXPECT_THAT(to_text(ruling.why), HasSubstr("17 of 24 units of a100 are promised to them, and the job asks for 8"));
 }
 
-TEST(Shares, OfAPoolMayBeItsOwn) {
+TEST(SharesOfGuests, OfAPoolMayBeItsOwn) {
   const PolicyRules rules{.kept_for_own_users = 0.25, .kept_by_pool = {{"a100", 1}}};
   EXPECT_FALSE((Guest{.units = 1}.under(rules).accepted));
 }
 
-TEST(Shares, OfOneSiteBoundThatSiteAlone) {
+TEST(SharesOfGuests, OfOneSiteBoundThatSiteAlone) {
   const PolicyRules rules{.share_of_one_site_max = 0.5};
   EXPECT_FALSE((Guest{.units = 8, .units_of_guests = 9, .units_of_origin = 9}.under(rules).accepted));
   EXPECT_TRUE((Guest{.units = 8, .units_of_guests = 24, .units_of_origin = 8}.under(rules).accepted));
 }
 
-TEST(Shares, ARuleMayGiveItsGuestsMoreOrLess) {
+TEST(SharesOfGuests, ARuleMayGiveItsGuestsMoreOrLess) {
   auto rules = only({.name = "friends", .share_max = 0.75});
   rules.share_of_one_site_max = 0.5;
   EXPECT_TRUE((Guest{.units = 8, .units_of_origin = 16}.under(rules).accepted));
