@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     pod.state = state_of_pod(Json::parse(text, nullptr, false));
   } else if (const auto fields = FieldText::parse(text)) {
     pod.report = Report::from(*fields);
-    (void)Hello::from(*fields);
+    (void)hansa::kubernetes::Hello::from(*fields);
     (void)FileEntry::from(text);
   }
   const PodRun run{.pods = {pod}};
