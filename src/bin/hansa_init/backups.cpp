@@ -1,4 +1,5 @@
 #include <chrono>
+#include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
 #include "src/bin/hansa_init/commands.hpp"

@@ -3,6 +3,7 @@
 #include <unistd.h>
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
 #include "src/api/bills/bill_file.hpp"

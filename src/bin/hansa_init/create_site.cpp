@@ -3,6 +3,7 @@
 #include <ctime>
 #include <filesystem>
 #include <map>
+#include <nlohmann/json.hpp>
 
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
