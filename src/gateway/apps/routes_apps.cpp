@@ -1,4 +1,5 @@
 // The routes by which the page opens what a job serves.
+#include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "messages/sessions.hpp"
