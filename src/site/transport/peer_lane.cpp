@@ -72,18 +72,16 @@ void PeerLane::expire() {
 // --- Connections ----------------------------------------------------------------------------------------------------
 
 bool PeerLane::on_accepted(const std::string& routing_id, Run run) {
-  // Streams must not begin on a connection that ours is about to replace.
-  if (lane_ == Lane::stream && link_.preferred() == Via::dialled && dialler_ && dialler_->awaits_welcome())
-    return false;
+  // No frame may leave on a connection that ours is about to replace.
+  if (link_.preferred() == Via::dialled && dialler_ && dialler_->awaits_welcome()) return false;
   if (link_.up(Via::accepted)) close(Via::accepted);
   if (link_.contradicts(Via::accepted, run)) {
     if (link_.up(Via::dialled)) close(Via::dialled);
     if (!goes_on_greeting(run)) return false;
   }
-  const bool restarted = run != link_.peer_run();  // an attempt still under way may be answered by the process before
   accepted_ = routing_id;
   establish(Via::accepted, run);
-  if (dialler_ && !dialler_->up() && (restarted || !wants_to_dial())) drop_dialler();
+  if (dialler_ && !dialler_->up()) drop_dialler();
   return true;
 }
 
@@ -170,10 +168,9 @@ void PeerLane::tell_down() {
 
 // --- Dialling -------------------------------------------------------------------------------------------------------
 
-// A change of connections can lose frames, and streams repeat none. So their lane keeps the connection that it has.
+// A change of connections can lose frames, so a lane keeps the connection that it has.
 bool PeerLane::wants_to_dial() const {
-  const bool replaces_accepted = link_.preferred() == Via::dialled && lane_ != Lane::stream;
-  return is_wanted_ && !plan_.empty() && (replaces_accepted || !link_.up(Via::accepted));
+  return is_wanted_ && !plan_.empty() && !link_.up(Via::accepted);
 }
 
 void PeerLane::dial_in(DialPlan::Pause pause) {

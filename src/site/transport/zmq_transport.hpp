@@ -4,8 +4,8 @@
 // encrypted and both ends are known by their keys before a frame passes: the dialling side speaks to the holder of the
 // peer's key only, and the listening side lets in known keys only. One connection carries both directions, whoever
 // opened it. When both sides can dial, the one with the smaller transport key does, and the other waits a moment and
-// dials only if nothing comes; should two connections meet, the one dialled by the smaller key is used and the other
-// closed (link.hpp).
+// dials only if nothing comes. A lane keeps its first connection. Should two meet all the same, the one dialled by the
+// smaller key is used and the other closed (link.hpp).
 //
 // Bounds, for each lane of each peer: `queue` in the transport, and what libzmq and the kernel hold of one connection
 // (64 messages on the control lane, 4 on the bulk lane). All of it is dropped when the connection breaks.

@@ -63,6 +63,33 @@ TEST_F(ZmqTransportTest, StreamsLoseNoFrameWhenThePreferredSideCanDialOnlyLater)
   EXPECT_EQ(heard_by_b.frames({"a"}, Lane::stream).size(), count);
 }
 
+// Large frames are still on their way when the side with the smaller key could open a second connection.
+TEST_F(ZmqTransportTest, LargeFramesAreNotLostWhenThePreferredSideCanDialOnlyLater) {
+  for (int round = 0; round < 10; ++round) {
+    if (b_keys_.public_key < site_keys_.public_key) std::swap(site_keys_, b_keys_);
+    Recorder heard_by_a, heard_by_b;
+    const auto a = start(quick(site_keys_), heard_by_a);
+    const auto b = start(quick(b_keys_), heard_by_b);
+    const auto address_of = [](const char* name, const TransportKeyPair& keys, const ZmqTransport& site) {
+      return PeerAddress{.site = {name},
+                         .key = keys.public_key,
+                         .endpoints = site.endpoints(Lane::control),
+                         .bulk_endpoints = site.endpoints(Lane::bulk)};
+    };
+    a->set_peers({{.site = {"b"}, .key = b_keys_.public_key}});
+    b->set_peers({address_of("a", site_keys_, *a)});
+    ASSERT_TRUE(until([&] { return heard_by_a.is_up({"b"}) && heard_by_a.is_up({"b"}, Lane::bulk); }));
+
+    constexpr std::size_t count = 8;
+    for (std::size_t i = 0; i < count; ++i) {
+      for (const Lane lane : {Lane::control, Lane::bulk}) ASSERT_TRUE(a->send({"b"}, lane, std::string(500'000, 'x')));
+    }
+    a->set_peers({address_of("b", b_keys_, *b)});
+    for (const Lane lane : {Lane::control, Lane::bulk})
+      ASSERT_TRUE(until([&] { return heard_by_b.frames({"a"}, lane).size() == count; })) << "in round " << round;
+  }
+}
+
 TEST_F(ZmqTransportTest, EndpointsAreTriedInOrderUntilOneAnswers) {
   start_site();
   std::uint16_t closed_port = 0, mute_port = 0;
