@@ -8,8 +8,9 @@
 namespace hansa::billing {
 namespace {
 
-// The interval at which the daemon records that it is still running and serving an active rental.
-constexpr std::int64_t attendance_ms = 300'000;
+// The interval at which the daemon records that it is still running and serving an active rental. The renter pays only
+// up to the last record, so a crash costs the host at most this much more than the outage.
+constexpr std::int64_t attendance_ms = 60'000;
 
 void add_missing_time(const RentalOffer& offer, WallTime begin, WallTime end, std::uint32_t nodes, Shortfall& to) {
   to.node_ms.resize(std::max<std::size_t>(to.node_ms.size(), days_begun(offer, end)));
@@ -87,8 +88,7 @@ struct RentalHost {
   // Returns the time from which the daemon counts as having been down; nothing if it has run all the time.
   std::optional<WallTime> absent_since(const Rental& rental) const {
     const auto& noted = rental.shortfall;
-    if (noted.counted_by == books.site.store)
-      return rental.is_unattended ? std::optional(WallTime{noted.since.unix_ms + attendance_ms}) : std::nullopt;
+    if (noted.counted_by == books.site.store) return rental.is_unattended ? std::optional(noted.since) : std::nullopt;
     // Release 0.4.0 did not record that it ran, so after an upgrade a missing record is no sign of an absence.
     if (noted.counted_by.is_zero() && rental.is_unattended && books.recovery.is_complete()) return std::nullopt;
     // After a restore, count from the last sign of life in the backup, or else from the rental's confirmation.
@@ -197,6 +197,13 @@ void waive_lost_days(Now now, Billing& books, Effects& out) {
     for (std::uint32_t day = 0; day < offer.days && start_of_day(offer, day + 1) <= now.wall; ++day)
       shortfall.node_ms[day] = rental_day_ms * std::ssize(offer.nodes);
     books.rentals.set_shortfall(*rental, std::move(shortfall), out);
+  }
+}
+
+void record_attendance(Now now, Billing& books, Effects& out) {
+  for (const auto* rental : unfinished_rentals(books.rentals)) {
+    const bool is_counted = !rental->is_unattended && rental->shortfall.counted_by == books.site.store;
+    if (is_counted) books.rentals.set_shortfall(*rental, shortfall_until(*rental, now.wall), out);
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocol/billing/billing.hpp"
+#include "protocol/billing/rental_host.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
@@ -243,6 +244,7 @@ void Controller::stop(Now now, Effects& out) {
   return_waiting_guests(now, options_.site, host_, out);
   policy_.shares().keep(now, out);
   billing_->bid_counts.keep(out);
+  billing::record_attendance(now, *billing_, out);
   uptime_.save(now.instant, out);
   if (marks_.deadline()) mark_journal(now, out);
   if (condition_.ready) membership_.leave(now, out);

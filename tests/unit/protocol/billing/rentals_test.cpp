@@ -113,14 +113,10 @@ TEST_F(Renting, HoursWithoutTheHostsDaemonAreFreeAlsoIfItStoppedBeforeTheFirstDa
   EXPECT_NEAR(lab().charged.millionths, yuan(48).millionths, 50'000);
 }
 
-TEST_F(Renting, ANodeWhoseJobOutlivesTheDaemonIsChargedAndAShortRestartCostsTheHostNothing) {
+TEST_F(Renting, ANodeWhoseJobOutlivesTheDaemonIsCharged) {
   plan.duration = 60h;
   rent_and_begin();
   submit(on_nodes(1, 70h));
-  pass(5s);
-  skip_to(12h);
-  federation.crash(away(), &sim::SimSite::crash);
-  federation.start(away());
   pass(5s);
   skip_to(0h);
   EXPECT_EQ(lab().charged, yuan(192));
@@ -129,6 +125,32 @@ TEST_F(Renting, ANodeWhoseJobOutlivesTheDaemonIsChargedAndAShortRestartCostsTheH
   federation.start(away());
   pass(1min);
   EXPECT_NEAR(lab().charged.millionths, yuan(192 + 96).millionths, 500'000);
+}
+
+// 1 CNY pays for 450 s of the two nodes.
+struct RentingWithAShortOutage : Renting {
+  // The host stops between two of its records that it runs, and is away for 90 s.
+  double seconds_not_charged(bool says_goodbye) {
+    rent_and_begin();
+    skip_to(12h);
+    pass(45s);
+    if (says_goodbye) away().say_goodbye();
+    pass(1s);
+    federation.crash(away(), &sim::SimSite::crash);
+    pass(89s);
+    federation.start(away());
+    pass(5s);
+    skip_to(0h);
+    return static_cast<double>((yuan(192) - lab().charged).millionths) / 1e6 * 450;
+  }
+};
+
+TEST_F(RentingWithAShortOutage, AnOrderlyStopIsFreeForExactlyItsTime) {
+  EXPECT_NEAR(seconds_not_charged(true), 90, 3);
+}
+
+TEST_F(RentingWithAShortOutage, ACrashIsFreeFromTheLastMinuteBeforeIt) {
+  EXPECT_NEAR(seconds_not_charged(false), 90 + 30, 30);
 }
 
 // The offer has the last day of the month of its acceptance, and two days of the next.
