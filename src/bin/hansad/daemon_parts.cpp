@@ -65,7 +65,7 @@ Status Daemon::Parts::open(StoredState& stored) {
   stored = std::move(*state);
   if (auto own = check_journal_maker(config, keys.identity, stored.store); !own) return own;
   const auto fresh = make_store_id(keys.identity, ids.draw());
-  if (auto placed = check_journal_place(config_path, config, fresh, *store, stored); !placed) return placed;
+  if (auto placed = check_journal_place(config, fresh, *store, stored); !placed) return placed;
   if (auto book = open_audit(); !book) return book;  // only now: whoever has the state folder has the book
   counted_store = std::make_unique<CountedStore>(*store, metrics);
   directory = std::make_unique<RunIndex>(config.site, *store);
@@ -323,10 +323,6 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
     if (!read) return read.error();
     token = *read;
   }
-  const auto after_rotation = [this] {
-    KeyDoubt(config.state).note_rotation();
-    restart();
-  };
   auto enrolment = enrolment_endpoints(config);
   trust = std::make_unique<FederationService>(FederationService::Parts{.controller = controller_noting_revocations(),
                                                                        .clock = &clock,
@@ -335,9 +331,10 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                                                                        .region = config.region,
                                                                        .keys = keys,
                                                                        .key_files = config.keys,
+                                                                       .state_folder = config.state,
                                                                        .listen = std::move(enrolment.listen),
                                                                        .advertise = std::move(enrolment.advertise),
-                                                                       .restart = after_rotation,
+                                                                       .restart = [this] { restart(); },
                                                                        .proxies = proxies},
                                               *runtime);
   trust->open_for(stored.documents);

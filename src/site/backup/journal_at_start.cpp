@@ -6,11 +6,17 @@
 #include "messages/restore.hpp"
 #include "protocol/admission/documents.hpp"
 #include "src/base/keys/key_doubt.hpp"
+#include "src/base/keys/site_keys.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/replace_file.hpp"
 #include "src/site/store/journal_place.hpp"
+#include "src/site/store/journal_summary.hpp"
 
 namespace hansa {
+
+static Error refusal_of_held_copy(const SiteConfig& config) {
+  return refusal(Reason{ReasonCode::copy_is_held, {{"site", config.site.value}, {"folder", config.folder}}});
+}
 
 Status check_journal_maker(const SiteConfig& config, const IdentityKey& identity, const StoreId& id) {
   if (may_be_made_by(id, identity)) return success();
@@ -22,12 +28,18 @@ std::string restore_note_in(const std::string& state_folder) {
   return state_folder + "/workspaces_to_mark";
 }
 
-Status check_journal_place(const std::string& config_path, const SiteConfig& config, const StoreId& fresh,
-                           SqliteStore& store, StoredState& stored) {
-  if (stored.documents.contains(documents::held)) {
-    const auto folder = std::filesystem::absolute(config_path).parent_path().string();
-    return refusal(Reason{ReasonCode::copy_is_held, {{"site", config.site.value}, {"folder", folder}}});
+Status check_journal_read_only(const SiteConfig& config) {
+  const auto journal = read_journal_summary(config.state);
+  if (!journal) return journal.error();
+  // Keys that can't be read are reported with the other files.
+  if (const auto keys = load_keys(config.keys); keys && !journal->store.is_zero()) {
+    if (auto own = check_journal_maker(config, keys->identity, journal->store); !own) return own;
   }
+  return journal->is_held ? Status(refusal_of_held_copy(config)) : success();
+}
+
+Status check_journal_place(const SiteConfig& config, const StoreId& fresh, SqliteStore& store, StoredState& stored) {
+  if (stored.documents.contains(documents::held)) return refusal_of_held_copy(config);
   const auto now = place_of_journal(config.state);
   const auto recorded = stored.documents.find(documents::place);
   const bool is_known = recorded != stored.documents.end();

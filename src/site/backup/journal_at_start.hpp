@@ -11,8 +11,9 @@ namespace hansa {
 // Refuses a journal of another identity key. No peer would believe that it is this site's, or answer its awards.
 Status check_journal_maker(const SiteConfig& config, const IdentityKey& identity, const StoreId& id);
 // If the journal is a copy, treats the site as restored: gives it the store id `fresh`, and loads `stored` again.
-Status check_journal_place(const std::string& config_path, const SiteConfig& config, const StoreId& fresh,
-                           SqliteStore& store, StoredState& stored);
+Status check_journal_place(const SiteConfig& config, const StoreId& fresh, SqliteStore& store, StoredState& stored);
+// For `hansad --check`: refuses a journal that a start would refuse. Never call it in a daemon (journal_summary.hpp).
+Status check_journal_read_only(const SiteConfig& config);
 // A marker file that exists from a restore until the workspaces are marked as restored, even across a failed start.
 std::string restore_note_in(const std::string& state_folder);
 

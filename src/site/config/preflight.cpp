@@ -2,6 +2,7 @@
 
 #include "messages/health.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/site/backup/journal_at_start.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/backend_settings.hpp"
 #include "src/site/config/inventory.hpp"
@@ -59,6 +60,7 @@ Preflight preflight(SiteVerdict verdict) {
   std::vector<std::string> obstacles;
   for (const auto& mistake : verdict.mistakes) obstacles.push_back(mistake.error.text);
   if (const auto missing = verdict.missing_policy(); !missing.empty()) obstacles.push_back(to_text(missing));
+  if (const auto journal = check_journal_read_only(config); !journal) obstacles.push_back(journal.error().text);
   auto warnings = machine_warnings(config);
   for (const auto& warning : verdict.warnings) warnings.push_back(to_text(warning));
   if (const auto whole = Inventory(config).check(provided_files_of(config)); !whole)

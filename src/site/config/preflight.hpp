@@ -1,4 +1,4 @@
-// Implements `hansad --check`: adds the checks of the machine, the batch system and a test job to those of the files.
+// Implements `hansad --check`: checks the files, and then the machine, the journal, the batch system and a test job.
 #pragma once
 
 #include <string>

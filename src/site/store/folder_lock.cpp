@@ -62,4 +62,9 @@ Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {
                  " uses it; stop that daemon first, or give this one a folder of its own");
 }
 
+bool FolderLock::is_taken(const std::filesystem::path& folder) {
+  const Fd opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return flock(opened.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+}
+
 }  // namespace hansa

@@ -16,6 +16,8 @@ class FolderLock {
  public:
   // Refused, naming the process that holds it, when another has it already.
   static Result<FolderLock> take(const std::filesystem::path& folder);
+  // Whether a process has the lock now. Changes no file, and delays a daemon that starts only for a moment.
+  static bool is_taken(const std::filesystem::path& folder);
 
  private:
   FolderLock(Fd folder, Fd file) : folder_(std::move(folder)), file_(std::move(file)) {}

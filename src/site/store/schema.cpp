@@ -125,13 +125,20 @@ Status create_schema(sqlite::Database& database, const StoreId& id, std::span<co
   return error;
 }
 
-Status migrate(sqlite::Database& database, const std::string& name, std::span<const Migration> migrations) {
+Result<std::int64_t> schema_version(sqlite::Database& database, const std::string& name,
+                                    std::span<const Migration> migrations) {
   const auto version = database.number("PRAGMA user_version");
   if (version < 1)
     return corrupt("cannot use the journal " + name + ": its schema version can't be read (" + database.message() +
                    "); restore a copy of the state folder");
   if (version > migrations.back().to) return too_new(name, version, migrations.back().to);
-  for (const auto& migration : migrations.subspan(static_cast<std::size_t>(version))) {
+  return version;
+}
+
+Status migrate(sqlite::Database& database, const std::string& name, std::span<const Migration> migrations) {
+  const auto version = schema_version(database, name, migrations);
+  if (!version) return version.error();
+  for (const auto& migration : migrations.subspan(static_cast<std::size_t>(*version))) {
     if (migrate_one(database, migration) == SQLITE_OK) continue;
     auto error = internal_error("cannot upgrade the journal " + name + " to schema version " +
                                 std::to_string(migration.to) + ": " + database.message() + "; it was not changed");

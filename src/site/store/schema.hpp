@@ -7,7 +7,9 @@
 // rules that it doesn't know.
 #pragma once
 
+#include <cstdint>
 #include <span>
+#include <string>
 
 #include "hansa/types/ids.hpp"
 #include "hansa/types/result.hpp"
@@ -25,6 +27,10 @@ std::span<const Migration> journal_migrations();
 
 // Makes a new journal in an empty file: its mark, its tables and its id, all or none.
 Status create_schema(sqlite::Database& database, const StoreId& id, std::span<const Migration> migrations);
+
+// The journal's version. Refused when it can't be read, or is newer than the last of `migrations`.
+Result<std::int64_t> schema_version(sqlite::Database& database, const std::string& name,
+                                    std::span<const Migration> migrations);
 
 // Brings a journal up to the last of `migrations`. Refused when it is newer. `name` is for messages.
 Status migrate(sqlite::Database& database, const std::string& name, std::span<const Migration> migrations);

@@ -1,19 +1,14 @@
 """Invitations that are no good, clocks that are wrong, and strangers at the door: one clear sentence, nothing changed."""
 import json
 import os
-import re
 import socket
+import subprocess
 import time
 import unittest
 
 import support  # noqa: F401
-from sites import DEADLINE_S
-from strangers import Strangers, line_of, must, standing, trust
-
-
-def enrolment_port(site):
-    with open(site.config, encoding="utf-8") as file:
-        return int(re.search(r'enrol_listen = "tcp://127.0.0.1:(\d+)"', file.read()).group(1))
+from sites import DEADLINE_S, PROGRAMS
+from strangers import Strangers, enrolment_port, line_of, must, standing, trust
 
 
 class BadInput(unittest.TestCase):
@@ -116,6 +111,9 @@ class BadInput(unittest.TestCase):
         site.launch()
         self.assertNotEqual(site.process.wait(timeout=DEADLINE_S), 0)
         self.assertIn("belongs to another identity key", site.log())
+        checked = subprocess.run([f"{PROGRAMS}/hansad", "--check", site.config], capture_output=True, text=True, check=False)
+        self.assertEqual(checked.returncode, 78)
+        self.assertIn("belongs to another identity key", checked.stderr)
 
 
 class AtTheDoor(unittest.TestCase):

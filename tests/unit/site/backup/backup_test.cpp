@@ -8,9 +8,11 @@
 
 #include "protocol/admission/documents.hpp"
 #include "src/site/backup/backup_names.hpp"
+#include "src/site/backup/journal_at_start.hpp"
 #include "src/site/backup/site_backup.hpp"
 #include "src/site/config/init.hpp"
 #include "src/site/store/journal_place.hpp"
+#include "src/site/store/sqlite.hpp"
 #include "src/site/store/sqlite_store.hpp"
 #include "tests/support/store_samples.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -54,6 +56,49 @@ struct SiteBackup : ::testing::Test {
     EXPECT_EQ(done->site, "taihu");
   }
 };
+
+struct JournalCheck : SiteBackup {
+  std::string journal = site + "/state/journal.db";
+
+  std::string obstacle() const {
+    const auto checked = check_journal_read_only(load_config(site + "/hansad.toml").value());
+    return checked ? "" : checked.error().text;
+  }
+};
+
+TEST_F(JournalCheck, NamesAHeldCopyUntilItMayTakeOverAndChangesNothing) {
+  EXPECT_EQ(obstacle(), "") << "beside a running daemon";
+  ASSERT_TRUE(store->commit(std::vector<StoreRecord>{PutDocument{documents::held, "1"}}).ok());
+  store.reset();
+  const auto before = content(journal);
+  EXPECT_THAT(obstacle(), HasSubstr("hansa restore --take-over " + site + ","));
+  EXPECT_TRUE(content(journal) == before);
+  ASSERT_TRUE(release_held_journal(site + "/state").ok());
+  EXPECT_EQ(obstacle(), "");
+  EXPECT_TRUE(open(site)->load().ok());
+}
+
+TEST_F(JournalCheck, RefusesANewerSchemaInTheWordsOfAStart) {
+  store.reset();
+  sqlite::Database::open(journal, sqlite::OpenAs::writer)->execute("PRAGMA user_version = 999");
+  const auto checked = obstacle();
+  EXPECT_EQ(checked, SqliteStore::open(site + "/state", sample_store()).error().text);
+}
+
+TEST_F(JournalCheck, RefusesADamagedRecordInTheWordsOfAStart) {
+  store.reset();
+  sqlite::Database::open(journal, sqlite::OpenAs::writer)->execute("UPDATE jobs SET record = x'c1'");
+  const auto checked = obstacle();
+  EXPECT_EQ(checked, open(site)->load().error().text);
+}
+
+TEST_F(JournalCheck, RefusesAJournalThatLostItsLogInACrash) {
+  fs::copy_file(journal, file);
+  store.reset();
+  fs::rename(file, journal);
+  EXPECT_THAT(obstacle(), HasSubstr("journal.db-wal is gone"));
+  EXPECT_FALSE(SqliteStore::open(site + "/state", sample_store()).ok());
+}
 
 TEST_F(SiteBackup, OfARunningSiteHoldsItsJobsConfigurationAndKeys) {
   back_up();
