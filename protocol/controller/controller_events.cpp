@@ -51,6 +51,7 @@ void Controller::on(Now now, const SiteName& from, const Hello& m, Effects& out)
   const auto newest = membership_.find(from)->record->value.store;
   const bool may_be_late = newest != store && stores_.of(from) == newest && stores_.knows(from, store);
   if (!may_be_late && stores_.said(from, store, out)) store_believed(now, from, store, out);
+  journal_.greeted(from, m.daemon);
   journal_.ask(from, out);
   restored_.greeted(from);
   billing_->sync.greeted(now, from);

@@ -24,6 +24,13 @@ bool is_goodbye(const SiteName& from, const Message& message) {
   return push != nullptr && std::any_of(push->gossip.updates.begin(), push->gossip.updates.end(), leaves);
 }
 
+// Whether `hello` is from the daemon that `waited`, or from its restart. A restored site restarts to replace a retired
+// key, and has a store of its own. A clone has the store of its original, so there the store proves nothing.
+bool continues(const Hello& waited, const Hello& hello, const std::vector<DaemonId>& clones) {
+  if (waited.daemon == hello.daemon) return true;
+  return waited.record.value.store == hello.record.value.store && !is_in(clones, waited.daemon);
+}
+
 }  // namespace
 
 bool DaemonWatch::hears(Now now, const SiteName& from, const Message& message, Effects& out) {
@@ -48,7 +55,7 @@ bool DaemonWatch::greeted(Now now, const SiteName& from, Site& site, const Hello
   if (is_in(site.former, hello.daemon)) {  // a daemon that had been replaced is still running
     remember(site.copies, site.daemon);
     note_second(now, from, site, out);
-  } else if (waited && waited->daemon != hello.daemon) {
+  } else if (waited && !continues(*waited, hello, site.copies)) {
     note_second(now, from, site, out);  // the original is back, so the copy was really a second daemon
   }
   change_daemon(site, hello.daemon);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "protocol/controller/custody/daemon_watch.hpp"
 #include "protocol/copies/custodian.hpp"
@@ -124,6 +125,10 @@ void JournalGuard::refuse(const SiteName& from, const AskCustody& m, bool origin
                                                   .other_daemon = true,
                                                   .mark = marks_.highest_of(m.after_run.job.store),
                                                   .original_lives = original_lives}});
+}
+
+void JournalGuard::greeted(const SiteName& peer, const DaemonId& daemon) {
+  if (std::exchange(daemon_of_[peer], daemon) != daemon) refused_since_.erase(peer);
 }
 
 void JournalGuard::report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out) {

@@ -39,6 +39,8 @@ class JournalGuard {
 
   // --- As an origin: asks a peer for the newest job of this store that it knows, and hears the answer.
   void ask(const SiteName& peer, Effects& out) const;
+  // Call it for each accepted Hello. A new daemon of the peer waits anew, so the former one's refusals don't count.
+  void greeted(const SiteName& peer, const DaemonId& daemon);
   void step(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
 
   // --- As a host. `other_daemon` says that a second daemon speaks for the asking site.
@@ -64,7 +66,8 @@ class JournalGuard {
   Host& host_;
   PayloadOfRun payload_of_run_;
   std::map<SiteName, Instant> told_;  // when a peer last said that two daemons speak for this site
-  std::map<SiteName, Instant> refused_since_;
+  std::map<SiteName, DaemonId> daemon_of_;
+  std::map<SiteName, Instant> refused_since_;  // when the peer's present daemon first refused this one
 };
 
 }  // namespace hansa

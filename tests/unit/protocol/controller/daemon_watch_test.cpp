@@ -1,10 +1,14 @@
 // Two daemons speak for one site: a restored one beside its original, or both on copies of one machine.
 #include "protocol/controller/custody/daemon_watch.hpp"
 
+#include <algorithm>
+#include <vector>
+
 #include "protocol/admission/documents.hpp"
 #include "protocol/controller/custody/takeover_guard.hpp"
 #include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
+#include "tests/unit/protocol/controller/policy_site.hpp"
 
 namespace hansa::test {
 namespace {
@@ -104,6 +108,14 @@ TEST_F(TwoDaemons, ARestoredSiteThatWasHeardBeforeNeverWaitsAgain) {
   EXPECT_TRUE(hears(hello(2, 3, 2)));
 }
 
+TEST_F(TwoDaemons, ARestoredSiteThatRestartsWhileItWaitsIsNotTakenForItsOriginal) {
+  EXPECT_FALSE(hears(hello(1, 3, 2)));
+  ASSERT_TRUE(stores.recorded(wujiang, store_of(3), out)) << "a third site has accepted it";
+  EXPECT_TRUE(hears(hello(2, 3, 2))) << "it has replaced its retired key";
+  EXPECT_TRUE(out.events.empty());
+  EXPECT_FALSE(watch.has_another(now, wujiang));
+}
+
 TEST_F(TwoDaemons, OfTwoOnCopiesOfOneMachineTheFirstCounts) {
   hears(hello(1));
   EXPECT_TRUE(hears(hello(2))) << "it may be a restart";
@@ -122,6 +134,28 @@ TEST_F(TwoDaemons, AGreetingThatWaitedDoesNotOutliveItsConnection) {
   now.instant += seconds(31);
   EXPECT_FALSE(watch.take_greeting(now, wujiang));
   EXPECT_TRUE(hears(hello(3, 4, 2)));
+}
+
+struct RefusedDaemon : testing::Test {
+  PolicySite site;
+
+  bool is_warned_by_refusal() {
+    Effects out;
+    site.brain->step(site.now, wujiang, CustodyReport{.origin = taihu, .other_daemon = true}, out);
+    EXPECT_EQ(out.cut_off, std::vector{wujiang}) << "it makes way for an original";
+    return std::ranges::count(out.events, "site_runs_twice", &FederationEvent::kind) > 0;
+  }
+};
+
+TEST_F(RefusedDaemon, IsWarnedOfItsOriginalOnlyIfOneDaemonOfThePeerKeepsRefusingIt) {
+  EXPECT_FALSE(is_warned_by_refusal());
+  site.now.instant += DaemonWatch::silence;
+  const auto restored_peer = TwoDaemons::hello(8, 3, 1);
+  site.hear(restored_peer);
+  EXPECT_FALSE(is_warned_by_refusal()) << "the peer was restored too, and its own wait has only begun";
+  site.now.instant += DaemonWatch::silence;
+  site.hear(restored_peer);
+  EXPECT_TRUE(is_warned_by_refusal());
 }
 
 struct RestoredCopy : testing::Test {
