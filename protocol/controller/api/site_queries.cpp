@@ -1,12 +1,26 @@
 #include "protocol/controller/api/site_queries.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <limits>
 
 namespace hansa {
+
+// For a site that can start no job: its planner still counts the units that were free when it last could.
+static void show_nothing_free(PoolDigest& pool) {
+  constexpr auto unknown_wait_s = std::numeric_limits<std::uint32_t>::max();
+  pool = {.pool = pool.pool,
+          .queued_unit_seconds = pool.queued_unit_seconds,
+          .wait_small_s = unknown_wait_s,
+          .wait_middle_s = unknown_wait_s,
+          .wait_large_s = unknown_wait_s,
+          .counts = pool.counts};
+}
 
 std::vector<PoolDigest> SiteQueries::own_pools(Now now) const {
   auto digests = of_.planner.digest(now.instant);
   for (std::size_t i = 0; i < digests.size(); ++i) {
+    if (!of_.condition.backend_problem.empty() || of_.condition.has_failed_trial()) show_nothing_free(digests[i]);
     auto& counts = digests[i].counts;
     if (!of_.condition.backend_problem.empty()) counts.reset();
     if (counts && of_.condition.closed_to_guests()) counts->unavailable = of_.planner.pools()[i].units() - counts->used;

@@ -47,6 +47,19 @@ TEST_F(PoolTerms, APoolWithoutAPriceTakesNoGuestsAndStatusNamesItUntilItHasOne) 
   EXPECT_THAT(warnings_of(site), testing::IsEmpty());
 }
 
+TEST_F(PoolTerms, NoPoolShowsFreeUnitsWhileTheBatchSystemDoesNotAnswer) {
+  PolicySite site;
+  const auto shown = [&] { return site.ask<SiteList>(user, ListSites{})->sites.front().pools.at(0); };
+  const auto before = shown();
+  EXPECT_EQ(before.units_free, 16u);
+  site.hear_backend(LoadReported{.problem = "Slurm does not answer"});
+  EXPECT_EQ(shown().units_free, 0u);
+  EXPECT_EQ(shown().largest_nodes, 0u);
+  EXPECT_GT(shown().wait_small_s, 0u);
+  site.hear_backend(LoadReported{});
+  EXPECT_EQ(shown(), before);
+}
+
 TEST_F(PoolTerms, APriceOfZeroInThePoolsTableKeepsItFree) {
   gpu = parse_pool("name=gpu,model=a100,nodes=1,accelerators=4,cpus=4,price=0").value();
   EXPECT_EQ(answer_under({}), "a bid");
