@@ -38,6 +38,12 @@ std::string silence_of(const SiteName& origin) {
   return failed_call(origin.value + ", where this job was submitted, does not answer: try again later");
 }
 
+// Blames neither site, because the link is also down just after the host's own restart.
+std::string no_link_between(const SiteName& host, const SiteName& origin) {
+  return failed_call("there is no connection now between " + host.value + ", where this job runs, and " + origin.value +
+                     ", where it was submitted: try again later");
+}
+
 Duration time_between_looks(const Fd& changes, const std::string& folder, bool other_machines) {
   const bool is_told = ::inotify_add_watch(changes.get(), folder.c_str(), IN_MOVED_TO) >= 0 && !other_machines;
   return std::chrono::milliseconds(is_told ? 5'000 : 250);
@@ -126,7 +132,7 @@ void CallRelay::take(const Fd& file, const std::string& name, uid_t owner) {
     calls_[get.request] = {name, owner, std::move(share), origin, std::chrono::steady_clock::now() + arrival_patience};
   }
   if (origin == self_) return on_get(self_, std::move(get));
-  if (!sender_.send(origin, get)) on_data(origin, {get.request, silence_of(origin)});
+  if (!sender_.send(origin, get)) on_data(origin, {get.request, no_link_between(self_, origin)});
 }
 
 void CallRelay::give_up_late_calls() {

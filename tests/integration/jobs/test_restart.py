@@ -4,7 +4,7 @@ import unittest
 from datetime import datetime
 
 import support  # noqa: F401
-from sites import Federation, wait_until
+from sites import PROGRAMS, Federation, wait_until
 
 SMALL = "name=cpu,nodes=1,cpus=1,memory_gb=4"
 LARGE = "name=cpu,nodes=4,cpus=8,memory_gb=32"
@@ -44,6 +44,18 @@ class Restart(unittest.TestCase):
                    "RUNNING" not in self.away.hansa("queue").stdout, "the run has ended")
         self.home.start()
         self.ends_once(job, "b")
+
+    def test_a_call_that_a_restarted_host_cannot_pass_on_blames_neither_site(self):
+        call = f"{PROGRAMS}/hansa queue 2>&1; {self.federation.witnessed('called', 'true')}"
+        job = self.submit_away("j", f"{self.federation.until_released('j')}; {call}")
+        self.home.wait_for(job, "RUNNING")
+        self.away.kill()
+        self.home.kill()  # so that the link is certainly still down when the host finds the call
+        self.federation.release("j")
+        self.away.start()
+        wait_until(lambda: self.federation.starts_of("called") == 1, "the call has failed")
+        self.home.start().wait_for(job, "COMPLETED")
+        self.assertIn("no connection now between away", self.home.hansa("logs", job).stdout)
 
     def test_host_killed_while_it_runs_a_guest(self):
         job = self.submit_away("c")
