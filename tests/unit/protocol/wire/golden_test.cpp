@@ -8,6 +8,7 @@
 // the files of this folder are all read, whether or not their bytes are still written.
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -84,6 +85,14 @@ TEST(Golden, EverySingleValueIsWrittenAsRecorded) {
   expect_golden(1, "Manifest", encode(test::counted<Manifest>()));
   expect_golden(1, "JobRecord", encode(test::counted<JobRecord>()));
   expect_golden(1, "RunRecord", encode(test::counted<RunRecord>()));
+}
+
+// Counted values lack these fields, so that the recordings of release 0.5.0 hold byte for byte.
+TEST(Golden, APoolsLimitsOnOneJobAreWrittenAsRecorded) {
+  auto record = test::counted<SiteRecord>();
+  record.pools.front().time_limit_max = std::chrono::hours(48);
+  record.pools.front().nodes_max = 12;
+  expect_golden(1, "SiteRecord.job_limits", encode(record));
 }
 
 // Read and written again, the bytes say the same. A reader skips a field that it has no longer, so that reading alone
