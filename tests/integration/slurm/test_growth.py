@@ -1,5 +1,6 @@
 """A site follows its Slurm's nodes and partitions while it runs, and starts whatever has happened to them."""
 import json
+import shutil
 import signal
 import unittest
 from pathlib import Path
@@ -42,6 +43,9 @@ class Outage(ClusterTest):
         with open(cls.conf, "a", encoding="utf-8") as conf:
             conf.write("MessageTimeout=2\n")  # for so long Slurm's commands try to reach their controller
         cls.site.write_policy("[prices]\ncpu = 0\na100 = 9.5\n")
+        cls.runs = Path(cls.site.folder, "shared")
+        cls.runs.mkdir()
+        cls.site.set("slurm", f'runs = "{cls.runs}"')
 
     def prices(self):
         return {pool["pool"]: (pool["price_per_unit_hour"], pool["memory_bytes_per_node"] >> 20)
@@ -57,6 +61,8 @@ class Outage(ClusterTest):
         self.site.start().sees(self.other)
         self.assertIn("Slurm does not answer", self.site.hansa("status").stdout)
         self.assertRegex(self.site.log(), "event=cluster_unavailable .*Slurm does not answer")
+        pools = json.loads(self.shell("hansa capacity --json"))["pools"]
+        self.assertEqual({pool["units_free"] for pool in pools if pool["site"] == "alpha"}, {0})
         self.shell(f"hansa cancel {there}")
         self.site.wait_for(there, "CANCELLED")
         waiting = self.other.submit("--sites", "alpha", "--wrap", "true")
@@ -76,6 +82,23 @@ class Outage(ClusterTest):
         self.assertLessEqual(split.items(), self.prices().items())
         self.shell(f"hansa cancel {here}")
         self.site.wait_for(here, "CANCELLED")
+
+    def test_a_site_that_lost_its_folder_of_runs_says_so_and_keeps_its_prices(self):
+        def names_the_loss():
+            status = self.site.hansa("status")
+            return status.returncode != 0 and f"has lost {self.runs}" in status.stdout
+
+        sites.wait_until(lambda: '"runs"' in Path(self.site.folder, "alpha.inventory").read_text(), "the folder is noted")
+        prices, aside = self.prices(), self.runs.rename(self.runs.with_name("aside"))
+        try:
+            sites.wait_until(names_the_loss, "status names the folder")
+            self.assertEqual(self.prices(), prices)
+        finally:
+            self.site.stop()
+            shutil.rmtree(self.runs, ignore_errors=True)
+            aside.rename(self.runs)
+            self.site.start()
+        self.assertFalse(names_the_loss())
 
     def test_a_site_starts_and_reloads_after_a_priced_partition_was_retired(self):
         policy = Path(self.site.folder, "policy.toml")
