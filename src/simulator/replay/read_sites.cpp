@@ -1,6 +1,7 @@
 // Detects the format of a file of sites, and reads CSV and the output of `hansa sites --json`.
 #include <fmt/format.h>
 #include <algorithm>
+#include <span>
 
 #include "hansa/types/translation.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -37,10 +38,10 @@ class SiteColumns {
  private:
   bool has(Records::Column column) const { return !table_.text(column).empty(); }
 
-  // If any line has a price, all must: a pool that is free by mistake would attract every job that looks at prices.
-  double read_price() const {
+  // If any line fills the column, all must. A pool that is free or draws no power by mistake would falsify the totals.
+  double read_rate(Records::Column column, double most) const {
     const auto is_filled = [](const std::string& cell) { return cell.empty() ? '\0' : 'y'; };
-    return price_ && table_.convention_of(*price_, is_filled) != 0 ? table_.stated_number(price_, 1e9) : 0;
+    return column && table_.convention_of(*column, is_filled) != 0 ? table_.stated_number(column, most) : 0;
   }
 
   // The columns for cpus and memory give the totals of all nodes of the line.
@@ -60,8 +61,8 @@ class SiteColumns {
             .model = node.accelerators > 0 ? table_.text(model_) : "",
             .nodes = whole(nodes, pool_nodes_max),
             .per_node = node,
-            .price_per_unit_hour = read_price(),
-            .watts_per_unit = table_.number(watts_, 1e6)};
+            .price_per_unit_hour = read_rate(price_, 1e9),
+            .watts_per_unit = read_rate(watts_, 1e6)};
   }
 
   Records& table_;
@@ -104,13 +105,24 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
   }
 }
 
+// One line of a site gives its carbon intensity, so only the whole table shows that a site has none.
+void check_carbon_of_all(const std::string& file, std::span<const TraceSite> sites) {
+  const auto has_carbon = [](const TraceSite& site) { return site.settings.contains("billing.carbon_g_per_kwh"); };
+  const auto lacking = std::ranges::find_if_not(sites, has_carbon);
+  if (lacking != sites.end() && std::ranges::any_of(sites, has_carbon))
+    throw BadInput(tr("{}: the site {} has no carbon_g_per_kwh, so its CO2 would count as 0: give every site a number",
+                      file, lacking->name));
+}
+
 void sites_of_table(Records& table, const std::string& site, Trace& trace) {
   table.find_header({"nodes", "num_nodes", "节点数", "gpus_per_node", "CPUS", "NODELIST", "HOSTNAMES", "S:C:T",
                      "NODES(A/I/O/T)", "CPUS(A/I/O/T)"});
   const bool is_sinfo = table.column({"NODELIST", "HOSTNAMES", "GRES", "PARTITION"}).has_value();
   if (table.column({"site"}) || (!is_sinfo && table.column({"cluster", "站点", "集群"}))) {
     const SiteColumns columns(table);
+    const auto before = trace.sites.size();
     while (table.next()) columns.add_to(trace);
+    check_carbon_of_all(table.name(), std::span(trace.sites).subspan(before));
     return table.note_unused_columns(trace.notes);
   }
   if (table.column({"gpus", "gpus_per_node"}))

@@ -96,17 +96,38 @@ void Records::check_cells() {
             fmt::to_string(header_.size()), fmt::to_string(separator_)));
   if (separator_ == ' ' && size() + (free_text_ == header_.size() - 1) < header_.size())
     fail(tr("a cell is empty, or two columns run together: separate the columns by | or by commas"));
+  // Slurm prints the bytes that users typed, so its free text and the unused columns may have any encoding.
+  for (const auto column : used_) {
+    if (column != free_text_ && column < size()) check_encoding(column);
+  }
+}
+
+void Records::check_encoding(std::size_t column) const {
+  if (!is_utf8(cells_[column]))
+    fail(tr("'{}' is not UTF-8, but perhaps GBK or Latin-1: save the file as \"CSV UTF-8\"",
+            cut_to_bytes(shown_as_utf8(cells_[column]), 60)));
+}
+
+void Records::check_encoding() const {
+  for (std::size_t column = 0; column < size(); ++column) check_encoding(column);
 }
 
 bool Records::skip_to(const std::function<bool(Records&)>& is_it) {
   constexpr int title_lines_max = 20;
   auto further = *this;
+  std::optional<Records> unreadable;
   for (int line = 0; line <= title_lines_max; ++line) {
-    if (auto tried = further; is_it(tried)) return *this = std::move(tried), true;
+    if (auto tried = further; is_it(tried)) {
+      tried.check_encoding();
+      *this = std::move(tried);
+      return true;
+    }
+    if (!unreadable && !std::ranges::all_of(further.cells_, is_utf8)) unreadable = further;
     further.separator_ = 0;
     further.body_ = further.rest_;
     if (!further.next_line()) break;
   }
+  if (unreadable) unreadable->check_encoding();  // it may be the header that was looked for
   return false;
 }
 

@@ -25,7 +25,8 @@ class Records {
   // The header decides what separates cells: | , ; a tab, or else spaces.
   explicit Records(const TextFile& file) : name_(file.name), rest_(file.text), body_(file.text) {}
 
-  // Goes to the next line. Skips empty lines, # and ; comments, and repeated headers. Throws if cells have shifted.
+  // Goes to the next line. Skips empty lines, # and ; comments, and repeated headers. Throws if cells have shifted,
+  // or if a column that is used is not UTF-8.
   bool next();
   // Skips up to 20 title lines to reach one that `is_it` accepts. Returns false, without moving, if there is none.
   bool skip_to(const std::function<bool(Records&)>& is_it);
@@ -56,6 +57,8 @@ class Records {
   void read_cells();
   void cut_cells(std::string_view line);
   void check_cells();
+  void check_encoding(std::size_t column) const;
+  void check_encoding() const;
 
   std::string name_;
   std::string_view rest_;

@@ -102,6 +102,25 @@ class Reading(test_simulate.Simulation):
             (self.folder / "rtt").write_text(rtt, encoding="utf-8")
             self.refused("an empty cell does not count as 0", "--rtt", "rtt")
 
+    def test_a_site_without_watts_or_carbon_is_refused_if_another_has_them(self):
+        sites = "site,nodes,gpus_per_node,watts,carbon_g_per_kwh\na,1,8,400,500\na,1,4,400,\nb,1,8,{},{}\n"
+        self.refused("line 4: watts is ''", jobs=GPU_JOBS, sites=sites.format("", 100))
+        self.refused("the site b has no carbon_g_per_kwh", jobs=GPU_JOBS, sites=sites.format(300, ""))
+        self.assertEqual(self.figures("--mode", "isolated", jobs=GPU_JOBS, sites=sites.format(300, 100))["jobs"], 1)
+
+    def test_a_name_or_a_header_in_another_encoding_is_refused_with_the_cause(self):
+        for line, file, text in ((2, "sites", "site,nodes,cpus\n太湖,1,8\n"), (1, "sites", "站点,节点数,核数\na,1,8\n"),
+                                 (1, "sites", "site,nodes,cpus,单价\na,1,8,2\n"), (1, "jobs", "提交时间,运行时长,核数\n0,60,1\n"),
+                                 (2, "jobs", "user,submit_s,run_s,cpus\n李明,0,60,1\n")):
+            self.refused(f"{file}, line {line}: '", **{file: text.encode("gbk")})
+            self.refused("perhaps GBK", **{file: text.encode("gbk")})
+        (self.folder / "rtt").write_text(",a,München\na,0,5\nMünchen,5,0\n", encoding="latin-1")
+        self.refused("'M\\xFCnchen' is not UTF-8", "--rtt", "rtt", sites=GPU_SITE + "München,1,8\n")
+
+    def test_titles_unused_columns_and_slurms_job_names_may_have_any_encoding(self):
+        sacct = "五月\nJobID|Submit|Elapsed|AllocTRES|Comment|JobName\n1|2026-01-01T00:00:00|01:00|gres/gpu=2|备注|训练\n"
+        self.assertEqual(self.column("gpus", sacct.encode("gbk")), [2])
+
     def test_every_file_is_refused_once_it_passes_a_limit(self):
         for name in ("huge", "huge.toml"):
             (self.folder / name).touch()
