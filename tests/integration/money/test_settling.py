@@ -5,6 +5,7 @@ import unittest
 from pathlib import Path
 
 import support  # noqa: F401
+from clocks import with_clock_ahead
 from paying_sites import answer, charge_of, charges, must
 from sites import wait_until
 from strangers import Strangers, all_connected
@@ -67,6 +68,17 @@ class Settling(unittest.TestCase):
         must(self.away, "leave", "--now")
         wait_until(lambda: rental(self.home)["days"] == 1, "the renter knows the last day")
         self.assertEqual(rental(self.away)["nodes_missing"], 1)
+        self.away.stop()
+        self.away.inside = with_clock_ahead(86_400)
+        self.away.start()
+        wait_until(lambda: charges(self.away), "the host has charged the day")
+        self.away.stop()
+        self.away.inside = with_clock_ahead(40 * 86_400)
+        self.away.start()
+        answer(self.away, "bill")
+        bill, = answer(self.away, "bill", "list")["bills"]
+        for words in ("charges", "charges --format focus", f"bill print {bill['id']}"):
+            self.assertIn("ay of the rental away-r1", must(self.away, *words.split()), words)
 
     def test_a_restored_host_leaves_without_its_renter_only_at_once_and_closes_the_rental(self):
         must(self.away, *"rental offer --to home --pool cpu --nodes 1 --from tomorrow --days 30 --price 1".split())

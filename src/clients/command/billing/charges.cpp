@@ -9,6 +9,7 @@
 #include "src/clients/command/billing/billing_words.hpp"
 #include "src/clients/command/billing/charge_export.hpp"
 #include "src/clients/command/billing/export_text.hpp"
+#include "src/clients/command/billing/rental_day.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -93,6 +94,7 @@ Cell charge_cause(const nlohmann::json& charge) {
   if (const auto fault = text_of(charge, "fault"); !fault.empty())
     return {tr("{}: only {} is booked", fault, text_of(charge, "booked")), Colour::bad};
   const auto corrects = text_of(charge, "corrects");
+  if (corrects.empty() && is_rental_day(charge)) return rental_day_text(charge);
   if (corrects.empty() && charge.contains("reclaimable"))
     return tr("{} (reclaimable: {})", tr(text_of(charge, "cause")), loan_text(charge));
   return corrects.empty() ? tr(text_of(charge, "cause"))

@@ -7,6 +7,7 @@
 #include "src/clients/command/billing/billing_words.hpp"
 #include "src/clients/command/billing/charge_export.hpp"
 #include "src/clients/command/billing/export_text.hpp"
+#include "src/clients/command/billing/rental_day.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -92,6 +93,10 @@ FocusRow focus_prices(const nlohmann::json& charge) {
           {"SkuPriceId", csv_text(sku + "/" + text_of(charge, "unit_price"))}};
 }
 
+std::string focus_subject(const nlohmann::json& charge) {
+  return is_rental_day(charge) ? "Day of the rental " + text_of(charge, "rental") : "Run of " + text_of(charge, "job");
+}
+
 FocusRow focus_names(const nlohmann::json& charge, const FocusFacts& facts) {
   const auto text = [&](const char* field) { return csv_text(text_of(charge, field)); };
   const auto provider = facts.owner_of(text_of(charge, "host"));
@@ -111,7 +116,7 @@ FocusRow focus_names(const nlohmann::json& charge, const FocusFacts& facts) {
           {"ServiceName", "Hansa"},
           {"ServiceCategory", "Compute"},
           {"ServiceSubcategory", "Other (Compute)"},
-          {"ChargeDescription", text("text").empty() ? csv_text("Run of " + text_of(charge, "job")) : text("text")},
+          {"ChargeDescription", text("text").empty() ? csv_text(focus_subject(charge)) : text("text")},
           {"x_Job", text("job")},
           {"x_User", text("user")},
           {"x_Host", text("host")},

@@ -7,6 +7,7 @@
 #include "src/clients/command/billing/chosen_organisation.hpp"
 #include "src/clients/command/billing/export_text.hpp"
 #include "src/clients/command/billing/paper_page.hpp"
+#include "src/clients/command/billing/rental_day.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -102,6 +103,7 @@ Table statement_entries(const nlohmann::json& statement) {
 
 std::string remark_on_line(const nlohmann::json& line) {
   auto text = text_of(line, "text");
+  if (text.empty() && is_rental_day(line)) text = rental_day_text(line);
   if (!flag_of(line, "late")) return text;
   return tr("late, for {}", text_of(line, "month")) + (text.empty() ? "" : ": " + text);
 }

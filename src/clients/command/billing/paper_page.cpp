@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "src/clients/command/billing/export_text.hpp"
+#include "src/clients/command/billing/rental_day.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/offer_text.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -100,7 +101,7 @@ std::string paper_job(const nlohmann::json& charge, const char* user_field) {
   } else if (!corrected.empty()) {
     add(tr("corrects charge {}: {}", corrected, text_of(charge, "text")));
   } else {
-    add(text_of(charge, "name"));
+    add(is_rental_day(charge) ? rental_day_text(charge) : text_of(charge, "name"));
     add(text_of(charge, user_field));
     if (charge.contains("reclaimable")) add(tr("reclaimable: {}", loan_text(charge)));
   }

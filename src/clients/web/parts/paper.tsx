@@ -9,6 +9,10 @@ export type Paper = Schemas["Paper"];
 export const endOf = ({ ended, epoch }: { ended: string | null; epoch?: number }) =>
   moment(ended && epoch === 0 ? Date.parse(ended) - 1000 : ended);
 
+// Days of storage and of rentals are charged under ids that no job has.
+export const subjectOf = ({ job, epoch, rental }: { job: string; epoch?: number; rental?: string }) =>
+  job === "storage" ? t("storageLine") : rental && !epoch ? t("rentalDay", rental) : job;
+
 // A list of labelled values. Entries without a value are left out.
 export function Particulars({ of }: { of: Partial<Record<Text, string | false>> }) {
   return (

@@ -5,7 +5,7 @@ import { Pages, pageSize, Panel, Pending, Table } from "../parts";
 import { Guarded } from "../parts/guarded";
 import { loanText } from "../parts/lending";
 import { Act, amountInput, costs, paymentInputs, record, Sums } from "../parts/money";
-import { endOf, FirstPage, type Paper } from "../parts/paper";
+import { endOf, FirstPage, type Paper, subjectOf } from "../parts/paper";
 import { state, tell } from "../state";
 import { cents, cost, listed, moment, money, priced, siteName, span, t } from "../text";
 import type { Bill, BillAct, BillList, Charge } from "../types";
@@ -128,7 +128,7 @@ function ChargeAct({ bill, charge }: { bill: Bill; charge: Charge }) {
   const reason = { label: "why" } as const;
   const act = (label: "billCorrect" | "billObject", path: string) => ({
     label,
-    question: t("labelled", t(label), charge.job),
+    question: t("labelled", t(label), subjectOf(charge)),
     send: (values: object) => record(`bills/${bill.id}/${path}`, { ...values, charge: charge.number }),
   });
   if (isWriter(bill))
@@ -158,7 +158,7 @@ function BillCharges({ bill, all }: { bill: Bill; all?: Charge[] }) {
         id={(each) => String(each.number)}
         cells={(each) => [
           <span>
-            {each.job}
+            {subjectOf(each)}
             {each.reclaimable && <small>{loanText(each.reclaimable)}</small>}
           </span>,
           each.number,

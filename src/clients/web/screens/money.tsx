@@ -3,6 +3,7 @@ import { get, useAnswer } from "../api";
 import { Panel, Pending, State, Table } from "../parts";
 import { energyColumns } from "../parts/energy";
 import { Act, CloseBudget, costs, type Input, paymentInputs, record } from "../parts/money";
+import { subjectOf } from "../parts/paper";
 import { UserName } from "../parts/user_name";
 import { state } from "../state";
 import { amount, budgetName, cost, listed, moment, siteName, span, t, type Text } from "../text";
@@ -104,7 +105,7 @@ export function Money() {
           heads={["job", "user", "budget", "host", "endTime", "billedTime", ...charged.heads, "amount"]}
           rows={charges}
           cells={(each) => [
-            each.job === "storage" ? t("storageLine") : each.job,
+            subjectOf(each),
             <UserName of={each.user} />,
             each.budget.includes(":") ? budgetName(each.budget) : each.budget,
             siteName(each.host),

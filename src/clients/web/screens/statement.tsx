@@ -5,7 +5,7 @@ import type { Spending, Statement } from "../money";
 import { Choice, Panel, Pending, Table } from "../parts";
 import { loanText } from "../parts/lending";
 import { Act, costs, monthsUpTo, record, Sums } from "../parts/money";
-import { endOf, FirstPage } from "../parts/paper";
+import { endOf, FirstPage, subjectOf } from "../parts/paper";
 import { state } from "../state";
 import { amount, budgetName, cents, cost, estimate, moment, money, priced, siteName, t, type Text } from "../text";
 
@@ -19,7 +19,7 @@ function Charges({ charges, charges_left_out, currency }: Statement) {
         rows={charges}
         cells={(each) => [
           <span>
-            {each.job === "storage" ? t("storageLine") : each.job}
+            {subjectOf(each)}
             <small>{each.corrects ? t("labelled", t("billCorrection"), each.text) : each.name}</small>
             {each.reclaimable && <small>{loanText(each.reclaimable)}</small>}
             {each.late && <small>{t("statementLate", each.month!)}</small>}

@@ -11,6 +11,7 @@ export default {
   ],
   rentalRenter: ["Renter", "承租方"],
   rentalFirstDay: ["First day", "起租日"],
+  rentalDay: ["A day of the rental {0}", "租约 {0} 的一天"],
   rentalDays: ["Days", "天数"],
   rentalPrice: ["Price of an accelerator or core for an hour", "每卡时或每核时单价"],
   rentalAccept: ["Accept", "承租"],
