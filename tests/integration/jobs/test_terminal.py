@@ -85,7 +85,8 @@ class Terminal(WebSite):
         self.type("echo [ > bad; job=$(hansa submit --parsable --hold --travel never s); export LANG=zh_CN.UTF-8")
         for line, text in {"submit --test-only s": "没有站点会采用 --nice",
                            "submit --test-only -c 999 -G 2 s": "2 张加速卡, 999 核",
-                           "why $job": "的状态为 PENDING",
+                           "why $job": "的状态为 等待中",
+                           "capacity": "在线",
                            "job $job": "1 核",
                            "policy test --user a --policy p": "没有规则",
                            "policy test --policy bad": "草稿",

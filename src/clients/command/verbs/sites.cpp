@@ -8,6 +8,7 @@
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/text/state_words.hpp"
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/text_width.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -45,7 +46,7 @@ std::string pools_text(const nlohmann::json& site) {
 
 // "alive, drained from 2026-12-20 03:00 +0800"
 std::string state_text(const nlohmann::json& site) {
-  const auto state = text_of(site, "state");
+  const auto state = state_in_words(text_of(site, "state"));
   const auto until = parse_utc(text_of(drain_of(site), "until"));
   if (flag_of(site, "draining")) return state + tr(", draining") + (until ? tr(" until {}", show_moment(*until)) : "");
   const auto from = parse_utc(text_of(object_of(site, "maintenance"), "from"));
@@ -91,7 +92,7 @@ Cell pool_state(const nlohmann::json& pool) {
   const auto state = text_of(pool, "state");
   if (flag_of(pool, "no_link")) return Cell(tr("no link"), Colour::bad);
   if (flag_of(pool, "draining") && state == "alive") return Cell(tr("drained"), Colour::waiting);
-  return Cell(state, colour_of_state(state));
+  return Cell(state_in_words(state), colour_of_state(state));
 }
 
 std::vector<Cell> pool_row(const nlohmann::json& pool) {

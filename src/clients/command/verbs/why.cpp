@@ -9,6 +9,7 @@
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/offer_text.hpp"
+#include "src/clients/command/text/state_words.hpp"
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/text_width.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -141,8 +142,8 @@ Outcome run_why(Context& context, const Args& args) {
   const auto job = answer->contains("job") ? (*answer)["job"] : nlohmann::json();
   const auto note = answer->contains("note") ? (*answer)["note"] : nlohmann::json();
   const auto host = text_of(job, "host");
-  const auto state =
-      text_of(job, "state") + (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")");
+  const auto state = state_in_words(text_of(job, "state")) +
+                     (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")");
   print(host.empty() ? tr("{} is {}\n", text_of(job, "id"), state)
                      : tr("{} is {} at {}\n", text_of(job, "id"), state, host));
   if (const auto next = text_of(job, "next"); !next.empty()) print(tr("next: ") + next + "\n");
