@@ -3,9 +3,11 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/mount_path.hpp"
+#include "hansa/types/old_sentences.hpp"
 #include "hansa/types/service.hpp"
 #include "hansa/types/sessions/dev_machine.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/notes.hpp"
 #include "src/api/json/job_remarks.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_cost.hpp"
@@ -69,6 +71,17 @@ std::string dependencies_text(const std::vector<Dependency>& dependencies) {
   return text;
 }
 
+// Remarks are stored as English sentences, so their codes are read back from those. Most have the code `none`.
+Json remark_reasons_json(const Json& remarks) {
+  auto reasons = Json::array();
+  for (const auto& remark : remarks) {
+    auto reason = recognised(remark.get<std::string>(), notes_messages);
+    if (reason.code == ReasonCode::said) reason = {};
+    reasons.push_back({{"code", to_word(reason.code)}, {"values", reason_values_json(reason)}});
+  }
+  return reasons;
+}
+
 // Without what is empty.
 Json submission_json(const JobView& job) {
   const auto& home = *job.request->home;
@@ -93,6 +106,7 @@ Json submission_json(const JobView& job) {
                                " runs an older release, which can't merge: files that the job deletes stay in its "
                                "folder, and that can damage a database or a git repository");
   }
+  if (facts.contains("remarks")) facts["remark_reasons"] = remark_reasons_json(facts["remarks"]);
   return facts;
 }
 

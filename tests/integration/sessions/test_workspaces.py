@@ -132,6 +132,8 @@ class OlderAfterARestore(unittest.TestCase):
         me.log(writer)
         for job in (waiting, in_copy, writer):
             self.assertEqual(me.shell(f"hansa job {job}").count(told), 1, job)
+            reasons = json.loads(me.shell(f"hansa job {job} --json"))["submission"]["remark_reasons"]
+            self.assertIn(("workspace_went_back", "lab"), [(each["code"], each["values"].get("workspace")) for each in reasons])
         self.assertEqual(me.run("hansa workspace list").stderr, "")
         self.assertNotIn("restored", me.shell(f"hansa job {me.sbatch('true', '--workspace lab')}"))
 

@@ -72,8 +72,11 @@ function Facts({ job }: { job: Job }) {
 
 // Most remarks explain a wait, and are hidden afterwards. The remark that a restore reset the job's workspace stays.
 function shownRemarks(job: Job): string[] {
-  const remarks = job.submission.remarks ?? [];
-  return job.state === "PENDING" ? remarks : remarks.filter((each) => each.startsWith("this site was restored"));
+  const { remarks, remark_reasons = [] } = job.submission;
+  return remark_reasons.flatMap(({ code, values }, i) => {
+    if (["workspace_went_back", "workspace_not_in_backup"].includes(code)) return sentence(code, values);
+    return job.state === "PENDING" ? retold(remarks![i]) : [];
+  });
 }
 
 function Summary({ job, queue_code, queue_values }: Why) {
@@ -106,7 +109,7 @@ function Summary({ job, queue_code, queue_values }: Why) {
         {why && <p class="lead">{why}</p>}
         {job.state === "PENDING" && job.host && !job.expected_start && <p class="faint">{t("noEstimate")}</p>}
         {job.state === "PENDING" && <p class="faint">{sentence(queue_code, queue_values)}</p>}
-        {shownRemarks(job).map((remark) => <p class="faint">{retold(remark)}</p>)}
+        {shownRemarks(job).map((remark) => <p class="faint">{remark}</p>)}
         {next.code !== "none" && <p>{t("whatNext", sentence(next.code, next.values))}</p>}
         {job.state === "PENDING" && <ManualLink page="docs/users/job-waits.md" label="whyJobsWait" />}
         {failures.includes(job.state) && <ManualLink page="docs/users/job-failed.md" label="whyJobsFail" />}
