@@ -34,7 +34,11 @@ static Result<JudgedPolicy> judge_policy_file(const std::string& path, std::stri
   if (!rules) return rules.error();
   const auto beside = (std::filesystem::path(path).parent_path() / "hansad.toml").string();
   whose = tr("; its pool names were not checked, because there is no hansad.toml beside it");
-  if (!std::filesystem::exists(beside)) return JudgedPolicy{.rules = *rules, .warnings = misplaced_policy_keys(*rules)};
+  if (!std::filesystem::exists(beside)) {
+    auto warnings = misplaced_policy_keys(*rules);
+    for (auto& futile : futile_ranges_in(*rules)) warnings.push_back(std::move(futile));
+    return JudgedPolicy{.rules = *rules, .warnings = std::move(warnings)};
+  }
   const auto config = load_config(beside);
   if (!config) return config.error();
   const auto pools_from = config->backend.traits().pools_from;

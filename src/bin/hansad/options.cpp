@@ -7,6 +7,7 @@
 #include "src/files/images/unpack.hpp"
 #include "src/gateway/site/front_page.hpp"
 #include "src/site/config/addresses.hpp"
+#include "src/site/config/advice.hpp"
 #include "src/site/config/tuning.hpp"
 
 namespace hansa {
@@ -191,6 +192,8 @@ Proxies proxies_of(const SiteConfig& config) {
       return proxies;
     }
     proxies = std::move(*found);
+    for (const auto& futile : proxies.proxy ? futile_proxy_exemptions(proxies.exempt) : std::vector<Reason>())
+      log_event(LogSeverity::warn, "proxy", {{"text", to_text(futile)}});
   }
   proxies.exempt.insert(proxies.exempt.end(), wanted.no_proxy.begin(), wanted.no_proxy.end());
   if (proxies.proxy) log_event(LogSeverity::info, "proxy", {{"endpoint", proxies.proxy->endpoint}});

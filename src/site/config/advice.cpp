@@ -6,7 +6,9 @@
 #include "messages/policy.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/base/os/file_identity.hpp"
+#include "src/base/os/ip_range.hpp"
 #include "src/base/os/nearest_existing.hpp"
+#include "src/base/os/proxy.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/site/config/known_names.hpp"
 #include "src/site/config/setting.hpp"
@@ -68,8 +70,27 @@ std::vector<std::string> machine_warnings(const SiteConfig& config) {
   return warnings;
 }
 
+// Asks the real matcher whether the entry exempts the host that it names. Digits that are no address name no host.
+static bool can_exempt_a_host(const std::string& entry) {
+  if (entry == "*" || parse_ipv4_range(entry)) return true;
+  const bool is_ipv6 = parse_ip_address(entry).has_value();
+  const auto named = is_ipv6 ? "[" + entry + "]" : entry.substr(std::min(entry.find_first_not_of("*."), entry.size()));
+  const auto host = named.substr(0, named.find(':'));
+  if (host.find_first_not_of("0123456789.-") == std::string::npos && !parse_ipv4_range(host)) return false;
+  const Proxies proxies{.proxy = Proxy{}, .exempt = {entry}};
+  return proxies.to(named) == nullptr;
+}
+
+std::vector<Reason> futile_proxy_exemptions(const std::vector<std::string>& entries) {
+  std::vector<Reason> found;
+  for (const auto& entry : entries) {
+    if (!can_exempt_a_host(entry)) found.push_back({ReasonCode::proxy_exemption_futile, {{"entry", entry}}});
+  }
+  return found;
+}
+
 std::vector<Reason> likely_slips(const SiteConfig& config) {
-  std::vector<Reason> slips;
+  auto slips = futile_proxy_exemptions(config.link.no_proxy);
   for (const auto& dataset : config.datasets) {
     if (const auto place = place_of_setting(dataset.name); !place.empty())
       slips.push_back(

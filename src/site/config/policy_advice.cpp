@@ -6,6 +6,8 @@
 
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
+#include "src/base/os/ip_range.hpp"
+#include "src/node/shim/sandbox/guest_routes.hpp"
 #include "src/scheduling/policy/matching.hpp"
 #include "src/site/config/policy_file.hpp"
 
@@ -119,6 +121,15 @@ std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules) {
   for (const auto& [where, key] : used.all()) {
     if (const auto place = place_of_policy_key(key); !place.empty())
       found.push_back({ReasonCode::setting_read_as_name, {{"key", key}, {"table", where}, {"right", place}}});
+  }
+  return found;
+}
+
+std::vector<Reason> futile_ranges_in(const PolicyRules& rules) {
+  std::vector<Reason> found;
+  for (const auto& entry : rules.reachable) {
+    if (const auto range = parse_ipv4_range(entry); range && is_inside_guests_network(*range))
+      found.push_back({ReasonCode::reachable_is_guests_own, {{"entry", entry}}});
   }
   return found;
 }

@@ -19,6 +19,9 @@ bool has_free_keys(const std::string& table);
 // Finds settings that were appended to a table with free keys, where they parse as names and have no effect.
 std::vector<Reason> misplaced_policy_keys(const PolicyRules& rules);
 
+// Finds the ranges in [network] allow that no guest can reach.
+std::vector<Reason> futile_ranges_in(const PolicyRules& rules);
+
 // Where a setting of this name belongs, as in "below [guests], [send]". Empty if the policy has no such setting.
 Reason place_of_policy_key(const std::string& key);
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+
 #include "messages/allowed.hpp"
 #include "messages/policy.hpp"
 #include "src/base/os/ip_range.hpp"
@@ -10,12 +12,28 @@ namespace hansa::policy_keys {
 // The most address ranges in network.allow. Each range becomes a route in every guest's network.
 inline constexpr std::size_t reachable_max = 256;
 
-inline bool take_reachable(const toml::array& list, std::vector<std::string>& ranges) {
-  for (const auto& item : list) {
-    if (ranges.size() == reachable_max || !parse_ipv4_range(ranges.emplace_back(item.value_or(std::string()))))
-      return false;
+// For an entry such as "10.8.0.1/16", names the address and the range that its writer may mean.
+inline Reason why_no_range(const std::string& entry) {
+  const auto slash = std::min(entry.find('/'), entry.size());
+  const auto address = parse_ipv4_range(entry.substr(0, slash));
+  const auto size = parse_ipv4_range("0.0.0.0" + entry.substr(slash));
+  if (!address || !size) return {ReasonCode::not_an_ipv4_range, {{"entry", entry}}};
+  const auto first = prefix_of(address->first, size->bits);
+  auto range = std::to_string(first[12]);
+  for (std::size_t i = 13; i < first.size(); ++i) range += "." + std::to_string(first.at(i));
+  return {ReasonCode::range_has_host_bits,
+          {{"entry", entry}, {"address", entry.substr(0, slash)}, {"range", range + entry.substr(slash)}}};
+}
+
+inline Status read_reachable(const toml::node& list, const std::string& file, std::vector<std::string>& ranges) {
+  if (!list.is_array() || list.as_array()->size() > reachable_max)
+    return mistake(file, list, ReasonCode::reachable_invalid);
+  for (const auto& item : *list.as_array()) {
+    if (!item.is_string()) return mistake(file, item, ReasonCode::reachable_invalid);
+    if (!parse_ipv4_range(ranges.emplace_back(item.value_or(std::string()))))
+      return mistake(file, item, {ReasonCode::reachable_invalid, {{"why", why_no_range(ranges.back())}}});
   }
-  return true;
+  return success();
 }
 
 inline Status read_networks(const toml::table& table, const std::string& file, PolicyRules& rules) {
@@ -27,8 +45,7 @@ inline Status read_networks(const toml::table& table, const std::string& file, P
     const auto network = networks.find(node->value_exact<std::string>().value_or(""));
     if (network == networks.end()) {
       if (guest != "allow") return mistake(file, *node, {ReasonCode::guest_network_invalid, {{"key", guest}}});
-      if (!node->is_array() || !take_reachable(*node->as_array(), rules.reachable))
-        return mistake(file, *node, ReasonCode::reachable_invalid);
+      if (auto read = read_reachable(*node, file, rules.reachable); !read) return read;
     } else if (guest == "otherwise") {
       rules.network_otherwise = network->second;
     } else {

@@ -108,6 +108,7 @@ class Configuration(unittest.TestCase):
             (False, "rule 'rivals' names 'wujang', which matches no site", "",
              '[[guests.rule]]\nname = "rivals"\ndecide = "decline"\nsites = ["wujang"]\n'),
             (False, "'share_of_one_site_max' stands below [credit]", "", "[credit]\nshare_of_one_site_max = 0.5\n"),
+            (False, "'127.0.0.1' in [network] allow has no effect", "", '[network]\nallow = ["127.0.0.1"]\n'),
             (False, "", '[[pool]]\nname = "new"\nnodes = 1\ncpus = 1\nmemory_gb = 1\n', "[prices]\nnew = 3\ncpu = 1\n"),
         ):
             with self.subTest(sentence):

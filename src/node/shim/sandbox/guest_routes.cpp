@@ -15,10 +15,7 @@
 namespace hansa {
 namespace {
 
-// The defaults of slirp4netns: the subnet 10.0.2.0/24 and the gateway 10.0.2.2.
-constexpr auto guests_subnet = ipv4_range(0x0a000200, 24);
-constexpr std::uint32_t guests_gateway = 0x0a000202;
-constexpr auto loopback_range = ipv4_range(0x7f000000, 8);
+constexpr std::uint32_t guests_gateway = 0x0a000202;  // 10.0.2.2, the default of slirp4netns
 
 std::uint32_t ipv4_of(const sockaddr* address) {
   return ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
@@ -96,10 +93,7 @@ std::optional<GuestRoutes> routes_for_guest(const std::vector<std::string>& reac
   };
   for (const auto* text : private_ranges) set(text, false);
   for (const auto& text : reachable) set(text, true);
-  std::erase_if(routes, [](const auto& route) {
-    const auto& range = route.first;
-    return loopback_range.has(range.first) || (guests_subnet.has(range.first) && range.bits >= guests_subnet.bits);
-  });
+  std::erase_if(routes, [](const auto& route) { return is_inside_guests_network(route.first); });
   return routes;
 }
 

@@ -118,6 +118,22 @@ TEST(PolicyFile, OnlyAddressesAndWholeRangesCanBeAllowed) {
   EXPECT_FALSE(make_policy(*rules)->network_of({"taihu"}, "ana"));
 }
 
+TEST(PolicyFile, ARefusedRangeIsNamedWithItsLineAndWhatItMayMean) {
+  const auto said = why("[network]\nallow = ['10.1.2.3',\n'10.8.0.1/16']");
+  for (const auto* part : {":3:", "'10.8.0.1/16'", "10.8.0.1 for one machine, or 10.8.0.0/16"})
+    EXPECT_THAT(said, HasSubstr(part));
+  EXPECT_THAT(why("[network]\nallow = ['10.0.0.0/33']"), HasSubstr("'10.0.0.0/33' is neither"));
+}
+
+TEST(PolicyFile, ARangeInsideAGuestsOwnNetworkLoadsWithAWarning) {
+  const auto rules = parse_policy(
+      "[network]\nallow = ['127.0.0.1', '10.0.2.0/24', '10.0.2.9', '10.0.2.0/23', '10.0.3.0/24', '0.0.0.0/0']", "p");
+  ASSERT_TRUE(rules.ok());
+  std::string named;
+  for (const auto& warning : futile_ranges_in(*rules)) named += std::string(warning.text("entry")) + " ";
+  EXPECT_EQ(named, "127.0.0.1 10.0.2.0/24 10.0.2.9 ");
+}
+
 TEST(PolicyFile, AllButOrganisationsMayUseTheClusterUnlessItSaysOtherwise) {
   const auto may = [](const char* text, const std::string& user) {
     return make_policy(*parse_policy(text, "policy.toml"))->rights_of({"taihu"}, user).may_use_cluster;

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "src/base/os/proxy.hpp"
+#include "src/site/config/advice.hpp"
 
 namespace hansa {
 namespace {
@@ -27,6 +28,14 @@ TEST(Proxy, ExemptHostsAreDialledDirectly) {
     EXPECT_EQ(proxies.to("tcp://" + host + ":7700"), nullptr) << host;
   for (const std::string host : {"mycorp.example", "192.0.2.1", "one.example"})
     EXPECT_NE(proxies.to("tcp://" + host + ":7701"), nullptr) << host;
+}
+
+TEST(Proxy, AnExemptionThatCanMatchNoHostIsNamed) {
+  for (const auto* entry : {"10.*", "256.1.1.1", "192.168.", "10.0.0.1-10.0.0.9", "*.10.0.0.1", "a.*.example", "a;b"})
+    EXPECT_EQ(futile_proxy_exemptions({entry}).size(), 1u) << entry;
+  for (const auto* entry : {"*", "10.0.0.0/8", "10.1.2.3", "10.1.2.3:7000", "::1", "[fd00::1]:7000", "localhost",
+                            "*.Corp.example", ".corp.example:7000", "163.com"})
+    EXPECT_TRUE(futile_proxy_exemptions({entry}).empty()) << entry;
 }
 
 TEST(Proxy, AnAnswerOtherThanSuccessIsNamed) {
