@@ -47,7 +47,7 @@ void Daemon::Parts::cap_bandwidth(const std::shared_ptr<const Policy>& rules) {
 
 void Daemon::Parts::replace_retired_key() {
   log_event(LogSeverity::warn, "transport_key_retired",
-            {{"text", "the restored transport key was retired since: making a new one"}});
+            {{"text", "peers have retired this site's transport key: making a new one"}});
   api->call({.user = "hansad", .is_operator = true}, TrustCall{RotateTransportKey{}}, [this](const ApiReply& reply) {
     if (reply) return;
     log_event(LogSeverity::error, "transport_key_retired", {{"text", reply.error().text}});

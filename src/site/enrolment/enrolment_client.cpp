@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -25,10 +26,27 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
+// Limits each wait for the network.
+struct WaitLimit {
+  std::chrono::milliseconds span;
+  GivesUp gives_up;
+};
+
+bool becomes_ready(pollfd one, SteadyClock::time_point until, const GivesUp& gives_up) {
+  constexpr std::chrono::milliseconds slice{100};
+  while (!gives_up || !gives_up()) {
+    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(until - SteadyClock::now());
+    if (left.count() <= 0) return false;
+    const int ready = ::poll(&one, 1, static_cast<int>(std::min(left, slice).count()));
+    if (ready != 0) return ready == 1;
+  }
+  return false;
+}
+
 // A connection with a time by which all must be over.
 class Line {
  public:
-  Line(int fd, SteadyClock::time_point until) : fd_(fd), until_(until) {}
+  Line(int fd, const WaitLimit& limit) : fd_(fd), until_(SteadyClock::now() + limit.span), gives_up_(limit.gives_up) {}
   ~Line() {
     if (fd_ >= 0) ::close(fd_);
   }
@@ -36,11 +54,7 @@ class Line {
   Line& operator=(const Line&) = delete;
   int release() { return std::exchange(fd_, -1); }
 
-  bool wait(short events) const {
-    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(until_ - SteadyClock::now()).count();
-    pollfd one{fd_, events, 0};
-    return left > 0 && ::poll(&one, 1, static_cast<int>(left)) == 1;
-  }
+  bool wait(short events) const { return becomes_ready({fd_, events, 0}, until_, gives_up_); }
   bool send(std::string_view bytes) const {
     while (!bytes.empty()) {
       if (!wait(POLLOUT)) return false;
@@ -65,6 +79,7 @@ class Line {
  private:
   int fd_;
   SteadyClock::time_point until_;
+  GivesUp gives_up_;
 };
 
 struct FreeAddresses {
@@ -72,13 +87,12 @@ struct FreeAddresses {
 };
 
 // A descriptor; else nothing, with the error's number in `failed`.
-std::optional<int> dial(const addrinfo& address, int within_ms, int& failed) {
+std::optional<int> dial(const addrinfo& address, const WaitLimit& limit, int& failed) {
   const int fd = ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   failed = fd >= 0 && ::connect(fd, address.ai_addr, address.ai_addrlen) == 0 ? 0 : errno;
   if (fd >= 0 && failed == EINPROGRESS) {
-    pollfd one{fd, POLLOUT, 0};
     socklen_t size = sizeof failed;
-    if (::poll(&one, 1, within_ms) != 1) {
+    if (!becomes_ready({fd, POLLOUT, 0}, SteadyClock::now() + limit.span, limit.gives_up)) {
       failed = ETIMEDOUT;
     } else if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &failed, &size) != 0) {
       failed = errno;
@@ -90,7 +104,7 @@ std::optional<int> dial(const addrinfo& address, int within_ms, int& failed) {
 }
 
 // A descriptor, or why there is none. A name may have several addresses, of which some can't be reached from here.
-Result<int> connect_to(const std::string& text, int within_ms) {
+Result<int> connect_to(const std::string& text, const WaitLimit& limit) {
   const auto endpoint = parse_endpoint(text);
   if (!endpoint) return endpoint.error();
   auto host = endpoint->host;
@@ -104,18 +118,18 @@ Result<int> connect_to(const std::string& text, int within_ms) {
   const std::unique_ptr<addrinfo, FreeAddresses> list(found);
   int failed = EHOSTUNREACH;
   for (const auto* each = list.get(); each != nullptr; each = each->ai_next) {
-    if (const auto fd = dial(*each, within_ms, failed)) return *fd;
+    if (const auto fd = dial(*each, limit, failed)) return *fd;
   }
   return unreachable(text + ": " + std::strerror(failed));
 }
 
-Result<int> connect_to(const std::string& endpoint, int within_ms, const Proxies& proxies) {
+Result<int> connect_to(const std::string& endpoint, const WaitLimit& limit, const Proxies& proxies) {
   const auto* proxy = proxies.to(endpoint);
-  if (proxy == nullptr) return connect_to(endpoint, within_ms);
+  if (proxy == nullptr) return connect_to(endpoint, limit);
   const Reason silent(ReasonCode::proxy_silent, {{"proxy", proxy->endpoint}, {"endpoint", endpoint}});
-  const auto fd = connect_to(proxy->endpoint, within_ms);
+  const auto fd = connect_to(proxy->endpoint, limit);
   if (!fd) return unreachable(silent);
-  Line line(*fd, SteadyClock::now() + std::chrono::milliseconds(within_ms));
+  Line line(*fd, limit);
   for (ProxyHandshake handshake(*proxy, endpoint); !handshake.is_done();) {
     std::string byte;
     if (!line.send(handshake.take_output()) || !line.receive(byte, 1)) return unreachable(silent);
@@ -152,23 +166,24 @@ Result<Enrolled> ask_at(const InvitationLine& line, const std::string& endpoint,
 
 }  // namespace
 
-Status can_connect(const std::string& endpoint, int within_ms, const Proxies& proxies) {
-  const auto fd = connect_to(endpoint, within_ms, proxies);
+Status can_connect(const std::string& endpoint, int within_ms, const Proxies& proxies, const GivesUp& gives_up) {
+  const auto fd = connect_to(endpoint, {std::chrono::milliseconds(within_ms), gives_up}, proxies);
   if (!fd) return fd.error();
   ::close(*fd);
   return success();
 }
 
-Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request, const Proxies& proxies) {
+Result<Enrolled> request_enrolment(const InvitationLine& line, const SignedEnrolment& request, const Proxies& proxies,
+                                   const GivesUp& gives_up) {
   std::string tried;
   for (const auto& endpoint : line.endpoints) {
-    const auto fd = connect_to(endpoint, 3'000, proxies);
+    const auto fd = connect_to(endpoint, {std::chrono::seconds(3), gives_up}, proxies);
     if (!fd && proxies.to(endpoint) != nullptr && &endpoint == &line.endpoints.back()) return fd.error();
     if (!fd) {
       tried += (tried.empty() ? "" : "; ") + fd.error().text;
       continue;
     }
-    const Line server(*fd, SteadyClock::now() + std::chrono::seconds(10));
+    const Line server(*fd, {std::chrono::seconds(10), gives_up});
     return ask_at(line, endpoint, server, request);
   }
   return unreachable({ReasonCode::join_no_connection, {{"site", line.sponsor.value}, {"tried", tried}}});

@@ -10,6 +10,7 @@
 #include "protocol/admission/admissions.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/base/keys/key_doubt.hpp"
 #include "src/base/log/log.hpp"
 #include "src/base/os/sync_folder.hpp"
 #include "src/site/enrolment/enrolment_client.hpp"
@@ -20,6 +21,7 @@ namespace {
 
 // How long news of a new transport key has before the old one goes.
 constexpr auto rotation_notice = std::chrono::seconds(2);
+constexpr auto errand_time_max = std::chrono::hours(1);
 constexpr int route_within_ms = 3'000;
 
 Error for_operators(const SiteName& site) {
@@ -37,10 +39,10 @@ std::string why_no_handshake(const SiteCheck& check, const std::string& endpoint
 }
 
 // The same check, with what is at the endpoints that were tried in vain.
-SiteCheck dialled(SiteCheck check, const Proxies& proxies) {
+SiteCheck dialled(SiteCheck check, const Proxies& proxies, const std::atomic<bool>& stopping) {
   std::string tried;
   for (const auto& endpoint : check.endpoints) {
-    const auto there = enrolment::can_connect(endpoint, route_within_ms, proxies);
+    const auto there = enrolment::can_connect(endpoint, route_within_ms, proxies, [&] { return stopping.load(); });
     if (there) {
       check.text = why_no_handshake(check, endpoint);
       if (check.failed == "route") check.failed = "key";
@@ -73,16 +75,16 @@ FederationService::FederationService(Parts parts, AdapterHost& adapters)
                                      answer(made ? *made : failed);
                                    });
                    }}),
+      stopping_(adapters.stopping()),
       errands_(adapters, {.name = "federation", .sharing = {.name = "federation errands", .limits = {.total = 1}}}) {}
 
 template <class T>
 void FederationService::run_errand(std::function<Result<T>()> work, AnswerTo<T> done) {
   if (errand_runs_.exchange(true)) return done(busy());
-  errands_.ask_for<T>({std::chrono::hours(1), busy()}, std::move(work),
-                      [this, done = std::move(done)](Result<T> result) {
-                        errand_runs_ = false;
-                        done(std::move(result));
-                      });
+  errands_.ask_for<T>({errand_time_max, busy()}, std::move(work), [this, done = std::move(done)](Result<T> result) {
+    errand_runs_ = false;
+    done(std::move(result));
+  });
 }
 
 void FederationService::open_for(const std::map<std::string, std::string>& stored) {
@@ -130,22 +132,12 @@ void FederationService::invite(const Caller& caller, Invite call, std::function<
   });
 }
 
+// The daemon can't tell whether the caller of an earlier join still waits, so a new join takes its place.
 void FederationService::join(const Caller& caller, const JoinFederation& call, std::function<void(ApiReply)> answer) {
   if (!caller.is_operator) return answer(for_operators(parts_.site));
   const auto line = parse_invitation(call.line);
   if (!line) return answer(line.error());
-  const auto errand = [this, line = *line] {
-    const auto request = sign_enrolment(*parts_.signatures, {.federation = line.federation,
-                                                             .invitation = line.invitation,
-                                                             .secret = line.secret,
-                                                             .site = parts_.site,
-                                                             .identity = parts_.keys.identity,
-                                                             .transport = parts_.keys.transport,
-                                                             .region = parts_.region,
-                                                             .clock = parts_.clock->now().wall,
-                                                             .reads_sponsor_votes = true});
-    return enrolment::request_enrolment(line, request, parts_.proxies);
-  };
+  const auto errand = [this, line = *line, number = ++latest_join_] { return enrol(line, number); };
   const auto take = [this, caller, line = *line, answer](Result<Enrolled> enrolled) {
     if (!enrolled) return answer(enrolled.error());
     to_controller(caller, TakeAdmission{.line = line, .answer = std::move(*enrolled)}, answer);
@@ -158,8 +150,24 @@ void FederationService::join(const Caller& caller, const JoinFederation& call, s
       return answer(
           refusal({ReasonCode::in_federation, {{"site", parts_.site.value}, {"federation", view->federation_name}}}));
     }
-    run_errand<Enrolled>(errand, take);
+    errands_.ask_for<Enrolled>({errand_time_max, busy()}, errand, take);
   });
+}
+
+Result<Enrolled> FederationService::enrol(const InvitationLine& line, std::uint64_t join_number) const {
+  const auto request = sign_enrolment(*parts_.signatures, {.federation = line.federation,
+                                                           .invitation = line.invitation,
+                                                           .secret = line.secret,
+                                                           .site = parts_.site,
+                                                           .identity = parts_.keys.identity,
+                                                           .transport = parts_.keys.transport,
+                                                           .region = parts_.region,
+                                                           .clock = parts_.clock->now().wall,
+                                                           .reads_sponsor_votes = true});
+  const auto gives_up = [this, join_number] { return stopping_ || latest_join_ != join_number; };
+  auto enrolled = enrolment::request_enrolment(line, request, parts_.proxies, gives_up);
+  if (!enrolled && gives_up()) return busy();
+  return enrolled;
 }
 
 // Others hear of the new key first; then the daemon begins anew with it. Runs go on meanwhile, as over any restart.
@@ -170,6 +178,8 @@ void FederationService::rotate(const Caller& caller, std::function<void(ApiReply
   std::filesystem::remove(fresh, ignored);
   const auto key = make_transport_key(fresh);
   if (!key) return answer(key.error());
+  // If the daemon dies before the new key is in place, it starts with a key that its peers have retired.
+  KeyDoubt(parts_.state_folder).note_announcement();
   to_controller(caller, AnnounceTransportKey{*key}, [this, fresh, answer](const ApiReply& reply) {
     if (!reply) return answer(reply);
     run_errand<Acknowledged>([this, fresh] { return finish_rotation(fresh); },
@@ -187,6 +197,7 @@ Result<Acknowledged> FederationService::finish_rotation(const std::string& fresh
   if (std::rename(fresh.c_str(), file.c_str()) != 0 || !sync_folder_of(file)) {
     return internal_error({ReasonCode::new_key_not_written, {{"path", file}}});
   }
+  KeyDoubt(parts_.state_folder).note_rotation();
   return Acknowledged{};
 }
 
@@ -197,7 +208,7 @@ void FederationService::check(const Caller& caller, const CheckSite& call, std::
     const bool may_be_dialled =
         made && (made->failed == "route" || (made->failed == "files" && !made->endpoints.empty()));
     if (!may_be_dialled) return answer(std::move(reply));
-    run_errand<SiteCheck>([this, found = *made] { return dialled(found, parts_.proxies); },
+    run_errand<SiteCheck>([this, found = *made] { return dialled(found, parts_.proxies, stopping_); },
                           [answer](const auto& done) { done ? answer(ApiAnswer{*done}) : answer(done.error()); });
   });
 }

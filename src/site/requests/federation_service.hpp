@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -28,6 +29,7 @@ class FederationService {
     std::string region;
     SiteKeys keys;
     KeyFiles key_files;
+    std::string state_folder;
     std::string listen;                  // of the enrolment server; empty: this site can't be enrolled at
     std::vector<std::string> advertise;  // as invitations name it
     std::function<void()> restart;       // the daemon begins anew, with the keys that are on disk then
@@ -44,6 +46,7 @@ class FederationService {
   void to_controller(const Caller& caller, TrustCall call, std::function<void(ApiReply)> answer) const;
   void invite(const Caller& caller, Invite call, std::function<void(ApiReply)> answer);
   void join(const Caller& caller, const JoinFederation& call, std::function<void(ApiReply)> answer);
+  Result<Enrolled> enrol(const InvitationLine& line, std::uint64_t join_number) const;
   void rotate(const Caller& caller, std::function<void(ApiReply)> answer);
   void check(const Caller& caller, const CheckSite& call, std::function<void(ApiReply)> answer);
   Result<Acknowledged> finish_rotation(const std::string& fresh) const;
@@ -53,6 +56,8 @@ class FederationService {
 
   Parts parts_;
   enrolment::EnrolmentServer server_;
+  const std::atomic<bool>& stopping_;
+  std::atomic<std::uint64_t> latest_join_ = 0;
   std::atomic<bool> errand_runs_ = false;
   Adapter<> errands_;
 };

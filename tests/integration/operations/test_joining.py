@@ -1,11 +1,19 @@
 """Joining and parting of real daemons: one line on each side, and nobody else is touched."""
 import os
+import signal
+import socket
+import subprocess
 import time
 import unittest
 
 import support  # noqa: F401
-from sites import wait_until
-from strangers import Strangers, all_connected, connected, line_of, must, standing, trust
+from sites import DEADLINE_S, PROGRAMS, wait_until
+from strangers import Strangers, all_connected, connected, enrolment_port, line_of, must, standing, trust
+
+
+def begin(site, *words):
+    return subprocess.Popen([f"{PROGRAMS}/hansa", *words], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+                            env={"HANSA_SOCKET": f"{site.folder}/hansa.sock"})
 
 
 class Joining(unittest.TestCase):
@@ -102,6 +110,28 @@ class Joining(unittest.TestCase):
             wait_until(lambda: standing(site, "mallory") == "evicted", f"{site.name} knows")
             wait_until(lambda: "mallory" not in connected(site), f"{site.name} has cut it")
         wait_until(lambda: trust(mallory)["standing"] == "evicted", "mallory hears of it")
+
+    def test_an_interrupted_join_says_that_it_goes_on_and_yields_to_the_next_one(self):
+        silent, wujiang, taihu = self.world.found("silent"), self.world.found("wujiang"), self.world.start("taihu")
+        line = line_of(silent)
+        silent.stop()
+        with socket.create_server(("127.0.0.1", enrolment_port(silent))) as server, begin(taihu, "join", line) as join:
+            server.settimeout(DEADLINE_S)
+            with server.accept()[0]:
+                join.terminate()
+                self.assertIn("the daemon goes on with this join", join.stderr.read())
+                self.assertEqual(join.wait(), -signal.SIGTERM)
+                must(taihu, "join", line_of(wujiang))
+        self.assertEqual(standing(wujiang, "taihu"), "member")
+
+    def test_a_rotation_whose_daemon_dies_says_what_to_do_and_leaves_the_key_in_doubt(self):
+        taihu = self.world.make("taihu")
+        taihu.inside = [*taihu.inside, "strace", "-D", "-f", "-o", os.devnull, "-P", f"{taihu.folder}/transport.key.next",
+                        "-e", "trace=/rename", "-e", "inject=/rename:error=EIO:signal=KILL"]
+        done = taihu.start().hansa("key", "rotate")
+        self.assertEqual(done.returncode, 69)
+        self.assertIn("The key was rotated if the site's file transport.key has just changed", done.stderr)
+        self.assertTrue(os.path.exists(f"{taihu.folder}/state/key_in_doubt"))
 
     def test_a_new_transport_key_is_followed_by_all(self):
         wujiang = self.world.found("wujiang")

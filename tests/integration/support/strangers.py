@@ -1,6 +1,7 @@
 """Sites that know nobody: they join by invitations, or do not."""
 import json
 import os
+import re
 import shutil
 import tempfile
 import time
@@ -66,6 +67,11 @@ def must(site, *words):
     done = site.hansa(*words)
     assert done.returncode == 0, f"{site.name}: hansa {words[0]}: {done.stderr}\n{site.log()}"
     return done.stdout.strip()
+
+
+def enrolment_port(site):
+    with open(site.config, encoding="utf-8") as file:
+        return int(re.search(r'enrol_listen = "tcp://127.0.0.1:(\d+)"', file.read()).group(1))
 
 
 def line_of(sponsor, *words):

@@ -6,6 +6,7 @@
 #include "src/api/job_options/formats.hpp"
 #include "src/clients/command/billing/billing_verbs.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/shared/interruption_notice.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/json_report.hpp"
 #include "src/clients/command/text/table.hpp"
@@ -166,6 +167,9 @@ Outcome run_join(Context& context, const Args& args) {
     return usage_error(tr("paste the line that 'hansa invite' printed: hansa join hansa-join-1.…"));
   std::string line;
   for (const auto& word : args.words) line += word;
+  const InterruptionNotice notice(
+      tr("the daemon goes on with this join for some seconds: hansa sites --trust shows whether the site has joined, "
+         "and a new hansa join replaces this one"));
   const auto answer = post(context, "/v1/federation/join", {{"line", line}});
   if (!answer) return answer.error();
   print(tr("joined {}\n", text_of(*answer, "name")));
@@ -209,7 +213,17 @@ Outcome run_evict(Context& context, const Args& args) {
 
 Outcome run_key(Context& context, const Args& args) {
   if (args.words.size() != 1 || args.words.front() != "rotate") return usage_error(tr("write hansa key rotate"));
+  // This tells a daemon that was never there from one that goes away during the rotation.
+  Daemon probe(context.daemon.address());
+  if (const auto there = probe.ask({.target = "/v1/federation"});
+      !there && there.error().kind == ErrorKind::unreachable)
+    return there.error();
   const auto answer = post(context, "/v1/site/rotate-key", Json::object());
+  if (!answer && answer.error().kind == ErrorKind::unreachable) {
+    return unreachable(
+        tr("the daemon went away during the rotation: start hansad again. The key was rotated if the site's file "
+           "transport.key has just changed, as ls -l shows; if not, run hansa key rotate again"));
+  }
   if (!answer) return answer.error();
   print(tr("the other sites were told the new transport key; the daemon restarts with it\n"));
   return 0;

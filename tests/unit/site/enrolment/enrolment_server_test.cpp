@@ -70,6 +70,12 @@ TEST_F(EnrolmentServerTest, TheSecondEndpointIsTriedWhenTheFirstIsDead) {
   EXPECT_TRUE(ask());
 }
 
+TEST_F(EnrolmentServerTest, AClientThatGivesUpSendsNoRequest) {
+  enrolment::EnrolmentServer server(options());
+  ASSERT_TRUE(server.open(line_.endpoints.front(), line_.federation, std::chrono::minutes(1)));
+  EXPECT_FALSE(enrolment::request_enrolment(line_, sign_enrolment(signatures_, {}), {}, [] { return true; }));
+}
+
 TEST_F(EnrolmentServerTest, AnotherFederationIsTold) {
   enrolment::EnrolmentServer server(options());
   ASSERT_TRUE(server.open(line_.endpoints.front(), FederationId{}, std::chrono::minutes(1)));
