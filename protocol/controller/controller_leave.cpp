@@ -18,6 +18,15 @@ constexpr Duration origin_connects_within = std::chrono::seconds(15);
 constexpr Duration guests_reported_within = std::chrono::minutes(1);
 constexpr Duration last_bills_within = std::chrono::seconds(5);
 
+// The signatures of both sites are enough, because the host closes no rental that is in its last day anyway.
+bool has_agreed_end(const RentalContract& contract) {
+  const auto is_signed = [&](RentalActKind kind, bool by_host) {
+    return billing::act_of(contract, kind, by_host) != nullptr;
+  };
+  return is_signed(RentalActKind::close, true) ||
+         (is_signed(RentalActKind::end, true) && is_signed(RentalActKind::end, false));
+}
+
 }  // namespace
 
 Status Controller::may_leave(Now now, const LeaveFederation& call) const {
@@ -29,7 +38,7 @@ Status Controller::may_leave(Now now, const LeaveFederation& call) const {
           {ReasonCode::rental_days_unknown, {{"rental", rental.name()}, {"site", rental.offer().renter.value}}});
     }
     if (!rental.holds_nodes(now.wall) || !billing::is_binding(rental.contract)) continue;
-    if (billing_->rentals.has_peer(rental) && !billing::act_of(rental.contract, RentalActKind::close, true))
+    if (billing_->rentals.has_peer(rental) && !has_agreed_end(rental.contract))
       return refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}});
   }
   return site_actions_.may_leave(call);

@@ -38,10 +38,17 @@ void add_open_rentals(const nlohmann::json& answer, std::vector<std::string>& li
     const bool binds = list_of(rental, "signed_by").size() == 2 && text_of(rental, "state") != "withdrawn";
     if (!binds || flag_of(rental, "is_host") || number_of(rental, "days_charged") >= number_of(rental, "days"))
       continue;
+    const auto id = text_of(rental, "id"), price = with_currency(rental, "day_price");
+    const bool is_ended = list_of(rental, "end_signed_by").size() == 2;
     lines.push_back(
-        tr("{} has days without a charge, at {} each: they are owed until its host ends it. Once this site has left, "
-           "hansa budget write-off frees their money",
-           text_of(rental, "id"), with_currency(rental, "day_price")));
+        is_ended
+            ? tr("both sites have ended {}, but its last day is still to be charged, at {}. Once this site has left, "
+                 "hansa budget write-off frees that money",
+                 id, price)
+            : tr("{} has days without a charge, at {} each: they are owed until its host ends it. Once this site has "
+                 "left, "
+                 "hansa budget write-off frees their money",
+                 id, price));
   }
 }
 

@@ -485,6 +485,17 @@ struct RentingMember : Renting {
   }
 };
 
+TEST_F(RentingMember, ASiteLeavesOnceBothHaveEndedARentalInItsLastDay) {
+  ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
+  offer.days = 1;
+  rent_and_begin();
+  must(away(), EndRental{"away-r1"});
+  EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "rental_under_way");
+  must(home(), EndRental{"away-r1"});
+  pass(1s);
+  EXPECT_TRUE(ask(away(), root, TrustCall{LeaveFederation{}}).ok());
+}
+
 TEST_F(RentingMember, ARestoredHostThatLeavesWithoutItsRenterChargesNoPastDayAgainAndNoLaterOne) {
   ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
   rent_and_begin();
