@@ -38,7 +38,7 @@ int act_as_city(std::span<const std::string> words) {
 // Becomes `hansa reload` again, now with the socket that the site's configuration names.
 int reload_site_in(const std::string& folder, const std::string& option) {
   const auto config = load_config(config_in(folder));
-  if (!config) return fail(config.error());
+  if (!config) return fail(refusal(config.error().text));  // as if the daemon had found the mistake
   ::setenv("HANSA_SOCKET", config->socket.c_str(), 1);
   ::unsetenv("HANSA_URL");
   const auto hansa = helper_path("hansa");

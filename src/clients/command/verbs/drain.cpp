@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <optional>
 #include <thread>
 
 #include "hansa/types/translation.hpp"
@@ -10,6 +11,7 @@
 #include "src/clients/command/text/times.hpp"
 #include "src/clients/command/verbs/closing.hpp"
 #include "src/clients/command/verbs/maintenance_text.hpp"
+#include "src/clients/command/verbs/older_daemon.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
 
 namespace hansa::client {
@@ -28,15 +30,17 @@ Result<std::int64_t> moment_of(const Args& args, const char* option, std::int64_
   return 1000 * *moment;
 }
 
-// Whether the daemon stores a reason with the drain itself. An older one takes a reason only for cancelling guests.
-bool keeps_reasons(Daemon& daemon) {
-  const auto status = read_json(daemon, "/v1/status");
-  return !status || status->contains("maintenance_windows");
-}
-
 Status ask_to_drain(Daemon& daemon, const Args& args, nlohmann::ordered_json order) {
   const auto reason = args.last("reason");
-  if (reason && (!args.has("cancel-guests") || keeps_reasons(daemon))) order["reason"] = *reason;
+  // An older daemon takes a reason only for cancelling guests.
+  const auto older = reason ? version_before_0_6(daemon) : std::nullopt;
+  if (older && !args.has("cancel-guests")) {
+    return refusal(
+        tr("the daemon has the older version {}, which keeps no reason for a drain, so nothing was changed: "
+           "leave out --reason, or upgrade the daemon",
+           *older));
+  }
+  if (reason && !older) order["reason"] = *reason;
   const auto reply = daemon.ask({.method = "POST", .target = "/v1/site/drain", .json = &order});
   return reply ? success() : Status(reply.error());
 }
