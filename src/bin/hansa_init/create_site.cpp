@@ -20,6 +20,7 @@
 #include "src/clients/command/text/text_width.hpp"
 #include "src/site/config/advice.hpp"
 #include "src/site/config/init.hpp"
+#include "src/site/config/policy_file.hpp"
 #include "src/site/config/site_config.hpp"
 #include "src/site/config/time_zone.hpp"
 
@@ -80,6 +81,9 @@ void tell_of_machine(const InitOptions& options) {
   }
   for (const auto& text : machine_warnings(*config))
     std::fprintf(stderr, "hansa: warning: %s\n", client::harmless(text).c_str());
+  const auto rules = load_policy(config->policy);
+  if (const auto unpriced = rules ? warning_of_unpriced_pools(*config, *rules) : Reason(); !unpriced.empty())
+    client::complain(tr("warning: {}", to_local_text(unpriced)));
 }
 
 bool clocks_change_within_a_year(std::time_t now, long offset_s) {

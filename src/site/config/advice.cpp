@@ -1,16 +1,22 @@
 #include "src/site/config/advice.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <utility>
 
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
+#include "messages/pools.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
 #include "src/base/os/file_identity.hpp"
 #include "src/base/os/ip_range.hpp"
 #include "src/base/os/nearest_existing.hpp"
 #include "src/base/os/proxy.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/site/config/changed_prices.hpp"
 #include "src/site/config/known_names.hpp"
+#include "src/site/config/policy_advice.hpp"
+#include "src/site/config/policy_file.hpp"
 #include "src/site/config/setting.hpp"
 
 namespace hansa {
@@ -112,6 +118,44 @@ Reason place_of_setting(std::string_view key) {
     tables += (tables.empty() ? "[" : ", [") + setting.table + "]";
   }
   return tables.empty() ? Reason() : Reason(ReasonCode::below_table, {{"tables", tables}});
+}
+
+static Reason with_other_file(Reason why, const char* file, const Reason& place, bool is_table) {
+  if (place.empty() && !is_table) return why;
+  Reason both(ReasonCode::setting_of_other_file, {{"why", std::move(why)}, {"file", file}});
+  if (!is_table) both.values.emplace_back("right", place);
+  return both;
+}
+
+Reason with_place_in_config(Reason why, std::string_view key) {
+  const auto is_in_it = [&](const Setting& setting) { return !key.empty() && setting.table == key; };
+  const bool is_table = key == "pool" || key == "peer" || std::ranges::any_of(all_settings(), is_in_it);
+  return with_other_file(std::move(why), "hansad.toml", place_of_setting(key), is_table);
+}
+
+Reason with_place_in_policy(Reason why, std::string_view key) {
+  const std::string name(key);
+  const auto is_in_sample = [](const std::string& text) {
+    return sample_policy().find(text) != std::string_view::npos;
+  };
+  const bool is_table = is_in_sample("[" + name + "]") || is_in_sample("[" + name + ".");
+  return with_other_file(std::move(why), "policy.toml", place_of_policy_key(name), is_table);
+}
+
+Reason warning_of_unpriced_pools(const SiteConfig& config, PolicyRules rules) {
+  const auto changed = load_prices(config);
+  if (!changed || !config.backend.traits().pools_from.empty()) return {};
+  auto policy = make_policy(with_prices(std::move(rules), *changed));
+  if (!policy) policy = std::make_shared<const Policy>();
+  const auto is_sold = [](const Pool& pool) { return pool.price_per_unit_hour > 0; };
+  if (!policy->names_prices() && std::ranges::none_of(config.pools, is_sold)) return {};
+  std::string names;
+  for (const auto& pool : config.pools) {
+    if (!policy->has_price(pool)) names += (names.empty() ? "" : ", ") + pool.name;
+  }
+  if (names.empty()) return {};
+  return {config.billing.require_prices ? ReasonCode::unpriced_pools_are_closed : ReasonCode::unpriced_pools_are_free,
+          {{"pools", names}}};
 }
 
 bool is_turned_on(std::string_view name, const SiteConfig& config) {

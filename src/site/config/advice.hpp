@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "src/scheduling/policy/rules.hpp"
 #include "src/site/config/site_config.hpp"
 
 namespace hansa {
@@ -22,6 +23,13 @@ std::vector<Reason> likely_slips(const SiteConfig& config);
 
 // Where a setting of this name belongs, as in "below [backup]". Empty if hansad.toml has no such setting.
 Reason place_of_setting(std::string_view key);
+// For a key of the policy: adds to `why` where it belongs, if hansad.toml has a setting or table of this name.
+Reason with_place_in_config(Reason why, std::string_view key);
+// The same for a key of hansad.toml that the policy knows.
+Reason with_place_in_policy(Reason why, std::string_view key);
+
+// Names the pools without a price at a site that sells others. Empty also if the files don't define the pools.
+Reason warning_of_unpriced_pools(const SiteConfig& config, PolicyRules rules);
 
 // Whether a boolean setting is true. `name` includes the table, as in "backend.sandbox_guests".
 bool is_turned_on(std::string_view name, const SiteConfig& config);

@@ -70,8 +70,10 @@ class Reader {
     if (!node.is_table()) return wrong(node.source().begin, ReasonCode::datasets_must_be_table);
     for (const auto& [key, value] : *node.as_table()) {
       auto dataset = read_dataset(key.str(), value);
-      if (const auto* mistake = std::get_if<TableMistake>(&dataset))
-        return place_of_setting(key.str()).empty() ? wrong(mistake->at, mistake->why) : misplaced(key, "[datasets]");
+      if (const auto* mistake = std::get_if<TableMistake>(&dataset)) {
+        if (!place_of_setting(key.str()).empty()) return misplaced(key, "[datasets]");
+        return wrong(mistake->at, with_place_in_policy(mistake->why, key.str()));
+      }
       config_.datasets.push_back(std::get<DatasetConfig>(std::move(dataset)));
     }
     return success();
@@ -97,8 +99,9 @@ class Reader {
   Status wrong_in(const toml::table& table, const std::string& heading, const TableMistake& mistake) const {
     for (const auto& [key, node] : table) {
       const bool is_also_its_own = key == "name" || key == "transport_key" || key == "identity_key";
-      if (node.source().begin == mistake.at && !is_also_its_own && !place_of_setting(key.str()).empty())
-        return misplaced(key, heading);
+      if (node.source().begin != mistake.at || is_also_its_own) continue;
+      if (!place_of_setting(key.str()).empty()) return misplaced(key, heading);
+      if (key != "price") return wrong(mistake.at, with_place_in_policy(mistake.why, key.str()));  // a pool has one too
     }
     return wrong(mistake.at, mistake.why);
   }
@@ -124,7 +127,8 @@ class Reader {
     }
     if (table.empty()) known += ", [datasets], [[pool]], [[peer]]";
     const auto name = (table.empty() ? "" : table + '.') + std::string(key.str());
-    return wrong(key.source().begin, {ReasonCode::key_unknown, {{"key", name}, {"known", known}}});
+    const Reason why(ReasonCode::key_unknown, {{"key", name}, {"known", known}});
+    return wrong(key.source().begin, place_of_setting(key.str()).empty() ? with_place_in_policy(why, key.str()) : why);
   }
 
   static std::string shown(const toml::node& node) {

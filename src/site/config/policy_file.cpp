@@ -15,6 +15,7 @@
 #include "src/base/os/file_start.hpp"
 #include "src/base/toml/parse_toml.hpp"
 #include "src/scheduling/policy/rule_policy.hpp"
+#include "src/site/config/advice.hpp"
 #include "src/site/config/policy_advice.hpp"
 #include "src/site/config/policy_bandwidth.hpp"
 #include "src/site/config/policy_images.hpp"
@@ -47,7 +48,8 @@ class PolicyReader {
         continue;
       }
       if (!known(name)) {
-        return keys::mistake(file_, node, {ReasonCode::policy_table_unknown, {{"key", name}}});
+        return keys::mistake(file_, node,
+                             with_place_in_config({ReasonCode::policy_table_unknown, {{"key", name}}}, name));
       }
       if (table == nullptr) return keys::mistake(file_, node, {ReasonCode::key_must_be_table, {{"key", name}}});
       if (auto status = read_table(name, *table); !status) return explained(status.error(), name, *table);
@@ -63,6 +65,8 @@ class PolicyReader {
     if (!has_free_keys(heading)) return error;
     for (const auto& [key, node] : table) {
       const auto place = key == "otherwise" ? Reason() : place_of_policy_key(std::string(key.str()));
+      if (place.empty() && !place_of_setting(key.str()).empty())
+        return usage_error(with_place_in_config(reason_of(error), key.str()));
       if (place.empty()) continue;
       return keys::mistake(
           file_, node,

@@ -10,6 +10,7 @@
 #include "messages/config.hpp"
 #include "messages/policy.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/site/config/advice.hpp"
 #include "src/site/config/policy_advice.hpp"
 #include "src/site/config/policy_file.hpp"
 
@@ -121,7 +122,8 @@ Status read_keys(const toml::table& table, const std::string& file, const std::s
                        {ReasonCode::setting_in_wrong_table, {{"key", name}, {"table", where}, {"right", place}}});
       std::string known;
       for (const auto& one : keys) known += (known.empty() ? "" : ", ") + std::string(one.name);
-      return mistake(file, node, {ReasonCode::table_key_unknown, {{"key", name}, {"table", where}, {"known", known}}});
+      const Reason why(ReasonCode::table_key_unknown, {{"key", name}, {"table", where}, {"known", known}});
+      return mistake(file, node, is_in_policy ? with_place_in_config(why, name) : why);
     }
     if (!key->take(node))
       return mistake(

@@ -58,9 +58,12 @@ Status check_writable(const std::string& key, std::filesystem::path folder) {
 
 void judge_rules(SiteVerdict& verdict) {
   const auto& config = verdict.config;
-  if (auto policy = judge_site_policy(config, ::geteuid()); verdict.note_reading(config.policy, policy))
-    verdict.policy = std::move(*policy);
+  auto policy = judge_site_policy(config, ::geteuid());
+  if (!verdict.note_reading(config.policy, policy)) return;
+  verdict.policy = std::move(*policy);
   verdict.warnings.insert(verdict.warnings.end(), verdict.policy.warnings.begin(), verdict.policy.warnings.end());
+  if (auto unpriced = warning_of_unpriced_pools(config, verdict.policy.rules); !unpriced.empty())
+    verdict.warnings.push_back(std::move(unpriced));
 }
 
 // Checks the files that the daemon writes itself: none may be lost, and the prices and revocations must parse.

@@ -1,13 +1,30 @@
 """What an operator is told about a configuration, before a start and after a reload."""
+import http.server
 import json
 import os
 import signal
+import socketserver
 import subprocess
+import threading
 import unittest
 from pathlib import Path
 
 import support  # noqa: F401
 from sites import DEADLINE_S, PROGRAMS, Federation, wait_until
+
+
+class OlderDaemon(http.server.BaseHTTPRequestHandler):
+    """Has the status of release 0.5.0, and no other route."""
+
+    def answer(self, status, content):
+        body = json.dumps(content).encode()
+        self.wfile.write(b"HTTP/1.1 %d -\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s" % (status, len(body), body))
+
+    def do_GET(self):
+        self.answer(200, {"version": "0.5.0"})
+
+    def do_POST(self):
+        self.answer(404, {"kind": "not_found", "detail": f"the API has no {self.path}"})
 
 
 class Configuration(unittest.TestCase):
@@ -139,6 +156,38 @@ class Configuration(unittest.TestCase):
         self.site.set("backend", "nice = 3")
         self.assertEqual(json.loads(self.site.hansa("reload", "--json").stdout)["restart_needed"], ["backend.nice"])
         self.assertEqual(self.problems() - usual, {"restart_needed"})
+
+    def test_a_refused_reload_exits_with_1_whichever_file_has_the_mistake(self):
+        self.site.start()
+        self.site.write_policy("nonsense = 1\n")
+        refusals = [self.site.hansa("reload")]
+        self.file.write_text("nonsense = 1\n")
+        for done in *refusals, self.site.hansa("reload", self.file.parent):
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertNotIn("--help", done.stderr)
+
+    def test_reload_and_a_drain_with_a_reason_name_an_older_daemon(self):
+        server = socketserver.UnixStreamServer(f"{self.site.folder}/hansa.sock", OlderDaemon)
+        self.addCleanup(server.server_close)
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        self.addCleanup(server.shutdown)
+        for words, advice in (["reload"], "SIGHUP"), (["drain", "--reason", "fans"], "leave out --reason"):
+            done = self.site.hansa(*words)
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stderr, f"older version 0.5.0.*{advice}")
+
+    def test_init_and_the_check_name_a_pool_without_a_price_beside_a_priced_one(self):
+        self.file = self.file.with_name("new") / "hansad.toml"
+        pool = "nodes=1,cpus=1,memory_gb=1,name="
+        made = self.site.hansa("init", self.file.parent, "--site", "new", "--backend", "fake", "--listen", "tcp://127.0.0.1:7700",
+                               "--pool", pool + "sold,price=2", "--pool", pool + "free,price=0", "--pool", pool + "forgotten")
+        for done in made, self.hansad("--check"):
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn("warning: these pools have no price, so they take no guests: forgotten;", done.stderr)
+        self.file.with_name("policy.toml").write_text("")
+        self.assertIn("no guests: forgotten;", self.hansad("--check").stderr)
+        self.file.with_name("policy.toml").write_text("[prices]\nforgotten = 1\n")
+        self.assertNotIn("no price", self.hansad("--check").stderr)
 
     def test_a_setting_that_was_appended_and_became_a_data_set_gets_a_warning(self):
         self.site.start()

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "src/site/config/policy_file.hpp"
 #include "src/site/config/site_config.hpp"
 #include "tests/unit/site/config/temp_folder.hpp"
 
@@ -119,6 +120,28 @@ TEST_F(LoadConfig, AScoreThatDoesNotExistIsRefusedAndThoseThatDoAreNamed) {
   EXPECT_EQ(mistake("site = 'taihu'\n[placement]\nscore = 'soonest'"),
             "hansad.toml:3: 'placement.score' is 'soonest' but must be one of balanced, fastest, cheapest");
   EXPECT_EQ(good("site = 'taihu'\n[placement]\nscore = 'cheapest'").placement.score, "cheapest");
+}
+
+TEST_F(LoadConfig, ASettingOfThePolicyIsSentToThatFileWhereverItStands) {
+  for (const std::string table : {"", "[limits]\n", "[datasets]\n", "[[pool]]\n", "[[peer]]\n"}) {
+    EXPECT_THAT(mistake("site = 'taihu'\n" + table + "time_zone = 'Europe/Berlin'"),
+                testing::EndsWith("the setting of policy.toml, move it to that file: above the first table"));
+  }
+  EXPECT_THAT(mistake("kept_for_own_users = 0.5"), testing::EndsWith("move it to that file: below [guests]"));
+  EXPECT_THAT(mistake("[prices]\ncpu = 1"), testing::EndsWith("policy.toml, move it to that file"));
+  EXPECT_THAT(mistake("[[pool]]\nprice = -1"), testing::Not(HasSubstr("policy.toml")));
+}
+
+TEST(ParsePolicy, ASettingOfTheConfigurationIsSentToThatFileWhereverItStands) {
+  const auto mistake = [](const std::string& text) {
+    const auto rules = parse_policy(text, "policy.toml");
+    return rules ? "no mistake was found" : rules.error().text;
+  };
+  for (const std::string table : {"", "[reach]\n", "[prices]\n", "[[guests.rule]]\n"}) {
+    EXPECT_THAT(mistake(table + "log_level = 'debug'"),
+                testing::EndsWith("the setting of hansad.toml, move it to that file: above the first table"));
+  }
+  EXPECT_THAT(mistake("[backup]\ninterval_s = 600"), testing::EndsWith("hansad.toml, move it to that file"));
 }
 
 TEST_F(LoadConfig, AnUnknownKeyIsNamedWithItsLineAndThoseThatAreKnown) {
