@@ -100,6 +100,9 @@ Status Daemon::Parts::open_backend() {
   settings.has_waiting_runs = [this] { return directory->has_waiting_runs(); };
   lend_cache_space(settings.disk);
   settings.signatures = signatures.get();
+  if (const auto runs = runs_folder_of(config); runs.path.starts_with('/')) {
+    if (const auto whole = Inventory(config).check({runs}); !whole) lost_runs_folder = reason_of(whole.error());
+  }
   auto made = make_backend(config.backend.kind, settings);
   if (!made) return made.error();
   backend = std::move(*made);
@@ -116,7 +119,7 @@ Status Daemon::Parts::open_backend() {
 }
 
 Status Daemon::Parts::open_policy(const JudgedPolicy& judged) {
-  site_watch = std::make_unique<SiteWatch>(config, *backend, ControllerClient(addresses), *runtime);
+  site_watch = std::make_unique<SiteWatch>(config, *backend, ControllerClient(addresses), *runtime, lost_runs_folder);
   if (auto opened = policy.open(judged, config, site_watch->has_lost_protection()); !opened) return opened;
   for (const auto& absent : rules_without_pool()) log_event(LogSeverity::warn, "policy", {{"text", to_text(absent)}});
   return success();

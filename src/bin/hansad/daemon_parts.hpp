@@ -90,6 +90,7 @@ struct Daemon::Parts {
   std::unique_ptr<FailedInvariants> failed_invariants;
   std::mutex volumes_mutex;  // held by the backend's threads while they use `volume_service`, which they outlive
   std::unique_ptr<Backend> backend;
+  Reason lost_runs_folder;  // at this start, before the backend created it again
   std::unique_ptr<SiteWatch> site_watch;
   std::unique_ptr<CardReport> card_report;
   std::unique_ptr<staging::BackendFolders> folders;

@@ -67,10 +67,15 @@ std::vector<InventoryItem> provided_files_of(const SiteConfig& config) {
   };
   for (const auto& dataset : config.datasets) add("datasets." + dataset.name, dataset.path);
   for (const auto& folder : config.backend.module_paths) add("backend.module_paths " + folder, folder);
-  add("runs", config.backend.traits().runs_folder);
+  const auto runs = runs_folder_of(config);
+  add(runs.name, runs.path);
   add("mailer", config.mailer);
   add("images.auth_file", config.images.auth_file);
   return items;
+}
+
+InventoryItem runs_folder_of(const SiteConfig& config) {
+  return {"runs", config.backend.traits().runs_folder};
 }
 
 Inventory::Inventory(const SiteConfig& config)

@@ -23,6 +23,8 @@ struct InventoryItem {
 std::vector<InventoryItem> own_files_of(const SiteConfig& config);
 // The files that other programs provide. They are often on a network file system, so checking them may block.
 std::vector<InventoryItem> provided_files_of(const SiteConfig& config);
+// The one of those that a backend creates again if it is missing.
+InventoryItem runs_folder_of(const SiteConfig& config);
 
 class Inventory {
  public:

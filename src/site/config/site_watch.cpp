@@ -15,11 +15,13 @@
 
 namespace hansa {
 
-SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters)
+SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters,
+                     Reason lost_at_start)
     : config_(std::move(config)),
       inventory_(config_),
       backend_(backend),
       controller_(std::move(controller)),
+      lost_at_start_(std::move(lost_at_start)),
       adapter_(adapters, timer_adapter("watch", std::chrono::seconds(10), [this] {
                  note_own_files();
                  note_names();
@@ -71,9 +73,10 @@ void SiteWatch::look_at_provided_files() {
   inventory_.note_present(provided);
   const auto whole = inventory_.check(provided);
   const std::lock_guard lock(mutex_);
-  if (!whole && lost_provided_files_.empty())
-    log_event(LogSeverity::error, "files_gone", {{"text", whole.error().text}});
-  lost_provided_files_ = whole ? Reason() : reason_of(whole.error());
+  auto lost = whole ? lost_at_start_ : reason_of(whole.error());
+  if (!lost.empty() && lost_provided_files_.empty())
+    log_event(LogSeverity::error, "files_gone", {{"text", to_text(lost)}});
+  lost_provided_files_ = std::move(lost);
   is_looking_ = false;
 }
 

@@ -19,7 +19,9 @@ namespace hansa {
 class SiteWatch {
  public:
   // `config` includes the labels that the backend added at this start. Stop the adapters before destroying `backend`.
-  SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters);
+  // `lost_at_start` names what was missing before the backend created it again. It stays a loss until the next start.
+  SiteWatch(SiteConfig config, const Backend& backend, AskController controller, AdapterHost& adapters,
+            Reason lost_at_start);
   SiteWatch(const SiteWatch&) = delete;
   SiteWatch& operator=(const SiteWatch&) = delete;
 
@@ -42,6 +44,7 @@ class SiteWatch {
   const Inventory inventory_;
   const Backend& backend_;
   const AskController controller_;
+  const Reason lost_at_start_;
   std::vector<std::string> working_protections_;
   std::vector<Reason> lost_protections_;
   std::map<std::string, ino_t> open_databases_;  // by path

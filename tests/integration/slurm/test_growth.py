@@ -93,6 +93,10 @@ class Outage(ClusterTest):
         try:
             sites.wait_until(names_the_loss, "status names the folder")
             self.assertEqual(self.prices(), prices)
+            self.site.stop()
+            shutil.rmtree(self.runs, ignore_errors=True)
+            self.site.start()
+            sites.wait_until(names_the_loss, "status names the folder, although the start has created it again")
         finally:
             self.site.stop()
             shutil.rmtree(self.runs, ignore_errors=True)
