@@ -13,7 +13,7 @@ def copy_of(site):
     """With the same keys and settings, but with other ports and without the state folder."""
     copy = copying.copy(site)
     copy.folder, copy.port, copy.process = f"{site.folder}-copy", sites.free_port_pair(), None
-    shutil.copytree(site.folder, copy.folder, ignore=shutil.ignore_patterns("state", "audit", "log", "*.sock"))
+    shutil.copytree(site.folder, copy.folder, ignore=shutil.ignore_patterns("state", "audit", "log", "*.sock", "*.inventory"))
     text = Path(site.config).read_text(encoding="utf-8")
     for lane in (0, 1):
         text = text.replace(f":{site.port + lane}", f":{copy.port + lane}")
@@ -66,6 +66,7 @@ class Outages(WithKubernetes):
         copy.kill()
         self.kube.kill()
         shutil.rmtree(Path(self.kube.folder, "state"))
+        Path(self.kube.folder, f"{self.kube.name}.inventory").unlink()
         with api_server_down():
             self.kube.start()
             sites.wait_until(lambda: "API server" in self.kube.hansa("status").stdout, "the status names the trouble")
