@@ -1,6 +1,7 @@
 #include "protocol/capacity/capacity_view.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "hansa/types/datasets.hpp"
 
@@ -29,15 +30,18 @@ std::uint32_t units_on_node(const Pool& pool, const Shape& shape) {
   return pool.has_accelerators() ? shape.per_node.accelerators : shape.per_node.cores;
 }
 
+// No two such requests fit on one node.
+bool takes_whole_nodes(const Pool& pool, const Shape& shape) {
+  return 2 * units_on_node(pool, shape) > pool.units_per_node();
+}
+
 // How many such requests fit into what is free, as far as three numbers tell.
 std::uint64_t fitting_at_once(const Pool& pool, const PoolDigest& digest, std::uint64_t taken, const Shape& shape) {
   const auto free = less(digest.units_free, taken);
   const auto units = std::max<std::uint64_t>(1, shape.units(pool));
   const auto share = units_on_node(pool, shape);
   if (share > digest.largest_units_on_node) return 0;
-  if (shape.nodes <= 1) return free / units;
-  const bool whole_nodes = 2 * share > pool.units_per_node();
-  if (!whole_nodes) return free / units;
+  if (shape.nodes <= 1 || !takes_whole_nodes(pool, shape)) return free / units;
   const auto nodes_free = less(digest.largest_nodes, taken / std::max(1u, pool.units_per_node()));
   return std::min<std::uint64_t>(free / units, nodes_free / shape.nodes);
 }
@@ -131,7 +135,7 @@ bool CapacityView::learn(Instant now, const CapacityDigest& digest) {
   auto& site = found->second;
   const auto newer = std::pair(digest.incarnation, digest.version);
   if (site.digest && newer <= std::pair(site.digest->incarnation, site.digest->version)) return false;
-  bool better = !site.digest || (site.digest->draining && !digest.draining);
+  bool better = std::exchange(site.is_doubted, false) || !site.digest || (site.digest->draining && !digest.draining);
   for (const auto& pool : digest.pools) {
     const auto* before = digest_of(site, pool.pool);
     better = better || before == nullptr || is_better(pool, *before);
@@ -153,6 +157,31 @@ void CapacityView::give_back(const SiteName& site, const std::string& pool, std:
   const auto found = sites_.find(site);
   if (found == sites_.end()) return;
   if (auto* taken = taken_from(found->second, pool)) *taken = less(*taken, units);
+}
+
+// Corrects this site's copy of the digest, so that one more such request fits than before.
+void CapacityView::learn_of_room(Instant now, const SiteName& site, const std::string& pool,
+                                 const ResourceRequest& request) {
+  const auto found = sites_.find(site);
+  if (found == sites_.end()) return;
+  auto& known = found->second;
+  if (!known.digest) return;
+  const auto facts = std::ranges::find(known.record.pools, pool, &Pool::name);
+  const auto digest = std::ranges::find(known.digest->pools, pool, &PoolDigest::pool);
+  if (facts == known.record.pools.end() || digest == known.digest->pools.end()) return;
+  const auto shape = shape_in(*facts, request);
+  if (!shape) return;
+  auto& taken = *taken_from(known, pool);
+  taken = std::min(taken, digest->units_free);
+  digest->units_free += shape->units(*facts);
+  digest->largest_units_on_node = std::max(digest->largest_units_on_node, units_on_node(*facts, *shape));
+  if (takes_whole_nodes(*facts, *shape)) digest->largest_nodes += shape->nodes;
+  digest->free_for_s = 0;
+  known.freed_at = now;
+}
+
+void CapacityView::doubt(const SiteName& site) {
+  if (const auto found = sites_.find(site); found != sites_.end()) found->second.is_doubted = true;
 }
 
 const CapacityView::Site* CapacityView::find(const SiteName& site) const {

@@ -2,7 +2,8 @@
 //
 // A digest is old when it is read, and everyone reads the same one: a herd would follow it to the one free site. So
 // waits count down with the digest's age, and what this site has just asked for or awarded counts as gone until the
-// site's next digest, which knows of it. Whether there really is room, only a bid says.
+// site's next digest, which knows of it. The units of this site's finished runs count as free until then, if their host
+// says so. Whether there really is room, only a bid says.
 //
 // Fed by membership with what it has verified; knows nothing of links and liveness. Contract:
 // docs/contributors/protocol/03-gossip.md.
@@ -41,7 +42,9 @@ class CapacityView {
     SiteRecord record;
     std::optional<CapacityDigest> digest;
     Instant digest_at;
-    std::vector<std::uint64_t> taken;  // units by pool of the record, since the digest
+    std::vector<std::uint64_t> taken;   // units by pool of the record, since the digest
+    Instant freed_at = Instant::min();  // when it last said that a finished run has left room
+    bool is_doubted = false;            // a call has not found the room that the digest shows
 
     bool is_draining() const { return digest && digest->draining; }
     std::uint64_t units_free() const;  // in all pools, as the digest says
@@ -57,6 +60,10 @@ class CapacityView {
   // This site asked for, or awarded, so much there; or it will not use it after all.
   void take(const SiteName& site, const std::string& pool, std::uint64_t units);
   void give_back(const SiteName& site, const std::string& pool, std::uint64_t units);
+  // The site says that a run of this request has ended, and that an equal one could start in the pool now.
+  void learn_of_room(Instant now, const SiteName& site, const std::string& pool, const ResourceRequest& request);
+  // A call has not found the room that the site's digest shows. Its next digest is news even if it shows the same.
+  void doubt(const SiteName& site);
 
   const std::map<SiteName, Site>& sites() const { return sites_; }
   const Site* find(const SiteName& site) const;

@@ -35,6 +35,7 @@ bool DigestPublisher::offer(Instant now, bool draining, const std::vector<PoolDi
       !told_at_ || now >= due_anyway() || (now >= *told_at_ + options_.interval_min && is_news(now, draining, digest));
   looked_at_ = now;
   is_seen_ = true;
+  tells_of_room_ = false;
   if (!publish) return false;
   is_owed_ = false;
   told_ = digest;
@@ -46,7 +47,7 @@ bool DigestPublisher::offer(Instant now, bool draining, const std::vector<PoolDi
 bool DigestPublisher::is_news(Instant now, bool draining, const std::vector<PoolDigest>& digest) const {
   if (draining != told_draining_ || digest.size() != told_.size() || digest.size() != pools_.size()) return true;
   for (std::size_t i = 0; i < digest.size(); ++i) {
-    if (is_news(now, pools_[i], digest[i], told_[i])) return true;
+    if ((tells_of_room_ && digest[i].units_free > 0) || is_news(now, pools_[i], digest[i], told_[i])) return true;
   }
   return false;
 }

@@ -39,6 +39,8 @@ class DigestPublisher {
   void after_event() { is_seen_ = false; }
   // A peer may count units as taken until the next digest, so one follows even if it says nothing new.
   void repeat_soon() { is_owed_ = true; }
+  // A peer has found the free units of the last digest held. If any are free at the next look, that is news.
+  void repeat_if_room() { tells_of_room_ = true; }
   // Whether a digest should be made and offered now.
   bool wants(Instant now) const;
   // Whether this one is to be published; if so it counts as published.
@@ -58,6 +60,7 @@ class DigestPublisher {
   PublisherOptions options_;
   bool is_seen_ = false;  // a digest was offered since the last event
   bool is_owed_ = false;  // one is to be told within interval_max
+  bool tells_of_room_ = false;
   bool told_draining_ = false;
   std::vector<PoolDigest> told_;
   std::optional<Instant> told_at_;

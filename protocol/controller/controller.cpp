@@ -357,6 +357,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     if (condition_.ready) queue_.start_runs(now, out);  // else runs of an older store may still hold the units
     reclaimer_.give_notices(now, out);
     if (reclaimer_.take_resumed()) placement_.placer.look_again_at_all();
+    for (const auto& change : changes) placement_.placer.follow_own_run(now, change.run);
     if (!changes.empty()) placement_.placer.call_home(now, out);
     placement_.market.ask_for_fresh(now, out);
     placement_.placer.hear_market(now, out);
@@ -383,6 +384,8 @@ void Controller::add_queue_facts(Now now, Effects& out) {
       const auto closed = condition_.closed_pools.obstacle_to(run->record.request->resources, parts_.planner->pools());
       if (closed) progress->batch_reason = closed->why;
     }
+    if (auto* finished = std::get_if<Finished>(&message); finished && !is_closed_to_guests())
+      queue_.add_room(now, *finished);
     if (auto* award = std::get_if<Award>(&message)) {
       for (auto& task : award->tasks) {
         task.waited = promises_.waited(now.instant, task.run.job);

@@ -151,6 +151,7 @@ void Controller::on(Now now, const SiteName& from, const Award& m, Effects& out)
   }
 }
 void Controller::on(Now now, const SiteName& from, const Release& m, Effects&) {
+  if (bids_.has_turned_away(now.instant)) publisher_.repeat_if_room();
   host_.step(now, from, m);
 }
 void Controller::on(Now now, const SiteName& from, const Confirm& m, Effects& out) {
@@ -198,8 +199,11 @@ void Controller::on(Now now, const SiteName& from, const Finished& m, Effects& o
   if (restored_.is_undecided(m.run)) return;  // it comes again
   const auto* job = origin_.find(m.run.job);
   const auto* host = job ? host_of(job->record.state) : nullptr;
-  if (host && *host == from && job->record.epoch == m.run.epoch)
+  if (host && *host == from && job->record.epoch == m.run.epoch) {
     placement_.models.learn(*job->record.request, from, m.outcome);
+    if (!m.pool_with_room.empty())
+      placement_.market.hear_of_room(now.instant, from, m.pool_with_room, *job->record.request);
+  }
   billing_->hear(now, from, m, out);
   origin_.run_seen(now, from, m.run, out);
   promises_.hear(now, from, m);

@@ -28,6 +28,15 @@ void Market::place(Now now, const PlaceOrder& order) {
   if (!look_again_at_) look_again_at_ = now.instant + options_.look_again;
 }
 
+void Market::look_for_room(Instant now, const JobId& job) {
+  const auto* entry = book_.find(job);
+  if (entry == nullptr) return;
+  auto& group = *book_.group(entry->group);
+  if (group.call || group.retry_at) return;  // it is asked for anyway
+  const auto has_room = [&](const auto* site) { return shows_room(now, group, *site); };
+  if (std::ranges::any_of(sites_with_room(), has_room)) retry_by(now, group);
+}
+
 void Market::end_pause(const JobId& job) {
   const auto* entry = book_.find(job);
   if (entry == nullptr) return;
@@ -55,6 +64,11 @@ void Market::picture_improved(Instant now) {
   if (book_.group_count() == 0 || !is_scan_of_use(now)) return;
   if (groups_to_visit_ == 0) scan_next_ = std::max(scan_next_, now);
   groups_to_visit_ = book_.group_count();
+}
+
+void Market::hear_of_room(Instant now, const SiteName& site, const std::string& pool, const JobRequest& request) {
+  capacity_.learn_of_room(now, site, pool, request.resources);
+  picture_improved(now);
 }
 
 // The bidder measured the direction in which volumes travel; this site only that of results.

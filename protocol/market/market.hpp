@@ -3,7 +3,8 @@
 // Problem: every origin decides alone, from digests that are old when they arrive and the same for all. Idea: digests
 // only choose whom to ask; a bid, for which the bidder holds the units, says what is true; and what is not taken is
 // released at once, also when it comes late. Equal jobs ask together. Jobs that wait at home are asked for again when
-// gossip tells of something better, at a limited rate, and move only for a gain that doubles with every move.
+// gossip tells of something better, at a limited rate, and move only for a gain that doubles with every move. A host's
+// own word that a finished run has left room is followed at once.
 //
 // Jobs come by place() and get one verdict each while they are fresh: an award, home, a later hour, or nothing now.
 // Those that wait at home or for nothing stay filed and may get an award later, until remove() or forget().
@@ -71,6 +72,8 @@ class Market {
              std::vector<HomeOffer> others = {});
   // It wants no place now (started, held, cancelled); what is known of its moves stays.
   void remove(const JobId& job) { book_.erase(job); }
+  // It has to wait in a queue. It is asked for with the next tick if gossip already shows room for it elsewhere.
+  void look_for_room(Instant now, const JobId& job);
   // It can pay now: the pause after calls in vain is over.
   void end_pause(const JobId& job);
   // It is final.
@@ -81,6 +84,8 @@ class Market {
   void succeeded(const SiteName& site) { passing_over_.succeeded(site); }
   // CapacityView::learn said that the picture got better somewhere.
   void picture_improved(Instant now);
+  // A run of `request` has ended at `site`, which says that an equal one could start in `pool` now.
+  void hear_of_room(Instant now, const SiteName& site, const std::string& pool, const JobRequest& request);
 
   // --- Events.
   void step(Now now, const SiteName& from, const Bid& bid, Effects& out);
@@ -158,6 +163,7 @@ class Market {
   std::vector<const CapacityView::Site*> sites_with_room() const;
   void ask_for_lighter(Now now, const OrderGroup& group, Effects& out);
   bool may_ask(Instant now, const OrderGroup& group) const;
+  bool has_heard_of_room(Instant now, const OrderGroup& group) const;
   bool shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const;
   void keep_those_with_room(Instant now, const OrderGroup& group, Survey& survey) const;
   void keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) const;
@@ -167,6 +173,7 @@ class Market {
   OrderLine::const_iterator first_to_gain(Instant now, const OrderGroup& group, const Survey& survey,
                                           const OfferRank& best_total);
   void retry_later(Instant now, OrderGroup& group);
+  void retry_by(Instant at, OrderGroup& group);
   OrderGroup* next_to_look_at(Instant now, bool visits_all);
   void settle_fresh(OrderGroup& group, const SharedExplanation& explanation, const std::set<JobId>& but);
   double margin_seconds(const JobId& job) const;
@@ -193,7 +200,7 @@ class Market {
   };
   void close(Now now, CallId id, Effects& out);
   void explain_again(const Call& call, const OrderGroup& group);
-  void note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const;
+  void note_calls_in_vain(Instant now, const Call& call, OrderGroup& group);
   bool is_overtaken(const Call& call, const AskedSite& asked) const;
   std::vector<Standing> standings(Instant now, Call& call) const;
   Standing* best_for(Instant now, const JobId& job, bool only_at_once, std::vector<Standing>& standings) const;

@@ -86,10 +86,14 @@ void Market::close(Now now, CallId id, Effects& out) {
       group->pause = awards.empty() ? std::max(doubled, options_.call_interval) : options_.call_interval;
       retry_later(now.instant, *group);
     }
+    group->has_had_award = group->has_had_award || !awards.empty();
     book_.note_call(*group, std::nullopt);
     decide(now.instant, call, *group, awards);
   }
   release_unused(call, bids, out);
+  // A host may have told of room while the call was open.
+  if (auto* group = book_.group(call.group); group != nullptr && has_heard_of_room(now.instant, *group))
+    retry_by(now.instant, *group);
 }
 
 // Jobs without a place would keep the reasons of their first call, however long they wait.
@@ -100,7 +104,7 @@ void Market::explain_again(const Call& call, const OrderGroup& group) {
   }
 }
 
-void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) const {
+void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) {
   for (const auto& asked : call.asked) {
     if (!asked.has_answered() || call.starts_at_once(asked.site)) continue;
     auto& in_vain = group.asked_in_vain[asked.site] = {.at = now};
@@ -108,6 +112,7 @@ void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group
     const auto said = [&](DeclineReason reason) { return asked.decline && asked.decline->reason == reason; };
     const bool by_rule = asked.not_paid || said(DeclineReason::policy) || said(DeclineReason::labels);
     if (by_rule && site != nullptr) in_vain.refused_with = site->units_free();
+    if (!by_rule && asked.expected_units > 0) capacity_.doubt(asked.site);
   }
 }
 

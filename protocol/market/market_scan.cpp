@@ -11,13 +11,28 @@ bool wants_only_room(Instant now, const OrderGroup& group) {
   return group.can_stay && group.fresh.empty() && now < group.compare_at;
 }
 
+bool is_paused(Instant now, const OrderGroup& group, const MarketOptions& options) {
+  return group.asked_at != Instant::min() && now < group.asked_at + options.call_interval;
+}
+
 }  // namespace
 
 bool Market::may_ask(Instant now, const OrderGroup& group) const {
   if (group.call) return false;
   if (group.asked_at == Instant::min()) return true;
-  if (now < group.asked_at + options_.call_interval) return false;
+  if (is_paused(now, group, options_)) return has_heard_of_room(now, group);
   return group.news_seen < news_ || now >= group.asked_at + group.pause;
+}
+
+// Whether a host has said since the group's last call that a finished run has left room for one of its jobs. Jobs that
+// rank by a figure must compare all sites, which is too costly to do for each freed core.
+bool Market::has_heard_of_room(Instant now, const OrderGroup& group) const {
+  if (!group.has_had_award || group.compares_all()) return false;
+  return std::ranges::any_of(capacity_.sites(), [&](const auto& entry) {
+    const auto& site = entry.second;
+    return site.freed_at > group.asked_at && shows_room(now, group, site) &&
+           !why_not_asked(now, site, *group.request, nullptr);
+  });
 }
 
 std::vector<const CapacityView::Site*> Market::sites_with_room() const {
@@ -74,8 +89,13 @@ void Market::scan_waiting(Now now, Effects& out) {
   for (std::size_t i = 0; i < visits && calls_.size() < options_.calls_open_max; ++i) {
     auto* group = next_to_look_at(now.instant, !with_room.empty() || !book_.unqueued().empty());
     if (group == nullptr) break;
-    if (group->waiting.empty() || !may_ask(now.instant, *group)) continue;
+    if (group->waiting.empty() || group->call) continue;
     const auto has_room = [&](const auto* site) { return shows_room(now.instant, *group, *site); };
+    if (!may_ask(now.instant, *group)) {
+      const bool has_good_news = group->news_seen < news_ && std::ranges::any_of(with_room, has_room);
+      if (has_good_news) retry_by(group->asked_at + options_.call_interval, *group);
+      continue;
+    }
     if (wants_only_room(now.instant, *group) && std::ranges::none_of(with_room, has_room)) continue;
     if (group->owner) ask_for_lighter(now, *group, out);
     ask_for(now, *group, out);
@@ -112,10 +132,16 @@ OrderGroup* Market::next_to_look_at(Instant now, bool visits_all) {
 
 // The losers of a race for the same units must not race again all at once: chance stretches the pause by up to half.
 void Market::retry_later(Instant now, OrderGroup& group) {
-  if (group.retry_at) retries_.erase({*group.retry_at, group.id});
+  if (const auto before = std::exchange(group.retry_at, std::nullopt)) retries_.erase({*before, group.id});
   const auto pause = static_cast<double>(group.pause.count()) * (1 + rng_.unit() / 2);
-  group.retry_at = std::max(now, group.asked_at) + Duration{static_cast<std::int64_t>(pause)};
-  retries_.emplace(*group.retry_at, group.id);
+  retry_by(std::max(now, group.asked_at) + Duration{static_cast<std::int64_t>(pause)}, group);
+}
+
+void Market::retry_by(Instant at, OrderGroup& group) {
+  if (group.retry_at && *group.retry_at <= at) return;
+  if (group.retry_at) retries_.erase({*group.retry_at, group.id});
+  group.retry_at = at;
+  retries_.emplace(at, group.id);
 }
 
 // A site that had none after all is asked again when it has told something new, or after a long pause. Units that its
@@ -125,7 +151,7 @@ bool Market::shows_room(Instant now, const OrderGroup& group, const CapacityView
   if (free == 0) return false;
   if (const auto asked = group.asked_in_vain.find(site.record.site); asked != group.asked_in_vain.end()) {
     const auto& [at, refused_with] = asked->second;
-    const bool has_news = site.digest_at > at && free > refused_with;
+    const bool has_news = std::max(site.digest_at, site.freed_at) > at && free > refused_with;
     if (!has_news && now < at + options_.compare_again) return false;
   }
   const auto outlooks = capacity_.outlooks(site, *group.request, now);
@@ -152,7 +178,7 @@ void Market::keep_enough(Survey& survey, std::size_t jobs, std::size_t spare) co
 
 // Opens a call for those of the group who could gain by it; the fresh ones who could not get their verdict.
 void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
-  const bool wants_room = wants_only_room(now.instant, group);
+  const bool wants_room = wants_only_room(now.instant, group) || is_paused(now.instant, group, options_);
   const auto doublings_max = group.request->wishes.is_patient() ? 0u : 6u;  // its queue may slip past its deadline
   if (!wants_room)
     book_.set_compare_at(group,

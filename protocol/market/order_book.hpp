@@ -71,6 +71,7 @@ struct OrderGroup {
   Instant asked_at = Instant::min();    // the last call
   Duration pause{0};                    // until the next without better news
   std::optional<Instant> retry_at;      // when the pause is over
+  bool has_had_award = false;           // then it may ask within a pause, for units that a host reports free
   std::uint64_t news_seen = 0;          // the state of gossip that the last call knew
   SharedExplanation explanation;        // of the last choice
   Instant order{};                      // the earliest group asks first for what becomes free

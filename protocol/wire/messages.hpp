@@ -336,8 +336,9 @@ struct Finished {
   static constexpr std::uint8_t tag = 37;
   RunKey run;
   Outcome outcome;
+  std::string pool_with_room = {};  // where an equal run could start now; empty if the host's own queue took the units
 
-  HANSA_FIELDS(run, outcome)
+  HANSA_FIELDS(run, outcome, appended_group, pool_with_room)
   bool operator==(const Finished&) const = default;
 };
 

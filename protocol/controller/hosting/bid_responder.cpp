@@ -219,6 +219,11 @@ std::optional<Estimate> BidResponder::hold(const PoolOffers& offers, const CallF
     if (m.request->wishes.rental.empty())
       policy_.offered(id, offers.origin, *held, policy_.lending_for(*m.request, held->pool).has_value());
   }
+  if (first) {
+    holds_until_ = now + options_.bid_hold;
+  } else {
+    turned_away_until_ = holds_until_;
+  }
   return first;
 }
 

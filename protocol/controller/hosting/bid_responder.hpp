@@ -36,6 +36,8 @@ class BidResponder {
         billing_(billing) {}
 
   void step(Now now, const SiteName& from, const CallForBids& call, const SiteCondition& condition, Effects& out);
+  // Whether a caller has just been offered no free units while some were held for another bid.
+  bool has_turned_away(Instant now) const { return now < turned_away_until_; }
 
  private:
   std::optional<DeclineReason> why_no_bid(const SiteName& from, const CallForBids& m) const;
@@ -57,6 +59,8 @@ class BidResponder {
   IdSource& ids_;
   Billing& billing_;
   CallQuota quota_{options_.calls};
+  Instant holds_until_ = Instant::min();  // when the newest hold ends
+  Instant turned_away_until_ = Instant::min();
 };
 
 }  // namespace hansa

@@ -148,6 +148,13 @@ void RunQueue::add_estimate(Now now, Progress& progress) {
   looks_.set_sooner(progress.run, next_look(now.instant, *start));
 }
 
+void RunQueue::add_room(Now now, Finished& finished) {
+  const auto* run = host_.find(finished.run);
+  if (run == nullptr || run->record.allocation->pool.empty() || planner_.is_full()) return;
+  const auto next = planner_.estimate(*run->record.request, now.instant, {run->record.allocation->pool});
+  if (next && next->start <= now.instant) finished.pool_with_room = next->pool;
+}
+
 void RunQueue::tick(Now now, Effects& out) {
   for (const auto& key : looks_.take_due(now.instant)) {
     const auto* run = host_.find(key);

@@ -42,6 +42,8 @@ class RunQueue {
 
   // Adds the expected start to a waiting guest's Progress. The origin gets a new one when the estimate drifts.
   void add_estimate(Now now, Progress& progress);
+  // Tells a guest's origin where an equal run could start now, so that it can send the next one at once.
+  void add_room(Now now, Finished& finished);
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const { return looks_.next(); }
 

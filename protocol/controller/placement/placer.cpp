@@ -71,7 +71,7 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
                         .home = home,
                         .waits_at_home = true,
                         .just_compared = by_figure && !market_.is_filed(id)});
-    return;
+    return follow_own_run(now, run->record.key);
   }
   const auto away = with_agreed_terms(now, billing_, job.record, promises_.waiting(now.instant, id));
   if (away && delegated.wish == Wish::none && !delegated.started && membership_.hears_of(delegated.host)) {
@@ -84,10 +84,18 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
     if (market_.is_filed(id) && !is_overdue) return;
     market_.place(now,
                   {.job = id, .request = request, .home = away, .waits_at_home = true, .just_compared = !is_overdue});
-    return;
+    return market_.look_for_room(now.instant, id);
   }
   drop_move(id, out);
   market_.remove(id);
+}
+
+// Jobs that were placed in one step were all offered the same free units. Which of them must wait is known only when
+// they are ready to start.
+void Placer::follow_own_run(Now now, const RunKey& key) {
+  const auto* run = host_.find(key);
+  if (run == nullptr || run->record.origin != options_.site || !host_.is_queued(*run)) return;
+  if (!Host::waits(*run) || host_.is_ready(*run, now.instant)) market_.look_for_room(now.instant, key.job);
 }
 
 void Placer::place(Now now, const JobId& id, Effects& out) {

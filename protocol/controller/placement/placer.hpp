@@ -46,6 +46,8 @@ class Placer {
 
   // Call it when a job has changed, or should be considered again. `job` is null when it is gone.
   void job_changed(Now now, const JobId& id, const Origin::Job* job, Effects& out);
+  // Call it when a run has changed here and the queue has started what it can. A job that is left waiting may move.
+  void follow_own_run(Now now, const RunKey& key);
   void hear_market(Now now, Effects& out);
   // Call it when units may have become free here. It takes back a job that waits elsewhere and could start here.
   void call_home(Now now, Effects& out);
