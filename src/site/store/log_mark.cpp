@@ -43,7 +43,8 @@ Status expect_log(sqlite::Database& database, const std::string& name, std::uint
 }
 
 void forget_length(sqlite::Database& database) {
-  database.execute("UPDATE log_mark SET more = 0 WHERE more < 0");
+  // A checkpoint that found the disk full has left the positive mark, which must not reach journal.db without a log.
+  database.execute("UPDATE log_mark SET more = 0 WHERE more != 0");
 }
 
 int checkpoint(sqlite::Database& database) {

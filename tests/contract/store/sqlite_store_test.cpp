@@ -167,6 +167,22 @@ TEST(SqliteStore, LosesNothingOnADiskThatIsReallyFull) {
   store->reset();
 }
 
+// Its last checkpoint has failed, and the one at its end succeeds and removes the log.
+TEST(SqliteStore, OpensAfterAnOrderlyEndThatFollowedAFullDisk) {
+  const TemporaryFolder folder;
+  SmallFilesystem disk(folder.path());
+  if (!disk.mounted()) GTEST_SKIP() << "mounting a small filesystem needs root";
+  auto store = open_sqlite(folder.path());
+  ASSERT_TRUE(store.ok()) << store.error().text;
+  const auto durable = commit_until_full(**store);
+  ASSERT_TRUE(disk.grow());
+  store->reset();
+  store = open_sqlite(folder.path());
+  ASSERT_TRUE(store.ok()) << store.error().text;
+  EXPECT_EQ((*store)->load()->jobs.size(), durable);
+  store->reset();
+}
+
 TEST(SqliteStore, LoadsEqualRequestsAsOneObject) {
   const TemporaryFolder folder;
   auto store = open_sqlite(folder.path());
