@@ -126,7 +126,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   if (config.backend.trial_job) backend->start_trials();
   calls->start(std::bind_front(&Gateway::serve_request, gateway.get()), config.trusted_hosts);
   backups->follow(config.backup);
-  site_watch->start();
+  site_watch->start(restart);
   load->start();
   capacity_history->start();
   if (storage_meter) storage_meter->read_prices();

@@ -7,6 +7,7 @@
 
 #include "hansa/types/guests/denial.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "messages/guests.hpp"
 #include "messages/health.hpp"
 #include "src/base/log/log.hpp"
 #include "src/site/config/advice.hpp"
@@ -25,6 +26,7 @@ SiteWatch::SiteWatch(SiteConfig config, const Backend& backend, AskController co
       adapter_(adapters, timer_adapter("watch", std::chrono::seconds(10), [this] {
                  note_own_files();
                  note_names();
+                 restart_after_trouble();
                  look_at_provided_files();
                  return true;
                })) {
@@ -37,7 +39,10 @@ static ino_t inode_of(const std::string& path) {
   return ::stat(path.c_str(), &facts) == 0 ? facts.st_ino : 0;
 }
 
-void SiteWatch::start() {
+void SiteWatch::start(std::function<void()> restart) {
+  const auto is_untested = [](const GuestDenial& denial) { return denial.remedy.code == ReasonCode::remedy_trial; };
+  if (has_lost_protection() && std::ranges::any_of(backend_.abilities().denials, is_untested))
+    restart_ = std::move(restart);
   for (const char* name : {"/journal.db", "/journal.db-wal", "/platform.db"}) {
     const auto path = config_.state + name;
     if (const auto inode = inode_of(path); inode != 0) open_databases_[path] = inode;
@@ -80,12 +85,30 @@ void SiteWatch::look_at_provided_files() {
   is_looking_ = false;
 }
 
-void SiteWatch::note_names() const {
+// A full disk or an unreachable login node keeps the sandbox from being tested, and only a start repeats that test.
+void SiteWatch::restart_after_trouble() {
+  if (!restart_) return;
+  const auto reply = ask(GetStatus{});
+  const auto* status = reply ? std::get_if<SiteStatus>(&*reply) : nullptr;
+  if (status == nullptr) return;
+  has_seen_trouble_ = has_seen_trouble_ || status->degraded;
+  if (status->degraded || !status->ready || !has_seen_trouble_) return;
+  log_event(LogSeverity::info, "protection_retried",
+            {{"text", "the trouble at the last start has passed, so the daemon restarts to test its sandbox again"}});
+  std::exchange(restart_, {})();
+}
+
+std::optional<ApiAnswer> SiteWatch::ask(ApiCall call) const {
   const auto answered = std::make_shared<std::promise<ApiReply>>();
   auto answer = answered->get_future();
-  controller_({}, ListSites{}, [answered](ApiReply reply) { answered->set_value(std::move(reply)); });
-  if (answer.wait_for(std::chrono::seconds(2)) != std::future_status::ready) return;
-  const auto reply = answer.get();
+  controller_({}, std::move(call), [answered](ApiReply reply) { answered->set_value(std::move(reply)); });
+  if (answer.wait_for(std::chrono::seconds(2)) != std::future_status::ready) return std::nullopt;
+  auto reply = answer.get();
+  return reply ? std::optional(std::move(*reply)) : std::nullopt;
+}
+
+void SiteWatch::note_names() const {
+  const auto reply = ask(ListSites{});
   const auto* list = reply ? std::get_if<SiteList>(&*reply) : nullptr;
   if (list == nullptr) return;
   KnownNames names;

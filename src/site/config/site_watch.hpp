@@ -4,8 +4,10 @@
 #include <sys/types.h>
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,8 +29,9 @@ class SiteWatch {
 
   // Whether the sandbox or the isolation of guests worked at an earlier start, and fails now.
   bool has_lost_protection() const { return !lost_protections_.empty(); }
-  // Takes stock of the daemon's files, and starts the background checks. Call it once the controller runs.
-  void start();
+  // Takes stock of the daemon's files, and starts the background checks. Call it once the controller runs. `restart` is
+  // called if a protection could not be tested at this start, once the cause has passed.
+  void start(std::function<void()> restart);
   // Adds the daemon's own files to the inventory, also after an operator deleted it. Waits only for the state disk.
   void note_own_files() const;
   // Saves the names of the known sites and pools. Waits up to 2 s for the controller, and otherwise saves nothing.
@@ -39,6 +42,8 @@ class SiteWatch {
  private:
   void look_at_protections();
   void look_at_provided_files();
+  void restart_after_trouble();
+  std::optional<ApiAnswer> ask(ApiCall call) const;
 
   const SiteConfig config_;
   const Inventory inventory_;
@@ -47,6 +52,8 @@ class SiteWatch {
   const Reason lost_at_start_;
   std::vector<std::string> working_protections_;
   std::vector<Reason> lost_protections_;
+  std::function<void()> restart_;  // empty unless a protection is lost because its test could not run
+  bool has_seen_trouble_ = false;
   std::map<std::string, ino_t> open_databases_;  // by path
   std::atomic<bool> is_looking_ = false;
   std::mutex mutex_;

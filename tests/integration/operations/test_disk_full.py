@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from pathlib import Path
 
 import support  # noqa: F401
 from sites import Federation, Site, UnixConnection, wait_until
@@ -15,7 +16,7 @@ from sites import Federation, Site, UnixConnection, wait_until
 POOL = "name=cpu,nodes=1,cpus=4,memory_gb=8"
 DISK_BYTES = 24 << 20
 DISKS = "HANSA_TEST_SMALL_DISKS"  # a folder in which every folder is a small file system of its own
-NEEDED = 9
+NEEDED = 10
 
 
 def mount_disks():
@@ -252,6 +253,19 @@ class DiskFull(unittest.TestCase):
         disk.fill()
         site.start()
         self.assertEqual(site.wait_for(job, *FINAL)["outcome"]["exit_code"], 4)
+
+    def test_a_site_that_started_on_a_full_disk_takes_guests_again_once_there_is_room(self):
+        disk = self.start("1MiB")
+        site = disk.site
+        if "sandbox_guests" not in Path(site.folder, "home.inventory").read_text(encoding="utf-8"):
+            self.skipTest("this machine has no sandbox")
+        site.wait_for(site.submit("--wrap", "true"), "COMPLETED")
+        site.kill()
+        disk.fill()
+        site.start()
+        self.wait_for_log(site, "event=protection_lost")
+        disk.make_room()
+        wait_until(lambda: site.hansa("status").returncode == 0, "the site is well")
 
     def test_a_run_that_takes_more_than_one_run_may_is_ended(self):
         disk = SmallDisk(self)

@@ -99,6 +99,19 @@ class OverSsh(unittest.TestCase):
         self.site.wait_for(waiting, "COMPLETED")
         self.assertEqual((self.starts("running"), self.starts("waiting")), (1, 1))
 
+    def test_a_site_that_started_without_its_login_node_takes_guests_again_once_it_is_back(self):
+        if "sandbox_guests" not in Path(self.site.folder, "alpha.inventory").read_text(encoding="utf-8"):
+            self.skipTest("this machine has no sandbox")
+        self.site.stop()
+        self.login.cut()
+        try:
+            self.site.start()
+            self.wait_for_status(degraded=True)
+            self.assertIn("event=protection_lost", self.site.log())
+        finally:
+            self.login.start()
+        sites.wait_until(lambda: self.site.hansa("status").returncode == 0, "the site is well")
+
     def test_a_connection_that_falls_silent_is_replaced(self):
         self.wait_for_status(degraded=False)
         self.login.signal_connections(signal.SIGSTOP)
