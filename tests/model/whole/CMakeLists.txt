@@ -26,5 +26,6 @@ hansa_add_test(model.a_holder_with_a_new_disk_gets_a_mark model_whole --scene ho
 hansa_add_test(model.a_replaced_journal_runs_nothing_again model_whole --scene array --with snapshot:0:9 --with restore:0:17)
 hansa_add_test(model.a_restore_outdates_a_recent_snapshot model_whole --scene home --with snapshot:0:12 --with restore:0:25)
 hansa_add_test(model.a_clone_of_an_unmarked_journal_waits model_whole --scene away --with lose-disk:1:11 --with clone:1:46)
+hansa_add_test(model.a_clone_follows_a_restart model_whole --scene home --with kill-in-write:0:35 --with clone:0:35)
 hansa_add_test(model.a_clone_hears_its_mark_from_a_restored_site model_whole --scene overflow --with restore:0:24 --with clone:1:27)
 hansa_add_test(model.a_restored_site_awaits_charges_across_a_restart model_whole --scene forgotten --with restore:0:19 --with kill:0:45)

@@ -96,6 +96,7 @@ class Story {
   std::uint32_t messages_ = 0;
   std::size_t done_ = 0;  // twists of a moment that came
   int busy_ = 0;          // twists that have not passed
+  int passed_ = 0;        // twists that have
   Instant rest_asked_{};
   std::map<SiteName, sim::DiskImage> backups_;
   SimSite* backed_up_ = nullptr;  // and not restored since
@@ -103,7 +104,6 @@ class Story {
   const SimSite* rolled_back_ = nullptr;
   std::map<const SimSite*, Instant> marks_arrive_;  // of each restored site, at its holder
   std::optional<sim::Clone> clone_;
-  bool has_clone_waited_ = false;
 
   Instant now() { return federation_.timeline().now(); }
   sim::InvariantChecker& checker() { return federation_.checker(); }
@@ -191,6 +191,7 @@ class Story {
     ++busy_;
     federation_.timeline().after(after, [this, what = std::move(what)] {
       --busy_;
+      ++passed_;
       what();
     });
   }
@@ -223,9 +224,13 @@ class Story {
     passes(seconds(8), [this] { federation_.network().heal(site(0).name(), site(1).name()); });
   }
 
-  void start_clone(std::size_t index, const sim::DiskImage& copy) {
-    if (!std::exchange(has_clone_waited_, busy_ == 0) || busy_ > 0)
-      return passes(seconds(6), [this, index, copy] { start_clone(index, copy); });
+  // Waits for 6 s without another twist. An original that has just restarted has not heard its peers yet, and then
+  // nothing tells it from its clone (H55).
+  void start_clone(std::size_t index, const sim::DiskImage& copy, std::optional<int> passed_if_calm = std::nullopt) {
+    if (passed_if_calm != passed_ || busy_ > 0) {
+      const auto calm = busy_ == 0 ? std::optional(passed_ + 1) : std::nullopt;
+      return passes(seconds(6), [this, index, copy, calm] { start_clone(index, copy, calm); });
+    }
     if (site(index).disk().load().facts == copy.facts) return;  // no copy of the past: as good as its original
     auto options = site_options(index);
     options.seed = 0;
