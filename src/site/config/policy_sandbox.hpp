@@ -17,7 +17,7 @@ inline Reason why_no_range(const std::string& entry) {
   const auto slash = std::min(entry.find('/'), entry.size());
   const auto address = parse_ipv4_range(entry.substr(0, slash));
   const auto size = parse_ipv4_range("0.0.0.0" + entry.substr(slash));
-  if (!address || !size) return {ReasonCode::not_an_ipv4_range, {{"entry", entry}}};
+  if (!address || !size) return {ReasonCode::range_unreadable, {{"entry", entry}}};
   const auto first = prefix_of(address->first, size->bits);
   auto range = std::to_string(first[12]);
   for (std::size_t i = 13; i < first.size(); ++i) range += "." + std::to_string(first.at(i));
