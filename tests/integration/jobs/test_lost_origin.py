@@ -1,5 +1,4 @@
 """An origin that is killed and never comes back: what others know of its jobs, and what becomes of them."""
-import shutil
 import unittest
 
 import support  # noqa: F401
@@ -11,7 +10,7 @@ LARGE = "name=cpu,nodes=4,cpus=8,memory_gb=32"
 
 def lose(site):
     site.kill()
-    shutil.rmtree(site.folder)
+    site.lose_folder()
 
 
 class LostOrigin(unittest.TestCase):

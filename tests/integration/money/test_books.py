@@ -1,6 +1,5 @@
 """A month ends while jobs run; a site without a currency meets two."""
 import os
-import shutil
 import subprocess
 import tempfile
 import time
@@ -87,7 +86,7 @@ class MonthsEnd(PlatformSite):
         before = papers()
         self.assertIn(correction[-1], before[0])
         self.home.stop()
-        shutil.rmtree(self.home.folder)
+        self.home.lose_folder()
         must(away, "restore", backup, self.home.folder)
         self.home.start()
         wait_until(lambda: papers() == before, "both statements are back")

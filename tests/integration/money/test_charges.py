@@ -1,6 +1,5 @@
 """Each run has one charge at both sites, whatever is killed or restored."""
 import os
-import shutil
 import time
 import unittest
 
@@ -28,7 +27,7 @@ class Charges(PayingSites):
 
     def restore(self, site, backup):
         site.kill()
-        shutil.rmtree(site.folder)
+        site.lose_folder()
         must(site, "restore", backup, site.folder)
         site.start()
 

@@ -1,5 +1,4 @@
 """A site that leaves closes its bills, and two owners finish them as files."""
-import shutil
 import time
 import unittest
 from pathlib import Path
@@ -89,7 +88,7 @@ class Settling(unittest.TestCase):
         must(self.away, "backup", backup, self.away.folder)
         self.home.stop()
         self.away.kill()
-        shutil.rmtree(self.away.folder)
+        self.away.lose_folder()
         must(self.away, "restore", backup, self.away.folder)
         self.away.start()
         self.assertIn("only home knows which days of away-r1", self.away.hansa("leave").stderr)

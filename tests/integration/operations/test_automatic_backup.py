@@ -60,7 +60,7 @@ class AutomaticBackup(unittest.TestCase):
         self.assertEqual(self.chunks(), once)
         self.assertIn("with 1 jobs", self.site.hansa("backup", "verify").stdout)
         self.site.kill()
-        shutil.rmtree(self.site.folder)
+        self.site.lose_folder()
         (self.top / "work/input").unlink()
         must(self.site, "restore", str(self.backups), self.site.folder)
         self.site.start()

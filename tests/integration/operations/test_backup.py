@@ -3,7 +3,6 @@ import contextlib
 import glob
 import json
 import os
-import shutil
 import threading
 import unittest
 
@@ -63,7 +62,7 @@ class Backup(unittest.TestCase):
         wait_until(lambda: self.away.hansa("job", since).returncode == 0 and self.away.state(since) == "COMPLETED",
                    "away has a copy of the job's end")
         self.home.kill()
-        shutil.rmtree(self.home.folder)
+        self.home.lose_folder()
         self.restore(backup)
         for job in (since, never):
             self.assertEqual(self.restored.hansa("release", job).returncode, 0)
@@ -101,8 +100,8 @@ class Backup(unittest.TestCase):
         self.assertTrue(of_home(), "its own daemon lives")
         for site in (self.restored, self.home, self.away):
             site.kill()
-        for folder in (self.restored.folder, self.home.folder):
-            shutil.rmtree(folder)
+        for site in (self.restored, self.home):
+            site.lose_folder()
         self.restore(backup)
         wait_until(self.restored_is_ready, "the restored daemon has looked for strays")
         self.assertFalse(of_home())

@@ -2,7 +2,6 @@
 import csv
 import getpass
 import json
-import shutil
 import unittest
 from pathlib import Path
 
@@ -46,7 +45,7 @@ class CapacityHistory(WebSite):
         self.home.hansa("backup", backup, check=True)
         self.sites.taihu.kill()
         self.home.kill()
-        shutil.rmtree(self.home.folder)
+        self.home.lose_folder()
         self.home.hansa("restore", backup, self.home.folder, check=True)
         self.home.start()
         self.assertGreaterEqual(self.report()["total"]["used_unit_hours"], model["used_unit_hours"])

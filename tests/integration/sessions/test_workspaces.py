@@ -1,6 +1,5 @@
 """A home that lasts between jobs, has one writer, and is its person's alone."""
 import json
-import shutil
 import unittest
 from pathlib import Path
 
@@ -92,7 +91,7 @@ class AfterARestore(AtHome):
         job = self.me.sbatch(f"echo precious >~/a; {self.sites.until_released('restored')}", "--workspace lab --sites away")
         self.home.wait_for(job, "RUNNING")
         self.home.kill()
-        shutil.rmtree(self.home.folder)
+        self.home.lose_folder()
         self.home.hansa("restore", backup, self.home.folder)
         self.home.start()
         wait_until(lambda: "RUNNING" in self.me.run("hansa queue").stdout, "the job is taken up")
@@ -117,7 +116,7 @@ class OlderAfterARestore(unittest.TestCase):
         self.assertEqual(home.hansa("backup", "--now").returncode, 0)
         me.output("echo new >~/a", "--workspace lab")
         home.kill()
-        shutil.rmtree(home.folder)
+        home.lose_folder()
         home.hansa("restore", str(max(backups.glob("*.backup"))), home.folder, check=True)
         home.start()
 

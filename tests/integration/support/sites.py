@@ -185,6 +185,13 @@ class Site:
             self.process.wait(timeout=DEADLINE_S)
         self.process = None
 
+    def lose_folder(self):
+        """Deletes it again and again, because the wrappers of jobs outlive their daemon and go on writing there."""
+        def is_gone():
+            shutil.rmtree(self.folder, ignore_errors=True)
+            return not os.path.exists(self.folder)
+        wait_until(is_gone, f"{self.folder} is deleted")
+
     def kill(self):
         self.stop(signal.SIGKILL)
 
