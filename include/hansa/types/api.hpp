@@ -549,7 +549,8 @@ enum class OutputsWish : std::uint8_t { final, latest };
 
 struct LogWish {
   bool is_stderr = false;
-  bool of_all_runs = false;  // one after the other; else of the current run
+  bool of_all_runs = false;              // one after the other; else of the current run
+  std::uint32_t bytes_max = 256u << 10;  // of the piece
 };
 
 struct LogPiece {

@@ -68,8 +68,11 @@ void read_log(const RouteContext& context, HttpRequest request, const PathArgume
   Duration wait{0};
   if (!read_number(request, "offset", offset)) return respond(bad_parameter("offset", ReasonCode::must_be_bytes));
   if (!read_wait(request, wait)) return respond(bad_parameter("wait", ReasonCode::must_be_seconds));
-  context.handler.read_log(request.caller, *job,
-                           {.is_stderr = stream == "stderr", .of_all_runs = is_set(request, "all_runs")}, offset, wait,
+  LogWish log{.is_stderr = stream == "stderr", .of_all_runs = is_set(request, "all_runs")};
+  if (const auto most = log.bytes_max;
+      !read_number(request, "limit", log.bytes_max) || log.bytes_max == 0 || log.bytes_max > most)
+    return respond(bad_parameter("limit", must_be_count(1, most)));
+  context.handler.read_log(request.caller, *job, log, offset, wait,
                            [respond = std::move(respond)](Result<LogPiece> piece) {
                              respond(piece ? show_log(std::move(*piece)) : problem(piece.error()));
                            });

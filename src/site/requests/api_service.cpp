@@ -224,6 +224,7 @@ void ApiService::read_log(const Caller& caller, const JobName& job, LogWish log,
   const staging::LogQuery query{.run = {.job = found->id, .epoch = found->placed.epoch},
                                 .stream = log.is_stderr ? LogStream::err : LogStream::out,
                                 .offset = offset,
+                                .bytes_max = log.bytes_max,
                                 .wait = found->placed.accepted ? wait : std::min(wait, placing),
                                 .of_all_runs = log.of_all_runs,
                                 .is_over = found->placed.ended && !found->placed.has_outputs};
