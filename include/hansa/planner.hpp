@@ -61,7 +61,8 @@ struct Estimate {
   Instant start;
   std::string pool;
   Shape shape;
-  Instant order{};  // its place in line, as a time; the same for all where a planner does not say
+  Instant order{};              // its place in line, as a time; the same for all where a planner does not say
+  std::uint32_t gap_units = 0;  // free on the node in use that it would join now; 0 if it would join none
 };
 
 // Nodes that no run may use between two instants.

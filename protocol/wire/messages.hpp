@@ -231,10 +231,11 @@ struct Bid {
   std::uint32_t siblings = 0;          // further bids that answer this call
   std::uint64_t bandwidth_max = 0;     // the bidder's cap for the caller, in bytes a second; 0: none
   std::uint64_t copied_bytes = 0;      // of missing_bytes, those that are only copied at the bidder
+  std::uint32_t gap_units = 0;         // free on the node in use that the first task would join; 0: none, or not told
 
   HANSA_FIELDS(call, bids, earliest_start, pool, model, tflops, price_per_hour, valid_for, store, appended_group,
                missing_bytes, bytes_per_second, appended_group, terms, appended_group, energy_per_hour, deferred,
-               siblings, appended_group, bandwidth_max, copied_bytes)
+               siblings, appended_group, bandwidth_max, copied_bytes, appended_group, gap_units)
   bool operator==(const Bid&) const = default;
 };
 
