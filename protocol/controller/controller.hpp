@@ -283,11 +283,13 @@ class Controller final {
   void ask(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const WhyJob& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const ActOnJob& call, Effects& out);
+  void ask(Now now, Ticket ticket, const Caller& caller, const ActOnJobs& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const ListSites& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const GetStatus& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const ActOnSite& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const GetFigures& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const ListNodes& call, Effects& out);
+  ApiReply act_on_job(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TestPolicy& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const TrustCall& call, Effects& out);
   void ask(Now now, Ticket ticket, const Caller& caller, const BillingCall& call, Effects& out);

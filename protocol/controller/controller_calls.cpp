@@ -10,7 +10,6 @@
 #include "protocol/billing/rentals/rented_runs.hpp"
 #include "protocol/billing/things_to_do.hpp"
 #include "protocol/controller/api/confinement.hpp"
-#include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -52,13 +51,18 @@ billing::Separation separation_of(Now now, const SiteName& site, const Trust& tr
   return membership.missing_link(now.instant, *member) ? Separation::unlinked : Separation::none;
 }
 
+bool changes_jobs(const ApiCall& call) {
+  return std::holds_alternative<SubmitJobs>(call) || std::holds_alternative<ActOnJob>(call) ||
+         std::holds_alternative<ActOnJobs>(call);
+}
+
 }  // namespace
 
 void Controller::call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out) {
   billing_->shown.note(ticket, caller);
   if (is_read_only()) return call_read_only(now, ticket, caller, call, out);
   // Postpone these calls: an outdated journal would reuse a job's number, or cancel a job that has completed.
-  if (marks_.is_in_doubt() && (std::holds_alternative<SubmitJobs>(call) || std::holds_alternative<ActOnJob>(call))) {
+  if (marks_.is_in_doubt() && changes_jobs(call)) {
     postponed_.emplace_back([this, ticket, caller, call](Now then, Effects& later) {
       std::visit([&](const auto& content) { ask(then, ticket, caller, content, later); }, call);
     });
@@ -89,14 +93,6 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const WhyJob&
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ListJobs& call, Effects& out) {
   reply(out, ticket, job_queries_.list(now, caller, call));
-}
-void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJob& call, Effects& out) {
-  if (call.act == JobAct::rerun) restored_.leave_numbers();
-  const bool adopted = call.act == JobAct::rerun && custodian_.has_adopted(call.job.site) && sees_every_job(caller);
-  if (adopted) return reruns_.ask(now, ticket, caller, call, out);
-  if (cancels_guest(options_.site, caller, call, host_))
-    return reply(out, ticket, cancel_guest(now, options_.site, caller, call, job_queries_.views(), host_, out));
-  reply(out, ticket, job_actions_.act(now, caller, call, out));
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {
   auto list = site_queries_.list(now);

@@ -19,6 +19,7 @@
 #include "hansa/types/guests/denial.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job.hpp"
+#include "hansa/types/job_selector.hpp"
 #include "hansa/types/maintenance.hpp"
 #include "hansa/types/money.hpp"
 #include "hansa/types/nodes.hpp"
@@ -107,29 +108,17 @@ struct QuoteJob {
 };
 // attention: lost and failed jobs, then running, waiting and ended ones; the newest first among each.
 enum class JobOrder : std::uint8_t { number, newest, oldest, attention };
-// Empty fields don't filter. Final jobs only with `history`.
 struct ListJobs {
-  std::string user;
-  std::string name;
-  std::vector<std::string> states;
-  bool history = false;
-  bool guests = true;        // runs here for other origins too
-  std::uint64_t number = 0;  // only this job or array, with its tasks; 0: all
+  JobSelector selector{};
   std::uint32_t limit = 1000;
   // For paging: job numbers above this one, and when a task is given, the tasks of this one above that.
   std::uint64_t after = 0;
-  std::optional<std::int32_t> after_task;
-  bool live_and_ended = false;
-  bool folds_arrays = false;  // an array is one row, without its tasks
-  std::string search{};       // a part of the name or the id, in any case
-  WallTime from{};            // of the submission
-  WallTime until{};
+  std::optional<std::int32_t> after_task{};
   JobOrder order = JobOrder::number;
   std::uint64_t offset = 0;
-  bool only_guests = false;
+  bool counts = true;  // else the search may stop at the end of the page, and the list's `total` means nothing
 
   bool reaches(const JobId& id) const {
-    if (number != 0 && id.number != number) return false;
     return id.number > after || (id.number == after && after_task && id.task > *after_task);
   }
 };
@@ -169,7 +158,15 @@ struct ActOnJob {
   // cancel: only in these states; of an array, the tasks that are in them. Empty: in any.
   std::vector<std::string> states;
   Shared<JobChange> change{};
-  std::string reason{};  // cancel: an operator's words for the job's user
+  std::string reason{};       // cancel: an operator's words for the job's user
+  bool spares_tasks = false;  // cancel: of an array, only the tasks that still wait in it
+};
+// Cancels, holds or releases each selected job as ActOnJob does, all in one step. Answered by ActsDone. A selector
+// that is left as it is constructed selects nothing.
+struct ActOnJobs {
+  JobAct act = JobAct::cancel;
+  JobSelector selector{};
+  std::string reason{};
 };
 struct ListSites {};
 struct GetStatus {};
@@ -267,7 +264,7 @@ struct BillingAnswer {
 
 #define HANSA_API_CALLS                                                                                             \
   SubmitJobs, QuoteJob, ListJobs, GetJob, WhyJob, ActOnJob, ListSites, GetStatus, ActOnSite, GetFigures, TrustCall, \
-      TestPolicy, BillingCall, GetShares, ListNodes
+      TestPolicy, BillingCall, GetShares, ListNodes, ActOnJobs
 
 using ApiCall = OneOf<HANSA_API_CALLS>;
 
@@ -441,6 +438,14 @@ struct Acknowledged {
   std::vector<Reason> still_waits{};  // after a release: all that still keeps the job from being placed
   Maintenance cancelled_window{};     // after a resume of a site that was not drained
 };
+// One line for each selected job, and for each name that means no job.
+struct ActsDone {
+  struct Line {
+    JobName job;
+    Result<Acknowledged> result;
+  };
+  std::vector<Line> lines;
+};
 // What became of what was shared with a site that was declared dead.
 struct Forgotten {
   std::uint64_t jobs_given_up = 0;       // of this origin, placed again or cancelled
@@ -512,7 +517,7 @@ struct PolicyAnswer {
 
 #define HANSA_API_ANSWERS                                                                                         \
   Submitted, Quote, JobList, JobView, Why, SiteList, SiteStatus, Acknowledged, SiteFigures, Forgotten, Reclaimed, \
-      InvitationMade, TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList, NodeList
+      InvitationMade, TrustView, Enrolled, SiteCheck, PolicyAnswer, BillingAnswer, ShareList, NodeList, ActsDone
 
 using ApiAnswer = OneOf<HANSA_API_ANSWERS>;
 using ApiReply = Result<ApiAnswer>;

@@ -35,11 +35,7 @@ ApiReply JobActions::act(Now now, const Caller& caller, const ActOnJob& call, Ef
 Status JobActions::carry_out(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out) {
   switch (call.act) {
     case JobAct::cancel:
-      if (call.states.empty()) return origin_.cancel(now, id, out, reason_given(self_, call));
-      origin_.cancel_if(
-          now, id, [&](const Origin::Job& job) { return is_one_of(views_.state_of(job), call.states); }, out,
-          reason_given(self_, call));
-      return success();
+      return cancel(now, id, call, out);
     case JobAct::hold:
       return origin_.hold(now, id, out);
     case JobAct::release:
@@ -51,6 +47,16 @@ Status JobActions::carry_out(Now now, const Caller& caller, const JobId& id, con
     case JobAct::update:
       return update(now, caller, id, *call.change, out);
   }
+  return success();
+}
+
+Status JobActions::cancel(Now now, const JobId& id, const ActOnJob& call, Effects& out) {
+  if (call.states.empty() && !call.spares_tasks) return origin_.cancel(now, id, out, reason_given(self_, call));
+  const auto is_wanted = [&](const Origin::Job& job) {
+    if (call.spares_tasks && job.record.id != id) return false;
+    return call.states.empty() || is_one_of(views_.state_of(job), call.states);
+  };
+  origin_.cancel_if(now, id, is_wanted, out, reason_given(self_, call));
   return success();
 }
 

@@ -22,6 +22,7 @@ class JobActions {
   ApiReply act(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
 
  private:
+  Status cancel(Now now, const JobId& id, const ActOnJob& call, Effects& out);
   ApiReply cancel_waiting_task(Now now, const Caller& caller, const ActOnJob& call, Effects& out);
   Status may_act(const Caller& caller, const JobId& id, JobAct act) const;
   Status carry_out(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out);

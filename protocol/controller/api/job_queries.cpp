@@ -5,48 +5,16 @@
 #include "hansa/types/job_rights.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
-#include "protocol/controller/api/job_selection.hpp"
 #include "protocol/controller/reply.hpp"
 
 namespace hansa {
 
 ApiReply JobQueries::list(Now now, const Caller& caller, const ListJobs& call) const {
-  JobSelection selection(call);
-  const auto is_listed = [&](bool final) { return call.live_and_ended || final == call.history; };
-  const auto view_of = [&](const Origin::Job& job) { return views_.view(now, job); };
-  const auto& jobs = origin_.jobs();
-  const auto named = call.number != 0 ? origin_.resolve(call.number, JobId::no_task) : std::nullopt;
-  for (auto next = named ? jobs.lower_bound(*named) : jobs.begin(); next != jobs.end(); ++next) {
-    const auto& [id, job] = *next;
-    if (call.only_guests || (named && id.number != call.number)) break;
-    if (!call.reaches(id) || !sees_job(caller, id, *job.record.request)) continue;
-    const bool is_task = id.task != JobId::no_task;
-    if (call.folds_arrays && is_task && origin_.find({.store = id.store, .number = id.number})) continue;
-    if (call.folds_arrays && !is_task && (!job.record.array->empty() || origin_.has_tasks(id))) {
-      if (is_listed(arrays_.is_over(job))) selection.offer(arrays_.view(now, job));
-    } else if (is_listed(is_settled(job.record)) && !arrays_.is_fully_split(job)) {
-      selection.offer(self_, job.record, views_.state_of(job), [&view_of, each = &job] { return view_of(*each); });
-    }
-  }
-  for (const auto& [id, copy] : shelf_.copies()) {
-    if (call.only_guests) break;
-    const bool final = std::holds_alternative<Ended>(copy.record.state);
-    if (!call.guests || call.number != 0 || !is_listed(final) || !custodian_.has_adopted(copy.origin)) continue;
-    if (sees_guest(caller, copy.origin, *copy.record.request)) selection.offer(copies_.view(now, copy));
-  }
-  const auto view_of_guest = [&](const Host::Run& run) { return views_.guest_view(now, run); };
-  for (const auto& [key, run] : host_.runs()) {
-    if (!call.guests || call.number != 0) break;
-    const auto& record = run.record;
-    const bool ended = has_ended_here(record);
-    if (record.origin == self_ || !is_listed(ended) || !is_shown(host_, record)) continue;
-    if (ended && !call.only_guests && !call.live_and_ended) continue;  // ended guests are listed by their origin
-    const bool copy_is_listed = !call.only_guests && custodian_.has_adopted(record.origin) && shelf_.find(key.job);
-    if (copy_is_listed || !sees_guest(caller, record.origin, *record.request)) continue;
-    selection.offer(record, ended ? to_word(record.outcome->state) : views_.state_of(run),
-                    [&view_of_guest, each = &run] { return view_of_guest(*each); });
-  }
-  return ApiAnswer{selection.page()};
+  return ApiAnswer{JobSelection(sources(), now, caller, call).page()};
+}
+
+std::vector<JobName> JobQueries::selected(Now now, const Caller& caller, const JobSelector& selector) const {
+  return JobSelection(sources(), now, caller, {.selector = selector}).names();
 }
 
 void JobQueries::get(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out) {

@@ -6,6 +6,7 @@
 #include "protocol/controller/api/copy_views.hpp"
 #include "protocol/controller/api/job_lookup.hpp"
 #include "protocol/controller/api/job_outlook.hpp"
+#include "protocol/controller/api/job_selection.hpp"
 #include "protocol/controller/api/job_views.hpp"
 #include "protocol/controller/api/job_waits.hpp"
 #include "protocol/copies/custodian.hpp"
@@ -35,6 +36,7 @@ class JobQueries {
   JobQueries& operator=(const JobQueries&) = delete;
 
   ApiReply list(Now now, const Caller& caller, const ListJobs& call) const;
+  std::vector<JobName> selected(Now now, const Caller& caller, const JobSelector& selector) const;
   ApiReply why(Now now, const Caller& caller, const WhyJob& call) const;
   // Answers at once, or when the job is over if the caller asks to wait for that.
   void get(Now now, Ticket ticket, const Caller& caller, const GetJob& call, Effects& out);
@@ -48,6 +50,9 @@ class JobQueries {
   const JobWaits& waits() const { return waits_; }
 
  private:
+  JobSelection::Sources sources() const {
+    return {self_, origin_, host_, shelf_, custodian_, views_, arrays_, copies_};
+  }
   ApiReply from_elsewhere(Now now, const Caller& caller, const GetJob& call) const;
 
   SiteName self_;

@@ -111,7 +111,10 @@ class ArrayArchive : public std::enable_shared_from_this<ArrayArchive> {
   }
 
   void list_tasks(std::int32_t after) {
-    const ListJobs call{.number = array_.number, .after = array_.number, .after_task = after, .live_and_ended = true};
+    const ListJobs call{.selector = {.phase = JobPhase::any, .jobs = {{.number = array_.number}}},
+                        .after = array_.number,
+                        .after_task = after,
+                        .counts = false};
     handler_.call(caller_, call, [self = shared_from_this(), most = call.limit](const ApiReply& reply) {
       if (!reply) return self->respond_(problem(reply.error()));
       const auto* list = std::get_if<JobList>(&reply.value());

@@ -79,11 +79,12 @@ HttpResponse show_rerun(const SiteName& site, const ApiAnswer& answer) {
 
 // Nothing when they are right.
 std::optional<HttpResponse> read_selection(const HttpRequest& request, ListJobs& call) {
-  call.live_and_ended = request.parameter("history") == "all";
-  call.only_guests = is_set(request, "only_guests");
-  call.folds_arrays = request.parameter("arrays") == "fold";
-  call.search = request.parameter("search").value_or("");
-  for (const auto& [name, time] : {std::pair("from_ms", &call.from), std::pair("until_ms", &call.until)}) {
+  auto& selector = call.selector;
+  if (request.parameter("history") == "all") selector.phase = JobPhase::any;
+  if (is_set(request, "only_guests")) selector.source = JobSource::guests;
+  selector.folds_arrays = request.parameter("arrays") == "fold";
+  selector.search = request.parameter("search").value_or("");
+  for (const auto& [name, time] : {std::pair("from_ms", &selector.from), std::pair("until_ms", &selector.until)}) {
     if (!read_number(request, name, time->unix_ms)) return bad_parameter(name, ReasonCode::must_be_epoch_ms);
   }
   if (!read_number(request, "offset", call.offset)) return bad_parameter("offset", ReasonCode::must_be_job_count);
@@ -164,18 +165,20 @@ void act_on_jobs(const RouteContext& context, HttpRequest request, const PathArg
 
 void list_jobs(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   ListJobs call;
-  call.user = request.parameter("user").value_or("");
-  call.name = request.parameter("name").value_or("");
+  auto& selector = call.selector;
+  if (const auto user = request.parameter("user").value_or(""); !user.empty()) selector.users.emplace_back(user);
+  if (const auto name = request.parameter("name").value_or(""); !name.empty()) selector.names.emplace_back(name);
   for (const auto& [name, value] : request.query) {
-    if (name == "state") split_words(value, call.states);
+    if (name == "state") split_words(value, selector.states);
   }
-  call.history = is_set(request, "history");
-  if (request.parameter("guests")) call.guests = is_set(request, "guests");
+  if (is_set(request, "history")) selector.phase = JobPhase::ended;
+  if (request.parameter("guests") && !is_set(request, "guests")) selector.source = JobSource::own;
   if (!read_number(request, "limit", call.limit) || call.limit == 0 || call.limit > list_limit_max) {
     return respond(bad_parameter("limit", must_be_count(1, list_limit_max)));
   }
-  if (!read_number(request, "number", call.number))
-    return respond(bad_parameter("number", ReasonCode::must_be_job_number));
+  std::uint64_t number = 0;
+  if (!read_number(request, "number", number)) return respond(bad_parameter("number", ReasonCode::must_be_job_number));
+  if (number != 0) selector.jobs.push_back({.number = number});
   if (!read_after(request, call)) {
     return respond(bad_parameter("after", ReasonCode::must_be_job_or_task));
   }

@@ -28,7 +28,10 @@ class PlatformMail::Expiry final : public AdapterState {
     if (!told || edge_ < later(*told, site_.notice_ / 3)) return true;
     told_ = *told;
     due_.clear();
-    ask({.history = true, .guests = false, .limit = page_size, .until = later(edge_, std::chrono::seconds(1))});
+    const auto until = later(edge_, std::chrono::seconds(1));
+    ask({.selector = {.phase = JobPhase::ended, .source = JobSource::own, .until = until},
+         .limit = page_size,
+         .counts = false});
     return true;
   }
 
@@ -96,7 +99,7 @@ class PlatformMail::IdleSessions final : public AdapterState {
     if (open_questions_ > 0) return true;
     std::erase_if(sessions_, [this](const auto& each) { return each.second.round != round_; });
     ++round_;
-    list({.states = {"RUNNING"}, .guests = false});
+    list({.selector = {.source = JobSource::own, .states = {"RUNNING"}}, .counts = false});
     return true;
   }
 

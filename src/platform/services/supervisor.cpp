@@ -175,7 +175,7 @@ void Supervisor::follow_tasks(Now now, Service& service, Version& version, bool 
   if (const auto list = version.list.take(); list && *list)
     take_list(now, service, version, std::get<JobList>(**list).jobs);
   if (version.list.is_open() || !asks) return;
-  const ListJobs tasks{.guests = false, .number = version.array.id.number};
+  const ListJobs tasks{.selector = {.jobs = {{.number = version.array.id.number}}}};
   around_.controller(submitter_of(*version.array.request), tasks, version.list.ask());
 }
 

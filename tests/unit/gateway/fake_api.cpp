@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/job_matching.hpp"
 #include "hansa/types/missing_results.hpp"
 #include "messages/health.hpp"
 #include "messages/limits.hpp"
@@ -351,16 +352,20 @@ ApiReply FakeApi::submit(const Caller& caller, const SubmitJobs& call) {
   return ApiAnswer(std::move(submitted));
 }
 
+static bool is_selected(const JobSelector& selector, const JobView& view) {
+  const auto is_named = [&](const JobName& name) {
+    return name.number == view.id.number && (name.task == JobId::no_task || name.task == view.id.task);
+  };
+  return selector.phase != (is_final(view) ? JobPhase::live : JobPhase::ended) && matches(selector, view) &&
+         (selector.jobs.empty() || std::ranges::any_of(selector.jobs, is_named));
+}
+
 ApiReply FakeApi::list(const ListJobs& call) {
   last_list_ = call;
   JobList list;
   for (const auto& [id, job] : jobs_) {
     const auto& view = job.view;
-    const bool wanted = call.reaches(view.id) && call.history == is_final(view) &&
-                        (call.user.empty() || call.user == view.user) && (call.name.empty() || call.name == view.name);
-    const bool in_state =
-        call.states.empty() || std::find(call.states.begin(), call.states.end(), view.state) != call.states.end();
-    if (!wanted || !in_state) continue;
+    if (!call.reaches(view.id) || !is_selected(call.selector, view)) continue;
     ++list.total;
     if (list.jobs.size() < call.limit) list.jobs.push_back(view);
   }

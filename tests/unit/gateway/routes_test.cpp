@@ -196,11 +196,12 @@ TEST_F(Routes, FiltersOfAListReachTheDaemon) {
       get("/v1/jobs?user=ann&name=x&state=PENDING,RUNNING&state=FAILED&history=1&limit=7&after=3&guests=0").json();
   EXPECT_EQ(list["jobs"].size(), 0u);
   const auto call = api_.last_list();
-  EXPECT_EQ(call->user, "ann");
-  EXPECT_EQ(call->name, "x");
-  EXPECT_EQ(call->states, (std::vector<std::string>{"PENDING", "RUNNING", "FAILED"}));
-  EXPECT_TRUE(call->history);
-  EXPECT_FALSE(call->guests);
+  const JobSelector asked{.phase = JobPhase::ended,
+                          .source = JobSource::own,
+                          .users = {"ann"},
+                          .names = {"x"},
+                          .states = {"PENDING", "RUNNING", "FAILED"}};
+  EXPECT_TRUE(call->selector == asked);
   EXPECT_EQ(call->limit, 7u);
   EXPECT_EQ(call->after, 3u);
   EXPECT_EQ(get("/v1/jobs").json()["total"], 1);

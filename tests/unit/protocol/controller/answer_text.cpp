@@ -137,6 +137,10 @@ std::string text_of(const Acknowledged&) {
   return "acknowledged\n";
 }
 
+std::string text_of(const ActsDone& done) {
+  return Line("acts").add("jobs", done.lines.size()).end();
+}
+
 std::string text_of(const Reclaimed& reclaimed) {
   return "reclaimed " + std::to_string(reclaimed.runs);
 }

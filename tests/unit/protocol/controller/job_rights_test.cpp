@@ -35,7 +35,7 @@ class JobRights : public testing::Test {
     return {.user = "mei", .account = home->account, .confined_to = home, .job = job, .family_only = true};
   }
   std::vector<std::string> listed(const Caller& caller) {
-    const auto list = site_.ask<JobList>(caller, ListJobs{.live_and_ended = true});
+    const auto list = site_.ask<JobList>(caller, ListJobs{.selector = {.phase = JobPhase::any}});
     std::vector<std::string> ids;
     for (const auto& job : list->jobs) ids.push_back(job.id_text);
     return ids;

@@ -66,7 +66,7 @@ class Script {
   }
   void look(const SiteName& at) {
     ask(at, mei, "jobs", ListJobs{});
-    ask(at, mei, "ended jobs", ListJobs{.history = true});
+    ask(at, mei, "ended jobs", ListJobs{.selector = {.phase = JobPhase::ended}});
   }
 
   // --- Jobs.
