@@ -67,7 +67,8 @@ void Host::fetch_inputs(const Run& run, Effects& out) {
                                        .volumes = record.request->volumes,
                                        .has_bundle = has_bundle,
                                        .makes_folder = !has_bundle || !is_waiting_task,
-                                       .user = record.request->user});
+                                       .user = record.request->user,
+                                       .datasets = record.request->datasets});
 }
 
 void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects& out) {

@@ -27,6 +27,7 @@ struct FetchInputs {
   bool has_bundle = true;
   bool makes_folder = true;  // false: only fetches, so that a later command can make the folder without the origin
   std::string user{};
+  Shared<JobDatasets> datasets{};  // the folders of its output data sets are read whole after the run
 
   bool operator==(const FetchInputs&) const = default;
 };
