@@ -82,7 +82,7 @@ bool GuestDisk::leave() {
   if (has_results_) point_link(run_ + live_link, ".");  // the daemon may still read through this link
   ::unlink((run_ + disk_file).c_str());
   remove_quietly(mounted_ + leaving_work);  // otherwise unmounting would first flush these files
-  ::umount2(mounted_.c_str(), MNT_DETACH);
+  unmount_deleted_loop_file(mounted_);
   ::rmdir(mounted_.c_str());
   return !is_hosts_fault;
 }

@@ -14,6 +14,9 @@ std::string make_loop_file(const std::string& path, const std::string& formatter
 // however its processes end. Waits until an earlier mount of the file is gone.
 std::string mount_loop_file(const std::string& path, const std::string& folder);
 
+// Unmounts without syncing the file to the host's disk. Delete the file first: a crash could now leave it damaged.
+void unmount_deleted_loop_file(const std::string& folder);
+
 // How many warnings and errors the file system of `folder` has logged. Warnings count from Linux 5.10 on.
 std::int64_t complaints_of_ext4(int folder);
 
