@@ -68,7 +68,7 @@ TEST_F(Files, LogsAreBytesWithTheirPlace) {
   EXPECT_EQ(rest.body, std::string("\0world", 6));
   EXPECT_EQ(rest.headers.at("x-hansa-offset"), "6");
   EXPECT_EQ(rest.headers.at("x-hansa-complete"), "true");
-  for (const auto* bad : {"stream=both", "offset=x", "offset=-1", "wait=long", "wait=-1"}) {
+  for (const auto* bad : {"stream=both", "offset=x", "offset=-1", "wait=long", "wait=-1", "limit=0", "limit=262145"}) {
     EXPECT_EQ(get("/v1/jobs/1042/logs?" + std::string(bad)).status, 400) << bad;
   }
 }

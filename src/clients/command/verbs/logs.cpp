@@ -1,12 +1,15 @@
 // logs.
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
 #include <thread>
 
 #include "hansa/types/translation.hpp"
+#include "src/api/job_options/formats.hpp"
 #include "src/clients/command/http/patience.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/jobs/log_tail.hpp"
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
@@ -32,10 +35,27 @@ Result<bool> print_now(const std::string& bytes) {
   return internal_error(tr("the log is incomplete: can't write to standard output: {}", std::strerror(lost)));
 }
 
-// Prints what there is from `offset` on.
-Result<Piece> print_piece(Daemon& daemon, const std::string& log, std::uint64_t offset, bool wait) {
+// The part of the log to print: all of it, or its last lines. A follower also gets what comes after them.
+Result<LogPart> wanted_part(Daemon& daemon, const std::string& log, const Args& args) {
+  if (!args.has("tail")) return LogPart{};
+  const auto lines = parse_count(*args.last("tail"));
+  if (!lines) return usage_error(tr("--tail: must be a number of lines from 0 to 1000000"));
+  const auto read = [&](std::uint64_t offset, std::uint64_t wanted) -> Result<std::string> {
+    auto reply =
+        ask_for_news(daemon, log + "&offset=" + std::to_string(offset) + "&limit=" + std::to_string(wanted), "");
+    if (!reply) return reply.error();
+    return std::move(reply->body);
+  };
+  auto part = find_last_lines(read, *lines);
+  if (part && args.has("follow")) part->end = LogPart{}.end;
+  return part;
+}
+
+// Prints what there is from `offset` on, but nothing from `end` on.
+Result<Piece> print_piece(Daemon& daemon, const std::string& log, std::uint64_t offset, std::uint64_t end, bool wait) {
   auto reply = ask_for_news(daemon, log + "&offset=" + std::to_string(offset), wait ? "&wait=30" : "");
   if (!reply) return reply.error();
+  reply->body.resize(std::min<std::uint64_t>(reply->body.size(), end - offset));
   const auto& told = reply->headers["x-hansa-offset"];
   std::uint64_t at = offset;
   std::from_chars(told.data(), told.data() + told.size(), at);
@@ -70,10 +90,12 @@ Outcome run_logs(Context& context, const Args& args) {
   const auto log = "/v1/jobs/" + escape(args.words.front()) +
                    "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout") + (all_runs ? "&all_runs=1" : "");
   const bool follow = args.has("follow");
-  std::uint64_t offset = 0;
+  const auto part = wanted_part(context.daemon, log, args);
+  if (!part) return part.error();
+  auto offset = part->begin;
   bool has_ended = false;
   while (true) {
-    const auto piece = print_piece(context.daemon, log, offset, follow);
+    const auto piece = print_piece(context.daemon, log, offset, part->end, follow);
     if (!piece) return piece.error();
     offset = piece->next;
     if (!piece->empty || (!piece->complete && follow)) continue;

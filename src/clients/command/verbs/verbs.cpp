@@ -120,6 +120,7 @@ constexpr Option wait_options[] = {
 };
 constexpr Option logs_options[] = {
     {"follow", 'f', "", N_("keep printing until the job has ended")},
+    {"tail", 0, "N", N_("begin with the last N lines")},
     {"all-runs", 0, "", N_("begin with the logs of earlier runs, as for a reclaimable job")},
     {"stderr", 'e', "", N_("print standard error instead of standard output")},
     help_option,
@@ -387,8 +388,8 @@ constexpr Verb job_verbs[] = {
     {"job", N_("show one job in full"), "ID", "  hansa job wujiang-1042\n", json_options, run_job},
     {"why", N_("show why a job runs at its host, or why it waits: bids, reasons, choice"), "ID",
      "  hansa why wujiang-1042\n", json_options, run_why},
-    {"logs", N_("print a job's output, wherever it runs"), "ID [-f]", "  hansa logs -f wujiang-1042\n", logs_options,
-     run_logs},
+    {"logs", N_("print a job's output, wherever it runs"), "ID [-f] [--tail N]",
+     "  hansa logs -f wujiang-1042\n  hansa logs --tail 20 wujiang-1042\n", logs_options, run_logs},
     shell_verb,
     forward_verb,
     ssh_config_verb,
