@@ -25,7 +25,7 @@ START_PROCESSES = """
     src/node/pod/job_init src/node/pod/task_server src/node/shim/guest_init
     src/node/shim/image/image_layer src/node/shim/image/setup_step
     src/node/shim/job_launch src/node/shim/root/mount_trial src/node/shim/mounted_steps
-    src/node/shim/namespaces src/node/shim/root/new_root src/node/shim/outbound_network
+    src/node/shim/namespaces src/node/shim/root/new_root
     src/node/shim/run_socket src/clients/command/slurm/srun src/clients/command/slurm/steps/local_step
     src/clients/command/slurm/steps/pod_step src/clients/command/slurm/steps/slurm_step src/clients/command/slurm/steps/step_server
     src/clients/command/slurm/steps/task_group src/base/os/subprocess

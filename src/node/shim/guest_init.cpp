@@ -54,6 +54,13 @@ int namespaces_for(const RunIsolation& isolation) {
   return flags != 0 && ::geteuid() != 0 ? flags | CLONE_NEWUSER : flags;
 }
 
+// Must not be inlined: the vfork child runs on this stack frame.
+[[gnu::noinline]] pid_t start_adding(const GuestRoutes& routes, const GuestInit& init) {
+  const pid_t child = ::vfork();
+  if (child == 0) ::_exit(init.join() && add_routes(routes) ? 0 : std::max(errno, EPERM));
+  return child;
+}
+
 Reason not_isolated(int error) {
   return {ReasonCode::isolation_failed, {{"error", std::strerror(error)}}};
 }
@@ -97,8 +104,7 @@ Reason GuestInit::start(RunSpec& spec, int log) {
 Reason GuestInit::close_routes(const std::vector<std::string>& reachable) const {
   const auto routes = routes_for_guest(reachable);
   if (!routes) return not_isolated(errno);
-  const pid_t child = ::fork();
-  if (child == 0) ::_exit(join() && add_routes(*routes) ? 0 : std::max(errno, EPERM));
+  const pid_t child = start_adding(*routes, *this);
   int status = 0;
   if (child < 0 || ::waitpid(child, &status, 0) != child) return not_isolated(errno);
   return status == 0 ? Reason() : not_isolated(WIFEXITED(status) ? WEXITSTATUS(status) : EINTR);

@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "src/base/os/find_program.hpp"
+#include "src/base/os/subprocess.hpp"
 #include "src/base/os/words.hpp"
 #include "src/node/run/search_paths.hpp"
 #include "src/node/shim/run_cgroups.hpp"
@@ -18,14 +19,10 @@ namespace hansa {
 namespace {
 
 // slirp4netns's --enable-sandbox needs root. With --netns-type=path it does not try to enter a user namespace.
-std::vector<std::string> helper_words(const std::string& helper, pid_t init, int line) {
-  std::vector<std::string> words{helper,
-                                 "--configure",
-                                 "--mtu=65520",
-                                 "--disable-host-loopback",
-                                 "--enable-seccomp",
-                                 "--ready-fd=" + std::to_string(::dup(line)),
-                                 "--exit-fd=" + std::to_string(::dup(line))};
+std::vector<std::string> helper_words(const std::string& helper, pid_t init) {
+  std::vector<std::string> words{
+      helper,         "--configure", "--mtu=65520", "--disable-host-loopback", "--enable-seccomp",
+      "--ready-fd=3", "--exit-fd=4"};
   if (::geteuid() == 0) {
     words.insert(words.end(), {"--enable-sandbox", "--netns-type=path", "/proc/" + std::to_string(init) + "/ns/net"});
   } else {
@@ -41,13 +38,17 @@ bool stop_mount_propagation() {
 }
 
 // slirp4netns runs in the job's cgroups. Its own session keeps the signals for the job away from it.
-[[noreturn]] void become_network_helper(const RunSpec& spec, pid_t init, int line) {
-  const auto words = helper_words(spec.isolation.network_helper, init, line);
-  if (::geteuid() == 0 && !stop_mount_propagation()) ::_exit(127);
-  ::setsid();
-  ::setpriority(PRIO_PROCESS, 0, spec.nice);
-  if (enter_cgroups(process_files(spec.cgroups))) ::execv(words[0].c_str(), c_strings(words).data());
-  ::_exit(127);
+void start_network_helper(const RunSpec& spec, pid_t init, int line) {
+  const auto cgroups = process_files(spec.cgroups);
+  const auto prepare = [&] {
+    ::setpriority(PRIO_PROCESS, 0, spec.nice);
+    if ((::geteuid() == 0 && !stop_mount_propagation()) || !enter_cgroups(cgroups)) ::_exit(127);
+  };
+  start_subprocess({.file = spec.isolation.network_helper,
+                    .words = helper_words(spec.isolation.network_helper, init),
+                    .descriptors = {null_stream, null_stream, null_stream, line, line},
+                    .blocks_signals = true,
+                    .before_exec = prepare});
 }
 
 }  // namespace
@@ -66,7 +67,7 @@ Reason connect_outbound(const RunSpec& spec, pid_t init, Fd& line) {
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return {ReasonCode::isolation_failed, {{"error", std::strerror(errno)}}};
   line = Fd(ends[0]);
-  if (::fork() == 0) become_network_helper(spec, init, ends[1]);
+  start_network_helper(spec, init, ends[1]);
   ::close(ends[1]);
   pollfd ready{.fd = line.get(), .events = POLLIN};
   if (char byte = 0; ::poll(&ready, 1, patience_ms) == 1 && ::read(line.get(), &byte, 1) == 1) return {};

@@ -22,7 +22,7 @@ std::string folder_above(const std::string& path) {
 
 mode_t type_at(const std::string& path) {
   struct stat facts {};
-  return ::lstat(path.c_str(), &facts) == 0 ? facts.st_mode & S_IFMT : 0;
+  return !path.empty() && ::lstat(path.c_str(), &facts) == 0 ? facts.st_mode & S_IFMT : 0;
 }
 
 bool can_enter(const std::string& folder) {
@@ -65,8 +65,9 @@ std::string MountTree::source_of(const std::string& path) const {
 std::string MountTree::link_at(const std::string& path) const {
   if (const auto found = nodes_.find(path); found != nodes_.end())
     return found->second.kind == Bind::link ? found->second.source : "";
+  const auto source = source_of(path);
   std::error_code error;
-  return std::filesystem::read_symlink(source_of(path), error);
+  return source.empty() ? "" : std::filesystem::read_symlink(source, error);
 }
 
 std::string MountTree::resolved(const std::string& path) const {
@@ -90,7 +91,7 @@ bool MountTree::is_own(const std::string& folder) const {
   const auto source = source_of(folder);
   std::error_code error;
   return std::any_of(own_.begin(), own_.end(), [&](const std::string& own) {
-    return path_is_within(source, own) || std::filesystem::equivalent(source, own, error);
+    return path_is_within(source, own) || (!source.empty() && std::filesystem::equivalent(source, own, error));
   });
 }
 

@@ -23,7 +23,8 @@ inline bool is_inside_guests_network(const IpRange& range) {
 // Call this in the host's network namespace, whose addresses it reads. Returns nullopt with errno set on failure.
 std::optional<GuestRoutes> routes_for_guest(const std::vector<std::string>& reachable);
 
-// Call this in the guest's network namespace, once slirp4netns has connected it. False with errno set on failure.
+// Call this in the guest's network namespace, once slirp4netns has connected it. Allocates nothing. False with errno
+// set on failure.
 bool add_routes(const GuestRoutes& routes);
 
 }  // namespace hansa
