@@ -80,6 +80,7 @@ void Origin::recount(Job& job) {
   const auto& record = job.record;
   job.stored_state = static_cast<std::uint8_t>(record.state.index());
   job.stored_epoch = static_cast<std::uint32_t>(record.epoch.value);
+  jobs_.recount(job);
   index_.update(job, self_);
   if (record.id.task != JobId::no_task) arrays_.count_in_window(jobs_, record);
   datasets_.update(record);
@@ -92,9 +93,7 @@ void Origin::index(Job& job) {
   recount(job);
   index_.add_key(record);
   arrays_.wake(record);
-  if (is_done(record)) return;
-  if (record.id.task != JobId::no_task) arrays_.task_added(record.id);
-  dependencies_.add(jobs_, job.record);
+  if (!is_done(record)) dependencies_.add(jobs_, job.record);
 }
 
 // So many at once: after a long history a million jobs may be due together, and others wait meanwhile.
@@ -232,6 +231,7 @@ void Origin::expire(Now now, const JobId& id, Effects& out) {
   dependencies_.forget(id);
   arrays_.forget(id);
   folders_.forget(id);
+  datasets_.forget(id);
   jobs_.erase(id);
   touch(id);
 }

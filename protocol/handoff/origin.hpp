@@ -6,7 +6,7 @@
 //
 // Invariants: (1) Confirm leaves only when Delegated(host, epoch) is on disk; (2) no message names an epoch that is not
 // on disk; (3) Ended never changes; (4) an answer counts only from the host of its epoch; (5) every request that must
-// take effect is repeated until it is answered.
+// take effect is repeated until it is answered; (6) the table's totals equal a recount.
 // origin_invariants.cpp checks them for each job that an event changes, before its record is persisted.
 // The classes in jobs/ decide what a job waits for before it is placed. Only Origin changes a job's state.
 // Contract: docs/contributors/protocol/04-handoff.md, "The origin's side of one job".
@@ -214,11 +214,12 @@ class Origin {
   bool has_something_at(const SiteName& site) const { return index_.has_jobs_at(site); }
   // Whether tasks of this array were split off and are still known.
   bool has_tasks(const JobId& array) const;
-  // Those of them that have not ended.
-  std::size_t active_tasks(const JobId& array) const { return arrays_.active_tasks(array); }
+  // Those of them that are not done.
+  std::size_t active_tasks(const JobId& array) const { return jobs_.totals().tasks_of(array).active(); }
   std::size_t array_window() const { return options_.array_window; }
-  std::size_t active_count() const { return index_.active_count(); }    // not final
-  std::size_t running_count() const { return index_.running_count(); }  // of them, those whose host said that they run
+  // The jobs that are not final, and those of them whose host said that they run.
+  std::size_t active_count() const { return jobs_.totals().all().before(JobStage::ended); }
+  std::size_t running_count() const { return jobs_.totals().all().at(JobStage::running); }
 
   // Checks every job: at the start of a daemon, and in tests.
   void check_all(Now now) const;
@@ -314,7 +315,7 @@ class Origin {
   Status update_service(Now now, const JobId& id, const JobChange& change, Effects& out);
   void update_one(Now now, Job& job, const JobChange& change, Effects& out);
   // origin_depend.cpp
-  DependencyCheck dependency_check() const { return {jobs_, arrays_, dependencies_}; }
+  DependencyCheck dependency_check() const { return {jobs_, dependencies_}; }
   DependencyState dependency_state(const Job& job) const { return dependency_check().state_of(job.record); }
   bool is_ready(const JobId& id) const;  // placeable, but for its workspace
   ReasonId reason_among_jobs(const Job& job) const;

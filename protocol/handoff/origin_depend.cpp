@@ -104,10 +104,11 @@ void Origin::start_changes_others(Now now, const Job& job) {
   }
 }
 
-// A job is done: wakes the jobs that waited for it, and its array.
+// A job is done: wakes the jobs that waited for it, and its array. A task must be saved first, since its array's totals
+// decide which jobs wake.
 void Origin::ended_changes_others(const Job& job) {
   for (const auto& id : dependencies_.job_done(jobs_, job.record)) wake(id);
-  if (job.record.id.task != JobId::no_task) arrays_.task_done(jobs_, job.record.id);
+  if (const auto* array = find(array_of(job.record.id))) arrays_.wake(array->record);
 }
 
 bool Origin::may_split(const Job& array) const {
@@ -120,7 +121,7 @@ void Origin::split(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (job == nullptr || is_of_service(*job->record.request) || !may_split(*job)) return;
   const auto is_blocked = [this](const JobId& task) { return dependency_state(*find(task)) == DependencyState::never; };
-  const auto count = arrays_.tasks_to_split(job->record, options_.array_window, is_blocked);
+  const auto count = arrays_.tasks_to_split(jobs_, job->record, options_.array_window, is_blocked);
   if (count > 0) split_off(now, *job, count, job->record.request, out);
 }
 
@@ -162,7 +163,6 @@ Origin::Job& Origin::add_task(Now now, JobRecord task, Effects& out) {
   auto& job = jobs_.put(std::move(task), now.instant);
   save(job, out);
   dependencies_.add_namesake(job.record);
-  arrays_.task_added(job.record.id);
   return job;
 }
 

@@ -111,12 +111,12 @@ void Origin::choose_versions(Now now, Effects& out) {
   for (const auto& id : datasets_.take_due()) {
     auto* job = datasets_.keeps_waiting(id) ? find_own(id) : nullptr;
     if (job == nullptr || dependency_state(*job) != DependencyState::met) continue;
-    auto chosen = DatasetVersions::choose(jobs_, job->record);
+    auto chosen = datasets_.choose(jobs_, job->record);
     if (const auto* lacking = std::get_if<Reason>(&chosen)) {
       to_failed(now, *job, *lacking, out);
       continue;
     }
-    job->record.request = std::get<JobRequest>(std::move(chosen));
+    job->record.request = std::get<Shared<JobRequest>>(std::move(chosen));
     save(*job, out);
     touch(id);
   }

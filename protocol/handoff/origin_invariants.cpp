@@ -39,15 +39,21 @@ void Origin::check_repeats(Now now, const Job& job) const {
 
 void Origin::check_changed(Now now) const {
   for (const auto& id : changed_) {
-    if (const auto* job = find(id)) check_repeats(now, *job);
+    const auto* job = find(id);
+    if (job == nullptr) continue;
+    check_repeats(now, *job);
+    invariant(job->counted_at == stage_of(job->record), "the totals equal a recount (6)", id);
   }
 }
 
 void Origin::check_all(Now now) const {
+  JobTotals recounted;
   for (const auto& [id, job] : jobs_) {
     check(job);
     check_repeats(now, job);
+    recounted.add(id, stage_of(job.record));
   }
+  invariant(recounted == jobs_.totals(), "the totals equal a recount (6)");
 }
 
 }  // namespace hansa

@@ -86,11 +86,6 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   ended.outputs_home = true;
   job.since = now.instant;  // the history time counts from the arrival of the results
   if (!event.datasets.empty()) job.record.request.edit().datasets.edit().made = event.datasets;
-  if (was_done) {
-    for (const auto& id : dependencies_.dependents_of(jobs_, job.record.id)) wake(id);
-  } else {
-    ended_changes_others(job);
-  }
   if (!event.remark.empty() || !event.missing.empty() || event.conflicts > 0) {
     auto& outcome = ended.outcome.edit();
     outcome.conflicts += event.conflicts;
@@ -99,6 +94,11 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
     job.record.reason = outcome.reason;
   }
   commit(now, job, out);
+  if (was_done) {
+    for (const auto& id : dependencies_.dependents_of(jobs_, job.record.id)) wake(id);
+  } else {
+    ended_changes_others(job);
+  }
 }
 
 // --- Of a job that runs again ---------------------------------------------------------------------------------------

@@ -184,10 +184,7 @@ Status Origin::rerun(Now now, const JobId& id, Effects& out) {
 }
 
 bool Origin::has_ended(const JobId& id) const {
-  for (const auto& job : jobs_.with_tasks(id)) {
-    if (!is_final(job.record)) return false;
-  }
-  return jobs_.contains(id);
+  return jobs_.contains(id) && jobs_.stages_of(id).before(JobStage::ended) == 0;
 }
 
 std::vector<std::int32_t> Origin::task_numbers(const JobId& array) const {

@@ -125,15 +125,7 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
 }
 
 bool ArrayViews::is_over(const Origin::Job& job) const {
-  const auto& id = job.record.id;
-  if (!is_settled(job.record)) return false;
-  if (id.task != JobId::no_task) return true;
-  if (origin_.active_tasks(id) > 0) return false;
-  const auto& jobs = origin_.jobs();
-  for (auto task = jobs.upper_bound(id); task != jobs.end() && is_task_of(task->first, id); ++task) {
-    if (!is_settled(task->second.record)) return false;
-  }
-  return true;
+  return is_settled(job.record) && origin_.jobs().stages_of(job.record.id).before(first_home_stage) == 0;
 }
 
 bool ArrayViews::is_fully_split(const Origin::Job& job) const {

@@ -4,16 +4,6 @@
 
 namespace hansa {
 
-void Arrays::task_done(const JobTable& jobs, const JobId& task) {
-  if (const auto active = active_.find(array_of(task)); active != active_.end() && active->second > 0) --active->second;
-  if (const auto* array = jobs.get(array_of(task))) wake(array->record);
-}
-
-std::size_t Arrays::active_tasks(const JobId& array) const {
-  const auto found = active_.find(array);
-  return found == active_.end() ? 0 : found->second;
-}
-
 void Arrays::count_in_window(const JobTable& jobs, const JobRecord& task) {
   auto& unstarted = windows_[array_of(task.id)];
   if (!has_begun(task) && !task.held) {
@@ -24,7 +14,7 @@ void Arrays::count_in_window(const JobTable& jobs, const JobRecord& task) {
 }
 
 // Each split writes the array's remaining tasks to the journal, so a long array is split in batches.
-std::size_t Arrays::tasks_to_split(const JobRecord& array, std::size_t window,
+std::size_t Arrays::tasks_to_split(const JobTable& jobs, const JobRecord& array, std::size_t window,
                                    const std::function<bool(const JobId&)>& can_never_start) {
   const auto left = array.array->tasks.size();
   const auto room_below = [left](std::size_t limit, std::size_t used, std::size_t batch) {
@@ -39,12 +29,8 @@ std::size_t Arrays::tasks_to_split(const JobRecord& array, std::size_t window,
   const auto in_window = room_below(window, unstarted.size(), window / 4);
   const std::size_t limit = array.array->parallel_max;
   if (limit == 0) return in_window;
-  return std::min(in_window, room_below(limit, active_tasks(array.id), std::min(limit / 100, left / 4'096)));
-}
-
-void Arrays::forget(const JobId& array) {
-  active_.erase(array);
-  windows_.erase(array);
+  const auto active = jobs.totals().tasks_of(array.id).active();
+  return std::min(in_window, room_below(limit, active, std::min(limit / 100, left / 4'096)));
 }
 
 }  // namespace hansa

@@ -22,22 +22,17 @@ class Arrays {
   bool has_due() const { return !due_.empty(); }
   std::set<JobId> take_due() { return std::exchange(due_, {}); }
 
-  // A task is active from its split until it is done.
-  void task_added(const JobId& task) { ++active_[array_of(task)]; }
-  void task_done(const JobTable& jobs, const JobId& task);
-  std::size_t active_tasks(const JobId& array) const;
   // Call this after each change of a task. The task leaves the window when it starts, ends or is held.
   void count_in_window(const JobTable& jobs, const JobRecord& task);
 
   // Returns how many tasks to split off now. Tasks that `can_never_start` do not count against `window`.
-  std::size_t tasks_to_split(const JobRecord& array, std::size_t window,
+  std::size_t tasks_to_split(const JobTable& jobs, const JobRecord& array, std::size_t window,
                              const std::function<bool(const JobId&)>& can_never_start);
-  void forget(const JobId& array);
+  void forget(const JobId& array) { windows_.erase(array); }
 
  private:
   friend struct InsideView;
   std::set<JobId> due_;
-  std::map<JobId, std::size_t> active_;
   std::map<JobId, std::set<std::int32_t>> windows_;
 };
 

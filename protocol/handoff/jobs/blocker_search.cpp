@@ -39,10 +39,9 @@ class BlockerSearch {
   std::optional<JobId> of_tasks(const JobId& array) {
     const auto* whole = check_.jobs.get(array);
     if (whole == nullptr || !waits_by_task(*whole->record.request)) return std::nullopt;
-    for (const auto& task : check_.jobs.tasks_of(array)) {
+    for (const auto task : check_.jobs.totals().tasks_of(array).waiting) {
       if (looks_left_ == 0) break;
-      if (!is_pending(task.record)) continue;
-      if (auto blocker = of(task.record.id)) return blocker;
+      if (auto blocker = of({array.store, array.number, task})) return blocker;
     }
     return std::nullopt;
   }
@@ -54,10 +53,8 @@ class BlockerSearch {
     for (const auto& each : dependencies) {
       const auto state = check_.state_of(record, each);
       if (state == DependencyState::never) continue;
-      auto earlier = each.job;
-      if (each.same_task && earlier.task == JobId::no_task) earlier.task = record.id.task;
       const bool waits = state == DependencyState::waiting && each.kind != DependencyKind::singleton;
-      blocker = waits ? of(earlier) : std::nullopt;
+      blocker = waits ? of(awaited_by(record, each)) : std::nullopt;
       // One alternative that is not blocked frees the job. Without alternatives, one blocked dependency blocks it.
       if (blocker.has_value() != one_is_enough) break;
     }

@@ -36,7 +36,7 @@ static const Volume* newest_version_for(const JobTable& jobs, const JobRecord& r
 }
 
 // If no earlier job made a version, the job keeps the version that was newest at its submission.
-std::variant<JobRequest, Reason> DatasetVersions::choose(const JobTable& jobs, const JobRecord& record) {
+static std::variant<Shared<JobRequest>, Reason> with_newest_versions(const JobTable& jobs, const JobRecord& record) {
   auto request = *record.request;
   Reason lacking;
   for (auto& volume : request.volumes) {
@@ -48,7 +48,26 @@ std::variant<JobRequest, Reason> DatasetVersions::choose(const JobTable& jobs, c
   }
   if (!lacking.empty()) return lacking;
   request.datasets.edit().awaited.clear();
-  return request;
+  return Shared<JobRequest>(std::move(request));
+}
+
+void DatasetVersions::update(const JobRecord& record) {
+  const auto& datasets = *record.request->datasets;
+  awaiting_.erase(record.id);
+  if (!is_final(record) && record.array->empty() && !datasets.awaited.empty()) awaiting_.insert(record.id);
+  for (const auto& made : datasets.made) {
+    std::erase_if(choices_, [&](const auto& each) {
+      return std::ranges::count(each.second.asked->datasets->awaited, made.name) > 0;
+    });
+  }
+}
+
+std::variant<Shared<JobRequest>, Reason> DatasetVersions::choose(const JobTable& jobs, const JobRecord& record) {
+  if (record.id.task == JobId::no_task || waits_by_task(*record.request)) return with_newest_versions(jobs, record);
+  const auto [choice, is_new] = choices_.try_emplace(array_of(record.id));
+  if (is_new || choice->second.asked != record.request)
+    choice->second = {record.request, with_newest_versions(jobs, record)};
+  return choice->second.chosen;
 }
 
 }  // namespace hansa

@@ -23,7 +23,7 @@ bool has_singleton(const JobRequest& request) {
 
 void Dependencies::add(const JobTable& jobs, const JobRecord& record) {
   for (const auto& dependency : record.request->dependencies) {
-    if (dependency.kind != DependencyKind::singleton) dependents_[dependency.job].insert(record.id);
+    if (dependency.kind != DependencyKind::singleton) dependents_[awaited_by(record, dependency)].insert(record.id);
   }
   if (has_singleton(*record.request) && !std::exchange(knows_singletons_, true)) {
     for (const auto& [id, job] : jobs) add_namesake(job.record);
@@ -44,16 +44,19 @@ void Dependencies::forget(const JobId& id) {
                       dependents_.lower_bound({.store = id.store, .number = id.number + 1}));
 }
 
-std::vector<JobId> Dependencies::dependents_of(const JobTable& jobs, const JobId& id) {
-  auto woken = id.task == JobId::no_task ? std::vector<JobId>{} : dependents_of(jobs, array_of(id));
-  const auto found = dependents_.find(id);
-  if (found == dependents_.end()) return woken;
-  // Drop dependent tasks that have begun. Else, with aftercorr, each task that ends would wake all earlier ones again.
-  std::erase_if(found->second, [&](const JobId& dependent) {
-    const auto* task = dependent.task != JobId::no_task ? jobs.get(dependent) : nullptr;
-    return task != nullptr && has_begun(task->record);
-  });
-  woken.insert(woken.end(), found->second.begin(), found->second.end());
+void Dependencies::unlist(const JobRecord& record) {
+  for (const auto& dependency : record.request->dependencies) {
+    const auto list = dependents_.find(awaited_by(record, dependency));
+    if (list != dependents_.end() && list->second.erase(record.id) > 0 && list->second.empty()) dependents_.erase(list);
+  }
+}
+
+std::vector<JobId> Dependencies::dependents_of(const JobTable& jobs, const JobId& id) const {
+  std::vector<JobId> woken;
+  const auto wake_under = [&](const JobId& key) { std::ranges::copy(listed_under(key), std::back_inserter(woken)); };
+  if (id.task != JobId::no_task && jobs.stages_of(array_of(id)).before(first_done_stage) == 0) wake_under(array_of(id));
+  wake_under(id);
+  std::ranges::for_each(unsplit_tasks_of(jobs, id), wake_under);
   return woken;
 }
 
@@ -74,16 +77,16 @@ std::vector<JobId> Dependencies::remove_namesake(const JobRecord& record) {
 }
 
 std::vector<JobId> Dependencies::job_done(const JobTable& jobs, const JobRecord& record) {
+  unlist(record);
   auto woken = dependents_of(jobs, record.id);
-  for (const auto& task : unsplit_tasks_of(jobs, record.id))
-    std::ranges::copy(listed_under(task), std::back_inserter(woken));
   std::ranges::copy(remove_namesake(record), std::back_inserter(woken));
   return woken;
 }
 
 std::vector<std::pair<JobId, Duration>> Dependencies::waiting_for_start(const JobTable& jobs, const JobId& id) const {
   std::vector<std::pair<JobId, Duration>> waiting;
-  if (id.task != JobId::no_task) waiting = waiting_for_start(jobs, array_of(id));
+  if (id.task != JobId::no_task && jobs.stages_of(array_of(id)).at(JobStage::waiting) == 0)
+    waiting = waiting_for_start(jobs, array_of(id));
   for (const auto& dependent : listed_under(id)) {
     const auto* job = jobs.get(dependent);
     if (job == nullptr || !is_pending(job->record)) continue;

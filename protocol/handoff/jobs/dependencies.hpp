@@ -1,5 +1,6 @@
 // Dependencies: which jobs wait for which, so that a start or an end wakes only the jobs that it may concern.
 //
+// The tasks of an array wake those that wait for the whole array only when all have begun, or all are done.
 // A singleton names no job. It waits for its namesakes: the earlier jobs of the same user and name that are not done.
 // DependencyCheck says whether a woken job may go on.
 #pragma once
@@ -21,7 +22,7 @@ class Dependencies {
   void forget(const JobId& id);
 
   // These three return the jobs to wake. A list may name a job twice.
-  std::vector<JobId> dependents_of(const JobTable& jobs, const JobId& id);
+  std::vector<JobId> dependents_of(const JobTable& jobs, const JobId& id) const;
   std::vector<JobId> remove_namesake(const JobRecord& record);
   std::vector<JobId> job_done(const JobTable& jobs, const JobRecord& record);
   // The pending jobs that wait for this job's start, each with the delay that it wants after that start.
@@ -31,8 +32,7 @@ class Dependencies {
   // Whether a job that is not done waits for this job, for its array, or for a task that was never split off it.
   bool is_depended_on(const JobTable& jobs, const JobId& id) const;
 
-  // Notes that the job's user may need a mail that says that a dependency can never be met. Jobs without mail are left
-  // out, because each check of a dependency on an array visits all of its tasks.
+  // Notes that the job's user may need a mail that says that a dependency can never be met.
   void watch_for_block(const JobRecord& record) {
     if (!record.request->dependencies.empty() && !record.request->home->mail_types.empty()) watched_.insert(record.id);
   }
@@ -40,6 +40,7 @@ class Dependencies {
   std::set<JobId> take_watched() { return std::exchange(watched_, {}); }
 
  private:
+  void unlist(const JobRecord& record);
   const std::set<JobId>& listed_under(const JobId& id) const;
   std::vector<JobId> unsplit_tasks_of(const JobTable& jobs, const JobId& array) const;
 

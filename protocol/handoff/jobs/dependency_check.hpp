@@ -1,7 +1,6 @@
 // DependencyCheck: whether the dependencies of a job are met. It only reads, and is made anew for each question.
 #pragma once
 
-#include "protocol/handoff/jobs/arrays.hpp"
 #include "protocol/handoff/jobs/dependencies.hpp"
 
 namespace hansa {
@@ -11,7 +10,6 @@ enum class DependencyState : std::uint8_t { met, lacks_results, waiting, never }
 
 struct DependencyCheck {
   const JobTable& jobs;
-  const Arrays& arrays;
   const Dependencies& dependencies;
 
   DependencyState state_of(const JobRecord& record) const;

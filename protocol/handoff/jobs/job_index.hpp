@@ -1,4 +1,4 @@
-// JobIndex: counts the jobs, and finds them by site and by idempotency key, so that no question walks the whole table.
+// JobIndex: finds jobs by site and by idempotency key, so that no question walks the whole table.
 #pragma once
 
 #include <map>
@@ -10,14 +10,9 @@ namespace hansa {
 
 class JobIndex {
  public:
-  // Call this after each change of a record. The job itself remembers how it is counted and listed.
+  // Call this after each change of a record. The job itself remembers how it is listed.
   void update(OriginJob& job, const SiteName& self) {
     const auto& record = job.record;
-    const bool is_active = !is_final(record);
-    const bool is_running = is_active && has_begun(record);
-    active_ = active_ + (is_active ? 1 : 0) - (std::exchange(job.counted_active, is_active) ? 1 : 0);
-    running_ = running_ + (is_running ? 1 : 0) - (std::exchange(job.counted_running, is_running) ? 1 : 0);
-
     std::vector<SiteName> sites;
     if (const auto* host = host_of(record.state); host != nullptr && *host != self) sites.push_back(*host);
     for (const auto& duty : record.duties) {
@@ -31,8 +26,6 @@ class JobIndex {
     for (const auto& site : sites) by_site_[site].insert(record.id);
     job.dealings.edit().known_at = std::move(sites);
   }
-  std::size_t active_count() const { return active_; }
-  std::size_t running_count() const { return running_; }
 
   // The jobs that another site hosts, or for which it owes an answer. This is a copy, so the caller may change them.
   std::vector<JobId> known_at(const SiteName& site) const {
@@ -59,8 +52,6 @@ class JobIndex {
   friend struct InsideView;
   std::map<std::string, JobId> by_key_;
   std::map<SiteName, std::set<JobId>> by_site_;
-  std::size_t active_ = 0;
-  std::size_t running_ = 0;
 };
 
 }  // namespace hansa

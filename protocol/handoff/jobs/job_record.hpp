@@ -72,4 +72,11 @@ inline bool waits_by_task(const JobRequest& request) {
   return std::ranges::any_of(request.dependencies, &Dependency::same_task);
 }
 
+// The job that this dependency of the record waits for. With aftercorr, that is the task of the same number.
+inline JobId awaited_by(const JobRecord& record, const Dependency& dependency) {
+  auto id = dependency.job;
+  if (dependency.same_task && id.task == JobId::no_task) id.task = record.id.task;
+  return id;
+}
+
 }  // namespace hansa

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "protocol/handoff/by_id.hpp"
-#include "protocol/handoff/jobs/job_record.hpp"
+#include "protocol/handoff/jobs/job_totals.hpp"
 #include "protocol/wire/messages.hpp"
 
 namespace hansa {
@@ -41,9 +41,8 @@ struct OriginJob {
   JobRecord record;
   Instant since{};  // when the current state began; a restart resets this unless the job has ended
   Rare<Dealings> dealings{};
-  bool counted_active = false;   // the count of active jobs includes this one
-  bool counted_running = false;  // and so does the count of running jobs
-  bool told_blocked = false;     // its user was told that a dependency can never be met
+  std::optional<JobStage> counted_at{};  // the stage at which the table's totals have this job
+  bool told_blocked = false;             // its user was told that a dependency can never be met
   // The state and the epoch that were last persisted.
   std::uint8_t stored_state = 0;
   std::uint32_t stored_epoch = 0;
@@ -96,12 +95,36 @@ class JobTable : public ById<OriginJob, OriginJob> {
     return job;
   }
 
+  void erase(const JobId& id) {
+    if (const auto* job = get(id); job != nullptr && job->counted_at) totals_.remove(id, *job->counted_at);
+    ById::erase(id);
+  }
+
+  // Call this after each change of a record.
+  void recount(OriginJob& job) {
+    const auto stage = stage_of(job.record);
+    const auto before = std::exchange(job.counted_at, stage);
+    if (before == stage) return;
+    if (before) totals_.remove(job.record.id, *before);
+    totals_.add(job.record.id, stage);
+  }
+  const JobTotals& totals() const { return totals_; }
+  // The stages of a job and its tasks. A task that was not split off waits with its array, and is cancelled with it.
+  StageCounts stages_of(const JobId& id) const {
+    auto stages = totals_.tasks_of(id).stages;
+    if (const auto* named = get(contains(id) ? id : array_of(id))) stages.add(stage_of(named->record));
+    return stages;
+  }
+
   // The tasks that were split off this array. Empty for any other job.
   Range<const_iterator> tasks_of(const JobId& array) const { return {upper_bound(array), end(), array}; }
   Range<iterator> tasks_of(const JobId& array) { return {upper_bound(array), end(), array}; }
   // The job itself, and then those tasks.
   Range<const_iterator> with_tasks(const JobId& id) const { return {lower_bound(id), end(), id}; }
   Range<iterator> with_tasks(const JobId& id) { return {lower_bound(id), end(), id}; }
+
+ private:
+  JobTotals totals_;
 };
 
 }  // namespace hansa

@@ -17,12 +17,11 @@ struct ArraysTest : JobTableKit {
       const auto id = job_of(1, waiting.front());
       waiting.erase(waiting.begin());
       arrays.count_in_window(jobs, put(id));
-      arrays.task_added(id);
     }
   }
   JobRecord& task(std::int32_t number) { return jobs.get(job_of(1, number))->record; }
   std::size_t room() {
-    return arrays.tasks_to_split(array, 8, [this](const JobId& id) { return blocked.contains(id); });
+    return arrays.tasks_to_split(jobs, array, 8, [this](const JobId& id) { return blocked.contains(id); });
   }
 };
 
@@ -55,10 +54,13 @@ TEST_F(ArraysTest, NoMoreTasksAreActiveThanTheArrayAllows) {
   array.array.edit().parallel_max = 3;
   EXPECT_EQ(room(), 3U);
   split(3);
-  arrays.count_in_window(jobs, end(task(1)));
+  task(1).request.edit().datasets.edit().outputs.emplace_back();
+  auto& ended = std::get<Ended>(end(task(1)).state);
+  ended.outputs_home = false;
+  arrays.count_in_window(jobs, counted(task(1)));
   EXPECT_EQ(room(), 0U) << "its results are not home yet";
-  arrays.task_done(jobs, task(1).id);
-  EXPECT_EQ(arrays.active_tasks(array.id), 2U);
+  ended.outputs_home = true;
+  counted(task(1));
   EXPECT_EQ(room(), 1U);
 }
 
@@ -67,12 +69,6 @@ TEST_F(ArraysTest, TasksThatCanNeverStartMakeRoomForOthers) {
   split(8);
   blocked = {job_of(1, 1), job_of(1, 2), job_of(1, 3)};
   EXPECT_EQ(room(), 3U);
-}
-
-TEST_F(ArraysTest, AForgottenArrayHasNoActiveTasks) {
-  split(2);
-  arrays.forget(array.id);
-  EXPECT_EQ(arrays.active_tasks(array.id), 0U);
 }
 
 }  // namespace

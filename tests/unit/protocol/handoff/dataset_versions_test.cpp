@@ -17,7 +17,7 @@ struct DatasetVersionsTest : JobTableKit {
   void made(const JobId& id, std::uint32_t version, const char* user = "") {
     end(put(id, {.user = user})).request.edit().datasets.edit().made = {{.name = "frames", .version = version}};
   }
-  JobRequest chosen() const { return std::get<JobRequest>(DatasetVersions::choose(jobs, reader)); }
+  JobRequest chosen() { return *std::get<Shared<JobRequest>>(versions.choose(jobs, reader)); }
 };
 
 TEST_F(DatasetVersionsTest, AJobWaitsUntilItsRequestHasAVersion) {
@@ -39,6 +39,18 @@ TEST_F(DatasetVersionsTest, TheNewestVersionOfAnArraysTasksIsMountedWhereTheJobA
   EXPECT_THAT(chosen().volumes, ElementsAre(Volume{.name = "frames", .mount = "/data", .version = 5}));
 }
 
+TEST_F(DatasetVersionsTest, TheTasksOfAnArrayShareOneSearchUntilAJobMakesAnotherVersion) {
+  const auto of_task = [&](std::int32_t task) {
+    return std::get<Shared<JobRequest>>(versions.choose(jobs, put(job_of(9, task), *reader.request)));
+  };
+  made(job_of(2, 1), 4);
+  const auto first = of_task(1);
+  EXPECT_TRUE(of_task(2).same_object(first));
+  made(job_of(2, 2), 5);
+  versions.update(jobs.at(job_of(2, 2)).record);
+  EXPECT_EQ(of_task(3)->volumes.front().version, 5U);
+}
+
 TEST_F(DatasetVersionsTest, AVersionPassesThroughAJobThatMadeNone) {
   made(job_of(1), 3);
   end(put(job_of(2), after(job_of(1))));
@@ -53,7 +65,7 @@ TEST_F(DatasetVersionsTest, AVersionOfAnotherUserDoesNotReplaceTheSubmittedOne) 
 
 TEST_F(DatasetVersionsTest, ADataSetWithoutAnyVersionIsReported) {
   end(put(job_of(2)));
-  EXPECT_EQ(std::get<Reason>(DatasetVersions::choose(jobs, reader)).code, ReasonCode::dataset_never_came);
+  EXPECT_EQ(std::get<Reason>(versions.choose(jobs, reader)).code, ReasonCode::dataset_never_came);
 }
 
 }  // namespace

@@ -5,9 +5,8 @@ namespace hansa::test {
 namespace {
 
 struct DependenciesTest : JobTableKit {
-  Arrays arrays;
   Dependencies dependencies;
-  DependencyCheck check{jobs, arrays, dependencies};
+  DependencyCheck check{jobs, dependencies};
 
   JobRecord& add(const JobId& id, JobRequest request = {}) {
     auto& record = put(id, std::move(request));
@@ -36,10 +35,10 @@ TEST_F(DependenciesTest, ACancelledArrayWakesThoseThatWaitForATaskThatWasNeverSp
   EXPECT_FALSE(dependencies.is_depended_on(jobs, array.id));
 }
 
-TEST_F(DependenciesTest, ATaskThatHasBegunIsNotWokenAgain) {
-  start(add(job_of(2, 1), after(job_of(1))));
-  add(job_of(2, 2), after(job_of(1)));
-  EXPECT_THAT(dependencies.dependents_of(jobs, job_of(1)), ElementsAre(job_of(2, 2)));
+TEST_F(DependenciesTest, AJobThatIsDoneIsNotWokenAgain) {
+  dependencies.job_done(jobs, end(add(job_of(2), after(job_of(1)))));
+  add(job_of(3), after(job_of(1)));
+  EXPECT_THAT(dependencies.dependents_of(jobs, job_of(1)), ElementsAre(job_of(3)));
 }
 
 TEST_F(DependenciesTest, AJobIsDependedOnUntilItsDependentsAreDone) {
@@ -97,6 +96,18 @@ TEST_F(DependencyCheckTest, ResultsInConflictKeepAJobWaitingUntilItAcceptsThem) 
   EXPECT_EQ(check.lacking_results_for(second), job_of(1));
   second.accepts_results = true;
   EXPECT_EQ(check.state_of(second), DependencyState::met);
+}
+
+TEST_F(DependencyCheckTest, ALookAtAnArrayReadsNoRecordOfItsTasks) {
+  end(add(job_of(1)));
+  for (std::int32_t task = 1; task <= 9; ++task) end(add(job_of(1, task)));
+  auto& lacking = jobs.get(job_of(1, 7))->record;
+  std::get<Ended>(lacking.state).outcome.edit().conflicts = 1;
+  counted(lacking);
+  for (auto& task : jobs.tasks_of(job_of(1))) task.record.state = Pending{};  // any read would show
+  const auto& later = add(job_of(2), after(job_of(1)));
+  EXPECT_EQ(check.state_of(later), DependencyState::lacks_results);
+  EXPECT_EQ(check.lacking_results_for(later), job_of(1, 7));
 }
 
 TEST_F(DependencyCheckTest, OneOfSeveralAlternativesIsEnough) {

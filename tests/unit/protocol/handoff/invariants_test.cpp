@@ -97,6 +97,12 @@ TEST_F(OriginInvariants, ARequestIsRepeatedUntilItIsAnswered) {
   EXPECT_EQ(broken_by([&] { origin.check_all(now); }), "a request is repeated until it is answered (5)");
 }
 
+TEST_F(OriginInvariants, TheTotalsEqualARecount) {
+  std::get<Delegated>(InsideView::record(origin, delegated()).state).started = true;
+  EXPECT_EQ(broken_by([&] { origin.check_changed(now); }), "the totals equal a recount (6)");
+  EXPECT_EQ(broken_by([&] { origin.check_all(now); }), "the totals equal a recount (6)");
+}
+
 TEST_F(OriginInvariants, OnlyJobsThatChangedAreCheckedAfterAnEvent) {
   const auto id = awarded();
   (void)origin.take_changed();

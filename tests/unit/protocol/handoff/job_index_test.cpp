@@ -10,21 +10,7 @@ struct JobIndexTest : JobTableKit {
   JobRecord& job = put(job_of(1), {.user = "mei"});
 
   void update() { index.update(*jobs.get(job.id), wujiang); }
-  std::vector<std::size_t> counts() const { return {index.active_count(), index.running_count()}; }
 };
-
-TEST_F(JobIndexTest, AJobIsCountedOnceHoweverOftenItIsUpdated) {
-  update();
-  update();
-  EXPECT_THAT(counts(), ElementsAre(1U, 0U));
-  start(job);
-  update();
-  update();
-  EXPECT_THAT(counts(), ElementsAre(1U, 1U));
-  end(job);
-  update();
-  EXPECT_THAT(counts(), ElementsAre(0U, 0U));
-}
 
 TEST_F(JobIndexTest, AJobIsKnownAtItsHostAndWhereverItHasADuty) {
   start(job).duties = {{.host = suzhou}};

@@ -17,7 +17,7 @@ struct JobTableKit : testing::Test {
 
   // Adds a pending job.
   JobRecord& put(const JobId& id, JobRequest request = {}) {
-    return jobs.put({.id = id, .request = std::move(request)}, now.instant).record;
+    return counted(jobs.put({.id = id, .request = std::move(request)}, now.instant).record);
   }
   // Adds an array whose tasks 1 to `count` are not split off yet.
   JobRecord& put_array(std::uint64_t number, std::int32_t count, JobRequest request = {}) {
@@ -25,13 +25,17 @@ struct JobTableKit : testing::Test {
     for (std::int32_t task = 1; task <= count; ++task) record.array.edit().tasks.push_back(task);
     return record;
   }
-  static JobRecord& start(JobRecord& record) {
-    record.state = Delegated{.host = taihu, .started = true};
+  JobRecord& counted(JobRecord& record) {
+    jobs.recount(*jobs.get(record.id));
     return record;
   }
-  static JobRecord& end(JobRecord& record, FinalState how = FinalState::completed) {
+  JobRecord& start(JobRecord& record) {
+    record.state = Delegated{.host = taihu, .started = true};
+    return counted(record);
+  }
+  JobRecord& end(JobRecord& record, FinalState how = FinalState::completed) {
     record.state = Ended{.host = taihu, .outcome = Outcome{.state = how}};
-    return record;
+    return counted(record);
   }
   // A request that waits for this job by afterok.
   static JobRequest after(const JobId& id) { return {.dependencies = {{.job = id}}}; }

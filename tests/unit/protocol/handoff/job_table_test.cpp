@@ -33,5 +33,26 @@ TEST_F(JobTableTest, APlainJobOrATaskHasNoTasks) {
   EXPECT_THAT(ids(jobs.with_tasks(job_of(2, 1))), IsEmpty());
 }
 
+using JobTotalsTest = JobTableKit;
+
+TEST_F(JobTotalsTest, AJobIsCountedOnceHoweverOftenItIsRecounted) {
+  const auto& all = jobs.totals().all();
+  const auto counts = [&] { return std::vector{all.before(JobStage::ended), all.at(JobStage::running)}; };
+  auto& job = counted(put(job_of(1)));
+  EXPECT_THAT(counts(), ElementsAre(1U, 0U));
+  counted(start(job));
+  EXPECT_THAT(counts(), ElementsAre(1U, 1U));
+  end(job);
+  EXPECT_THAT(counts(), ElementsAre(0U, 0U));
+}
+
+TEST_F(JobTotalsTest, ForgottenTasksLeaveNothingInTheTotals) {
+  put(job_of(1, 1));
+  start(put(job_of(1, 2)));
+  EXPECT_EQ(jobs.totals().tasks_of(job_of(1)).active(), 2U);
+  for (const auto task : {1, 2}) jobs.erase(job_of(1, task));
+  EXPECT_TRUE(jobs.totals() == JobTotals{});
+}
+
 }  // namespace
 }  // namespace hansa::test
