@@ -37,6 +37,8 @@ bool Membership::hear_record(const Now& now, const SiteName& from, const Shared<
   if (probe_ && probe_->target == site) probe_->answered = true;
   queue_.forget_claims(site);
   if (heard.is_new) {
+    if (const auto known = options_.known_round_trips.find(site); known != options_.known_round_trips.end())
+      view_.find(site)->rtt.measured(known->second);
     round_.insert(site, rng_);
     search_soon(now.instant);
   }

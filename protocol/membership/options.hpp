@@ -5,7 +5,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 
+#include "hansa/types/ids.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
 
@@ -67,6 +69,10 @@ struct MembershipOptions {
   std::size_t members_max = 10'000;
   std::size_t queue_items_max = 4'096;
   std::size_t relays_max = 256;
+
+  // Round trips that count as measured when a member is first heard of. A replay knows them from its trace, and would
+  // otherwise have to simulate one probe period for each member before its first job.
+  std::map<SiteName, Duration> known_round_trips{};
 
   // Everything as above, from this period.
   static MembershipOptions with_period(Duration period);

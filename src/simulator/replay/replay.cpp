@@ -22,6 +22,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration probe_period = 10min;
+// Before the first job, the sites learn of each other. An exchange of views in each period repairs what gossip missed.
+constexpr Duration warm_up = 4 * probe_period;
 
 class World {
  public:
@@ -29,8 +31,7 @@ class World {
       : trace_(trace), options_(options), progress_(progress), rng_(options.seed) {}
 
   Replayed run() {
-    // The first job is submitted only after the sites have had time to measure every round trip.
-    begin_ = Instant{} + probe_period * static_cast<int>(trace_.sites.size() + 2);
+    begin_ = Instant{} + warm_up;
     build();
     for (const auto& job : trace_.jobs)
       result_.fates.push_back({.submit_s = job.submit_s + options_.moved_s_max * rng_.unit()});
@@ -69,6 +70,9 @@ class World {
   void tell_choice(std::size_t job, const std::string& note);
   std::pair<std::size_t, std::size_t> pool_called(std::size_t at, const std::string& name) const;
   sim::RunPlan plan(std::size_t at, const RunKey& run) const;
+  Duration one_way(std::size_t from, std::size_t to) const {
+    return lasting(std::max(0.1, trace_.rtt_ms[from][to]) / 2'000);
+  }
   double since_begin(Instant at) const { return seconds(at - begin_); }
   bool is_told(std::size_t job) const { return !options_.explain.empty() && trace_.jobs[job].id == options_.explain; }
   void tell(std::size_t job, const std::string& text) {
@@ -109,6 +113,9 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
                      .gossip_fanout = gossip.gossip_fanout,
                      .message_bytes_max = gossip.message_bytes_max,
                      .push_pull_every = probe_period};
+  for (std::size_t peer = 0; options_.mode == Mode::federated && peer < trace_.sites.size(); ++peer)
+    core.membership.known_round_trips[{trace_.sites[peer].name}] =
+        one_way(sites_.size(), peer) + one_way(peer, sites_.size());
   if (options_.mode != Mode::federated) {  // sites exchange no jobs, so announce and retry rarely
     if (options_.recording == nullptr) core.publisher = {24h, 24h, 24h};
     core.market.look_again = 24h;
@@ -222,8 +229,7 @@ void World::carry(const SiteName& from, const SiteName& to, Message message) {
     message = ChargesAck{.heads = ask->heads, .over = ask->runs};
     std::swap(a, b);
   }
-  const auto rtt_ms = std::max(0.1, trace_.rtt_ms[a][b]);
-  timeline_.after(lasting(rtt_ms / 2'000),
+  timeline_.after(one_way(a, b),
                   [this, a, b, sent = std::move(message)] { sites_[b].receive(sites_[a].name(), sent); });
 }
 
