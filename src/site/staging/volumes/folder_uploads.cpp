@@ -82,7 +82,7 @@ std::map<std::string, std::uint64_t> UserVolumes::unfinished_uploads() const {
 void UserVolumes::drop_upload(const std::string& dataset) {
   const std::lock_guard lock(mutex_);
   remove_volume_tree(upload_folder(dataset));
-  is_counted_ = false;
+  are_drafts_counted_ = false;
 }
 
 void UserVolumes::close_upload(const UploadName& upload, const ContentHash& volume) {

@@ -22,6 +22,7 @@ Result<Volume> UserVolumes::link(const ContentHash& list, const BucketAccess& ac
   if (!done) return done.error();
 
   const std::lock_guard lock(mutex_);
+  count_out(folder_of(volume.hash));
   ::mkdir(folder_of(volume.hash).c_str(), 0700);
   done = link_chunk(volume.hash, volume.hash);
   for_each_name(folder_of(list), [&](const std::string& name) {
@@ -29,6 +30,7 @@ Result<Volume> UserVolumes::link(const ContentHash& list, const BucketAccess& ac
   });
   if (done) done = write_key(volume.hash, access);
   if (done) done = write_about(volume);
+  count_in(folder_of(volume.hash));
   if (!done) return done.error();
   return volume;
 }

@@ -32,6 +32,14 @@ void take_samples(const SizedChunk& chunk, std::uint64_t total, Volume& volume) 
     volume.samples.push_back(sample_of(chunk.hash));
 }
 
+// What a chunk or a volume's folder counts against the quota. The folder holds only links, and the file `about`.
+std::uint64_t quota_bytes_of(const std::string& path) {
+  struct stat facts {};
+  if (::lstat(path.c_str(), &facts) != 0) return 0;
+  const auto bytes = std::max(static_cast<std::uint64_t>(facts.st_size), file_overhead_bytes);
+  return S_ISDIR(facts.st_mode) ? bytes + file_overhead_bytes : bytes;
+}
+
 }  // namespace
 
 Error volume_gone(const ContentHash& volume) {
@@ -53,7 +61,7 @@ Status UserVolumes::put(const ContentHash& hash, std::string_view zstd) {
   if (auto reserved = reserve(zstd.size(), false); !reserved) return reserved;
   may_have_loose_chunks_ = true;
   if (replace_file(chunk_path(hash), zstd, {.draft = Draft::unique, .is_synced = true})) return success();
-  is_counted_ = false;
+  are_chunks_counted_ = false;
   return file_error(ReasonCode::path_not_written, chunk_path(hash), errno);
 }
 
@@ -92,22 +100,25 @@ Result<Volume> UserVolumes::commit(const ContentHash& hash) {
   if (auto known = find(hash); known || !missing({hash}).empty()) return known;
   const std::lock_guard lock(mutex_);
   const auto folder = folder_of(hash);
+  count_out(folder);
   const bool is_new = ::mkdir(folder.c_str(), 0700) == 0;
   auto volume = link_chunks(hash);
   if (!volume && is_new) remove_volume_tree(folder);
-  if (auto written = volume ? write_about(*volume) : success(); !written) return written.error();
-  return volume;
+  const auto written = volume ? write_about(*volume) : success();
+  count_in(folder);
+  return written ? volume : written.error();
 }
 
 Status UserVolumes::write_about(const Volume& volume) {
-  is_counted_ = false;
   const auto folder = folder_of(volume.hash);
   const auto about = folder + "/about";
   for (const auto& path : {about, folder, folder_, options_.store_folder}) {
     if (!sync_folder_of(path)) return file_error(ReasonCode::name_not_synced, path, errno);
   }
-  if (replace_file(about, about_text(volume), {.is_synced = true})) return success();
-  return file_error(ReasonCode::path_not_written, about, errno);
+  if (!replace_file(about, about_text(volume), {.is_synced = true}))
+    return file_error(ReasonCode::path_not_written, about, errno);
+  on_whole_(*this, volume.hash);
+  return success();
 }
 
 Status UserVolumes::write_draft(const std::string& name, const std::string& path, std::uint64_t offset,
@@ -134,7 +145,7 @@ Status UserVolumes::write_draft(const std::string& name, const std::string& path
 void UserVolumes::drop_draft(const std::string& name) {
   const std::lock_guard lock(mutex_);
   remove_volume_tree(draft_folder(name));
-  is_counted_ = false;
+  are_drafts_counted_ = false;
 }
 
 // --- Reading --------------------------------------------------------------------------------------------------------
@@ -165,6 +176,7 @@ Result<StoredChunk> UserVolumes::read(const ContentHash& volume, const ContentHa
   if (bytes) return StoredChunk{std::move(*frame), std::move(*bytes)};
   if (bytes.error().kind != ErrorKind::corrupt) return bytes.error();
   for (const auto& damaged : {folder_of(volume) + "/about", path, chunk_path(hash)}) ::unlink(damaged.c_str());
+  are_chunks_counted_ = false;
   return volume_gone(volume);
 }
 
@@ -175,9 +187,21 @@ Error UserVolumes::over_quota() const {
 }
 
 void UserVolumes::count() {
-  if (std::exchange(is_counted_, true)) return;
-  draft_bytes_ = tree_bytes(folder_ + "/drafts");
-  chunk_bytes_ = std::max(tree_bytes(folder_), draft_bytes_) - draft_bytes_;
+  if (!std::exchange(are_drafts_counted_, true)) draft_bytes_ = tree_bytes(folder_ + "/drafts");
+  if (are_chunks_counted_.exchange(true)) return;
+  chunk_bytes_ = 0;
+  for_each_name(chunks_folder(), [&](const std::string& name) { count_in(chunks_folder() + "/" + name); });
+  for_each_name(folder_, [&](const std::string& name) {
+    if (const auto volume = parse_hash(name)) count_in(folder_of(*volume));
+  });
+}
+
+void UserVolumes::count_in(const std::string& path) {
+  chunk_bytes_ += quota_bytes_of(path);
+}
+
+void UserVolumes::count_out(const std::string& path) {
+  chunk_bytes_ -= std::min(chunk_bytes_, quota_bytes_of(path));
 }
 
 std::uint64_t UserVolumes::used_bytes() {
@@ -203,7 +227,7 @@ Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
     return is_short() ? Status(refusal(ReasonCode::volume_disk_full)) : success();
   };
   if (!check()) {
-    is_counted_ = false;
+    are_chunks_counted_ = are_drafts_counted_ = false;
     drop_unused(upload_awaits_job);
   }
   auto fits = check();
@@ -216,8 +240,9 @@ Status UserVolumes::reserve(std::uint64_t bytes, bool is_draft) {
 
 void UserVolumes::drop_if_loose(const std::string& chunk) {
   const auto path = chunks_folder() + "/" + chunk;
-  if (struct stat facts{}; ::stat(path.c_str(), &facts) == 0 && facts.st_nlink == 1) ::unlink(path.c_str());
-  is_counted_ = false;
+  if (struct stat facts{}; ::stat(path.c_str(), &facts) != 0 || facts.st_nlink != 1) return;
+  count_out(path);
+  if (::unlink(path.c_str()) != 0) count_in(path);
 }
 
 void UserVolumes::drop_loose_chunks() {
@@ -233,12 +258,13 @@ void UserVolumes::drop_unused(Duration unused_for) {
     if (!needed) needed = needed_();
     if (needed->contains(*hash)) return;
     const auto folder = folder_of(*hash);
+    count_out(folder);
     ::unlink((folder + "/about").c_str());
     for_each_name(folder, [&](const std::string& chunk) {
       ::unlink((folder + "/" + chunk).c_str());
       drop_if_loose(chunk);
     });
-    ::rmdir(folder.c_str());
+    if (::rmdir(folder.c_str()) != 0) count_in(folder);
   });
 }
 
@@ -256,7 +282,7 @@ void UserVolumes::collect_garbage() {
   for_each_name(folder_ + "/drafts", [&](const std::string& name) {
     if (seconds_unused(folder_ + "/drafts/" + name) <= unfinished_upload_kept_s) return;
     remove_volume_tree(folder_ + "/drafts/" + name);
-    is_counted_ = false;
+    are_drafts_counted_ = false;
   });
 }
 

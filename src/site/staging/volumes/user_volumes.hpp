@@ -6,9 +6,12 @@
 //   VOLUME/key      the bucket's access key, for a linked data set
 //   drafts/         the files of data sets that are being uploaded
 //
+// The space of chunks and volumes is counted once, and then kept as a total. Only a refusal or damage counts it again.
+//
 // Threading: any thread; every method may wait for the disk.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -33,8 +36,10 @@ using NeededVolumes = std::function<std::set<ContentHash>()>;
 
 class UserVolumes {
  public:
-  UserVolumes(const VolumeOptions& options, std::string folder, NeededVolumes needed)
-      : options_(options), folder_(std::move(folder)), needed_(std::move(needed)) {}
+  using OnWhole = std::function<void(UserVolumes& store, const ContentHash& volume)>;
+
+  UserVolumes(const VolumeOptions& options, std::string folder, NeededVolumes needed, OnWhole on_whole)
+      : options_(options), folder_(std::move(folder)), needed_(std::move(needed)), on_whole_(std::move(on_whole)) {}
 
   std::vector<ContentHash> missing(std::vector<ContentHash> hashes) const;
   Status put(const ContentHash& hash, std::string_view zstd);
@@ -92,6 +97,9 @@ class UserVolumes {
   Error over_quota() const;
   Status reserve(std::uint64_t bytes, bool is_draft);
   void count();
+  // Add a chunk or a volume's folder to the total after a change, and take it out before one.
+  void count_in(const std::string& path);
+  void count_out(const std::string& path);
   void drop_unused(Duration unused_for);
   void drop_if_loose(const std::string& chunk);
   void drop_loose_chunks();
@@ -99,9 +107,11 @@ class UserVolumes {
   const VolumeOptions& options_;
   const std::string folder_;
   const NeededVolumes needed_;
+  const OnWhole on_whole_;
   std::mutex mutex_;
-  bool is_counted_ = false;
-  std::uint64_t chunk_bytes_ = 0;
+  mutable std::atomic<bool> are_chunks_counted_ = false;
+  bool are_drafts_counted_ = false;
+  std::uint64_t chunk_bytes_ = 0;  // with the volumes' folders
   std::uint64_t draft_bytes_ = 0;
   bool may_have_loose_chunks_ = true;
 };

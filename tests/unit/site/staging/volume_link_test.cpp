@@ -24,6 +24,14 @@ TEST(VolumeLink, AComplaintOfRcloneLosesTheKey) {
       "… with … failed");
 }
 
+TEST_F(VolumeSites, ALinkTakesAsMuchSpaceAsARestartCounts) {
+  folder_.write("list/objects", line_of_object("a"));
+  ASSERT_TRUE(ana().link(upload("list")->hash, {{.bucket = "lab"}, {"id", "secret"}}));
+  const auto kept = ana().used_bytes();
+  restart();
+  EXPECT_EQ(ana().used_bytes(), kept);
+}
+
 TEST_F(VolumeSites, AnotherUserWhoKnowsTheListGetsNeitherTheSameLinkNorItsCopy) {
   folder_.write("list/objects", line_of_object("a"));
   const auto list = upload("list")->hash;
