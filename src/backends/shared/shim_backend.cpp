@@ -216,10 +216,12 @@ void ShimBackend::watch_disk_of(const RunKey& run, const RunSpec& spec) {
 
 void ShimBackend::look_at_disk() {
   if (!site_listens_) return;  // the site would not learn which results were deleted
-  guest_room_.keep_ahead();
-  for (const auto& each : guest_room_.overdrawn()) loop_.post([this, each] { end_run(each.first, each.second); });
-  sweeper_.look_often(guest_room_.needs_frequent_looks());
-  for (const auto& run : disk_.make_room()) loop_.post([this, run] { tell_results_deleted(run); });
+  // One measurement serves all, because each is a request to the servers of a shared file system.
+  const auto space = guest_room_.keep_ahead(space_at(folders_.root()));
+  for (const auto& each : guest_room_.overdrawn(space.free_bytes))
+    loop_.post([this, each] { end_run(each.first, each.second); });
+  sweeper_.look_every(guest_room_.safe_pause());
+  for (const auto& run : disk_.make_room(space)) loop_.post([this, run] { tell_results_deleted(run); });
   for (const auto& run : disk_.too_large(std::bind_front(&GuestRoom::has, &guest_room_)))
     loop_.post([this, run] { end_run(run, StopRequest::disk_limit); });
 }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 
 #include "src/backends/shared/disk/other_files.hpp"
@@ -27,8 +28,7 @@ std::string describe_disk_limit(const DiskRules& rules) {
   return "; a run that uses more than " + size_text(rules.run_bytes_max) + " of disk space is ended";
 }
 
-bool RunDisk::is_low() const {
-  const auto space = space_at(folders_.root());
+bool RunDisk::is_low(const DiskSpace& space) const {
   const auto share = space.all_bytes / 100 * rules_.run_files_free_percent;
   return space.free_bytes < std::max(share, rules_.free_bytes_min) || space.lacks_files;
 }
@@ -45,13 +45,14 @@ bool RunDisk::is_full() const {
 }
 
 // Each call deletes only one class of files: some file systems show freed space late, and too much would be deleted.
-std::vector<RunKey> RunDisk::make_room() {
-  if (!is_low()) {
+std::vector<RunKey> RunDisk::make_room(const DiskSpace& space) {
+  if (!is_low(space)) {
     results_only_.clear();
     full_since_.reset();
     return {};
   }
-  if (delete_work(ended_runs(true), FilesNeed::none, [this] { return is_low(); }) || !is_short()) return {};
+  const auto is_still_low = [this] { return is_low(space_at(folders_.root())); };
+  if (delete_work(ended_runs(true), FilesNeed::none, is_still_low) || !is_short()) return {};
   const auto ended = ended_runs();
   if (delete_work(ended, FilesNeed::delivery, [this] { return is_short(); }) || keep_results_only(ended)) return {};
   const auto oldest =
@@ -86,9 +87,14 @@ std::uint64_t RunDisk::deletable_bytes() {
 
 std::vector<RunDisk::Ended> RunDisk::ended_runs(bool only_unneeded) const {
   std::vector<Ended> found;
+  const auto emptied = std::exchange(emptied_, {});
   for (const auto& run : folders_.all()) {
     const auto need = rules_.need ? rules_.need(run) : FilesNeed::run;
-    if ((only_unneeded && need != FilesNeed::none) || ::access(folders_.work_of(run).c_str(), F_OK) != 0) continue;
+    if (only_unneeded && need != FilesNeed::none) continue;
+    if (emptied.contains(run) || ::access(folders_.work_of(run).c_str(), F_OK) != 0) {
+      if (need == FilesNeed::none && (emptied.contains(run) || errno == ENOENT)) emptied_.insert(run);
+      continue;
+    }
     const auto status = read_text<RunStatus>(folders_, run, "status");
     const bool is_over = status ? !status->unsettled : need == FilesNeed::none;  // without a status: it never started
     if (is_over) found.push_back({run, need, status ? status->ended_ms : 0});

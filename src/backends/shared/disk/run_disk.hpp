@@ -24,6 +24,7 @@
 
 #include "src/backends/shared/disk/disk_rules.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
+#include "src/node/run/disk_use.hpp"
 
 namespace hansa {
 
@@ -32,7 +33,9 @@ class RunDisk {
   RunDisk(RunFolders folders, DiskRules rules) : folders_(std::move(folders)), rules_(std::move(rules)) {}
 
   // Deletes files until there is room. Returns the runs whose undelivered results were deleted.
-  std::vector<RunKey> make_room();
+  std::vector<RunKey> make_room() { return make_room(space_at(folders_.root())); }
+  // For a caller that has just measured the disk. With ample `space`, this makes no call on the file system.
+  std::vector<RunKey> make_room(const DiskSpace& space);
   // Deletes files until `bytes` fit above free_bytes_min. It never deletes the only copy of a result.
   void make_room_for(std::uint64_t bytes) const;
   // The most that make_room_for() could free. Each run is measured only once.
@@ -47,7 +50,7 @@ class RunDisk {
     std::int64_t ended_ms = 0;
   };
 
-  bool is_low() const;
+  bool is_low(const DiskSpace& space) const;
   bool is_short(std::uint64_t of_bytes = 0) const;
   bool is_full() const;
   std::vector<Ended> ended_runs(bool only_unneeded = false) const;
@@ -60,6 +63,8 @@ class RunDisk {
   const DiskRules rules_;
   std::set<RunKey> results_only_;  // runs whose files other than results are deleted already
   std::map<RunKey, std::uint64_t> deletable_;
+  mutable std::set<RunKey>
+      emptied_;  // runs that nobody needs and whose files are gone, so that none is looked up again
   std::optional<std::chrono::steady_clock::time_point> full_since_;
 };
 

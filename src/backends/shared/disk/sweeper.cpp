@@ -116,7 +116,8 @@ void Sweeper::look(std::unique_lock<std::mutex>& lock) {
   const auto ended = Clock::now();
   lock.lock();
   earliest_ = ended + 9 * (ended - began);
-  latest_ = std::max(earliest_, ended + std::chrono::milliseconds(looks_often_ ? 200 : 2'000));
+  constexpr std::chrono::milliseconds pause_min(200), pause_max(2'000);
+  latest_ = std::max(earliest_, ended + std::clamp(pause_.load(), pause_min, pause_max));
 }
 
 }  // namespace hansa

@@ -29,8 +29,8 @@ class Sweeper {
   void sweep(std::string folder);
   // Something has changed: no need to wait for two seconds.
   void look_soon();
-  // Ten times as often, or as usual.
-  void look_often(bool often) { looks_often_ = often; }
+  // Sets the pause between looks, within 0.2 and 2 seconds.
+  void look_every(std::chrono::milliseconds pause) { pause_ = pause; }
   // Once all folders are swept: calls `free_space`, then `done`. Requests that wait together share one call, for the
   // most bytes.
   void make_room(std::uint64_t bytes, std::function<void()> done);
@@ -51,7 +51,7 @@ class Sweeper {
   std::uint64_t requested_bytes_ = 0;
   bool stopping_ = false;
   bool look_wanted_ = false;
-  std::atomic<bool> looks_often_{false};
+  std::atomic<std::chrono::milliseconds> pause_{std::chrono::milliseconds::max()};
   Clock::time_point earliest_{}, latest_{};  // the next look
   std::thread thread_;
 };

@@ -29,11 +29,12 @@ std::uint64_t GuestRoom::deletable_bytes(std::uint64_t free_bytes) const {
 }
 
 // Frees up to 1 GiB above free_bytes_min, which is about what a fast disk can write between two checks.
-void GuestRoom::keep_ahead() const {
-  if (!has_guests()) return;
-  const auto ahead = std::min<std::uint64_t>(std::uint64_t{1} << 30, space_at(folders_.root()).all_bytes / 4);
+DiskSpace GuestRoom::keep_ahead(const DiskSpace& space) const {
+  const auto ahead = std::min<std::uint64_t>(std::uint64_t{1} << 30, space.all_bytes / 4);
+  if (!has_guests() || (space.free_bytes >= settings_.disk.free_bytes_min + ahead && !space.lacks_files)) return space;
   RunDisk(folders_, settings_.disk).make_room_for(ahead);
   settings_.disk.shrink_cache(ahead);
+  return space_at(folders_.root());
 }
 
 // Runs under a batch system (pulse_us > 0) may wait for long, so their limits don't reduce the space of new guests.
@@ -88,13 +89,15 @@ bool GuestRoom::has(const RunKey& run) const {
   return guests_.contains(run);
 }
 
-bool GuestRoom::needs_frequent_looks() const {
-  constexpr std::uint64_t near_bytes = std::uint64_t{4} << 30;
+// A guest on a local disk gets no pause, since looks cost little there.
+std::chrono::milliseconds GuestRoom::safe_pause() const {
+  constexpr std::uint64_t fastest_bytes_per_ms = 2u << 20;
   const std::lock_guard lock(mutex_);
-  const bool is_nearly_short = free_bytes_measured_ < settings_.disk.free_bytes_min + near_bytes;
-  return std::ranges::any_of(guests_, [&](const auto& each) {
-    return !each.second.is_on_shared_disk || is_nearly_short || each.second.due_at_filled < filled_bytes_ + near_bytes;
-  });
+  if (guests_.empty()) return std::chrono::milliseconds::max();
+  auto room = free_bytes_measured_ - std::min(free_bytes_measured_, settings_.disk.free_bytes_min);
+  for (const auto& [run, guest] : guests_)
+    room = std::min(room, guest.full_at_filled - std::min(guest.full_at_filled, filled_bytes_));
+  return std::chrono::milliseconds(room / fastest_bytes_per_ms);
 }
 
 // Schedules the guest's next measurement, which is slow on a shared file system. It is due when the disk has filled by
@@ -102,6 +105,7 @@ bool GuestRoom::needs_frequent_looks() const {
 void GuestRoom::postpone(Guest& guest, std::int64_t used_bytes) const {
   if (!guest.is_on_shared_disk) return;
   const auto left = std::max<std::int64_t>(0, guest.bytes_max - used_bytes);
+  guest.full_at_filled = filled_bytes_ + static_cast<std::uint64_t>(left);
   guest.due_at_filled = filled_bytes_ + static_cast<std::uint64_t>(left) / 2;
   guest.due_at =
       Clock::now() + std::min<std::chrono::seconds>(std::chrono::minutes(30), std::chrono::seconds(left >> 20));
@@ -129,10 +133,8 @@ bool GuestRoom::is_time_to_measure(std::uint64_t free_bytes) {
   return true;
 }
 
-std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn() {
-  if (!has_guests()) return {};
-  const auto free_bytes = space_at(folders_.root()).free_bytes;
-  if (!is_time_to_measure(free_bytes)) return {};
+std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn(std::uint64_t free_bytes) {
+  if (!has_guests() || !is_time_to_measure(free_bytes)) return {};
   const bool is_short = free_bytes < settings_.disk.free_bytes_min / 2;
   std::vector<std::pair<RunKey, StopRequest>> found;
   std::pair<std::int64_t, RunKey> worst{};

@@ -32,12 +32,13 @@ class GuestRoom {
   void release(const RunKey& run);
   bool has_guests() const;
   bool has(const RunKey& run) const;
-  // Whether a guest could exceed its limit or fill the disk within two seconds. Call it after overdrawn().
-  bool needs_frequent_looks() const;
-  // Deletes files that were counted as free, before the guests need their space. Call it before overdrawn().
-  void keep_ahead() const;
+  // The time in which no guest can exceed its limit or fill the disk. Call it after overdrawn().
+  std::chrono::milliseconds safe_pause() const;
+  // Deletes files that were counted as free, before the guests need their space. Returns the space that the disk then
+  // has, for overdrawn(). With ample `space`, this makes no call on the file system.
+  DiskSpace keep_ahead(const DiskSpace& space) const;
   // Returns the guests to end. One thread at a time. Measures only when free space has fallen, or every few seconds.
-  std::vector<std::pair<RunKey, StopRequest>> overdrawn();
+  std::vector<std::pair<RunKey, StopRequest>> overdrawn(std::uint64_t free_bytes);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -48,6 +49,7 @@ class GuestRoom {
     // On a shared file system, the guest is measured again when filled_bytes_ or the clock reaches these.
     std::uint64_t due_at_filled = 0;
     Clock::time_point due_at{};
+    std::uint64_t full_at_filled = 0;  // it can't be above its limit before filled_bytes_ reaches this
   };
 
   struct Deletable {

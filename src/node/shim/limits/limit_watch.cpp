@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 #include <sys/utsname.h>
 
+#include <cctype>
 #include <cstring>
 #include <filesystem>
 
@@ -26,7 +27,8 @@ std::int64_t threads_beside(pid_t leader) {
   const auto proc = "/proc/" + std::to_string(leader) + "/root/proc";
   for (std::filesystem::directory_iterator entry(proc, error), end; !error && entry != end; entry.increment(error)) {
     struct stat threads {};
-    if (::stat((entry->path() / "task").c_str(), &threads) == 0)
+    const bool is_process = std::isdigit(static_cast<unsigned char>(entry->path().filename().native().front())) != 0;
+    if (is_process && ::stat((entry->path() / "task").c_str(), &threads) == 0)
       count += static_cast<std::int64_t>(threads.st_nlink) - 2;
   }
   return count;

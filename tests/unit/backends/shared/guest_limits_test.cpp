@@ -53,10 +53,51 @@ TEST(GuestRoomTest, OnAShortDiskOnlyTheGuestFurthestAboveItsShareEnds) {
     std::ofstream(folders.control_of(run) + "/spec") << spec.to_text();
     std::ofstream(folders.work_of(run) + "/data") << std::string(number * 100'000, 'x');
   }
-  const auto ended = GuestRoom(settings, folders).overdrawn();
+  const auto ended = GuestRoom(settings, folders).overdrawn(space_at(folders.root()).free_bytes);
   ASSERT_EQ(ended.size(), 1u);
   EXPECT_EQ(ended[0].first.job.number, 2u);
   EXPECT_EQ(ended[0].second, StopRequest::disk_reserve);
+}
+
+TEST(GuestRoomTest, AGuestOnAnAmpleDiskCausesNoFurtherMeasurement) {
+  const TemporaryFolder state;
+  const RunFolders folders(state.path());
+  ASSERT_TRUE(folders.make_root().ok());
+  BackendSettings settings;
+  int shrinks = 0;
+  settings.disk.shrink_cache = [&](std::uint64_t) { ++shrinks; };
+  GuestRoom room(settings, folders);
+  RunSpec spec;
+  spec.limits.disk_share_bytes = 1;
+  room.watch({.job = {.number = 1}, .epoch = {1}}, spec);
+  EXPECT_EQ(room.keep_ahead({.free_bytes = 101, .all_bytes = 400}).free_bytes, 101U);
+  EXPECT_EQ(shrinks, 0);
+  EXPECT_GT(room.keep_ahead({.free_bytes = 99, .all_bytes = 400}).all_bytes, 400U) << "it has measured the real disk";
+  EXPECT_EQ(shrinks, 1);
+}
+
+TEST(GuestRoomTest, ASharedDiskIsLookedAtAsOftenAsAGuestCouldReachItsLimit) {
+  using std::chrono::milliseconds;
+  constexpr std::uint64_t gib = 1 << 30;
+  const TemporaryFolder state;
+  const RunFolders folders(state.path());
+  const RunKey run{.job = {.number = 1}, .epoch = {1}};
+  const BackendSettings settings;
+  GuestRoom room(settings, folders);
+  ASSERT_TRUE(folders.make_root().ok() && folders.make(run).ok());
+  RunSpec spec;
+  spec.pulse_us = 1;
+  spec.disk_bytes_max = 4 * gib;
+  spec.limits.disk_share_bytes = 1;
+  room.watch(run, spec);
+  EXPECT_EQ(room.safe_pause(), milliseconds(0)) << "it was never measured";
+  const auto pause_with = [&](std::uint64_t free_bytes) {
+    EXPECT_TRUE(room.overdrawn(free_bytes).empty());
+    return room.safe_pause();
+  };
+  EXPECT_GT(pause_with(100 * gib), milliseconds(2'000));
+  EXPECT_LT(pause_with(99 * gib), milliseconds(1'600)) << "the guest may have written that";
+  EXPECT_LE(pause_with(gib), milliseconds(512)) << "the disk is nearly full";
 }
 
 TEST(FolderCopyTest, TheOriginalBecomesTheCopyAndItsFilesKeepTheirInodes) {

@@ -70,6 +70,16 @@ TEST_F(RunDiskTest, WithAmpleRoomEverythingStays) {
   EXPECT_TRUE(has(old, "scratch/data"));
 }
 
+TEST_F(RunDiskTest, ARunWhoseFilesAreGoneIsNotLookedUpAgain) {
+  rules.run_files_free_percent = 100;
+  const auto old = run(1, FilesNeed::none);
+  RunDisk disk(folders, rules);
+  for (int look = 0; look < 2; ++look) disk.make_room();
+  ASSERT_TRUE(fs::create_directory(folders.work_of(old)));
+  disk.make_room();
+  EXPECT_TRUE(has(old, "")) << "a lookup would have found and deleted this folder";
+}
+
 TEST_F(RunDiskTest, OnALowDiskOnlyFilesThatNobodyNeedsGoAndTheirClaimsStay) {
   rules.run_files_free_percent = 100;
   const auto home = run(1, FilesNeed::none), wanted = run(2, FilesNeed::people), alive = run(3, FilesNeed::run, false);
