@@ -59,6 +59,17 @@ bool GuestIds::is_over(const RunKey& run) const {
   return has("/status") || !has("/spec");
 }
 
+// Looks at the runs of this id only until it finds one that has not ended.
+bool GuestIds::is_held(uid_t id) {
+  const auto holder = holders_.find(id);
+  if (holder == holders_.end()) return false;
+  auto& runs = holder->second.runs;
+  while (!runs.empty() && is_over(*runs.begin())) runs.erase(runs.begin());
+  if (!runs.empty()) return true;
+  holders_.erase(holder);
+  return false;
+}
+
 void GuestIds::forget_ended() {
   for (auto& each : holders_) std::erase_if(each.second.runs, [&](const RunKey& run) { return is_over(run); });
   std::erase_if(holders_, [](const auto& each) { return each.second.runs.empty(); });
@@ -68,12 +79,11 @@ Result<Account> GuestIds::account_for(const StartRun& command) {
   constexpr std::size_t forget_every = 256;
   const auto guest = guest_name(command);
   const auto begin = std::hash<std::string>{}(guest) % count_;
-  const auto id_at = [&](std::size_t step) { return first_ + static_cast<uid_t>((begin + step) % count_); };
-  const auto is_others = [&](uid_t id) { return holders_.contains(id) && holders_.at(id).guest != guest; };
-  if (++starts_ % forget_every == 0 || !holders_.contains(id_at(0)) || is_others(id_at(0))) forget_ended();
+  if (++starts_ % forget_every == 0) forget_ended();
   for (std::size_t step = 0; step < count_; ++step) {
-    const auto id = id_at(step);
-    if (holders_.contains(id) ? is_others(id) : is_id_of_host(id)) continue;
+    const auto id = first_ + static_cast<uid_t>((begin + step) % count_);
+    const bool is_own = holders_.contains(id) && holders_.at(id).guest == guest;
+    if (!is_own && (is_held(id) || is_id_of_host(id))) continue;
     holders_[id].guest = guest;
     holders_[id].runs.insert(command.run);
     return guest_account(id);

@@ -32,6 +32,7 @@ class GuestIds {
     std::set<RunKey> runs;
   };
   bool is_over(const RunKey& run) const;
+  bool is_held(uid_t id);
   void forget_ended();
 
   uid_t first_;
