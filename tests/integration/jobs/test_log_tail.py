@@ -20,6 +20,7 @@ class LogTail(unittest.TestCase):
         cls.sites = Federation(home=POOL, away=POOL)
         cls.addClassCleanup(cls.sites.close)
         cls.home = cls.sites.start().home
+        cls.environment = dict(os.environ, HANSA_SOCKET=f"{cls.home.folder}/hansa.sock")
 
     def tail(self, job, count, *words):
         done = self.home.hansa("logs", job, "--tail", str(count), *words)
@@ -42,9 +43,8 @@ class LogTail(unittest.TestCase):
 
     def follow(self, job, mark):
         """What a follower prints who begins with two lines, and then lets the job end."""
-        environment = dict(os.environ, HANSA_SOCKET=f"{self.home.folder}/hansa.sock")
         with subprocess.Popen(["timeout", str(DEADLINE_S), f"{PROGRAMS}/hansa", "logs", "-f", "--tail", "2", job],
-                              env=environment, stdout=subprocess.PIPE, text=True) as follower:
+                              env=self.environment, stdout=subprocess.PIPE, text=True) as follower:
             first = follower.stdout.readline()
             self.sites.release(mark)
             return first + follower.stdout.read()
@@ -61,7 +61,7 @@ class LogTail(unittest.TestCase):
         script = f"if [ -e {mark} ]; then echo second; else touch {mark}; seq 3; sleep 300; fi"
         job = self.home.submit("--sites", "away", "--requeue", "--checkpoint", "state", "--wrap", script)
         wait_until(lambda: self.tail(job, 1) == "3\n", "the first run has written")
-        self.assertEqual(self.home.hansa("requeue", job).returncode, 0)
+        subprocess.run([f"{PROGRAMS}/hansa-scontrol", "requeue", job], env=self.environment, check=True, timeout=DEADLINE_S)
         self.assertEqual(self.home.hansa("wait", job).returncode, 0)
         self.assertEqual(self.tail(job, 3), "second\n")
         self.assertEqual(self.tail(job, 3, "--all-runs"), "2\n3\nsecond\n")
