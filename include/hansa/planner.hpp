@@ -63,6 +63,7 @@ struct Estimate {
   Shape shape;
   Instant order{};              // its place in line, as a time; the same for all where a planner does not say
   std::uint32_t gap_units = 0;  // free on the node in use that it would join now; 0 if it would join none
+  bool has_large_runs = false;  // with a start now: runs of a whole node or more have come to that pool in the last day
 };
 
 // Nodes that no run may use between two instants.

@@ -50,6 +50,7 @@ struct Option {
   bool deferred = false;         // `start` is a later hour, not the end of a queue
   Duration time_left = forever;  // until the job's deadline
   CostBasis basis{};
+  double looseness = 0;  // from 0 to 1: how much it fragments nodes while whole ones are scarce (H19a)
 };
 
 // How long the job runs there if it takes all that its time limit allows.

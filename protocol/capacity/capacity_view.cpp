@@ -52,11 +52,18 @@ double looseness_of_part(const Pool& pool, const PoolDigest& digest, std::uint64
   return units <= in_used_nodes ? 0 : (digest.largest_nodes + 1.0) / (digest.largest_nodes + 9.0);
 }
 
+// The digest tells only the sum of the gaps in used nodes, and the largest gap if no node is wholly free.
+std::uint32_t likely_gap(const Pool& pool, const PoolDigest& digest, std::uint64_t taken, std::uint64_t units) {
+  const auto in_used_nodes = less(digest.units_free, std::uint64_t{digest.largest_nodes} * pool.units_per_node());
+  const auto largest = std::min<std::uint64_t>(digest.largest_units_on_node, less(pool.units_per_node(), 1));
+  const auto gap = std::min(less(in_used_nodes, taken), largest);
+  return gap >= units ? static_cast<std::uint32_t>(gap) : 0;
+}
+
 // A few long runs on every small pool leave none where a gang could soon start. In a large pool nodes end often enough.
 std::optional<double> looseness_of_nodes(const Pool& pool, const PoolDigest& digest, std::uint64_t taken,
                                          const Shape& shape, const ResourceRequest& request) {
   constexpr Duration long_run = std::chrono::hours(2);
-  constexpr std::uint32_t small_pool_nodes = 32;
   if (request.time_limit < long_run || pool.nodes > small_pool_nodes) return std::nullopt;
   const auto nodes_taken = taken / std::max(1u, pool.units_per_node()) + shape.nodes;
   const auto left = static_cast<double>(less(digest.largest_nodes, nodes_taken));
@@ -208,6 +215,7 @@ Outlook outlook_of(const Pool& pool, const PoolDigest* digest, Duration age, std
   if (outlook.at_once > 0) {
     outlook.looseness = units < pool.units_per_node() ? looseness_of_part(pool, *digest, taken + units)
                                                       : looseness_of_nodes(pool, *digest, taken, shape, request);
+    outlook.gap_units = likely_gap(pool, *digest, taken, units);
     return outlook;
   }
   outlook.start = std::max(soonest, wait_told(pool, *digest, units) - age);

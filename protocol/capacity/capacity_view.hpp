@@ -19,6 +19,9 @@
 
 namespace hansa {
 
+// A pool of up to so many nodes is small: it matters which of its nodes stay whole.
+inline constexpr std::uint32_t small_pool_nodes = 32;
+
 // What a pool of another site lets one expect for a request.
 struct Outlook {
   std::string pool;
@@ -32,6 +35,7 @@ struct Outlook {
   std::uint64_t at_once = 0;  // how many such requests could start now
   // For a part of a node or a long run that could start now: 0 if it fills a gap, nearer 1 with more free nodes.
   std::optional<double> looseness = {};
+  std::uint32_t gap_units = 0;  // probably free on the node in use that it would join now; 0 if it would join none
 
   bool operator==(const Outlook&) const = default;
 };

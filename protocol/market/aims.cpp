@@ -25,6 +25,7 @@ double speed_of_compute(double tflops, double pflops) {
 Option Aims::applied(Option option, Instant now, const JobRequest& request, const std::string& pool,
                      const std::string& model) const {
   option.basis = basis;
+  if (!packs || option.start > Duration{0}) option.looseness = 0;
   if (ends_by < end_of_time) option.time_left = ends_by - now;
   if (!speeds.empty()) {
     const Pool named{.name = pool, .model = model};

@@ -13,6 +13,7 @@ struct Aims {
   Instant ends_by = end_of_time;
   std::vector<ModelSpeed> speeds;  // as the job states them, or as runs of its kind have shown them
   CostBasis basis{};               // set once the offers are known
+  bool packs = false;              // an offer counts as worse the more it fragments nodes (packing.hpp)
 
   // Returns the option with the job's speed in that pool, and the time until its deadline.
   Option applied(Option option, Instant now, const JobRequest& request, const std::string& pool,

@@ -67,6 +67,7 @@ bool Call::is_settled(const MarketOptions& options) const {
     if (!site.bid || site.not_paid || site.bid->earliest_start > Duration{0} || site.bid->missing_bytes > 0) continue;
     if (site.transfer > options.early_transfer_max || preference_of(*site.bid, *request) + site.data_steps > 0)
       continue;
+    if (aims.packs && site.looseness > 0) continue;  // a site that has yet to answer may have a tighter gap
     if (site.bid->price_per_hour <= awaited) at_once += site.bid->bids.size();
   }
   return at_once >= jobs.size();
@@ -99,7 +100,8 @@ Option option_of(const AskedSite& asked, const Call& call, Instant now) {
                       .region = asked.region,
                       .expected_delay = asked.expected_delay,
                       .energy_per_hour = bid.energy_per_hour,
-                      .deferred = bid.deferred};
+                      .deferred = bid.deferred,
+                      .looseness = asked.looseness};
   return call.aims.applied(option, now, request, bid.pool, bid.model);
 }
 

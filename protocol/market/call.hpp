@@ -29,6 +29,7 @@ struct AskedSite {
   std::uint64_t expected_units = 0;
   std::uint64_t units_each = 0;  // of one of the jobs
   double share = 0;              // of the bid's pool that one of the jobs takes
+  double looseness = 0;          // of its bid (packing.hpp)
   double list_price = 0;         // of one of the jobs for an hour, in the cheapest pool of its record that fits
   std::optional<Bid> bid;
   Instant received;  // the bid

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "protocol/market/packing.hpp"
 #include "protocol/wire/decline_text.hpp"
 
 namespace hansa {
@@ -86,6 +87,7 @@ static void measure_in_pool(const CapacityView::Site* site, const JobRequest& re
   if (!shape) return;
   asked.units_each = shape->units(*pool);
   asked.share = share_of_pool(*pool, *shape);
+  asked.looseness = looseness_in(*pool, *shape, asked.bid->gap_units);
 }
 
 void Market::step(Now now, const SiteName& from, const Bid& bid, Effects& out) {

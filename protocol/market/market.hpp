@@ -104,6 +104,8 @@ class Market {
   // Whether the job would rather wait in `queue` than pay what `offer` asks.
   bool is_too_dear(Instant now, const JobRequest& request, const HomeOffer& offer, const HomeOffer& queue,
                    Aims aims) const;
+  // Whether digests show a gap for which the job should leave, although `home` could start it now (packing.hpp).
+  bool fits_better_elsewhere(Now now, const JobId& job, const JobRequest& request, const HomeOffer& home) const;
   // The earliest start of the job, if by all digests and `own` it may miss its deadline.
   std::optional<Duration> late_start(Now now, const JobRequest& request, const std::vector<HomeOffer>& own) const;
 

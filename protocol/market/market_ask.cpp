@@ -6,6 +6,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "protocol/market/admission.hpp"
 #include "protocol/market/market.hpp"
+#include "protocol/market/packing.hpp"
 
 namespace hansa {
 
@@ -64,6 +65,9 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
   Survey survey;
   survey.aims = aims_of(moment, request);
   if (view_.isolated()) return survey;
+  // The tasks of an array, and equal jobs that come together, fill nodes by themselves.
+  const bool is_alone = sole_job != nullptr && sole_job->task == JobId::no_task;
+  survey.aims.packs = is_alone && are_whole_nodes_scarce(capacity_, request.resources);
   for (const auto& [name, site] : capacity_.sites()) {
     if (name == self_) continue;
     if (home && home->site == name) {
@@ -86,6 +90,8 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
                     .rtt = link.rtt,
                     .region = site.record.region,
                     .expected_delay = delay};
+      const auto& pool = *std::ranges::find(site.record.pools, outlook.pool, &Pool::name);
+      option.looseness = looseness_in(pool, outlook.shape, outlook.gap_units);
       if (view_.resells(request))
         option.price_per_hour = view_.selling_price(
             request, {.site = name, .pool = outlook.pool, .price_per_hour = outlook.price_per_hour});
@@ -95,6 +101,17 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
   }
   score_candidates(now, request, home, survey);
   return survey;
+}
+
+bool Market::fits_better_elsewhere(Now now, const JobId& job, const JobRequest& request, const HomeOffer& home) const {
+  if (home.looseness == 0 || job.task != JobId::no_task) return false;
+  const auto found = survey(now, request, home, &job);
+  if (!found.aims.packs) return false;
+  const auto to_beat = total_at_home(now.instant, request, home, found.aims).plus(-margin_seconds(job));
+  return std::ranges::any_of(found.candidates, [&](const Candidate& each) {
+    return each.outlook.gap_units > 0 && each.option.looseness < home.looseness &&
+           each.list_price <= home.price_per_hour && each.total < to_beat;
+  });
 }
 
 void Market::set_basis(Instant now, const JobRequest& request, std::vector<Option> offers,

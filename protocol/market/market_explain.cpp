@@ -36,6 +36,8 @@ Reason Market::how_of(Instant now, const Call& call, const std::vector<Standing>
   if (!call.home) return how;
   const auto& waits_at = call.home->site.value;
   const bool is_self = waits_at.empty();
+  const bool fits_tighter = best.option.looseness < home_option(now, *call.request, *call.home, call.aims).looseness;
+  if (best.used > 0 && fits_tighter) return {ReasonCode::fills_gap, {{"site", best.asked->site.value}}};
   if (best.used > 0) {
     how.code = is_self ? ReasonCode::sooner_than_here : ReasonCode::sooner_than_there;
   } else {

@@ -303,6 +303,7 @@ std::optional<OfferRank> Market::home_total(Instant now, const OrderGroup& group
     const auto start = view_.home_start(job, now);
     if (!start) return std::nullopt;
     home.start = *start;
+    home.looseness = 0;  // a job never leaves a queue only to fill a gap
   }
   return total_at_home(now, *group.request, home, aims);
 }
@@ -318,7 +319,8 @@ Option Market::home_option(Instant now, const JobRequest& request, const HomeOff
       .preference = home.preference,
       .expected_delay = is_self ? Duration{0} : view_.expected_delay(home.site, now),
       .energy_per_hour = home.energy_per_hour,
-      .deferred = home.deferred};
+      .deferred = home.deferred,
+      .looseness = home.looseness};
   return aims.applied(option, now, request, home.pool, home.model);
 }
 

@@ -37,6 +37,7 @@ struct HomeOffer {
   Energy energy_per_hour{};
   double share = 0;       // of its pool that the job takes
   bool deferred = false;  // `start` is a later hour: the job waits outside every queue
+  double looseness = 0;   // of a start now (packing.hpp); 0 if nobody needs the pool's whole nodes
 
   // Then no other site is asked.
   bool is_good_enough(Instant now, const JobRequest& request) const {

@@ -178,7 +178,10 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   auto first = m.hold ? hold(offers, m, only, held) : std::nullopt;
   const auto wanted = m.each_task ? std::clamp(m.count, 1u, limits::bids_per_call_max) : 1u;
   const auto left = wanted - std::min<std::size_t>(wanted, held.size());
-  if (first) bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
+  if (first) {
+    bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
+    bids.back().gap_units = first->gap_units;
+  }
   const auto owner = policy_.shares().hear(offers.now.instant, offers.origin, *m.request, *m.share);
   const auto later =
       left > 0 ? offers.or_by_reclaiming(planner_.estimate(*m.request, offers.now.instant, only, m.load_percent, owner),

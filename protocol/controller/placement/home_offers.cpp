@@ -4,6 +4,7 @@
 
 #include "hansa/types/datasets.hpp"
 #include "protocol/billing/books/pricing.hpp"
+#include "protocol/market/packing.hpp"
 
 namespace hansa {
 
@@ -24,7 +25,8 @@ HomeOffer HomeOffers::home_offer(const PoolOffers& offers, const PoolOffer& offe
           .order = estimate.order,
           .terms = offer.terms,
           .energy_per_hour = offer.energy_per_hour,
-          .share = share_of_pool(pool, estimate.shape)};
+          .share = share_of_pool(pool, estimate.shape),
+          .looseness = estimate.has_large_runs ? looseness_in(pool, estimate.shape, estimate.gap_units) : 0};
 }
 
 std::optional<HomeOffer> HomeOffers::offer(Now now, const JobRequest& request) {

@@ -113,7 +113,8 @@ void Placer::place(Now now, const JobId& id, Effects& out) {
   if (offers.empty() && !eligibility_.why_not_here(*request)) without_home_offer_.insert(id);
   std::erase_if(offers, [&](const HomeOffer& offer) { return !billing_.funding.covers(now, id, offer); });
   const auto home = take_first(offers);
-  if (home && home->is_good_enough(now.instant, *request)) return go_home(now, id, *home, out);
+  if (home && home->is_good_enough(now.instant, *request) && !market_.fits_better_elsewhere(now, id, *request, *home))
+    return go_home(now, id, *home, out);
   if (membership_.isolated() && home && !request->wishes.ranks_by_figure()) return go_home(now, id, *home, out);
   market_.place(now, {.job = id, .request = request, .home = home, .others = std::move(offers)});
 }

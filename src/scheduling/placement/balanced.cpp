@@ -12,6 +12,9 @@ namespace {
 constexpr double money_seconds = 1;
 // What one step down the user's list of models counts. Raising it waits longer for the wanted model.
 constexpr double preference_step_seconds = 60;
+// What it counts to take a free node for a small job while whole nodes are scarce. It is less than the gain that a paid
+// offer must bring by default, so a job that is free of charge at home does not pay for packing.
+constexpr double packing_seconds = 10;
 // What leaving home counts for --prefer local, and each millisecond of round trip beyond.
 constexpr double away_seconds_local = 3600;
 constexpr double rtt_ms_seconds_local = 1;
@@ -28,6 +31,7 @@ class Balanced final : public Score {
     ScoreCard card{{start_term(option), reputation_term(option), transfer_term(option), run_term(option, request)}};
     card.terms.push_back({"price", price(option, request, card.total())});
     card.terms.push_back({"preference", preference_step_seconds * static_cast<double>(option.preference)});
+    if (option.looseness > 0) card.terms.push_back({"packing", packing_seconds * option.looseness});
     if (request.wishes.prefer == Prefer::local) card.terms.push_back({"distance", distance(option)});
     return card;
   }

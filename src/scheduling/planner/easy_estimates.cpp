@@ -75,7 +75,12 @@ Estimate EasyPlanner::estimate(const GroupKey& key, Duration expected_run, Insta
   if (const auto option = option_now(key, now + key.limit, now)) {
     const auto choice =
         std::find_if(key.choices.begin(), key.choices.end(), [&](const Choice& c) { return c.pool == option->pool; });
-    return Estimate{now, pool_facts_[option->pool].name, choice->shape, order};
+    return {.start = now,
+            .pool = pool_facts_[option->pool].name,
+            .shape = choice->shape,
+            .order = order,
+            .gap_units = ledgers_[option->pool].gap_for(option->allocation),
+            .has_large_runs = now < states_[option->pool].has_large_runs_until};
   }
   auto later = estimate_later(key, expected_run, order, now);
   later.start = corrected(later.start, now);

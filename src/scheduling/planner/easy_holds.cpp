@@ -13,8 +13,10 @@ std::optional<Estimate> EasyPlanner::hold(const BidId& bid, const Shared<JobRequ
   const auto option = option_now(key, end, now, end_after(now, run_times_.expected(*request)));
   if (!option) return std::nullopt;
   const auto& allocation = option->allocation;
-  const Estimate promised{
-      now, allocation.pool, {static_cast<std::uint32_t>(allocation.nodes.size()), allocation.per_node}};
+  const Estimate promised{.start = now,
+                          .pool = allocation.pool,
+                          .shape = {static_cast<std::uint32_t>(allocation.nodes.size()), allocation.per_node},
+                          .gap_units = ledgers_[option->pool].gap_for(allocation)};
   const auto under = commit(option->pool, allocation, end);
   holds_.emplace(bid, Hold{.under = under,
                            .promised = promised,

@@ -86,6 +86,10 @@ void EasyPlanner::join_line(const QueueEntry& entry, const GroupKey& key) {
   if (const auto* known = line_.find(entry.run); known != nullptr && known->terms.since == since)
     return line_.put(entry.run, key, known->place.order, entry.ready, WaitingTerms(known->terms));
   const auto now = entry.queued_at;
+  for (const auto& choice : key.choices) {
+    auto& until = states_[choice.pool].has_large_runs_until;
+    if (is_large(choice, pool_facts_)) until = std::max(until, now + hours(24));
+  }
   WaitingTerms terms{.since = since, .expected_run = run_times_.expected(*entry.request), .owner = entry.owner};
   auto order = place_for(key, terms.expected_run, entry.load_percent, since, now);
   if (options_.short_first && !key.choices.empty()) {

@@ -155,7 +155,8 @@ class EasyPlanner final : public Planner, public LoanPlanner {
     Duration head_run{0};
     Followers followers;
     std::optional<Promise> promise;  // none after something that may delay the head
-    bool open = true;                // within the present pass: more may be tried
+    Instant has_large_runs_until = Instant::min();
+    bool open = true;  // within the present pass: more may be tried
     std::size_t tried = 0;
 
     const Reservation* reservation() const { return has_head ? &known->reservation : nullptr; }

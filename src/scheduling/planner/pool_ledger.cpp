@@ -120,6 +120,13 @@ bool PoolLedger::has_room(const Shape& shape) const {
   return fitting >= shape.nodes && quota_.allows(quota_use_ + PoolUse::of(shape));
 }
 
+std::uint32_t PoolLedger::gap_for(const Allocation& allocation) const {
+  if (allocation.nodes.size() != 1) return 0;
+  const auto& free = free_[allocation.nodes.front().node];
+  if (free == pool_.per_node) return 0;
+  return pool_.has_accelerators() ? free.accelerators : free.cores;
+}
+
 // Within the smallest aligned group that has enough free, such as 4 to 7: neighbours share a switch or a socket.
 NodeShare PoolLedger::share_on(std::uint32_t node, std::uint32_t accelerators) const {
   NodeShare share{.node = node};

@@ -63,6 +63,9 @@ class PoolLedger {
   // Whether place(shape) would succeed. It looks at each kind of node once, however many nodes the shape has.
   bool has_room(const Shape& shape) const;
 
+  // The units that are free on the node which the allocation would share with others; 0 if it would share none.
+  std::uint32_t gap_for(const Allocation& allocation) const;
+
   CommitmentId take(Allocation allocation, Instant end, bool foreign = false);
   // As take(), for what this site gives away itself instead of finding it taken: no node is given more than it has.
   CommitmentId take_free(Allocation allocation, Instant end, const JobId& job = {});

@@ -99,6 +99,15 @@ class Simulate(Simulation):
         self.assertLess(shared["wait"]["mean"], 1.15 * federated["wait"]["mean"])
         self.assertLessEqual(max(federated["moves_max"], shared["moves_max"]), 2)
 
+    def test_many_small_sites_wait_not_much_longer_than_one_queue(self):
+        files = {"jobs": (DATA / "small35_jobs.csv.gz").read_bytes(), "sites": (DATA / "small35_capacity.csv").read_bytes()}
+        federated, central = (self.figures("--repeat", "2", "--mode", mode, **files) for mode in ("federated", "central"))
+        self.assertLess(federated["wait"]["mean"], 2.3 * central["wait"]["mean"])
+
+    def test_sites_get_to_know_each_other_with_a_few_events_for_each_pair(self):
+        sites = SITES + "".join(f"s{number},1,8\n" for number in range(38))
+        self.assertLess(self.figures("--mode", "federated", sites=sites)["events"], 15 * 40 * 40)
+
 
 if __name__ == "__main__":
     unittest.main()
