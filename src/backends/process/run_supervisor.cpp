@@ -14,6 +14,7 @@
 #include "src/node/run/process_handle.hpp"
 #include "src/node/shim/exec/exec_server.hpp"
 #include "src/node/shim/run_steps.hpp"
+#include "src/node/shim/wrapper.hpp"
 
 namespace hansa {
 
@@ -111,15 +112,20 @@ void RunSupervisor::adopt(const RunKey& run, RunSight sight) {
 }
 
 void RunSupervisor::on_ready(std::uint64_t token) {
+  if (const auto exited = exiting_.extract(token)) return void(exited.mapped().reap());
   const bool is_notify = token % 2 == 1;
   const auto found = by_token_.find(token - (is_notify ? 1 : 0));
   if (found == by_token_.end()) return;  // ended while this event waited
   const RunKey run = found->second;
+  auto& live = live_.at(run);
   if (is_notify) {
-    on_notify(run, live_.at(run));
-  } else {
-    on_wrapper_end(run);
+    on_notify(run, live);
+    if (live.notify.valid() || ::faccessat(control_of(run).get(), "status", F_OK, 0) != 0) return;
+    exiting_.emplace(live.token, std::move(live.wrapper));
+    return on_wrapper_end(run, wrapper_done);
   }
+  while (live.notify.valid()) on_notify(run, live);
+  on_wrapper_end(run, live.wrapper.reap());
 }
 
 void RunSupervisor::on_notify(const RunKey& run, LiveRun& live) {
@@ -137,10 +143,8 @@ void RunSupervisor::on_notify(const RunKey& run, LiveRun& live) {
   }
 }
 
-void RunSupervisor::on_wrapper_end(const RunKey& run) {
-  auto& live = live_.at(run);
-  while (live.notify.valid()) on_notify(run, live);
-  const int exit_code = live.wrapper.reap();
+void RunSupervisor::on_wrapper_end(const RunKey& run, int exit_code) {
+  const auto& live = live_.at(run);
   const auto stop = live.stop;
   const bool forget = live.forget;
   by_token_.erase(live.token);

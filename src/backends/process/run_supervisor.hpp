@@ -5,7 +5,7 @@
 // is kept in memory are only handles of wrappers, to be told at once when one ends.
 // Invariants: (1) all of this happens in the loop's one thread, so commands of a run are carried out in order, and its
 // events come in order; (2) a run that is reported as failed to start has a claim that keeps it from ever starting;
-// (3) RunEnded is told only after the wrapper is gone and nothing of the job is alive; (4) what a full disk leaves
+// (3) RunEnded is told only once the run has a status and nothing of the job is alive; (4) what a full disk leaves
 // undecided is tried again until there is room, and nothing is told before.
 #pragma once
 
@@ -97,7 +97,7 @@ class RunSupervisor final : public ShimBackend {
   void adopt(const RunKey& run, RunSight sight);
   void on_ready(std::uint64_t token);
   void on_notify(const RunKey& run, LiveRun& live);
-  void on_wrapper_end(const RunKey& run);
+  void on_wrapper_end(const RunKey& run, int exit_code);
 
   // run_ends.cpp
   void settle(const RunKey& run, int exit_code);
@@ -120,6 +120,8 @@ class RunSupervisor final : public ShimBackend {
   LostWrappers lost_{settings_, folders_, loop_, [this](const RunKey& run) { stray_is_over(run); }};
   std::set<RunKey> recoveries_;  // those of them whose process recovers the disk of a dead wrapper
   std::unordered_map<std::uint64_t, RunKey> by_token_;
+  // By token: wrappers that have written their status, and only wait for the kernel to free a guest's disk.
+  std::unordered_map<std::uint64_t, ProcessHandle> exiting_;
   std::uint64_t next_token_ = 2;        // even: the wrapper's handle; odd: its notify socket
   std::unique_ptr<ScopeQueue> scopes_;  // null where systemd makes none
 };

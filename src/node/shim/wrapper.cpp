@@ -237,11 +237,13 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   tell_daemon(notify, status.ended_ms);
 }
 
-void run_on_disk(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, MemoryKills& kills,
-                 RunStatus& status) {
-  GuestDisk disk(spec);
-  run_job(control_folder, spec, refused, notify, disk, kills, status);
-  if (disk.leave() || status.ending != RunEnding::exited) return;
+// The kernel takes some 40 ms to free a disk, so `disk` may outlast the status. A large one goes first: the site may
+// need its space for the results.
+void leave_disk(std::optional<GuestDisk>& disk, RunStatus& status) {
+  const bool is_large = disk->holds_much();
+  const bool has_results = disk->leave();
+  if (is_large) disk.reset();
+  if (has_results || status.ending != RunEnding::exited) return;
   status.ending = RunEnding::machine_restarted;
   status.reason = ReasonCode::disk_full;
 }
@@ -279,7 +281,9 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits, const std::
   }
   if (spec->mounts.empty()) drop_missing_folders(spec->search_paths, spec->environment);
   MemoryKills kills(spec->scope, of_container.empty() ? spec->cgroups : of_container);
-  run_on_disk(control.get(), *spec, *refused, notify, kills, status);
+  std::optional<GuestDisk> disk(std::in_place, *spec);
+  run_job(control.get(), *spec, *refused, notify, *disk, kills, status);
+  leave_disk(disk, status);
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);
     status.unsettled = is_unsettled(*spec, status);
@@ -287,6 +291,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits, const std::
   remove_cgroups(spec->cgroups);
   remove_tmp_link(*spec);
   keep_status(control.get(), is_users ? user_status_file : "status", status);
+  notify.reset();
   return spec->pulse_us > 0 ? status.code : wrapper_done;  // a batch system's own records show how the job ended
 }
 

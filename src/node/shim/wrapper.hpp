@@ -13,7 +13,8 @@ inline constexpr int wrapper_claim_lost = 3;  // somebody else made the claim
 inline constexpr int wrapper_unusable = 4;    // the run's folder can't be read or written; no claim was made
 
 // `notify` is a socket on which the wrapper writes the start's wall time (8 bytes) once the job runs; -1 for none. If
-// it `waits`, it first reads a line there: what keeps the job from starting, or nothing.
+// it `waits`, it first reads a line there: what keeps the job from starting, or nothing. A wrapper with a guest's
+// disk closes it once the status is written, and then only frees that disk.
 // In a pod the run has no cgroups of its own, so `of_container` names those that count its kills for memory.
 int run_wrapper(const char* control_folder, int notify, bool waits, const std::vector<CgroupPlan>& of_container = {});
 
