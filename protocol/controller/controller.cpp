@@ -418,6 +418,7 @@ void Controller::job_changed(Now now, const JobId& id, Effects& out) {
   const auto* job = origin_.find(id);
   quotas_.count(id, job);
   submission_.job_changed(id, out);
+  job_queries_.job_changed(id);
   promises_.follow(now, id, job);
   placement_.load.follow(id);
   waiting_.follow(now.instant, id);

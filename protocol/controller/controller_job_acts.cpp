@@ -28,6 +28,18 @@ void revoke_waiting_jobs_first(const Origin& origin, std::vector<Send>& sends, s
   });
 }
 
+// Taking a task out of its array stores the array's record, with up to a million task numbers. Keep only the last one.
+void drop_earlier_records(std::uint64_t array, std::vector<StoreRecord>& persist) {
+  const auto is_of_array = [&](const StoreRecord& each) {
+    const auto* put = std::get_if<PutJob>(&each);
+    return put != nullptr && put->record.id.number == array && put->record.id.task == JobId::no_task;
+  };
+  const auto last = std::find_if(persist.rbegin(), persist.rend(), is_of_array);
+  if (last == persist.rend()) return;
+  const auto kept = std::prev(last.base());
+  persist.erase(std::remove_if(persist.begin(), kept, is_of_array), kept);
+}
+
 // The errors for the names that mean no job. A task that waits in its array is one.
 ActsDone unknown_among(const std::vector<JobName>& names, const Caller& caller, const JobLookup& jobs) {
   ActsDone done;
@@ -63,7 +75,9 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnJo
   ActOnJob each{.act = call.act, .states = selector.states, .reason = call.reason, .spares_tasks = !is_by_name};
   for (const auto& job : is_by_name ? selector.jobs : job_queries_.selected(now, caller, selector)) {
     each.job = job;
+    const bool waits_in_array = job.site == options_.site && !origin_.resolve(job.number, job.task);
     const auto answer = act_on_job(now, caller, each, out);
+    if (waits_in_array) drop_earlier_records(job.number, out.persist);
     done.lines.push_back({job, answer ? Result<Acknowledged>(std::get<Acknowledged>(*answer)) : answer.error()});
   }
   revoke_waiting_jobs_first(origin_, out.send_durable, sent_before);

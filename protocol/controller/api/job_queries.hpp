@@ -45,13 +45,15 @@ class JobQueries {
   // The longest wait among jobs that wait only for a site. Held jobs, arrays and jobs with dependencies are left out.
   Duration longest_wait(Now now) const;
 
+  void job_changed(const JobId& id) { names_.follow(origin_.jobs(), id); }
+
   const JobViews& views() const { return views_; }
   JobWaits& waits() { return waits_; }
   const JobWaits& waits() const { return waits_; }
 
  private:
   JobSelection::Sources sources() const {
-    return {self_, origin_, host_, shelf_, custodian_, views_, arrays_, copies_};
+    return {self_, origin_, host_, shelf_, custodian_, views_, arrays_, copies_, names_};
   }
   ApiReply from_elsewhere(Now now, const Caller& caller, const GetJob& call) const;
 
@@ -66,6 +68,7 @@ class JobQueries {
   ArrayViews arrays_;
   CopyViews copies_;
   JobWaits waits_;
+  mutable NameIndex names_;
 };
 
 }  // namespace hansa

@@ -48,8 +48,13 @@ void JobSelection::offer_own() {
   const auto& jobs = in_.origin.jobs();
   if (jobs.empty()) return;
   const auto store = jobs.begin()->first.store;
-  if (selector_.jobs.empty()) return offer_range({.store = store}, {store, UINT64_MAX, highest_task});
-  for (const auto& id : named_ids()) offer_named(id);
+  if (!selector_.jobs.empty()) {
+    for (const auto& id : named_ids()) offer_named(id);
+  } else if (!selector_.names.empty()) {
+    for (const auto number : in_.names.numbers_of(jobs, selector_.names)) offer_named({store, number});
+  } else {
+    offer_range({.store = store}, {store, UINT64_MAX, highest_task});
+  }
 }
 
 void JobSelection::offer_named(const JobId& id) {
@@ -61,6 +66,7 @@ void JobSelection::offer_named(const JobId& id) {
 // Begins where the page does, so that the pages of a long list cost no more together than the list.
 void JobSelection::offer_range(JobId first, const JobId& last) {
   first = std::max(first, JobId{first.store, call_.after, call_.after_task.value_or(highest_task)});
+  if (last < first || has_enough()) return;
   const auto& jobs = in_.origin.jobs();
   for (auto next = jobs.lower_bound(first); next != jobs.end() && next->first <= last && !has_enough(); ++next) {
     if (call_.reaches(next->first)) offer_job(next->second);

@@ -13,6 +13,7 @@
 #include "hansa/types/job_matching.hpp"
 #include "protocol/controller/api/array_views.hpp"
 #include "protocol/controller/api/copy_views.hpp"
+#include "protocol/controller/api/name_index.hpp"
 #include "protocol/copies/shelf.hpp"
 
 namespace hansa {
@@ -28,6 +29,7 @@ class JobSelection {
     const JobViews& views;
     const ArrayViews& arrays;
     const CopyViews& copies;
+    NameIndex& names;
   };
 
   // The arguments must outlive this object, and no job may change before it is destroyed.

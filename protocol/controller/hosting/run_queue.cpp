@@ -83,6 +83,9 @@ void RunQueue::start_runs(Now now, Effects& out) {
 }
 
 void RunQueue::start(Now now, const StartDecision& decision, Effects& out) {
+  // This site's own Revoke waits for the disk, like any other. Until it arrives, a cancelled job must not start.
+  if (const auto* job = origin_.find(decision.run.job); job != nullptr && job->record.cancel_wished)
+    return planner_.remove(decision.run);
   const auto* run = host_.find(decision.run);
   if (run && run->lacks_folder && host_.is_ready(*run, now.instant)) {
     getting_folders_[decision.run] = decision.allocation;

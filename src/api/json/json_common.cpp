@@ -31,6 +31,12 @@ std::string to_text(const nlohmann::ordered_json& value) {
   return value.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
+Json object_with_room(std::size_t fields) {
+  auto object = Json::object();
+  object.get_ref<Json::object_t&>().reserve(fields);
+  return object;
+}
+
 nlohmann::ordered_json time_json(WallTime time) {
   if (!time.known()) return nullptr;
   return format_utc(time);

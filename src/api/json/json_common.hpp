@@ -16,6 +16,9 @@ namespace hansa::gateway {
 // Compact; bytes that are no UTF-8 become U+FFFD, as JSON has no word for them.
 std::string to_text(const nlohmann::ordered_json& value);
 
+// An empty object. An ordered object that outgrows its room copies all its fields.
+nlohmann::ordered_json object_with_room(std::size_t fields);
+
 // "2026-03-01T08:30:00.125Z", or null when the time is unknown.
 nlohmann::ordered_json time_json(WallTime time);
 

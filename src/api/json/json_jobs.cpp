@@ -8,6 +8,7 @@
 #include "hansa/types/sessions/dev_machine.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/notes.hpp"
+#include "src/api/json/job_lines.hpp"
 #include "src/api/json/job_remarks.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_cost.hpp"
@@ -22,23 +23,45 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json request_json(const JobRequest& request) {
-  const auto& resources = request.resources;
-  auto labels = resources.labels;
+Json wished_labels(const JobRequest& request) {
+  auto labels = request.resources.labels;
   for (const auto* label :
        {mounts_images_label, setup_label, writable_images_label, root_inside_label, entrypoint_label})
     std::erase(labels, label);  // not the user's wish
-  Json out{{"nodes", resources.nodes},
-           {"accelerators_per_node", resources.per_node.accelerators},
-           {"cores_per_node", resources.per_node.cores},
-           {"memory_bytes_per_node", resources.per_node.memory_mib << 20},
-           {"models", resources.models},
-           {"labels", labels},
-           {"nodes_max", std::max(resources.nodes, nodes_wanted(resources))},
-           {"pools", resources.pools},
-           {"exclusive", resources.exclusive || resources.whole_memory},  // without memory nobody else can use a node
-           {"requeue", request.requeue},
-           {"bundle_bytes", request.bundle_bytes}};
+  return labels;
+}
+
+using Asked = const JobRequest&;
+
+constexpr JsonField<JobRequest> fields_of_request[] = {
+    {"nodes", [](Asked job) -> Json { return job.resources.nodes; }},
+    {"accelerators_per_node", [](Asked job) -> Json { return job.resources.per_node.accelerators; }},
+    {"cores_per_node", [](Asked job) -> Json { return job.resources.per_node.cores; }},
+    {"memory_bytes_per_node", [](Asked job) -> Json { return job.resources.per_node.memory_mib << 20; }},
+    {"models", [](Asked job) -> Json { return job.resources.models; }},
+    {"labels", wished_labels},
+    {"nodes_max", [](Asked job) -> Json { return std::max(job.resources.nodes, nodes_wanted(job.resources)); }},
+    {"pools", [](Asked job) -> Json { return job.resources.pools; }},
+    // Without memory nobody else can use a node.
+    {"exclusive", [](Asked job) -> Json { return job.resources.exclusive || job.resources.whole_memory; }},
+    {"requeue", [](Asked job) -> Json { return job.requeue; }},
+    {"bundle_bytes", [](Asked job) -> Json { return job.bundle_bytes; }},
+};
+
+template <class Subject>
+Json object_of_fields(std::span<const JsonField<Subject>> fields, const Subject& subject) {
+  auto object = object_with_room(fields.size());
+  for (const auto& field : fields) {
+    auto value = field.of(subject);
+    if (!field.is_optional || !value.is_null())
+      object.template get_ref<Json::object_t&>().emplace_back(field.name, std::move(value));
+  }
+  return object;
+}
+
+Json request_json(const JobRequest& request) {
+  const auto& resources = request.resources;
+  auto out = object_of_fields(plain_request_fields(), request);
   add_wishes(request, out);
   if (const auto mib = resources.card->memory_mib; mib > 0) out["accelerator_memory_bytes"] = mib << 20;
   if (request.reclaimable.wished) {
@@ -183,58 +206,84 @@ void append_id(std::string& text, const SiteName& site, const JobId& job) {
   text += R"({"id":")" + format_job(site, job) + R"(","number":)" + std::to_string(job.number) + '}';
 }
 
+Json array_counts_json(const JobView& job) {
+  Json counts;
+  for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
+  return counts;
+}
+
+using Viewed = const JobView&;
+
+constexpr JsonField<JobView> fields_of_job[] = {
+    {"id", [](Viewed job) -> Json { return job.id_text; }},
+    {"number", [](Viewed job) -> Json { return job.id.number; }},
+    {"task", [](Viewed job) -> Json { return job.id.task == JobId::no_task ? Json() : Json(job.id.task); }},
+    {"name", [](Viewed job) -> Json { return job.name; }},
+    {"user", [](Viewed job) -> Json { return job.user; }},
+    {"state", [](Viewed job) -> Json { return job.state; }},
+    {"reason", [](Viewed job) -> Json { return to_text(job.reason); }},
+    {"reason_code", [](Viewed job) -> Json { return to_word(job.reason.code); }},
+    {"reason_values", [](Viewed job) -> Json { return reason_values_json(job.reason); }},
+    {"origin", [](Viewed job) -> Json { return name_or_null(job.origin); }},
+    {"host", [](Viewed job) -> Json { return name_or_null(job.host); }},
+    {"host_is_final", [](Viewed job) -> Json { return job.host_is_final; }},
+    {"where", [](Viewed job) -> Json { return job.where; }},
+    {"resources", [](Viewed job) -> Json { return job.resources; }},
+    {"time_limit_s", [](Viewed job) -> Json { return seconds(job.time_limit); }},
+    {"epoch", [](Viewed job) -> Json { return job.epoch; }},
+    {"submitted", [](Viewed job) -> Json { return time_json(job.submitted); }},
+    {"started", [](Viewed job) -> Json { return time_json(job.started); }},
+    {"ended", [](Viewed job) -> Json { return time_json(job.ended); }},
+    {"expected_start", [](Viewed job) -> Json { return time_json(job.expected_start); }},
+    {"age_s", [](Viewed job) -> Json { return seconds(job.age); }},
+    {"since", [](Viewed job) -> Json { return time_json(job.since); }},
+    {"next", [](Viewed job) -> Json { return to_text(job.next); }},
+    {"next_code", [](Viewed job) -> Json { return to_word(job.next.code); }},
+    {"next_values", [](Viewed job) -> Json { return reason_values_json(job.next); }},
+    {"copy_at", [](Viewed job) -> Json { return name_or_null(job.copy_at); }},
+    {"outputs_home", [](Viewed job) -> Json { return job.outputs_home; }},
+    {"array_tasks_waiting", [](Viewed job) -> Json { return job.array_tasks_waiting; }},
+    {"staged_bytes", [](Viewed job) -> Json { return job.staged_bytes; }},
+    {"array_waiting", [](Viewed job) -> Json { return job.array_waiting; }},
+    {"request", [](Viewed job) -> Json { return request_json(*job.request); }},
+    {"outcome", [](Viewed job) -> Json { return job.outcome ? outcome_json(*job.outcome) : Json(); }},
+    {"submission", submission_json},
+    {"array_counts", array_counts_json},
+    {"array_tasks_held",
+     [](Viewed job) -> Json { return job.array_tasks_held > 0 ? Json(job.array_tasks_held) : Json(); }, true},
+    {"results_kept_until", [](Viewed job) -> Json { return time_json(job.results_kept_until); }, true},
+    {"blocked_by", [](Viewed job) -> Json { return job.blocked_by.empty() ? Json() : Json(job.blocked_by); }, true},
+    {"cost", cost_json},
+    {"queue_code", [](Viewed job) -> Json { return to_word(job.queue.code); }},
+    {"machines", [](Viewed job) -> Json { return job.machines; }},
+    {"checkpoint", [](Viewed job) -> Json { return checkpoint_json(*job.checkpoint); }},
+};
+
 }  // namespace
 
+std::span<const JsonField<JobView>> job_view_fields() {
+  return fields_of_job;
+}
+
+std::span<const JsonField<JobRequest>> plain_request_fields() {
+  return fields_of_request;
+}
+
 Json job_json(const JobView& job) {
-  Json view{{"id", job.id_text},
-            {"number", job.id.number},
-            {"task", job.id.task == JobId::no_task ? Json() : Json(job.id.task)},
-            {"name", job.name},
-            {"user", job.user},
-            {"state", job.state},
-            {"reason", to_text(job.reason)},
-            {"reason_code", to_word(job.reason.code)},
-            {"reason_values", reason_values_json(job.reason)},
-            {"origin", name_or_null(job.origin)},
-            {"host", name_or_null(job.host)},
-            {"host_is_final", job.host_is_final},
-            {"where", job.where},
-            {"resources", job.resources},
-            {"time_limit_s", seconds(job.time_limit)},
-            {"epoch", job.epoch},
-            {"submitted", time_json(job.submitted)},
-            {"started", time_json(job.started)},
-            {"ended", time_json(job.ended)},
-            {"expected_start", time_json(job.expected_start)},
-            {"age_s", seconds(job.age)},
-            {"since", time_json(job.since)},
-            {"next", to_text(job.next)},
-            {"next_code", to_word(job.next.code)},
-            {"next_values", reason_values_json(job.next)},
-            {"copy_at", name_or_null(job.copy_at)},
-            {"outputs_home", job.outputs_home},
-            {"array_tasks_waiting", job.array_tasks_waiting},
-            {"staged_bytes", job.staged_bytes},
-            {"array_waiting", job.array_waiting},
-            {"request", request_json(*job.request)}};
-  view["outcome"] = job.outcome ? outcome_json(*job.outcome) : Json();
-  view["submission"] = submission_json(job);
-  auto& counts = view["array_counts"];
-  for (const auto& [state, count] : job.array_counts) counts[std::string(state)] = count;
-  if (job.array_tasks_held > 0) view["array_tasks_held"] = job.array_tasks_held;
-  if (job.results_kept_until.known()) view["results_kept_until"] = time_json(job.results_kept_until);
-  if (!job.blocked_by.empty()) view["blocked_by"] = job.blocked_by;
-  view["cost"] = cost_json(job);
-  view["queue_code"] = to_word(job.queue.code);
-  view["machines"] = job.machines;
-  view["checkpoint"] = checkpoint_json(*job.checkpoint);
-  return view;
+  return object_of_fields(job_view_fields(), job);
 }
 
 Json job_list_json(const JobList& list) {
   auto jobs = Json::array();
   for (const auto& job : list.jobs) jobs.push_back(job_json(job));
   return {{"total", list.total}, {"jobs", std::move(jobs)}};
+}
+
+void add_still_waits(const Acknowledged& done, Json& answer) {
+  for (const auto& why : done.still_waits) {
+    answer["still_waits"].push_back(
+        {{"text", to_text(why)}, {"code", to_word(why.code)}, {"values", reason_values_json(why)}});
+  }
 }
 
 Json why_json(const Why& why) {

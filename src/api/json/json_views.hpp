@@ -13,6 +13,8 @@ namespace hansa::gateway {
 
 nlohmann::ordered_json job_json(const JobView& job);
 nlohmann::ordered_json job_list_json(const JobList& list);
+// Adds the field "still_waits", if something still holds a released job.
+void add_still_waits(const Acknowledged& done, nlohmann::ordered_json& answer);
 nlohmann::ordered_json why_json(const Why& why);
 nlohmann::ordered_json quote_json(const Quote& quote);
 nlohmann::ordered_json site_list_json(const SiteList& list);

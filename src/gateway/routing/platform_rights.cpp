@@ -30,9 +30,9 @@ std::optional<HttpResponse> check_organisation(const PlatformAccess& access, con
 // act_on_jobs decides by itself which acts are allowed. Tokens and passwords can always be revoked, in case of theft.
 bool is_open_while_suspended(const Route& route) {
   return (route.method == "GET" && route.run != open_stream) || route.path == "/v1/tokens/{}" ||
-         route.path == "/v1/me/password" || route.run == cancel_job || route.run == hold_job ||
-         route.run == act_on_jobs || route.path == "/v1/machines/{}/stop" || route.path == "/v1/services/{}/stop" ||
-         route.path == "/v1/service-keys/{}";
+         route.path == "/v1/me/password" || route.run == cancel_job || route.run == cancel_jobs ||
+         route.run == hold_job || route.run == act_on_jobs || route.path == "/v1/machines/{}/stop" ||
+         route.path == "/v1/services/{}/stop" || route.path == "/v1/service-keys/{}";
 }
 
 }  // namespace hansa::gateway

@@ -123,8 +123,8 @@ RouteMatch find_route(std::string_view method, std::string_view path);
 std::span<const Route> all_routes();
 
 // The routes that other code names. The table declares all others itself.
-RouteFunction submit_jobs, open_stream, submit_template, act_on_jobs, cancel_job, hold_job, begin_session, begin_relay,
-    get_metrics, start_machine;
+RouteFunction submit_jobs, open_stream, submit_template, act_on_jobs, cancel_job, cancel_jobs, hold_job, begin_session,
+    begin_relay, get_metrics, start_machine;
 
 // The first job in a body for POST /v1/jobs, after all checks of that route. It may wait for an image.
 Result<Submission> read_submission(const RouteContext& context, const HttpRequest& request);

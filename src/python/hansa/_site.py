@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import os
 import re
 import uuid
@@ -17,6 +18,8 @@ from ._job import Job
 from ._script import Command, script_of, without_added_line
 from ._upload import DatasetUpload, JobFolder
 from ._values import Balance, Dataset, Offer, Status
+
+JOBS_PER_PAGE = 1000
 
 
 def warn_of_remarks(answer: dict[str, Any]) -> None:
@@ -98,12 +101,20 @@ class Site:
     def job(self, id: str | int) -> Job:
         return Job(self._api, str(id))
 
-    def jobs(self, *, state: str = "", name: str = "", ended: bool = False, limit: int = 1000) -> list[Status]:
+    def jobs(self, *, state: str = "", name: str = "", ended: bool = False, limit: int | None = None) -> list[Status]:
         """Your jobs that wait or run, the newest first; with `ended` or a `state`, ended ones too. An array counts once."""
         wanted: dict[str, Any] = {"state": state.upper(), "name": name, "history": "all" if ended or state else ""}
-        answer = self._api.ask("GET", "jobs", user=self._api.ask("GET", "me")["user"], guests="false", arrays="fold",
-                               order="newest", limit=limit, **{key: value for key, value in wanted.items() if value})
-        return [Status.of(each) for each in answer["jobs"]]
+        wanted = {key: value for key, value in wanted.items() if value}
+        wanted["user"] = self._api.ask("GET", "me")["user"]
+        page_size = JOBS_PER_PAGE if limit is None else min(limit, JOBS_PER_PAGE)
+        found: dict[str, Status] = {}  # by id, since a new job moves the others to later pages
+        for offset in itertools.count(0, page_size):
+            page = self._api.ask("GET", "jobs", guests="false", arrays="fold", order="newest", limit=page_size, offset=offset,
+                                 **wanted)
+            found.update((each["id"], Status.of(each)) for each in page["jobs"])
+            if offset + page_size >= page["total"] or (limit is not None and len(found) >= limit):
+                break
+        return list(found.values())[:limit]
 
     def datasets(self) -> list[Dataset]:
         """Lists all versions of the data sets that you can see."""

@@ -61,6 +61,16 @@ void AuditLog::note(AuditNote note) {
   if (waiting_.size() == 1) changed_.notify_all();
 }
 
+void AuditLog::note_all(std::vector<AuditNote> notes) {
+  const std::lock_guard lock(mutex_);
+  if (waiting_.size() >= options_.waiting_max) {
+    lost_ += notes.size();
+    return;
+  }
+  std::ranges::move(notes, std::back_inserter(waiting_));
+  changed_.notify_all();
+}
+
 std::vector<SiteProblem> AuditLog::problems() {
   const std::lock_guard lock(mutex_);
   std::vector<SiteProblem> found;

@@ -51,6 +51,8 @@ class AuditLog {
   ~AuditLog();
 
   void note(AuditNote note);
+  // The notes of one call. They are taken or lost together, however many they are.
+  void note_all(std::vector<AuditNote> notes);
   // For hansa status: that lines can't be written, and that lines went missing lately. From any thread.
   std::vector<SiteProblem> problems();
 

@@ -95,6 +95,7 @@ void ApiService::call(const Caller& caller, ApiCall call, std::function<void(Api
   if (auto note = note_of(caller, call, parts_.site, *parts_.directory))
     answer = noted(std::move(*note), parts_.audit, std::move(answer));
   if (auto* act = std::get_if<ActOnJob>(&call); act && act->act == JobAct::rerun) attach_payload(*act);
+  if (const auto* act = std::get_if<ActOnJobs>(&call)) answer = audited(caller, *act, std::move(answer));
   if (const auto* act = std::get_if<ActOnSite>(&call)) answer = audited(caller, *act, std::move(answer));
   if (const auto* get = std::get_if<GetJob>(&call)) answer = with_machines(*get, std::move(answer));
   if (const auto* job = job_shown_by(call); job && are_results_discarded(*job, *parts_.directory, *parts_.staging))
@@ -154,6 +155,17 @@ void ApiService::act_on_machine(const Caller& caller, const ActOnJob& call,
                         return answer(refusal(ReasonCode::machine_not_rerun));
                       ask(caller, call, answer);
                     });
+}
+
+// Only the answer tells which jobs were selected.
+std::function<void(ApiReply)> ApiService::audited(const Caller& caller, const ActOnJobs& call,
+                                                  std::function<void(ApiReply)> answer) const {
+  if (!caller.is_operator) return answer;
+  return [caller, each = ActOnJob{.act = call.act, .reason = call.reason}, site = parts_.site,
+          directory = parts_.directory, audit = parts_.audit_all, answer = std::move(answer)](ApiReply reply) {
+    if (reply) audit(notes_of_acts(caller, each, std::get<ActsDone>(*reply), site, *directory));
+    answer(std::move(reply));
+  };
 }
 
 // Who did what to a site stays in its log, done or refused.

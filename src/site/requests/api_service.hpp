@@ -33,6 +33,7 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
     std::function<void(AuditNote)> audit = [](AuditNote) {};
     std::function<DaemonHealth()> health = [] { return DaemonHealth(); };
     const Backend* backend = nullptr;
+    std::function<void(std::vector<AuditNote>)> audit_all = [](const std::vector<AuditNote>&) {};
   };
   explicit ApiService(Parts parts) : parts_(std::move(parts)) {}
 
@@ -81,6 +82,8 @@ class ApiService final : public ApiHandler, public RunFilesHandler {
   void attach_payload(ActOnJob& call) const;
   bool runs_a_machine_again(const Caller& caller, const ActOnJob& call) const;
   void act_on_machine(const Caller& caller, const ActOnJob& call, std::function<void(ApiReply)> answer) const;
+  std::function<void(ApiReply)> audited(const Caller& caller, const ActOnJobs& call,
+                                        std::function<void(ApiReply)> answer) const;
   static std::function<void(ApiReply)> audited(const Caller& caller, const ActOnSite& call,
                                                std::function<void(ApiReply)> answer);
 };

@@ -57,6 +57,11 @@ std::optional<AuditNote> note_of_act(const Caller& caller, const ActOnJob& call,
   return note;
 }
 
+void add_refusal(const Error& error, AuditNote& note) {
+  note.allowed = false;
+  note.text = note.text.empty() ? error.text : note.text + ": " + error.text;
+}
+
 }  // namespace
 
 std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act, const JobName& job,
@@ -92,11 +97,22 @@ std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, cons
   return AuditNote{.act = act->word, .actor = actor_of(caller), .subject = act->subject, .text = act->text};
 }
 
+std::vector<AuditNote> notes_of_acts(const Caller& caller, ActOnJob each, const ActsDone& acts, const SiteName& self,
+                                     const RunIndex& directory) {
+  std::vector<AuditNote> notes;
+  for (const auto& [job, result] : acts.lines) {
+    each.job = job;
+    auto note = note_of_act(caller, each, self, directory);
+    if (note && !result) add_refusal(result.error(), *note);
+    if (note) notes.push_back(std::move(*note));
+  }
+  return notes;
+}
+
 std::function<void(ApiReply)> noted(AuditNote note, const std::function<void(AuditNote)>& audit,
                                     std::function<void(ApiReply)> answer) {
   return [note = std::move(note), audit, answer = std::move(answer)](ApiReply reply) mutable {
-    note.allowed = reply.ok();
-    if (!reply) note.text = note.text.empty() ? reply.error().text : note.text + ": " + reply.error().text;
+    if (!reply) add_refusal(reply.error(), note);
     audit(std::move(note));
     answer(std::move(reply));
   };

@@ -17,6 +17,9 @@ std::optional<AuditNote> note_of(const Caller& caller, const ApiCall& call, cons
 // Nothing unless an operator acts on another user's job.
 std::optional<AuditNote> note_of_job(const Caller& caller, std::string_view act, const JobName& job,
                                      const RunIndex& directory);
+// The lines that `each` would get if it were called for each job by itself.
+std::vector<AuditNote> notes_of_acts(const Caller& caller, ActOnJob each, const ActsDone& acts, const SiteName& self,
+                                     const RunIndex& directory);
 
 // The same answer, which puts the call into the book with what became of it.
 std::function<void(ApiReply)> noted(AuditNote note, const std::function<void(AuditNote)>& audit,

@@ -107,6 +107,13 @@ class AnyUser:
         job.wait()
         self.assertEqual([len(self.site.jobs(name="bar", **more)) for more in ({}, {"state": "cancelled"})], [0, 1])
 
+    def test_a_list_of_jobs_goes_on_beyond_a_page(self):
+        jobs = [self.site.submit("true", name="paged") for _ in range(5)]
+        newest_first = [job.id for job in reversed(jobs)]
+        with mock.patch("hansa._site.JOBS_PER_PAGE", 2):
+            self.assertEqual([each.id for each in self.site.jobs(name="paged", ended=True)], newest_first)
+            self.assertEqual([each.id for each in self.site.jobs(name="paged", ended=True, limit=3)], newest_first[:3])
+
     def test_the_command_submits_with_the_mounts_that_the_caller_names(self):
         write({"data/a": "7", "project/b": "8"})
         os.chmod(".", 0o755)

@@ -133,6 +133,7 @@ class Runs(State):
 
     def change(self):
         self.call("cancel_job", self.jobs[0])
+        self.call("cancel_jobs", body={"jobs": [self.jobs[0]]}, query="?state=PENDING")
         self.call("release_job", self.jobs[1])
         self.ana.hansa("wait", self.jobs[1])
 

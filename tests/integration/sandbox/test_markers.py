@@ -84,6 +84,9 @@ class Belongings:
                     yield request(method, path.format(job=job, hash=self.hashes[1], port="web"), body)
             yield request("GET", f"/v1/jobs/{job}/stream") | {"websocket": True}
             yield request("POST", "/v1/jobs/actions", {"act": "cancel", "jobs": [job]})
+            for query in ("", f"?name={self.name}"):
+                yield request("POST", "/v1/jobs/cancel" + query, {"jobs": [job]})
+            yield request("GET", f"/v1/jobs?history=all&fields=all&job={job}")
             for query in ("", "?test_only=1"):
                 yield request("POST", "/v1/jobs" + query, HELD | {"dependencies": [{"kind": "afterok", "job": job}]})
         for query in (f"name={self.name}", f"search={self.name[:9]}", f"number={self.array}&arrays=fold"):

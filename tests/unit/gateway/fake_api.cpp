@@ -256,6 +256,7 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
   if (const auto* call = std::get_if<SubmitJobs>(&asked)) return submit(caller, *call);
   if (const auto* call = std::get_if<ListJobs>(&asked)) return list(*call);
   if (const auto* call = std::get_if<ActOnJob>(&asked)) return act(*call);
+  if (const auto* call = std::get_if<ActOnJobs>(&asked)) return act(*call);
   if (const auto* call = std::get_if<ActOnSite>(&asked); call && call->act == SiteAct::forget) {
     if (!call->even_if_alive && call->site.value == "taihu") return refusal("taihu is alive");
     return ApiAnswer(Forgotten{.jobs_given_up = 3, .runs_perhaps_alive = 2, .runs_let_go = 1});
@@ -356,7 +357,8 @@ static bool is_selected(const JobSelector& selector, const JobView& view) {
   const auto is_named = [&](const JobName& name) {
     return name.number == view.id.number && (name.task == JobId::no_task || name.task == view.id.task);
   };
-  return selector.phase != (is_final(view) ? JobPhase::live : JobPhase::ended) && matches(selector, view) &&
+  return selector.source != JobSource::guests &&
+         selector.phase != (is_final(view) ? JobPhase::live : JobPhase::ended) && matches(selector, view) &&
          (selector.jobs.empty() || std::ranges::any_of(selector.jobs, is_named));
 }
 
@@ -365,11 +367,29 @@ ApiReply FakeApi::list(const ListJobs& call) {
   JobList list;
   for (const auto& [id, job] : jobs_) {
     const auto& view = job.view;
-    if (!call.reaches(view.id) || !is_selected(call.selector, view)) continue;
-    ++list.total;
-    if (list.jobs.size() < call.limit) list.jobs.push_back(view);
+    if (call.reaches(view.id) && is_selected(call.selector, view)) list.jobs.push_back(view);
   }
+  list.total = list.jobs.size();
+  if (call.order == JobOrder::newest) std::ranges::reverse(list.jobs);
+  list.jobs.resize(std::min<std::size_t>(list.total, call.limit));
   return ApiAnswer(std::move(list));
+}
+
+ApiReply FakeApi::act(const ActOnJobs& call) {
+  auto names = call.selector.jobs;
+  if (names.empty() || !only_names_jobs(call.selector)) {
+    std::erase_if(names, [&](const JobName& name) { return find(name).ok(); });
+    for (const auto& [id, job] : jobs_) {
+      if (is_selected(call.selector, job.view)) names.push_back({here, job.view.id.number, job.view.id.task});
+    }
+  }
+  ActsDone done;
+  for (const auto& name : names) {
+    const auto answer =
+        act(ActOnJob{.act = call.act, .job = name, .states = call.selector.states, .reason = call.reason});
+    done.lines.push_back({name, answer ? Result<Acknowledged>(Acknowledged{}) : answer.error()});
+  }
+  return ApiAnswer(std::move(done));
 }
 
 ApiReply FakeApi::act(const ActOnJob& call) {

@@ -76,6 +76,7 @@ class FakeApi final : public ApiHandler {
   ApiReply submit(const Caller& caller, const SubmitJobs& call);
   ApiReply list(const ListJobs& call);
   ApiReply act(const ActOnJob& call);
+  ApiReply act(const ActOnJobs& call);
   Result<Job*> find(const JobName& name);
   LogPiece piece_from(std::uint64_t offset) const;
   void later(std::function<void()> work);

@@ -232,6 +232,7 @@ TEST_F(OpenApi, AnswersAreAsDescribed) {
   expect("GET", "/v1/sites/{site}/check", get("/v1/sites/taihu/check"), 200);
   expect("POST", "/v1/jobs/actions", post("/v1/jobs/actions", R"({"act":"hold","jobs":["1043","?"]})"), 200);
   expect("POST", "/v1/jobs/actions", post("/v1/jobs/actions", R"({"act":"burn"})"), 400);
+  expect("POST", "/v1/jobs/cancel", post("/v1/jobs/cancel", R"({"jobs":["1043","9"]})"), 200);
   expect("GET", "/v1/jobs/{job}/source", get("/v1/jobs/1042/source"), 200);
   expect("POST", "/v1/files", post("/v1/files", "pixels"), 201);
   for (const auto* path : {"/v1/me", "/v1/history", "/v1/audit", "/v1/prices", "/v1/reasons", "/"})

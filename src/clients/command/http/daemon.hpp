@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -72,6 +73,8 @@ class Daemon {
   Result<std::string> write(const nlohmann::ordered_json& json) const;
   int socket() const { return fd_; }  // of a WebSocket
   bool has_answered() const { return has_answered_; }
+
+  std::optional<bool> selects_jobs;  // as far as its lists have shown (job_pages.hpp)
 
  private:
   Result<Reply> exchange(const Ask& what, std::string_view body);

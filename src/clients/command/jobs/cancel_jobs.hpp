@@ -1,42 +1,45 @@
-// Finds the jobs that the filters of `hansa cancel` and hansa-scancel select, and cancels them.
+// Cancels the jobs that a selector selects.
 //
-// A job may change its state between the listing and the cancellation, and an array may start tasks. So each
-// cancellation names the states that it applies to, and the daemon checks them when it cancels.
+// The daemon does that in one step. Only where the command must choose, because it asks its user or the daemon is
+// older, does it list the jobs and cancel them one by one. A job may change its state meanwhile, and an array may start
+// tasks. So each such cancellation names the states that it applies to, and the daemon checks them when it cancels.
 #pragma once
 
-#include <functional>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "hansa/types/job_selector.hpp"
 #include "hansa/types/result.hpp"
-#include "src/api/job_options/args.hpp"
 #include "src/clients/command/http/daemon.hpp"
 
 namespace hansa::client {
 
 // The states of a job that has not ended. A cancellation that names them skips an ended job instead of failing.
-inline constexpr const char* live_states = "PENDING,CONFIGURING,RUNNING,COMPLETING,UNKNOWN";
+JobSelector::Words live_states();
 
-struct JobFilter {
-  std::string user, name, pool;                                // empty: any
-  std::string states;                                          // "PENDING,RUNNING"; empty: any
-  std::function<bool(const nlohmann::json& job)> admits = {};  // a further test; null: all jobs pass
-
-  bool empty() const { return user.empty() && name.empty() && pool.empty() && states.empty() && !admits; }
+// Named jobs are written as they were named.
+struct Cancelled {
+  std::vector<std::string> done;
+  std::vector<std::pair<std::string, Error>> failed;
 };
 
-// Reads the last --user, --name and --partition, and every --state.
-Result<JobFilter> job_filter(const Args& args);
+// Selects among this site's own jobs, unless the selector asks for guests or only names jobs. `reason` is an
+// operator's, and is shown to the jobs' users.
+Result<Cancelled> cancel_selected(Daemon& daemon, JobSelector selector, const std::string& reason = "");
 
 struct Cancellation {
   std::string job;
-  std::string states;    // cancel only if the job is in one of these states; empty: in any
-  std::string reason{};  // the operator's reason, which is shown to the job's user
+  JobSelector::Words states;  // cancel only if the job is in one of these states; empty: in any
+  std::string reason{};
 };
 
-// Returns a cancellation for each job or task that matches. It looks only within `job`, unless that is empty.
-Result<std::vector<Cancellation>> matching(Daemon& daemon, const std::string& job, const JobFilter& filter);
+inline constexpr const char* fields_to_cancel = "id,state,host_is_final,array_waiting";
+
+// The cancellations that end the `chosen` jobs and no others, the waiting ones first. `selector` has listed them.
+Result<std::vector<Cancellation>> cancellations_of(Daemon& daemon, nlohmann::json chosen, const JobSelector& selector,
+                                                   bool chose_all);
 
 Status cancel(Daemon& daemon, const Cancellation& what);
 

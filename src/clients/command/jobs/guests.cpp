@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "hansa/types/translation.hpp"
+#include "src/clients/command/jobs/cancel_jobs.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/output.hpp"
@@ -51,33 +52,24 @@ bool lacks_charges(Daemon& daemon, const std::string& origin) {
 
 }  // namespace
 
-// An older daemon ignores only_guests and lists its own jobs too. A guest is recognised by "@origin" in its user.
-Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters) {
-  constexpr std::size_t guests_per_page = 10'000;
-  const auto target = "/v1/jobs?only_guests=1&limit=" + std::to_string(guests_per_page) + filters + "&offset=";
-  auto guests = nlohmann::json::array();
-  for (std::size_t offset = 0;; offset += guests_per_page) {
-    const auto page = read_json(daemon, target + std::to_string(offset));
-    if (!page) return page.error();
-    const auto& jobs = list_of(*page, "jobs");
-    for (const auto& job : jobs) {
-      const auto from = text_of(job, "origin");
-      if ((origin.empty() || from == origin) && text_of(job, "user").ends_with("@" + from)) guests.push_back(job);
-    }
-    if (jobs.size() < guests_per_page) return guests;
-  }
+Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, JobSelector selector) {
+  selector.source = JobSource::guests;
+  if (!origin.empty()) selector.origins = {origin};
+  return list_jobs(daemon, {selector, "id,user,state,resources,origin,host,host_is_final,outputs_home"});
 }
 
-// Waiting guests are cancelled first, or they would start on the units that the running ones free.
-Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how) {
-  for (const bool holds_units : {false, true}) {
-    for (const auto& guest : guests) {
-      if (flag_of(guest, "host_is_final") != holds_units) continue;
-      auto done = cancel(daemon, {text_of(guest, "id"), how.states.empty() ? live_states : how.states, how.reason});
-      if (!done && done.error().kind != ErrorKind::not_found) return done;  // not found: it has moved meanwhile
-    }
-  }
-  return success();
+JobSelector guests_still_here() {
+  return {.source = JobSource::guests, .states = {"PENDING", "CONFIGURING", "RUNNING", "UNKNOWN"}};
+}
+
+Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const std::string& reason) {
+  const auto origins = origins_of(guests);
+  if (origins.empty()) return success();
+  auto selector = guests_still_here();
+  selector.origins.assign(origins.begin(), origins.end());
+  const auto cancelled = cancel_selected(daemon, selector, reason);
+  if (!cancelled) return cancelled.error();
+  return cancelled->failed.empty() ? success() : cancelled->failed.front().second;
 }
 
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests) {

@@ -5,16 +5,20 @@
 #include <set>
 #include <string>
 
+#include "hansa/types/job_selector.hpp"
 #include "hansa/types/result.hpp"
 #include "src/clients/command/http/daemon.hpp"
-#include "src/clients/command/jobs/cancel_jobs.hpp"
 
 namespace hansa::client {
 
-// An empty `origin` means all sites. `filters` are those of filters_of().
-Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, const std::string& filters = "");
+// The guests of `origin` that meet `selector`. An empty `origin` means all sites.
+Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, JobSelector selector = {});
 
-Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const Cancellation& how);
+// Selects the guests that wait or run.
+JobSelector guests_still_here();
+
+// Cancels all guests that are still here of the origins of `guests`.
+Status cancel_guests(Daemon& daemon, const nlohmann::json& guests, const std::string& reason);
 
 // Waits up to a minute until the guests have ended and connected origins have their results. False if any has not.
 bool wait_until_reported(Daemon& daemon, const nlohmann::json& guests);

@@ -1,190 +1,108 @@
 #include "src/clients/command/jobs/job_list.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 
-#include "hansa/types/ids.hpp"
+#include "hansa/types/job_matching.hpp"
 #include "hansa/types/translation.hpp"
+#include "src/api/json/selector_query.hpp"
+#include "src/base/text/split.hpp"
+#include "src/clients/command/jobs/job_numbers.hpp"
+#include "src/clients/command/jobs/job_pages.hpp"
 #include "src/clients/command/jobs/job_states.hpp"
+#include "src/clients/command/jobs/older_job_list.hpp"
 #include "src/clients/command/text/json_read.hpp"
+#include "src/clients/command/text/output.hpp"
 
 namespace hansa::client {
 namespace {
 
-constexpr std::size_t page_size = 10'000;
+// The daemon's controller does nothing else while it makes a page: for this many jobs, a few milliseconds.
+constexpr std::size_t jobs_per_page = 1'000;
 
-// Behind it the next page begins: "1042_" when its tasks follow, "1042_7" for one of them.
-std::string place_of(const nlohmann::json& job) {
-  return text_of(job, "number") + "_" + text_of(job, "task");
+std::string with_fields(const std::string& fields, const char* further) {
+  return fields == "all" ? fields : fields + "," + further;
 }
 
-struct Page {
-  std::size_t limit = page_size;
-  std::string after;
-  bool guests = false;
-};
-
-Result<nlohmann::json> read_page(Daemon& daemon, const std::string& filters, const Page& page) {
-  const auto reply =
-      daemon.ask({.target = "/v1/jobs?limit=" + std::to_string(page.limit) + (page.guests ? "" : "&guests=0") +
-                            (page.after.empty() ? "" : "&after=" + page.after) + filters});
-  if (!reply) return reply.error();
-  const auto answer = parse_answer(reply->body);
-  if (!answer) return answer.error();
-  return list_of(*answer, "jobs");
-}
-
-void add_admitted(const JobQuery& query, const nlohmann::json& page, nlohmann::json& jobs) {
-  for (const auto& job : page) {
-    if (!query.admits || query.admits(job)) jobs.push_back(query.shorten ? query.shorten(job) : job);
-  }
-}
-
-// Behind this site's own jobs: the runs of others here, or in a history what a site that was adopted leaves.
-Status add_guests(Daemon& daemon, const JobQuery& query, const std::string& last_own, nlohmann::json& jobs) {
-  if (!query.guests) return success();
-  const auto guests = read_page(daemon, query.filters, {.after = last_own, .guests = true});
-  if (!guests) return guests.error();
-  add_admitted(query, *guests, jobs);
-  return success();
-}
-
-Result<nlohmann::json> list_latest(Daemon& daemon, const JobQuery& query) {
-  nlohmann::json jobs = nlohmann::json::array();
-  const auto keep_latest = [&] {
-    if (jobs.size() > query.most) jobs.erase(jobs.begin(), jobs.end() - static_cast<std::ptrdiff_t>(query.most));
+// The first page shows whether the daemon selects. If it does not, nothing was passed on yet, and the list begins anew.
+Status for_selected_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
+  std::size_t count = 0;
+  const auto visit_within_limit = [&](nlohmann::json& job) {
+    if (count++ < query.most) visit(job);
   };
-  Page next;
-  while (true) {
-    const auto page = read_page(daemon, query.filters, next);
+  const auto take = [&](nlohmann::json& jobs) {
+    if (daemon.selects_jobs == true) std::for_each(jobs.begin(), jobs.end(), visit_within_limit);
+    return daemon.selects_jobs == true && count < query.most;
+  };
+  const PageWalk walk{query.selector, query.fields, std::min(query.most, jobs_per_page)};
+  auto walked = daemon.selects_jobs == false ? success() : walk_pages(daemon, walk, take);
+  if (!walked || daemon.selects_jobs == true) return walked;
+  if (count > 0) return unreadable_answer();
+  return select_for_older_daemon(daemon, query.selector, visit_within_limit);
+}
+
+// A job that ends meanwhile moves the older ones to later pages, so a page may repeat some.
+Result<nlohmann::json> newest_jobs(Daemon& daemon, const JobQuery& query) {
+  auto jobs = nlohmann::json::array();
+  std::set<std::string> seen;
+  const auto size = std::min(query.most, page_size_max);
+  const auto asked = selector_query(query.selector) + "&order=newest&limit=" + std::to_string(size) + "&offset=";
+  for (std::size_t offset = 0;; offset += size) {
+    auto page = read_job_page(daemon, asked + std::to_string(offset), with_fields(query.fields, "id,epoch"));
     if (!page) return page.error();
-    add_admitted(query, *page, jobs);
-    keep_latest();
-    if (!page->empty()) next.after = place_of(page->back());
-    if (page->size() < page_size) break;
+    for (auto& job : page->jobs) {
+      if (jobs.size() < query.most && seen.insert(text_of(job, "id") + " " + text_of(job, "epoch")).second)
+        jobs.push_back(std::move(job));
+    }
+    if (jobs.size() == query.most || page->jobs.size() < size) return jobs;
   }
-  if (auto added = add_guests(daemon, query, next.after, jobs); !added) return added.error();
-  keep_latest();
+}
+
+Result<nlohmann::json> newest_jobs_of_older_daemon(Daemon& daemon, const JobQuery& query) {
+  std::multimap<std::string, nlohmann::json> by_submission;
+  const auto selected = select_for_older_daemon(daemon, query.selector, [&](nlohmann::json& job) {
+    by_submission.emplace(text_of(job, "submitted"), nullptr)->second.swap(job);
+    if (by_submission.size() > query.most) by_submission.erase(by_submission.begin());
+  });
+  if (!selected) return selected.error();
+  auto jobs = nlohmann::json::array();
+  for (auto each = by_submission.rbegin(); each != by_submission.rend(); ++each)
+    jobs.push_back(std::move(each->second));
   return jobs;
+}
+
+// Only the route of a single job knows the host names of its nodes, and why a name means no job.
+Status complete_named(Daemon& daemon, const std::string& word, const JobQuery& query, nlohmann::json& jobs) {
+  const bool wants_machines = query.fields == "all" || query.fields.find("machines") != std::string::npos;
+  const bool lacks_machines = wants_machines && jobs.size() == 1 && text_of(jobs.front(), "state") == "RUNNING";
+  if (!jobs.empty() && !lacks_machines) return success();
+  const auto job = read_json(daemon, "/v1/jobs/" + escape(word));
+  if (job && lacks_machines) jobs.front()["machines"] = text_of(*job, "machines");
+  return job || job.error().kind == ErrorKind::refused ? success() : job.error();  // refused: it waits in its array
 }
 
 }  // namespace
 
-Status check_filters(const Args& args) {
+Result<JobSelector> selector_of(const Args& args) {
+  JobSelector selector{.source = args.has("guests") ? JobSource::guests : JobSource::any};
   for (const auto& [name, value] : args.given) {
-    const bool is_filter = name == "user" || name == "name" || name == "state" || name == "partition";
-    if (is_filter && value.empty())
-      return usage_error(tr("--{} is empty: give a value, or leave the option out", name));
-  }
-  return success();
-}
-
-Result<std::string> filters_of(const Args& args) {
-  if (auto checked = check_filters(args); !checked) return checked.error();
-  std::string filters;
-  for (const auto& [name, value] : args.given) {
-    if (name == "user" || name == "name") filters += "&" + name + "=" + escape(value);
-    if (name == "guests") filters += "&only_guests=1";
-    if (name != "state") continue;
-    const auto states = full_states(value);
+    if (name != "user" && name != "name" && name != "partition" && name != "state") continue;
+    if (value.empty()) return usage_error(tr("--{} is empty: give a value, or leave the option out", name));
+    if (name == "user") selector.users = {value};
+    if (name == "name") selector.names = {value};
+    if (name == "partition") selector.pools = {value};
+    const auto states = name == "state" ? full_states(value) : std::string();
     if (!states) return states.error();
-    filters += "&state=" + *states;
+    std::ranges::copy(split(*states, ','), std::back_inserter(selector.states));
   }
-  return filters;
+  return selector;
 }
 
-// A number alone is a job of the daemon's site, whose name is not known here: any will do to see whether it is one.
 Status check_jobs(const std::vector<std::string>& words) {
   for (const auto& word : words) {
-    const bool numeric = !word.empty() && word.find_first_not_of("0123456789_") == std::string::npos;
-    if (numeric && parse_job_name("here-" + word)) continue;
-    if (const auto name = parse_job_name(word); !name) return name.error();
+    if (const auto name = gateway::parse_job_word(word); !name) return name.error();
   }
   return success();
-}
-
-Result<nlohmann::json> list_jobs(Daemon& daemon, const JobQuery& query) {
-  if (query.latest) return list_latest(daemon, query);
-  const auto first = std::min(query.most, page_size);
-  auto all = read_page(daemon, query.filters, {.limit = first, .guests = query.guests});
-  if (!all || all->size() < first || query.most <= page_size) return all;
-  nlohmann::json jobs = nlohmann::json::array();
-  Page next;
-  while (jobs.size() < query.most) {
-    const auto page = read_page(daemon, query.filters, next);
-    if (!page) return page.error();
-    for (const auto& job : *page) jobs.push_back(job);
-    if (page->size() < page_size) break;
-    next.after = place_of(jobs.back());
-  }
-  if (auto added = add_guests(daemon, query, jobs.empty() ? "" : place_of(jobs.back()), jobs); !added)
-    return added.error();
-  return jobs;
-}
-
-// A guest that ends meanwhile moves the older ones to later pages, so a page may repeat some.
-Result<nlohmann::json> list_latest_guests(Daemon& daemon, const JobQuery& query) {
-  auto guests = nlohmann::json::array();
-  std::set<std::string> earlier;
-  const Page each{.limit = query.admits ? page_size : std::min(query.most, page_size), .after = {}, .guests = true};
-  for (std::size_t offset = 0; guests.size() < query.most; offset += each.limit) {
-    const auto page = read_page(daemon, query.filters + "&order=newest&offset=" + std::to_string(offset), each);
-    if (!page) return page.error();
-    const auto run_of = [](const nlohmann::json& job) { return text_of(job, "id") + " " + text_of(job, "epoch"); };
-    for (const auto& job : *page) {
-      if (guests.size() < query.most && !earlier.contains(run_of(job)) && (!query.admits || query.admits(job)))
-        guests.push_back(job);
-    }
-    if (page->size() < each.limit) break;
-    for (const auto& job : *page) earlier.insert(run_of(job));
-  }
-  std::reverse(guests.begin(), guests.end());
-  if (query.shorten) std::transform(guests.begin(), guests.end(), guests.begin(), query.shorten);
-  return guests;
-}
-
-// The daemon knows which site a number alone belongs to, and lists by number only its own jobs.
-Result<nlohmann::json> list_named(Daemon& daemon, const std::string& id, const std::string& filters) {
-  const auto reply = daemon.ask({.target = "/v1/jobs/" + escape(id)});
-  if (!reply) return reply.error();
-  const auto job = parse_answer(reply->body);
-  if (!job) return job.error();
-  const auto name = text_of(*job, "id");
-  const auto all = list_jobs(daemon, {.filters = "&number=" + text_of(*job, "number") + filters, .guests = false});
-  if (!all) return all.error();
-  auto jobs = nlohmann::json::array();
-  for (const auto& item : *all) {
-    const auto each = text_of(item, "id");
-    if (each == name || each.starts_with(name + "_")) jobs.push_back(item);
-    if (each == name) jobs.back()["machines"] = text_of(*job, "machines");
-  }
-  return jobs;
-}
-
-Result<nlohmann::json> list_job_or_task(Daemon& daemon, const std::string& id, const std::string& filters) {
-  auto jobs = list_named(daemon, id, filters);
-  const auto mark = id.rfind('_');
-  if (jobs || jobs.error().kind != ErrorKind::refused || mark == std::string::npos) return jobs;
-  auto array = list_named(daemon, id.substr(0, mark), filters);
-  if (!array) return array;
-  if (array->empty() || text_of(array->front(), "array_waiting").empty()) return nlohmann::json::array();
-  array->front()["task"] = std::stoi(id.substr(mark + 1));
-  array->front()["id"] = text_of(array->front(), "id") + id.substr(mark);
-  return nlohmann::json::array({array->front()});
-}
-
-Result<nlohmann::json> list_in_any_state(Daemon& daemon, const std::string& id, const std::string& filters) {
-  std::map<std::pair<double, double>, nlohmann::json> by_number;
-  for (const auto* history : {"", "&history=1"}) {
-    const auto jobs = id.empty() ? list_jobs(daemon, {.filters = filters + history, .guests = false, .latest = true})
-                                 : list_job_or_task(daemon, id, filters + history);
-    if (!jobs) return jobs.error();
-    for (const auto& job : *jobs) by_number[{number_of(job, "number"), number_of(job, "task", INFINITY)}] = job;
-  }
-  auto all = nlohmann::json::array();
-  for (auto& [number, job] : by_number) all.push_back(std::move(job));
-  return all;
 }
 
 Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target) {
@@ -192,27 +110,80 @@ Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target) {
   return reply ? parse_answer(reply->body) : reply.error();
 }
 
-std::string pool_of(const nlohmann::json& job) {
-  const auto where = text_of(job, "where");
-  if (!where.empty()) return where.substr(0, where.find('['));
-  const auto pools = list_of(job.value("request", nlohmann::json::object()), "pools");
-  return pools.empty() || !pools.front().is_string() ? "any" : pools.front().get<std::string>();
+Status for_each_job(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
+  if (query.selector.phase != JobPhase::any) return for_selected_jobs(daemon, query, visit);
+  nlohmann::json array;  // the daemon lists an array before its tasks, so each job waits here for them
+  auto walked = for_selected_jobs(daemon, query, [&](nlohmann::json& job) {
+    const auto id = id_of(job);
+    const bool is_task = id.task != JobId::no_task;
+    if (!array.is_null() && !(is_task && id.number == id_of(array).number)) {
+      visit(array);
+      array = nullptr;
+    }
+    if (is_task) return visit(job);
+    array.swap(job);
+  });
+  if (walked && !array.is_null()) visit(array);
+  return walked;
 }
 
-// Those that wait or run are asked for first: one that ends between the two questions is seen twice, and counts as
-// ended, rather than not at all.
-Result<std::map<int, nlohmann::json>> tasks_of(Daemon& daemon, const nlohmann::json& job) {
+Status for_latest_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
+  if (query.most == SIZE_MAX && query.selector.source != JobSource::guests) return for_each_job(daemon, query, visit);
+  const auto selects = selects_jobs(daemon);
+  if (!selects) return selects.error();
+  auto jobs = *selects ? newest_jobs(daemon, query) : newest_jobs_of_older_daemon(daemon, query);
+  if (!jobs) return jobs.error();
+  std::for_each(jobs->rbegin(), jobs->rend(), visit);
+  return success();
+}
+
+Status for_named_jobs(Daemon& daemon, const std::string& word, JobQuery query, const JobVisitor& visit) {
+  const auto name = gateway::parse_job_word(word);
+  if (!name) return name.error();
+  query.selector.source = JobSource::own;
+  query.selector.jobs = {*name};
+  query.fields = with_fields(query.fields, "state");
+  auto jobs = list_jobs(daemon, query);
+  if (!jobs) return jobs.error();
+  if (auto completed = complete_named(daemon, word, query, *jobs); !completed) return completed;
+  std::for_each(jobs->begin(), jobs->end(), visit);
+  return success();
+}
+
+Result<nlohmann::json> list_jobs(Daemon& daemon, const JobQuery& query) {
+  auto jobs = nlohmann::json::array();
+  const auto walked = for_each_job(daemon, query, [&](nlohmann::json& job) { jobs.push_back(std::move(job)); });
+  if (!walked) return walked.error();
+  return jobs;
+}
+
+Status print_jobs_json(const JobWalk& walk) {
+  constexpr std::string_view opening = R"({"jobs":[)";
+  bool is_first = true;
+  auto walked = walk([&](const nlohmann::json& job) {
+    print(std::exchange(is_first, false) ? opening : ",");
+    print(job.dump());
+  });
+  if (walked) print(std::string(is_first ? opening : "") + "]}\n");
+  return walked;
+}
+
+Result<std::map<int, nlohmann::json>> tasks_of(Daemon& daemon, const nlohmann::json& job, const std::string& fields) {
   std::map<int, nlohmann::json> tasks;
   if (!text_of(job, "task").empty() || !text_of(job, "copy_at").empty()) return tasks;
-  for (const auto* history : {"", "&history=1"}) {
-    const auto jobs = list_jobs(daemon, {.filters = "&number=" + text_of(job, "number") + history, .guests = false});
-    if (!jobs) return jobs.error();
-    for (const auto& task : *jobs) {
-      const auto index = static_cast<int>(number_of(task, "task", -1));
-      if (index >= 0) tasks[index] = task;
-    }
-  }
+  const JobSelector array{.phase = JobPhase::any, .source = JobSource::own, .jobs = {{.number = id_of(job).number}}};
+  const auto walked = for_each_job(daemon, {array, fields}, [&](nlohmann::json& task) {
+    if (const auto index = id_of(task).task; index != JobId::no_task) tasks[index].swap(task);
+  });
+  if (!walked) return walked.error();
   return tasks;
+}
+
+std::string pool_of(const nlohmann::json& job) {
+  if (const auto where = text_of(job, "where"); !where.empty()) return pool_in(where, "");
+  const auto request = job.find("request");
+  const auto pools = request == job.end() ? nlohmann::json() : list_of(*request, "pools");
+  return pool_in("", pools.empty() || !pools.front().is_string() ? "" : pools.front().get<std::string>());
 }
 
 bool has_run(const nlohmann::json& job) {

@@ -7,14 +7,11 @@
 #include "src/files/stream_path.hpp"
 
 namespace hansa::client {
-namespace {
 
 JobId id_of(const nlohmann::json& job) {
   return {.number = static_cast<std::uint64_t>(number_of(job, "number")),
           .task = static_cast<std::int32_t>(number_of(job, "task", -1))};
 }
-
-}  // namespace
 
 std::string first_node(const nlohmann::json& job) {
   const auto where = text_of(job, "where");

@@ -4,7 +4,11 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "hansa/types/ids.hpp"
+
 namespace hansa::client {
+
+JobId id_of(const nlohmann::json& job);  // without its store
 
 std::string slurm_job_id(const nlohmann::json& job);        // "1042"; of a task "10420000007"
 std::string slurm_array_job_id(const nlohmann::json& job);  // "1042", also of what is no array, as in Slurm

@@ -94,7 +94,8 @@ class Ends {
   // Waits for each task of an array, because the array itself counts as ended once its last task has been placed. If
   // there are no tasks, `array` is an ordinary job that ended without running.
   Status wait_for_tasks(const nlohmann::json& array) {
-    const auto tasks = tasks_of(daemon_, array);
+    const auto tasks =
+        tasks_of(daemon_, array, "id,state,reason,outputs_home,outcome.exit_code,outcome.missing,outcome.conflicts");
     if (!tasks) return tasks.error();
     if (tasks->empty()) return add(array);
     if (text_of(array, "state") == "CANCELLED") worst_ = std::max(worst_, 1);

@@ -44,4 +44,11 @@ Outcome alias_sstat(Context&, const Args&);
 Outcome alias_sshare(Context&, const Args&);
 Outcome alias_sprio(Context&, const Args&);
 
+// A header is printed with the first line or at the end, so that a list which fails at once prints nothing.
+inline auto once(std::function<void()> print_header) {
+  return [print_header = std::move(print_header)]() mutable {
+    if (print_header) std::exchange(print_header, nullptr)();
+  };
+}
+
 }  // namespace hansa::client

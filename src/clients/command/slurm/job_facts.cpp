@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "hansa/types/job_matching.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/jobs/job_numbers.hpp"
 #include "src/clients/command/slurm/squeue_columns.hpp"
@@ -89,12 +90,6 @@ std::string stream_of(Job job, const char* field) {
   return name.empty() || name.starts_with('/') ? name : of_submission(job, "folder") + "/" + name;
 }
 
-// Slurm's accounting has neither of the states CONFIGURING and COMPLETING.
-std::string accounted_state(Job job) {
-  const auto state = slurm_state_of(job);
-  return state == "CONFIGURING" ? "PENDING" : state == "COMPLETING" ? "RUNNING" : state;
-}
-
 std::string of_cost(Job job, const char* field) {
   return text_of(object_of(job, "cost"), field);
 }
@@ -137,7 +132,7 @@ constexpr JobFact all_job_facts[] = {
     {"ReqTRES", 10, trackable_resources},
     {"Restarts", 8, [](Job job) { return whole(number_of(object_of(job, "submission"), "restarts")); }},
     {"Start", 19, [](Job job) { return text_of(job, "started").empty() ? "Unknown" : as_squeue<'S'>(job); }},
-    {"State", 10, accounted_state},
+    {"State", 10, [](Job job) { return std::string(accounted_state(slurm_state_of(job))); }},
     {"StdErr", 20, [](Job job) { return stream_of(job, "stderr_path"); }},
     {"StdOut", 20, [](Job job) { return stream_of(job, "stdout_path"); }},
     {"Submit", 19, as_squeue<'V'>},
@@ -261,19 +256,12 @@ std::string node_list_of(const nlohmann::json& job) {
 }
 
 std::string nodes_given(const nlohmann::json& job) {
-  const auto where = text_of(job, "where");
-  const auto bracket = where.find('[');
-  if (bracket == std::string::npos) return {};
-  auto nodes = where.substr(bracket + 1, where.size() - bracket - 2);
-  if (nodes.find_first_not_of("0123456789,-") != std::string::npos) return nodes;
-  const bool is_one = nodes.find_first_of(",-") == std::string::npos;
-  return text_of(job, "host") + "-" + where.substr(0, bracket) + "-" + (is_one ? nodes : "[" + nodes + "]");
+  return nodes_in(text_of(job, "where"), text_of(job, "host"));
 }
 
 std::string slurm_state_of(const nlohmann::json& job) {
-  const auto state = text_of(job, "state");
-  if (text_of(job, "reason_code") == "deadline_missed") return "DEADLINE";
-  return state != "UNKNOWN" ? state : flag_of(job, "host_is_final") ? "RUNNING" : "PENDING";
+  const bool missed_deadline = text_of(job, "reason_code") == "deadline_missed";
+  return std::string(slurm_state(text_of(job, "state"), missed_deadline, flag_of(job, "host_is_final")));
 }
 
 std::string exit_code_and_signal(const nlohmann::json& end) {

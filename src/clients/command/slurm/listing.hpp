@@ -73,14 +73,24 @@ class Listing {
     return format_line(format_, [&](std::size_t field) { return chosen_[field]->value(row); });
   }
 
+  // The names of the columns that read a row, in the format or in `sort`.
+  std::vector<std::string_view> names_read(std::string_view sort) const {
+    auto columns = chosen_;
+    for (const auto& key : split(sort, ',')) columns.push_back(column_of_key(key));
+    std::vector<std::string_view> names;
+    for (const auto* column : columns) {
+      if (column != nullptr && column->of != nullptr) names.push_back(column->name);
+    }
+    return names;
+  }
+
   // Returns the indices of the rows in the order of `sort`, the value of --sort, such as "P,-i".
   std::vector<std::size_t> order(const std::vector<Row>& rows, std::string_view sort) const {
     std::vector<std::size_t> lines(rows.size());
     std::iota(lines.begin(), lines.end(), 0);
     const auto keys = split(sort, ',');
     for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-      const auto word = key->substr(std::min(key->find_first_not_of("+-#"), key->size()));
-      const auto* column = find(columns_, word.size() == 1 ? word[0] : '\0', word);
+      const auto* column = column_of_key(*key);
       if (column == nullptr) continue;
       std::vector<std::string> values;
       values.reserve(rows.size());
@@ -94,6 +104,11 @@ class Listing {
   static constexpr Column<Row> unknown{.letter = 0, .name = {}, .header = "N/A", .of = nullptr, .otherwise = "N/A"};
 
   explicit Listing(Columns columns) : columns_(columns) {}
+
+  const Column<Row>* column_of_key(const std::string& key) const {
+    const auto word = key.substr(std::min(key.find_first_not_of("+-#"), key.size()));
+    return find(columns_, word.size() == 1 ? word[0] : '\0', word);
+  }
 
   void add(FormatField field, const Column<Row>* column) {
     format_.fields.push_back(std::move(field));

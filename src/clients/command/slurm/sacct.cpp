@@ -10,6 +10,7 @@
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/slurm/accounting_table.hpp"
+#include "src/clients/command/slurm/column_fields.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
 #include "src/clients/command/slurm/step_facts.hpp"
@@ -43,48 +44,69 @@ std::string all_given(const Args& args, std::string_view name) {
   return list;
 }
 
-Result<nlohmann::json> accounted_jobs(Daemon& daemon, const Args& args) {
-  auto ids = split(all_given(args, "jobs"), ',');
-  if (!args.has("jobs")) {
-    const bool only_own = !args.has("allusers") && !args.has("user") && ::geteuid() != 0;
-    return list_in_any_state(daemon, "", only_own ? "&user=" + escape(user_name_at(daemon)) : "");
-  }
-  auto all = nlohmann::json::array();
-  for (auto& id : ids) id = id.substr(0, id.find('.'));
-  if (auto named = check_jobs(ids); !named) return named.error();
-  for (std::set<std::string> seen; const auto& id : ids) {
-    if (!seen.insert(id).second) continue;
-    const auto jobs = list_in_any_state(daemon, id);
-    if (!jobs && jobs.error().kind != ErrorKind::not_found) return jobs.error();
-    if (jobs) all.insert(all.end(), jobs->begin(), jobs->end());
-  }
-  return all;
+// An option that is given without items matches no job.
+JobSelector::Words items_given(const Args& args, std::string_view name) {
+  auto items = split(all_given(args, name), ',');
+  if (items.empty() && args.has(name)) items.emplace_back();
+  return items;
 }
 
-Result<std::vector<nlohmann::json>> selected_jobs(Daemon& daemon, const Args& args) {
+JobSelector::Words accounted_users(Daemon& daemon, const Args& args) {
+  if (!args.has("jobs") && !args.has("allusers") && !args.has("user") && ::geteuid() != 0)
+    return {user_name_at(daemon)};
+  JobSelector::Words users;
+  for (const auto& user : split(all_given(args, "user"), ',')) users.push_back(name_of_user(user));
+  return users;
+}
+
+Result<JobSelector> accounting_selector(Daemon& daemon, const Args& args) {
   const auto from = parse_past_time(args.last("starttime").value_or(args.has("jobs") ? "1971-01-01" : "today"));
   const auto until = parse_past_time(args.last("endtime").value_or("now+1day"));
   if (!from || !until) return (from ? until : from).error();
   const auto states = args.has("state") ? full_states(all_given(args, "state")) : std::string();
   if (!states) return states.error();
-  const auto jobs = accounted_jobs(daemon, args);
-  if (!jobs) return jobs.error();
-  std::string users;
-  for (const auto& user : split(all_given(args, "user"), ',')) users += name_of_user(user) + ",";
-  const auto groups = all_given(args, "group");
-  std::vector<nlohmann::json> selected;
-  std::copy_if(jobs->begin(), jobs->end(), std::back_inserter(selected), [&](const nlohmann::json& job) {
-    const auto meets = [&](const std::string& list, const char* fact) {
-      const auto value = list.empty() ? "" : job_fact(fact, job);
-      return list.empty() || (!value.empty() && ("," + list + ",").find("," + value + ",") != std::string::npos);
-    };
-    return parse_utc(text_of(job, "ended")).value_or(INFINITY) >= static_cast<double>(*from) &&
-           parse_utc(text_of(job, "submitted")).value_or(0) < static_cast<double>(*until + 1) &&
-           meets(*states, "State") && meets(users, "User") && (meets(groups, "Group") || meets(groups, "GID")) &&
-           meets(all_given(args, "name"), "JobName") && meets(all_given(args, "partition"), "Partition") &&
-           meets(all_given(args, "accounts"), "Account");
-  });
-  return selected;
+  return JobSelector{.phase = JobPhase::any,
+                     .source = JobSource::own,
+                     .users = accounted_users(daemon, args),
+                     .names = items_given(args, "name"),
+                     .accounted_states = split(*states, ','),
+                     .until = {(std::max<std::int64_t>(*until, 0) + 1) * 1'000},
+                     .ended_from = {std::max<std::int64_t>(*from, 0) * 1'000},
+                     .accounts = items_given(args, "accounts"),
+                     .pools = items_given(args, "partition")};
+}
+
+// Named jobs come in the order of their names. An unknown one is no error, as in Slurm.
+Status for_accounted_jobs(Daemon& daemon, const Args& args, const JobQuery& query, const JobVisitor& visit) {
+  if (!args.has("jobs")) return for_each_job(daemon, query, visit);
+  auto ids = split(all_given(args, "jobs"), ',');
+  for (auto& id : ids) id = id.substr(0, id.find('.'));
+  if (auto named = check_jobs(ids); !named) return named;
+  for (std::set<std::string> seen; const auto& id : ids) {
+    auto walked = seen.insert(id).second ? for_named_jobs(daemon, id, query, visit) : success();
+    if (!walked && walked.error().kind != ErrorKind::not_found) return walked;
+  }
+  return success();
+}
+
+// The daemon can't select by group, which comes from the accounts of this machine.
+bool is_in_groups(const JobSelector::Words& groups, const nlohmann::json& job) {
+  return groups.empty() || std::ranges::any_of(groups, [&](const std::string& group) {
+           return !group.empty() && (group == job_fact("Group", job) || group == job_fact("GID", job));
+         });
+}
+
+// The step "batch" is made from the job's outcome and its first node.
+std::string accounted_fields(const std::vector<AccountingColumn>& columns, const Args& args) {
+  const bool has_steps = !args.has("allocations");
+  std::vector<std::string_view> names;
+  if (has_steps) names = {"State", "NodeList", "Start", "End"};
+  if (args.has("group")) names.emplace_back("Group");
+  for (const auto& column : columns) {
+    if (find_job_fact(column.name)->of != nullptr) names.emplace_back(column.name);
+  }
+  return fields_of_sacct(names, std::string("id,array_waiting,reason,outcome.conflicts") +
+                                    (has_steps ? ",outcome,request.cores_per_node" : ""));
 }
 
 Result<std::vector<AccountingColumn>> sacct_columns(const Args& args, const std::string& usual) {
@@ -140,6 +162,16 @@ std::set<std::string> named_steps(const Args& args, const nlohmann::json& job) {
   return steps;
 }
 
+void print_with_steps(Daemon& daemon, const std::vector<AccountingColumn>& columns, const nlohmann::json& job,
+                      const Args& args) {
+  const auto named = named_steps(args, job);
+  if (named.empty()) print_accounted(columns, job, nullptr, args);
+  if (args.has("allocations")) return;
+  for (const auto& step : accounted_steps(daemon, job)) {
+    if (named.empty() || named.contains(text_of(step, "step"))) print_accounted(columns, job, step, args);
+  }
+}
+
 }  // namespace
 
 Outcome alias_sacct(Context& context, const Args& args) {
@@ -152,19 +184,20 @@ Outcome alias_sacct(Context& context, const Args& args) {
   const auto columns =
       sacct_columns(args, preferred.empty() ? "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode" : preferred);
   if (!columns) return columns.error();
-  const auto jobs = selected_jobs(context.daemon, args);
-  if (!jobs) return jobs.error();
-  print_accounting_header(*columns, args);
+  const auto selector = accounting_selector(context.daemon, args);
+  if (!selector) return selector.error();
+  const auto groups = items_given(args, "group");
+  auto header = once([&] { print_accounting_header(*columns, args); });
   ConflictReport conflicts;
-  for (const auto& job : *jobs) {
-    conflicts.add(job);
-    const auto named = named_steps(args, job);
-    if (named.empty()) print_accounted(*columns, job, nullptr, args);
-    if (args.has("allocations")) continue;
-    for (const auto& step : accounted_steps(context.daemon, job)) {
-      if (named.empty() || named.contains(text_of(step, "step"))) print_accounted(*columns, job, step, args);
-    }
-  }
+  const auto walked = for_accounted_jobs(context.daemon, args, {*selector, accounted_fields(*columns, args)},
+                                         [&](const nlohmann::json& job) {
+                                           if (!is_in_groups(groups, job)) return;
+                                           header();
+                                           conflicts.add(job);
+                                           print_with_steps(context.daemon, *columns, job, args);
+                                         });
+  if (!walked) return walked.error();
+  header();
   // Keep the conflicts out of output for programs, which may read standard output and error as one stream.
   if (!args.has("noheader") && !args.has("parsable") && !args.has("parsable2")) conflicts.say();
   return 0;
@@ -176,10 +209,13 @@ Outcome alias_sstat(Context& context, const Args& given) {
   if (!args.has("jobs")) return usage_error("name a running job with -j");
   const auto columns = sacct_columns(args, "JobID,MaxVMSize,MaxRSS,AveCPU,NTasks");
   if (!columns) return columns.error();
-  const auto jobs = accounted_jobs(context.daemon, args);
-  if (!jobs) return jobs.error();
+  std::vector<nlohmann::json> jobs;
+  const JobQuery query{{.phase = JobPhase::any}, accounted_fields(*columns, args)};
+  const auto walked =
+      for_accounted_jobs(context.daemon, args, query, [&](const nlohmann::json& job) { jobs.push_back(job); });
+  if (!walked) return walked.error();
   print_accounting_header(*columns, args);
-  for (const auto& job : *jobs) {
+  for (const auto& job : jobs) {
     if (text_of(job, "state") == "RUNNING") {
       const auto named = named_steps(args, job);
       for (const auto& step : accounted_steps(context.daemon, job)) {

@@ -8,6 +8,7 @@
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/slurm/accounting_table.hpp"
+#include "src/clients/command/slurm/column_fields.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -15,10 +16,12 @@
 namespace hansa::client {
 
 static Result<std::set<std::string>> named_in_jobs(Daemon& daemon, const std::string& user, const std::string& fact) {
-  const auto jobs = list_in_any_state(daemon, "", "&user=" + escape(user));
-  if (!jobs) return jobs.error();
   std::set<std::string> names{from_environment(("SBATCH_" + fact).c_str())};
-  for (const auto& job : *jobs) names.insert(job_fact(fact, job));
+  const JobQuery query{{.phase = JobPhase::any, .source = JobSource::own, .users = {user}},
+                       fields_of_sacct({find_job_fact(fact)->name})};
+  const auto walked =
+      for_each_job(daemon, query, [&](const nlohmann::json& job) { names.insert(job_fact(fact, job)); });
+  if (!walked) return walked.error();
   if (names.size() > 1) names.erase("");
   return names;
 }

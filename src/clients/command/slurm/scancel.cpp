@@ -5,10 +5,12 @@
 #include "hansa/types/job.hpp"
 #include "src/api/job_options/formats.hpp"
 #include "src/api/job_options/sbatch_values.hpp"
+#include "src/api/json/selector_query.hpp"
 #include "src/clients/command/jobs/cancel_jobs.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/jobs/job_numbers.hpp"
 #include "src/clients/command/shared/local_users.hpp"
+#include "src/clients/command/slurm/column_fields.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
 #include "src/clients/command/slurm/squeue_filter.hpp"
@@ -60,21 +62,19 @@ Result<std::vector<Target>> targets_of(const Args& args) {
 }
 
 // PENDING is all that does not run yet, as in Slurm. A site alone names no jobs, and does not narrow named ones.
-Result<JobFilter> filter_of(Context& context, Args args) {
-  bool chooses = false;
+Result<JobSelector> filter_of(Context& context, const Args& args) {
   for (const std::string option : {"account", "nodelist", "qos", "reservation", "wckey"}) {
     if (args.last(option) == "") return usage_error("--" + option + " is empty: give a value, or leave the option out");
-    chooses = chooses || args.has(option);
   }
-  auto filter = job_filter(args);
+  auto filter = selector_of(args);
   if (!filter) return filter;
-  filter->user = args.has("me") ? user_name_at(context.daemon) : name_of_user(filter->user);
-  if (("," + filter->states + ",").find(",PENDING,") != std::string::npos) filter->states += ",CONFIGURING";
-  if (!args.words.empty()) std::erase_if(args.given, [](const auto& each) { return each.first == "clusters"; });
-  const auto choice = JobChoice::of(context.daemon, args, false);
-  if (!choice) return choice.error();
-  if (chooses || (args.has("clusters") && !filter->empty()))
-    filter->admits = [choice = *choice](const nlohmann::json& job) { return choice.admits(job); };
+  for (auto& user : filter->users) user = name_of_user(user);
+  if (args.has("me")) filter->users = {user_name_at(context.daemon)};
+  if (std::ranges::count(filter->states, "PENDING") > 0) filter->states.emplace_back("CONFIGURING");
+  auto shared = args;
+  if (!args.words.empty()) std::erase_if(shared.given, [](const auto& each) { return each.first == "clusters"; });
+  if (auto read = read_shared_criteria(context.daemon, shared, *filter); !read) return read.error();
+  if (*filter == JobSelector{.sites = filter->sites}) filter->sites.clear();
   return filter;
 }
 
@@ -94,33 +94,57 @@ bool is_confirmed(const nlohmann::json& job, bool ends, const std::string& step)
 class Canceller {
  public:
   // `signal` is 0 where none is named.
-  Canceller(Context& context, const Args& args, int signal) : context_(context), args_(args), signal_(signal) {}
+  Canceller(Context& context, const Args& args, int signal, JobSelector filter)
+      : context_(context), args_(args), signal_(signal), filter_(std::move(filter)) {}
 
-  Status run(const Target& target, const JobFilter& filter) {
-    const bool ends = ends_job(target);
-    if (ends && filter.empty() && !args_.has("interactive"))
-      return cancel_one({.job = target.job, .states = live_states});
-    bool runs = false;
-    auto narrower = filter;
-    if (!ends || args_.has("interactive")) {
-      narrower.admits = [&](const nlohmann::json& job) {
-        if (!ends && slurm_state_of(job) != "RUNNING") return false;
-        runs = true;
-        if (filter.admits && !filter.admits(job)) return false;
-        return !args_.has("interactive") || is_confirmed(job, ends || signal_ == 0, target.step);
-      };
+  // The jobs that end without a question are cancelled together.
+  Status run(const std::vector<Target>& targets) {
+    auto together = filter_;
+    bool has_some = false;
+    for (const auto& target : targets) {
+      if (ends_job(target) && !args_.has("interactive")) {
+        has_some = true;
+        if (!target.job.empty()) together.jobs.push_back(*gateway::parse_job_word(target.job));
+      } else if (auto done = run_singly(target); !done) {
+        return done;
+      }
     }
-    const auto found = matching(context_.daemon, target.job, narrower);
-    if (!found) return target.job.empty() ? Status(found.error()) : note(target.job, found.error());
-    if (!ends && !runs && filter.empty()) return note(target.job, refusal("the job does not run"));
-    for (const auto& each : *found) {
-      if (auto done = ends ? cancel_one(each) : signal_one(each.job, target.step); !done) return done;
-    }
-    return success();
+    if (filter_ == JobSelector{}) together.states = live_states();
+    return has_some ? cancel_together(together) : success();
   }
   bool failed() const { return failed_; }
 
  private:
+  Status cancel_together(const JobSelector& selector) {
+    const auto cancelled = cancel_selected(context_.daemon, selector);
+    if (!cancelled) return cancelled.error();
+    for (const auto& job : cancelled->done) tell(job, success());
+    for (const auto& [job, error] : cancelled->failed) tell(job, error);
+    return success();
+  }
+
+  Status run_singly(const Target& target) {
+    const bool ends = ends_job(target);
+    auto jobs = list_target(target);
+    if (!jobs) return target.job.empty() ? Status(jobs.error()) : note(target.job, jobs.error());
+    auto& chosen = jobs->get_ref<nlohmann::json::array_t&>();
+    if (!ends) std::erase_if(chosen, [](const auto& job) { return slurm_state_of(job) != "RUNNING"; });
+    if (!ends && chosen.empty() && filter_ == JobSelector{}) return note(target.job, refusal("the job does not run"));
+    if (args_.has("interactive"))
+      std::erase_if(chosen, [&](const auto& job) { return !is_confirmed(job, ends || signal_ == 0, target.step); });
+    return ends ? cancel_each(*jobs) : signal_each(*jobs, target.step);
+  }
+
+  Result<nlohmann::json> list_target(const Target& target) const {
+    JobQuery query{filter_, fields_of_squeue({"Name", "Partition", "State"}, fields_to_cancel)};
+    query.selector.source = JobSource::own;
+    if (target.job.empty()) return list_jobs(context_.daemon, query);
+    auto jobs = nlohmann::json::array();
+    const auto listed =
+        for_named_jobs(context_.daemon, target.job, query, [&](const auto& job) { jobs.push_back(job); });
+    return listed ? Result<nlohmann::json>(std::move(jobs)) : listed.error();
+  }
+
   // In Slurm TERM is a signal like others; hansa-scancel has always ended the job for it.
   bool ends_job(const Target& target) const {
     if (!target.step.empty() && target.step != "batch") return false;
@@ -128,11 +152,21 @@ class Canceller {
            (signal_ == SIGTERM && !context_.has_slurms_name && target.step.empty());
   }
 
-  Status cancel_one(const Cancellation& what) {
-    if (args_.has("verbose")) complain("Terminating job " + what.job);
-    const auto done = cancel(context_.daemon, what);
-    if (done || (done.error().kind == ErrorKind::not_found && passes_over_unknown_jobs())) return success();
-    return note(what.job, done.error());
+  Status cancel_each(const nlohmann::json& jobs) {
+    const auto found = cancellations_of(context_.daemon, jobs, filter_, false);
+    if (!found) return found.error();
+    for (const auto& each : *found) {
+      auto done = cancel(context_.daemon, each);
+      if (!done && done.error().kind == ErrorKind::unreachable) return done;
+      tell(each.job, done);
+    }
+    return success();
+  }
+
+  void tell(const std::string& job, const Status& cancelled) {
+    if (args_.has("verbose")) complain("Terminating job " + job);
+    if (cancelled || (cancelled.error().kind == ErrorKind::not_found && passes_over_unknown_jobs())) return;
+    (void)note(job, cancelled.error());
   }
 
   // As Slurm does, which has forgotten most jobs that have ended. Where others' jobs are hidden, it may be one of
@@ -141,6 +175,13 @@ class Canceller {
     if (!context_.has_slurms_name) return false;
     const auto me = read_json(context_.daemon, "/v1/me");
     return me && text_of(*me, "sees") == "all";
+  }
+
+  Status signal_each(const nlohmann::json& jobs, const std::string& step) {
+    for (const auto& job : jobs) {
+      if (auto done = signal_one(text_of(job, "id"), step); !done) return done;
+    }
+    return success();
   }
 
   Status signal_one(const std::string& job, const std::string& step) {
@@ -163,6 +204,7 @@ class Canceller {
   Context& context_;
   const Args& args_;
   int signal_;
+  JobSelector filter_;
   bool failed_ = false;
 };
 
@@ -176,13 +218,11 @@ Outcome alias_scancel(Context& context, const Args& args) {
   if (!targets) return targets.error();
   const auto filter = filter_of(context, args);
   if (!filter) return filter.error();
-  if (targets->empty() && (filter->empty() || !args.words.empty()))
+  if (targets->empty() && (*filter == JobSelector{} || !args.words.empty()))
     return usage_error("No job identification provided");
   if (targets->empty()) targets->emplace_back();
-  Canceller canceller(context, args, signal ? signal_number(*signal) : 0);
-  for (const auto& target : *targets) {
-    if (auto done = canceller.run(target, *filter); !done) return done.error();
-  }
+  Canceller canceller(context, args, signal ? signal_number(*signal) : 0, *filter);
+  if (auto done = canceller.run(*targets); !done) return done.error();
   return canceller.failed() ? 1 : 0;
 }
 

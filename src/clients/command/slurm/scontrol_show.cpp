@@ -75,10 +75,15 @@ Record job_record(const nlohmann::json& job) {
 }
 
 Outcome show_job_records(Daemon& daemon, const std::string& id, bool one_line) {
-  const auto jobs = id.empty() ? list_jobs(daemon, {.guests = false}) : list_in_any_state(daemon, id);
-  if (!jobs) return invalid_job(jobs.error());
-  if (jobs->empty()) print("No jobs in the system\n");
-  for (const auto& job : *jobs) print_record(job_record(job), one_line);
+  bool has_jobs = false;
+  const auto show = [&](const nlohmann::json& job) {
+    has_jobs = true;
+    print_record(job_record(job), one_line);
+  };
+  const auto shown = id.empty() ? for_each_job(daemon, {{.source = JobSource::own}}, show)
+                                : for_named_jobs(daemon, id, {{.phase = JobPhase::any}}, show);
+  if (!shown) return invalid_job(shown.error());
+  if (!has_jobs) print("No jobs in the system\n");
   return 0;
 }
 

@@ -1,12 +1,16 @@
 #include <algorithm>
 #include <ctime>
+#include <deque>
 #include <set>
 
 #include "hansa/types/job.hpp"
 #include "src/api/job_options/formats.hpp"
+#include "src/clients/command/jobs/cancel_jobs.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/jobs/job_numbers.hpp"
 #include "src/clients/command/jobs/job_states.hpp"
 #include "src/clients/command/shared/local_users.hpp"
+#include "src/clients/command/slurm/column_fields.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
 #include "src/clients/command/slurm/squeue_columns.hpp"
@@ -19,40 +23,26 @@ namespace hansa::client {
 namespace {
 
 struct Wanted {
-  std::set<std::string> users, names, pools, states, steps;
+  JobSelector selector{.source = JobSource::own};
   std::vector<std::string> jobs;
-  std::string not_user;
-  JobChoice choice;
+  std::set<std::string> steps;
   bool ended_too = false;
-  bool follows_jobs = false;  // a tool looks for its jobs in the partition that it named, wherever they run
   bool forgets_jobs = false;  // a tool polls its job until squeue fails
-
-  bool admits(const nlohmann::json& job) const {
-    const auto in = [](const std::set<std::string>& set, const std::string& value) {
-      return set.empty() || set.contains(value);
-    };
-    const auto asked = list_of(object_of(job, "request"), "pools");
-    const bool asked_for_pool =
-        follows_jobs && std::any_of(asked.begin(), asked.end(), [&](const auto& pool) { return in(pools, pool); });
-    const auto user = text_of(job, "user");
-    return in(users, user) && (not_user.empty() || user != not_user) && in(names, text_of(job, "name")) &&
-           (asked_for_pool || in(pools, pool_of(job))) && in(states, text_of(job, "state")) && choice.admits(job);
-  }
 };
 
 Status read_states(const Args& args, Wanted& wanted) {
   if (args.has("steps")) return success();
-  if (args.has("start") && !args.has("states")) wanted.states = {"PENDING"};
+  auto& states = wanted.selector.states;
+  if (args.has("start") && !args.has("states")) states = {"PENDING"};
   bool is_any = false;
   for (const auto& word : listed(args, "states")) {
     const auto state = full_state(word);
     is_any = is_any || in_capitals(word) == "ALL";
     if (state.empty() && in_capitals(word) != "ALL") return no_state(in_capitals(word));
-    wanted.states.emplace(state);
-    constexpr std::string_view live[] = {"PENDING", "CONFIGURING", "RUNNING", "COMPLETING", "UNKNOWN"};
-    wanted.ended_too = wanted.ended_too || std::find(std::begin(live), std::end(live), state) == std::end(live);
+    states.emplace_back(state);
+    wanted.ended_too = wanted.ended_too || std::ranges::count(live_states(), state) == 0;
   }
-  if (is_any) wanted.states.clear();
+  if (is_any) states.clear();
   return success();
 }
 
@@ -61,7 +51,8 @@ Status read_jobs(const Args& args, Wanted& wanted) {
     wanted.jobs = split(*list, ',');
     if (wanted.jobs.empty()) wanted.jobs.emplace_back();
   }
-  if (args.last("steps").value_or(no_value) != no_value) wanted.steps = listed(args, "steps");
+  if (args.last("steps").value_or(no_value) != no_value)
+    std::ranges::copy(listed(args, "steps"), std::inserter(wanted.steps, wanted.steps.end()));
   if (wanted.jobs.empty()) {
     for (const auto& step : wanted.steps) wanted.jobs.push_back(step.substr(0, step.find('.')));
   }
@@ -69,16 +60,15 @@ Status read_jobs(const Args& args, Wanted& wanted) {
 }
 
 Result<Wanted> wanted_of(Context& context, const Args& args) {
-  auto choice = JobChoice::of(context.daemon, args, context.has_slurms_name);
-  if (!choice) return choice.error();
   Wanted wanted;
-  wanted.choice = std::move(*choice);
-  wanted.follows_jobs = wanted.forgets_jobs = context.has_slurms_name;
-  for (const auto& user : listed(args, "user")) wanted.users.insert(name_of_user(user));
-  if (args.has("me")) wanted.users = {user_name_at(context.daemon)};
-  if (args.has("notme")) wanted.not_user = user_name_at(context.daemon);
-  wanted.names = listed(args, "name");
-  wanted.pools = listed(args, "partition");
+  auto& selector = wanted.selector;
+  if (auto read = read_shared_criteria(context.daemon, args, selector); !read) return read.error();
+  // A tool looks for its jobs at the site and in the partition that it named, wherever they run.
+  selector.as_submitted = wanted.forgets_jobs = context.has_slurms_name;
+  selector.users = args.has("me") ? JobSelector::Words{user_name_at(context.daemon)} : listed_users(args, "user");
+  if (args.has("notme")) selector.other_than_users = {user_name_at(context.daemon)};
+  selector.names = listed(args, "name");
+  selector.pools = listed(args, "partition");
   if (auto read = read_jobs(args, wanted); !read) return read.error();
   if (auto read = read_states(args, wanted); !read) return read.error();
   return wanted;
@@ -94,42 +84,39 @@ Status check_remembered(Daemon& daemon, const std::string& id) {
   return not_found("job " + id + " ended more than five minutes ago; sacct lists it");
 }
 
-Status add_job(Daemon& daemon, const std::string& id, const Wanted& wanted, std::vector<nlohmann::json>& jobs) {
-  const auto live = list_job_or_task(daemon, id, "");
-  if (!live) return live.error();
-  jobs.insert(jobs.end(), live->begin(), live->end());
-  if (live->empty() && wanted.forgets_jobs) {
-    if (auto remembered = check_remembered(daemon, id); !remembered) return remembered;
-  }
-  if (!wanted.ended_too) return success();
-  const auto ended = list_job_or_task(daemon, id, "&history=1");
-  if (!ended) return ended.error();
-  jobs.insert(jobs.end(), ended->begin(), ended->end());
-  return success();
+Status for_jobs_of(Daemon& daemon, const std::string& id, const Wanted& wanted, JobQuery query,
+                   const JobVisitor& visit) {
+  const auto walk = [&](const JobVisitor& each) {
+    return id.empty() ? for_each_job(daemon, query, each) : for_named_jobs(daemon, id, query, each);
+  };
+  bool lives = false;
+  auto walked = walk([&](nlohmann::json& job) {
+    lives = true;
+    visit(job);
+  });
+  if (walked && !id.empty() && !lives && wanted.forgets_jobs) walked = check_remembered(daemon, id);
+  query.selector.phase = JobPhase::ended;
+  return walked && wanted.ended_too ? walk(visit) : walked;
 }
 
 // Each once, however often it is named.
-Result<std::vector<nlohmann::json>> find_jobs(Daemon& daemon, const Wanted& wanted) {
-  std::vector<nlohmann::json> jobs;
+Status find_jobs(Daemon& daemon, const Wanted& wanted, const std::string& fields, const JobVisitor& visit) {
+  if (wanted.jobs.empty()) return for_jobs_of(daemon, "", wanted, {wanted.selector, fields}, visit);
+  std::set<JobId> seen;
   for (const auto& id : wanted.jobs) {
-    auto added = add_job(daemon, id, wanted, jobs);
-    const bool is_unknown = !added && added.error().kind == ErrorKind::not_found;
+    auto walked = for_jobs_of(daemon, id, wanted, {wanted.selector, fields}, [&](nlohmann::json& job) {
+      if (seen.insert(id_of(job)).second) visit(job);
+    });
+    const bool is_unknown = !walked && walked.error().kind == ErrorKind::not_found;
     if (is_unknown && wanted.jobs.size() == 1 && wanted.steps.empty())
-      return invalid_job(added.error());  // of several, squeue shows the others
-    if (!added && !is_unknown) return added.error();
+      return invalid_job(walked.error());  // of several, squeue shows the others
+    if (!walked && !is_unknown) return walked;
   }
-  const auto user = wanted.users.size() == 1 ? "&user=" + escape(*wanted.users.begin()) : std::string();
-  for (const auto* history : {"", "&history=1"}) {
-    if (!wanted.jobs.empty() || (*history != '\0' && !wanted.ended_too)) continue;
-    const auto list = list_jobs(daemon, {.filters = user + history, .guests = false});
-    if (!list) return list.error();
-    jobs.insert(jobs.end(), list->begin(), list->end());
-  }
-  std::set<std::string> seen;
-  std::erase_if(jobs, [&](const auto& job) {
-    return !wanted.admits(job) || (wanted.jobs.size() > 1 && !seen.insert(text_of(job, "id")).second);
-  });
-  return jobs;
+  return success();
+}
+
+JobRow row_of_job(const Context& context, const Args& args, const nlohmann::json& job) {
+  return {.job = &job, .is_strict = context.has_slurms_name, .converts = !args.has("noconvert")};
 }
 
 Result<LineFormat> format_of(const Args& args) {
@@ -154,21 +141,39 @@ void print_job(const Listing<JobRow>& listing, const Args& args, JobRow row) {
   }
 }
 
-Status print_jobs(const Context& context, const Args& args, const std::vector<JobRow>& rows) {
+// Lines that need no sorting are printed as their jobs arrive.
+Status print_jobs(Context& context, const Args& args, const Wanted& wanted) {
   const auto listing = Listing<JobRow>::of(job_columns(), format_of(args));
   if (!listing) return listing.error();
-  print_head(context, args, listing->header());
-  const auto* usual = !context.has_slurms_name ? "" : args.has("start") ? "S" : "P,t";
-  for (const auto line : listing->order(rows, args.last("sort").value_or(usual))) print_job(*listing, args, rows[line]);
+  const auto sort = args.last("sort").value_or(!context.has_slurms_name ? "" : args.has("start") ? "S" : "P,t");
+  const auto fields = fields_of_squeue(listing->names_read(sort), args.has("array") ? "array_waiting" : "");
+  auto head = once([&] { print_head(context, args, listing->header()); });
+  std::deque<nlohmann::json> jobs;
+  std::vector<JobRow> rows;
+  auto found = find_jobs(context.daemon, wanted, fields, [&](nlohmann::json& job) {
+    if (!sort.empty()) return rows.push_back(row_of_job(context, args, jobs.emplace_back(std::move(job))));
+    head();
+    print_job(*listing, args, row_of_job(context, args, job));
+  });
+  if (!found) return found;
+  head();
+  for (const auto line : listing->order(rows, sort)) print_job(*listing, args, rows[line]);
   return success();
 }
 
-Status print_steps(Context& context, const Args& args, const Wanted& wanted, const std::vector<JobRow>& jobs) {
+Status print_steps(Context& context, const Args& args, const Wanted& wanted) {
   const auto listing = Listing<StepRow>::of(step_columns(), format_of(args));
   if (!listing) return listing.error();
+  auto running = wanted;
+  running.selector.accounted_states = {"RUNNING"};
+  std::vector<nlohmann::json> jobs;
+  const auto fields =
+      fields_of_squeue({"JobID", "UserName", "Partition", "State", "BatchHost", "MinCpus"}, "id,origin,started");
+  auto found = find_jobs(context.daemon, running, fields, [&](nlohmann::json& job) { jobs.push_back(std::move(job)); });
+  if (!found) return found;
   std::vector<StepRow> rows;
   for (const auto& job : jobs) {
-    const auto steps = steps_of(context.daemon, job, wanted.steps);
+    const auto steps = steps_of(context.daemon, row_of_job(context, args, job), wanted.steps);
     if (!steps) return steps.error();
     rows.insert(rows.end(), steps->begin(), steps->end());
   }
@@ -178,14 +183,9 @@ Status print_steps(Context& context, const Args& args, const Wanted& wanted, con
 }
 
 Status print_queue(Context& context, const Args& args, const Wanted& wanted) {
-  const auto jobs = find_jobs(context.daemon, wanted);
-  if (!jobs) return jobs.error();
-  if (args.has("json")) return print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n"), success();
-  std::vector<JobRow> rows;
-  rows.reserve(jobs->size());
-  for (const auto& job : *jobs)
-    rows.push_back({.job = &job, .is_strict = context.has_slurms_name, .converts = !args.has("noconvert")});
-  return args.has("steps") ? print_steps(context, args, wanted, rows) : print_jobs(context, args, rows);
+  if (args.has("json"))
+    return print_jobs_json([&](const JobVisitor& visit) { return find_jobs(context.daemon, wanted, "all", visit); });
+  return args.has("steps") ? print_steps(context, args, wanted) : print_jobs(context, args, wanted);
 }
 
 }  // namespace

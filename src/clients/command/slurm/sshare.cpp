@@ -11,9 +11,11 @@
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/slurm/accounting_table.hpp"
+#include "src/clients/command/slurm/column_fields.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/format.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
+#include "src/clients/command/slurm/squeue_filter.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/output.hpp"
 #include "src/clients/command/text/text_width.hpp"
@@ -147,7 +149,12 @@ PriorityLine priority_line(const nlohmann::json& job, double factor) {
 Result<std::vector<PriorityLine>> priority_lines(Context& context, const Args& args) {
   const auto shares = read_shares(context);
   if (!shares) return shares.error();
-  const auto jobs = list_jobs(context.daemon, {.filters = "&state=PENDING"});
+  const JobSelector waiting{.users = listed_users(args, "user"),
+                            .states = {"PENDING"},
+                            .hosts = listed(args, "clusters"),
+                            .pools = listed(args, "partition")};
+  const auto fields = fields_of_sacct({"JobID", "Partition", "User", "Account"}, "id,origin,host,queue_code");
+  const auto jobs = list_jobs(context.daemon, {waiting, fields});
   if (!jobs) return jobs.error();
   ShareFactors factors;
   for (const auto& each : list_of(*shares, "shares"))
@@ -155,9 +162,7 @@ Result<std::vector<PriorityLine>> priority_lines(Context& context, const Args& a
   std::vector<PriorityLine> lines;
   for (const auto& job : *jobs) {
     auto line = priority_line(job, factor_of(job, factors));
-    if (is_selected_by(args, "jobs", {line['i'], text_of(job, "id"), text_of(job, "number")}) &&
-        is_selected_user(args, "user", line['u']) && is_selected_by(args, "partition", {line['r']}) &&
-        is_selected_by(args, "clusters", {line['c']}))
+    if (is_selected_by(args, "jobs", {line['i'], text_of(job, "id"), text_of(job, "number")}))
       lines.push_back(std::move(line));
   }
   if (lines.empty() && args.has("jobs")) return refusal("Unable to find jobs matching user/id(s) specified");

@@ -44,11 +44,14 @@ inline nlohmann::json list_of(const nlohmann::json& object, const char* field) {
   return found != object.end() && found->is_array() ? *found : nlohmann::json::array();
 }
 
-inline Result<nlohmann::json> parse_answer(const std::string& body) {
+inline Error unreadable_answer() {
+  return internal_error(
+      tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
+}
+
+inline Result<nlohmann::json> parse_answer(std::string_view body) {
   auto json = nlohmann::json::parse(body, nullptr, false);
-  if (!json.is_object())
-    return internal_error(
-        tr("the daemon's answer can't be read: check with hansa version that hansa and hansad have the same version"));
+  if (!json.is_object()) return unreadable_answer();
   translate_reasons(json);
   return json;
 }

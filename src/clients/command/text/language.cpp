@@ -55,6 +55,7 @@ constexpr Translation chinese[] = {
     N_("distance"),
     N_("tie"),
     N_("reputation"),
+    N_("packing"),
     N_("member"),
     N_("expired"),
     N_("left"),
@@ -179,6 +180,10 @@ void set_language(Language language) {
   spoken = language;
   use_language(language);
   use_catalogue(language == Language::zh ? std::span<const Translation>(chinese) : std::span<const Translation>());
+}
+
+bool speaks_chinese() {
+  return spoken == Language::zh;
 }
 
 std::string retold(std::string_view english) {

@@ -12,6 +12,7 @@ namespace hansa::client {
 Language language_of_terminal();
 // Sets the language of this process, which is English until then.
 void set_language(Language language);
+bool speaks_chinese();
 
 // Translates text that the daemon sends only in English. Sentences that chinese.po lacks stay as they are.
 std::string retold(std::string_view english);

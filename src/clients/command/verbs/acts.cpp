@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "hansa/types/translation.hpp"
+#include "src/api/json/selector_query.hpp"
 #include "src/clients/command/jobs/cancel_jobs.hpp"
 #include "src/clients/command/jobs/guests.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
@@ -28,8 +29,10 @@ Status release_one(Daemon& daemon, const std::string& job, nlohmann::json& done)
 }
 
 // Each job is tried; the last error decides the exit code, and the others are said as well.
-template <class Job, class Act>
-Outcome on_each(Context& context, const std::vector<Job>& jobs, Act act_on_one) {
+template <class Act>
+Outcome on_all(Context& context, const std::vector<std::string>& jobs, const char* act, Act act_on_one) {
+  if (jobs.empty()) return usage_error(tr("name the jobs, as in hansa {} wujiang-1042", act));
+  if (auto named = check_jobs(jobs); !named) return named.error();
   std::optional<Error> failed;
   for (const auto& job : jobs) {
     const auto done = act_on_one(context.daemon, job);
@@ -40,13 +43,6 @@ Outcome on_each(Context& context, const std::vector<Job>& jobs, Act act_on_one) 
   }
   if (failed) return *failed;
   return 0;
-}
-
-template <class Act>
-Outcome on_all(Context& context, const std::vector<std::string>& jobs, const char* act, Act act_on_one) {
-  if (jobs.empty()) return usage_error(tr("name the jobs, as in hansa {} wujiang-1042", act));
-  if (auto named = check_jobs(jobs); !named) return named.error();
-  return on_each(context, jobs, act_on_one);
 }
 
 Outcome act_on_all(Context& context, const std::vector<std::string>& jobs, const char* act) {
@@ -76,7 +72,7 @@ Status discard_job_or_array(Daemon& daemon, const std::string& name) {
   const auto job = parse_answer(reply->body);
   if (!job) return job.error();
   if (has_run(*job)) return discard_results(daemon, name);
-  const auto tasks = tasks_of(daemon, *job);
+  const auto tasks = tasks_of(daemon, *job, "id,outputs_home");
   if (!tasks) return tasks.error();
   if (tasks->empty()) return discard_results(daemon, name);
   for (const auto& [number, task] : *tasks) {
@@ -123,66 +119,53 @@ Outcome tell_site(Context& context, const std::string& site, const std::string& 
   return 0;
 }
 
-Outcome cancel_matching_guests(Daemon& daemon, const Args& args, const Cancellation& how,
-                               std::vector<std::string>& cancelled) {
-  const auto filters = filters_of(args);
-  if (!filters) return filters.error();
-  const auto guests = list_guests(daemon, "", *filters);
-  if (!guests) return guests.error();
-  if (guests->empty()) return refusal(tr("no pending or running job matches"));
-  const auto done = cancel_guests(daemon, *guests, how);
-  if (!done) return done.error();
-  for (const auto& guest : *guests) cancelled.push_back(text_of(guest, "id"));
-  warn_of_absent(daemon, origins_of(*guests));
-  return 0;
+Result<JobSelector> selector_to_cancel(const Args& args) {
+  auto selector = selector_of(args);
+  if (!selector) return selector;
+  const bool has_filters = *selector != JobSelector{};
+  if (has_filters && !args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
+  if (!has_filters && args.words.empty())
+    return usage_error(tr("name the jobs, as in hansa {} wujiang-1042", "cancel"));
+  for (const auto& word : args.words) {
+    const auto name = gateway::parse_job_word(word);
+    if (!name) return name.error();
+    selector->jobs.push_back(*name);
+  }
+  return selector;
 }
 
-Outcome cancel_named(Context& context, const std::vector<std::string>& jobs, const std::string& reason,
-                     std::vector<std::string>& cancelled) {
-  std::set<std::string> origins;
-  auto outcome = on_all(context, jobs, "cancel", [&](Daemon& daemon, const std::string& job) {
-    auto done = cancel(daemon, {job, "", reason});
-    if (done) cancelled.push_back(job);
-    if (const auto dash = job.rfind('-'); done && dash != std::string::npos) origins.insert(job.substr(0, dash));
-    return done;
-  });
-  warn_of_absent(context.daemon, origins);
-  return outcome;
-}
-
-Error nothing_matches(Daemon& daemon, const Args& args) {
-  const auto filters = filters_of(args);
-  if (!filters) return filters.error();
-  const auto guests = list_guests(daemon, "", *filters);
+Error nothing_matches(Daemon& daemon, const JobSelector& selector) {
+  const auto guests = list_guests(daemon, "", selector);
   if (!guests || guests->empty()) return refusal(tr("no pending or running job matches"));
   return refusal(tr("no pending or running job matches, except guests: an operator cancels those with --guests"));
 }
 
-Outcome cancel_matching(Context& context, const Args& args, const std::string& reason,
-                        std::vector<std::string>& cancelled) {
-  if (!args.words.empty()) return usage_error(tr("give either ids of jobs or filters, not both"));
-  const auto filter = job_filter(args);
-  if (!filter) return filter.error();
-  if (args.has("guests"))
-    return cancel_matching_guests(context.daemon, args, {.states = filter->states, .reason = reason}, cancelled);
-  const auto found = matching(context.daemon, "", *filter);
-  if (!found) return found.error();
-  if (found->empty()) return nothing_matches(context.daemon, args);
-  return on_each(context, *found, [&](Daemon& daemon, const Cancellation& each) {
-    auto done = cancel(daemon, {each.job, each.states, reason});
-    if (done) cancelled.push_back(each.job);
-    return done;
-  });
+std::set<std::string> origins_in(const std::vector<std::string>& jobs) {
+  std::set<std::string> origins;
+  for (const auto& job : jobs) {
+    if (const auto dash = job.rfind('-'); dash != std::string::npos) origins.insert(job.substr(0, dash));
+  }
+  return origins;
+}
+
+// The last error decides the exit code, and the others are said as well.
+Outcome cancel_as_asked(Daemon& daemon, const Args& args, std::vector<std::string>& done) {
+  const auto selector = selector_to_cancel(args);
+  auto cancelled = selector ? cancel_selected(daemon, *selector, args.last("reason").value_or("")) : selector.error();
+  if (!cancelled) return cancelled.error();
+  done = std::move(cancelled->done);
+  const auto& failed = cancelled->failed;
+  if (done.empty() && failed.empty()) return nothing_matches(daemon, *selector);
+  for (std::size_t i = 0; i + 1 < failed.size(); ++i) complain(failed[i].second.text);
+  warn_of_absent(daemon, origins_in(done));
+  return failed.empty() ? Outcome(0) : failed.back().second;
 }
 
 }  // namespace
 
 Outcome run_cancel(Context& context, const Args& args) {
-  const auto is_filter = [](const auto& option) { return option.first != "reason" && option.first != "json"; };
-  const auto reason = args.last("reason").value_or("");
   std::vector<std::string> cancelled;
-  auto outcome = std::ranges::any_of(args.given, is_filter) ? cancel_matching(context, args, reason, cancelled)
-                                                            : cancel_named(context, args.words, reason, cancelled);
+  auto outcome = cancel_as_asked(context.daemon, args, cancelled);
   if (args.has("json")) print(nlohmann::json{{"cancelled", cancelled}}.dump() + "\n");
   return outcome;
 }

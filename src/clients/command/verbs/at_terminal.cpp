@@ -4,7 +4,6 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/api/job_options/formats.hpp"
-#include "src/clients/command/jobs/cancel_jobs.hpp"
 #include "src/clients/command/jobs/guests.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/shared/actions.hpp"
@@ -22,12 +21,10 @@ std::string ask_about_discard(Daemon&, const Args& args) {
 
 // Jobs that are named one by one are cancelled without a question. A filter may match far more than its user expects.
 std::string ask_about_cancel(Daemon& daemon, const Args& args) {
-  const auto filter = job_filter(args);
-  if (!args.words.empty() || !filter || (filter->empty() && !args.has("guests"))) return {};
-  const auto filters = filters_of(args);
-  const auto jobs = !filters             ? filters.error()
-                    : args.has("guests") ? list_guests(daemon, "", *filters)
-                                         : list_jobs(daemon, {.filters = *filters, .guests = false});
+  auto selector = selector_of(args);
+  if (!args.words.empty() || !selector || *selector == JobSelector{}) return {};
+  if (selector->source == JobSource::any) selector->source = JobSource::own;
+  const auto jobs = list_jobs(daemon, {*selector, "id"});
   if (!jobs) return tr("This cancels all jobs that match.");
   if (jobs->empty()) return {};
   return jobs->size() == 1 ? tr("This cancels {}, the only job that matches.", text_of(jobs->front(), "id"))

@@ -11,8 +11,6 @@
 namespace hansa::client {
 namespace {
 
-constexpr const char* still_here = "&state=PENDING,CONFIGURING,RUNNING,UNKNOWN";
-
 void name_cancelled(const nlohmann::json& guests) {
   print(tr("guests cancelled: {}", std::to_string(guests.size())) + "\n" + guests_text(guests));
 }
@@ -22,7 +20,7 @@ void complain_of_unreported() {
 }
 
 Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& guests) {
-  auto done = cancel_guests(daemon, guests, {.reason = args.last("reason").value_or("")});
+  auto done = cancel_guests(daemon, guests, args.last("reason").value_or(""));
   if (done) name_cancelled(guests);
   return done;
 }
@@ -30,7 +28,7 @@ Status cancel_and_name(Daemon& daemon, const Args& args, const nlohmann::json& g
 // Returns no guests if the daemon does not answer. The caller's next request then fails with the cause.
 nlohmann::json running_guests(Daemon& daemon) {
   auto running = nlohmann::json::array();
-  const auto guests = list_guests(daemon, "", still_here);
+  const auto guests = list_guests(daemon, "", guests_still_here());
   if (!guests) return running;
   for (const auto& guest : *guests) {
     if (flag_of(guest, "host_is_final")) running.push_back(guest);
@@ -45,7 +43,7 @@ bool is_in_federation(Daemon& daemon) {
 
 // Adds the guests that were cancelled while their origin was disconnected, and whose end it has not yet learnt.
 void add_unreported(Daemon& daemon, const std::string& origin, nlohmann::json& guests) {
-  const auto cancelled = list_guests(daemon, origin, "&history=1&state=CANCELLED");
+  const auto cancelled = list_guests(daemon, origin, {.phase = JobPhase::ended, .states = {"CANCELLED"}});
   if (!cancelled) return;
   for (const auto& guest : *cancelled) {
     if (!flag_of(guest, "outputs_home")) guests.push_back(guest);
@@ -74,7 +72,7 @@ Status before_closing(Daemon& daemon, const Args& args, const std::string& origi
 }
 
 Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origin, const std::string& advice) {
-  const auto guests = list_guests(daemon, origin, still_here);
+  const auto guests = list_guests(daemon, origin, guests_still_here());
   if (!guests) return guests.error();
   if (guests->empty()) return 0;
   if (args.has("cancel-guests")) {
@@ -89,9 +87,9 @@ Outcome after_closing(Daemon& daemon, const Args& args, const std::string& origi
 Result<nlohmann::json> cancel_guests_if_asked(Daemon& daemon, const Args& args) {
   auto ids = nlohmann::json::array();
   if (!args.has("cancel-guests")) return ids;
-  const auto guests = list_guests(daemon, "", still_here);
+  const auto guests = list_guests(daemon, "", guests_still_here());
   if (!guests) return guests.error();
-  const auto done = cancel_guests(daemon, *guests, {.reason = args.last("reason").value_or("")});
+  const auto done = cancel_guests(daemon, *guests, args.last("reason").value_or(""));
   if (!done) return done.error();
   warn_of_absent(daemon, origins_of(*guests));
   for (const auto& guest : *guests) ids.push_back(text_of(guest, "id"));
@@ -99,7 +97,7 @@ Result<nlohmann::json> cancel_guests_if_asked(Daemon& daemon, const Args& args) 
 }
 
 Outcome print_site_state(Daemon& daemon, const nlohmann::json& cancelled, nlohmann::json answer) {
-  const auto guests = list_guests(daemon, "", still_here);
+  const auto guests = list_guests(daemon, "", guests_still_here());
   if (!guests) return guests.error();
   const auto status = read_json(daemon, "/v1/status");
   if (!status) return status.error();

@@ -63,7 +63,7 @@ Status order_drain(Daemon& daemon, const Args& args) {
 }
 
 void tell_own_runs(Daemon& daemon) {
-  const auto jobs = list_jobs(daemon, {.filters = "&state=RUNNING", .guests = false});
+  const auto jobs = list_jobs(daemon, {{.source = JobSource::own, .states = {"RUNNING"}}, "host,origin"});
   const auto is_here = [](const nlohmann::json& job) { return text_of(job, "host") == text_of(job, "origin"); };
   if (const auto count = jobs ? std::count_if(jobs->begin(), jobs->end(), is_here) : 0; count > 0)
     complain(tr("jobs of this site that still run here: {}; hansa queue lists them", std::to_string(count)));
@@ -72,21 +72,22 @@ void tell_own_runs(Daemon& daemon) {
 // The site's status counts only runs that hold nodes. So also look for jobs that fetch inputs or store results.
 Result<double> count_jobs_at_work(Daemon& daemon, const nlohmann::json& status) {
   if (const auto runs = number_of(status, "runs_here"); runs > 0) return runs;
-  const auto jobs = list_jobs(daemon, {.filters = "&state=CONFIGURING,RUNNING,COMPLETING"});
+  const JobSelector here{.states = {"CONFIGURING", "RUNNING", "COMPLETING"}, .hosts = {text_of(status, "site")}};
+  const auto jobs = list_jobs(daemon, {here, "id"});
   if (!jobs) return jobs.error();
-  const auto is_here = [&](const nlohmann::json& job) { return text_of(job, "host") == text_of(status, "site"); };
-  return static_cast<double>(std::count_if(jobs->begin(), jobs->end(), is_here));
+  return static_cast<double>(jobs->size());
 }
 
 // A job that Slurm holds back may never start, so the operator must learn which jobs to look at.
 void name_awaited_jobs(Daemon& daemon, const std::string& site) {
   constexpr std::size_t named_max = 10;
-  const auto jobs = list_jobs(daemon, {.filters = "&state=PENDING,CONFIGURING,RUNNING,COMPLETING"});
+  const JobSelector here{.states = {"PENDING", "CONFIGURING", "RUNNING", "COMPLETING"}, .hosts = {site}};
+  const auto jobs = list_jobs(daemon, {here, "id,state", named_max + 1});
   if (!jobs) return;
   std::string names;
   std::size_t count = 0;
   for (const auto& job : *jobs) {
-    if (text_of(job, "host") != site || ++count > named_max) continue;
+    if (++count > named_max) break;
     names += (names.empty() ? "" : ", ") + text_of(job, "id") + " (" + text_of(job, "state") + ")";
   }
   if (count > 0)

@@ -77,59 +77,70 @@ std::vector<Cell> history_row(const nlohmann::json& job, double now_s) {
 }
 
 // A site without prices has no such column.
-void add_cost_column(Table& table, const nlohmann::json& jobs) {
-  if (std::all_of(jobs.begin(), jobs.end(), [](const auto& job) { return object_of(job, "cost").empty(); })) return;
+void add_cost_column(Table& table, const std::vector<std::string>& costs) {
+  if (std::ranges::all_of(costs, &std::string::empty)) return;
   if (!table.header.empty()) table.header.emplace_back(N_("COST"));
-  for (std::size_t i = 0; i < jobs.size(); ++i) {
-    const auto cost = object_of(jobs[i], "cost");
-    table.rows[i].push_back(Cell::number(cost.empty() ? "-" : money_of(cost, "amount")));
-  }
+  for (std::size_t i = 0; i < costs.size(); ++i)
+    table.rows[i].push_back(Cell::number(costs[i].empty() ? "-" : costs[i]));
 }
 
-// A job belongs to the period in which it ended. The daemon selects by submission, which only rules out later jobs.
-Status keep_to_period(const Args& args, JobQuery& query) {
-  const auto period = period_of(args);
-  if (!period) return period.error();
-  if (!period->is_limited()) return success();
-  query.filters += ListedPeriod{.until_ms = period->until_ms}.query();
-  query.admits = [wanted = *period](const nlohmann::json& job) {
-    return wanted.holds(text_of(job, text_of(job, "ended").empty() ? "since" : "ended"));
-  };
-  if (!args.has("limit")) query.most = SIZE_MAX;
-  return success();
-}
+struct ListForm {
+  JobPhase phase;
+  std::vector<std::string> header;
+  const char* fields;  // that `row` reads
+  std::vector<Cell> (*row)(const nlohmann::json& job, double now_s);
+};
 
-using Row = std::vector<Cell> (*)(const nlohmann::json& job, double now_s);
-
-Outcome show_list(Context& context, Args args, bool history, std::vector<std::string> header, Row row) {
-  if (!args.words.empty())
-    return usage_error(tr("unexpected argument '{}': hansa job ID shows one job", args.words.front()));
-  if (args.has("me")) args.given.emplace_back("user", user_name_at(context.daemon));
-  JobQuery query;
-  if (args.has("anonymous")) query = {.filters = {}, .most = SIZE_MAX, .shorten = JobAnonymiser()};
+// A job belongs to the period in which it ended.
+Result<JobQuery> query_of_list(const Args& args, const ListForm& form) {
+  JobQuery query{.fields = args.has("json") || args.has("anonymous") ? "all" : form.fields};
   if (const auto limit = args.last("limit")) {
     const auto count = parse_count(*limit);
     if (!count || *count == 0) return usage_error(tr("--limit: must be a number of 1 or more"));
     query.most = *count;
   }
-  const auto filters = filters_of(args);
-  if (!filters) return filters.error();
-  query.filters = *filters + (history ? "&history=1" : "");
-  query.latest = history;
-  if (auto kept = keep_to_period(args, query); !kept) return kept.error();
-  const auto jobs =
-      history && args.has("guests") ? list_latest_guests(context.daemon, query) : list_jobs(context.daemon, query);
-  if (!jobs) return jobs.error();
-  if (args.has("json") || args.has("anonymous")) {
-    print(nlohmann::json{{"jobs", *jobs}}.dump() + "\n");
-    return 0;
-  }
-  Table table{.header = args.has("noheader") ? std::vector<std::string>{} : std::move(header), .rows = {}};
+  const auto selector = selector_of(args);
+  const auto period = selector ? period_of(args) : selector.error();
+  if (!period) return period.error();
+  query.selector = *selector;
+  query.selector.phase = form.phase;
+  query.selector.ended_from = {period->from_ms};
+  query.selector.ended_until = {period->until_ms};
+  return query;
+}
+
+Status print_job_table(const Context& context, const Args& args, const ListForm& form, const JobWalk& walk) {
+  Table table{.header = args.has("noheader") ? std::vector<std::string>{} : form.header, .rows = {}};
+  std::vector<std::string> costs;
   const auto now_s = static_cast<double>(std::time(nullptr));
-  for (const auto& job : *jobs) table.rows.push_back(row(job, now_s));
-  if (history) add_cost_column(table, *jobs);
+  auto walked = walk([&](const nlohmann::json& job) {
+    table.rows.push_back(form.row(job, now_s));
+    if (form.phase == JobPhase::ended) costs.push_back(money_of(object_of(job, "cost"), "amount"));
+  });
+  if (!walked) return walked;
+  add_cost_column(table, costs);
   print(table.text(context.coloured));
-  return 0;
+  return success();
+}
+
+Outcome show_list(Context& context, Args args, const ListForm& form) {
+  if (!args.words.empty())
+    return usage_error(tr("unexpected argument '{}': hansa job ID shows one job", args.words.front()));
+  if (args.has("me")) args.given.emplace_back("user", user_name_at(context.daemon));
+  const auto query = query_of_list(args, form);
+  if (!query) return query.error();
+  const JobWalk walk = [&](const JobVisitor& visit) {
+    JobAnonymiser anonymous;
+    return (form.phase == JobPhase::ended ? for_latest_jobs : for_each_job)(context.daemon, *query,
+                                                                            [&](nlohmann::json& job) {
+                                                                              if (args.has("anonymous"))
+                                                                                job = anonymous(job);
+                                                                              visit(job);
+                                                                            });
+  };
+  const bool is_json = args.has("json") || args.has("anonymous");
+  const auto printed = is_json ? print_jobs_json(walk) : print_job_table(context, args, form, walk);
+  return printed ? Outcome(0) : printed.error();
 }
 
 void add_line(Table& table, const char* label, std::string text, Colour colour = Colour::none) {
@@ -285,17 +296,23 @@ void as_its_tasks(nlohmann::json& array, const std::map<int, nlohmann::json>& ta
 }  // namespace
 
 Outcome run_queue(Context& context, const Args& args) {
-  return show_list(context, args, false,
-                   {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("REASON"), N_("SITE"), N_("TIME"), N_("LIMIT"),
-                    N_("RESOURCES")},
-                   queue_row);
+  return show_list(context, args,
+                   {JobPhase::live,
+                    {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("REASON"), N_("SITE"), N_("TIME"),
+                     N_("LIMIT"), N_("RESOURCES")},
+                    "id,name,user,state,reason,reason_code,reason_values,since,host,started,outcome.elapsed_s,time_"
+                    "limit_s,resources",
+                    queue_row});
 }
 
 Outcome run_history(Context& context, const Args& args) {
-  return show_list(context, args, true,
-                   {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("EXIT"), N_("SITE"), N_("TIME"),
-                    N_("SUBMITTED"), N_("ENDED"), N_("REASON")},
-                   history_row);
+  return show_list(context, args,
+                   {JobPhase::ended,
+                    {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("EXIT"), N_("SITE"), N_("TIME"),
+                     N_("SUBMITTED"), N_("ENDED"), N_("REASON")},
+                    "id,name,user,state,reason,host,submitted,ended,outcome.started,outcome.elapsed_s,outcome.exit_"
+                    "code,cost.amount,cost.currency",
+                    history_row});
 }
 
 Outcome run_job(Context& context, const Args& args) {
@@ -313,7 +330,7 @@ Outcome run_job(Context& context, const Args& args) {
   }
   (*job)["use"] = use;
   const auto tasks = has_run(*job) ? Result<std::map<int, nlohmann::json>>(std::map<int, nlohmann::json>{})
-                                   : tasks_of(context.daemon, *job);
+                                   : tasks_of(context.daemon, *job, "state,reason,reason_code");
   if (!tasks) return tasks.error();
   if (!tasks->empty()) as_its_tasks(*job, *tasks);
   print(job_text(*job, context.coloured));

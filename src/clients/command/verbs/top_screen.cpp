@@ -6,6 +6,7 @@
 #include <map>
 
 #include "hansa/types/translation.hpp"
+#include "src/clients/command/jobs/job_pages.hpp"
 #include "src/clients/command/shared/helper.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/text_width.hpp"
@@ -121,13 +122,14 @@ Result<TopScreen> read_top_screen(Daemon& daemon, const TopView& view) {
   if (view.part == TopView::Part::both) add_to_screen(top_sites(sites, 0, room() / 2), column_width_max, screen);
   const auto me = view.only_own ? ask_for_top(daemon, "/v1/me") : nlohmann::json();
   if (!me) return me.error();
-  const auto jobs =
-      ask_for_top(daemon, "/v1/jobs?order=attention&arrays=fold&limit=" + std::to_string(room()) +
-                              "&offset=" + std::to_string(view.first_row) + "&user=" + escape(text_of(*me, "user")));
-  if (!jobs) return jobs.error();
-  const auto total = static_cast<std::size_t>(number_of(*jobs, "total"));
-  screen.first_row_max = total - std::min(total, room());
-  add_to_screen(top_jobs(list_of(*jobs, "jobs"), view.width < 70), column_width_max, screen);
+  JobSelector selector{.folds_arrays = true};
+  if (view.only_own) selector.users = {text_of(*me, "user")};
+  const auto rows = "&order=attention&limit=" + std::to_string(room()) + "&offset=" + std::to_string(view.first_row);
+  const auto page =
+      read_job_page(daemon, selector_query(selector) + rows, "id,state,name,user,host,reason,expected_start");
+  if (!page) return page.error();
+  screen.first_row_max = page->total - std::min(page->total, room());
+  add_to_screen(top_jobs(page->jobs, view.width < 70), column_width_max, screen);
   return screen;
 }
 

@@ -193,7 +193,7 @@ class RunWatcher {
     if (!answer) return remark(use_here), answer.error();
     const auto id = text_of(*answer, "id");
     auto followed = flag_of(object_of(*answer, "folder"), "in_place") ? follow_job(id) : Status(not_in_place);
-    (void)cancel(context_.daemon, {id, live_states});
+    (void)cancel(context_.daemon, {id, live_states()});
     if (!followed) return followed;
     const auto code = wait_for(context_.daemon, {id});
     if (!code) return code.error();

@@ -215,7 +215,7 @@ TEST_F(Alias, ScancelByFilterEndsThoseAlone) {
 // Slurm's own example, which must not end a job that runs: scancel --state=PENDING ID.
 TEST_F(Alias, ScancelAppliesFiltersToNamedJobsToo) {
   alias("sbatch", {"-J", "one", "-p", "gpu", "--wrap=x"});
-  for (const auto& filter : {std::vector<std::string>{"-t", "RUNNING"},
+  for (const auto& filter : {std::vector<std::string>{"-t", "RUNNING", "-n", "one"},
                              {"-u", "nobody-else"},
                              {"-n", "two"},
                              {"-p", "cpu"},
@@ -231,6 +231,8 @@ TEST_F(Alias, ScancelAppliesFiltersToNamedJobsToo) {
   ASSERT_EQ(api_.acts().size(), 1u);
   EXPECT_EQ(api_.acts()[0].states, (std::vector<std::string>{"PENDING", "CONFIGURING"}))
       << "it may have started since it was listed";
+  EXPECT_EQ(alias("scancel", {"-t", "RUNNING", "1042"}).code, 0);
+  EXPECT_EQ(api_.acts().at(1).states, std::vector<std::string>{"RUNNING"}) << "the daemon leaves a waiting job alone";
   EXPECT_EQ(alias("scancel", {"-t", "PD", "77"}).code, 1);
 }
 
@@ -317,7 +319,8 @@ TEST_F(Alias, SinfoChoosesNodesByTheirNamesOrByTheirPools) {
 // The running tasks of an array that asked for one pool may be in others.
 TEST_F(Alias, ScancelByPoolLeavesTasksInOthersAlone) {
   alias("sbatch", {"-a", "1-3", "-p", "gpu", "--wrap=x"});
-  EXPECT_EQ(alias("scancel", {"-p", "gpu", "1042"}).code, 0);
+  write("answers", "y\n");
+  EXPECT_EQ(alias("scancel", {"-i", "-p", "gpu", "1042"}, path("answers")).code, 0);
   ASSERT_EQ(api_.acts().size(), 1u);
   EXPECT_EQ(api_.acts()[0].states, std::vector<std::string>{"PENDING"});
 }

@@ -199,7 +199,7 @@ TEST_F(Command, AnArrayHasEndedWithItsLastTask) {
   EXPECT_NE(hansa({"job", "1042"}).out.find("state         1 COMPLETED, 1 FAILED, 1 PENDING\n"), std::string::npos);
   const auto asked = api_.calls();
   const auto waiting = spawn({"wait", "1042"});
-  until([&] { return api_.calls() >= asked + 4; });  // the array, its tasks in two lists, the task that is left
+  until([&] { return api_.calls() >= asked + 3; });  // the array, its tasks, the task that is left
   api_.finish(1042, 0, 2);
   EXPECT_EQ(end_of(waiting).code, 5);
 }
