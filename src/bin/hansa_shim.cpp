@@ -20,6 +20,7 @@ int main(int argc, char** argv) {
   if (argc == 2 && argv[1] == hansa::hand_out_option) return hansa::hand_out_namespaces();
   if (argc == 2 && argv[1] == hansa::hand_out_root_option) return hansa::hand_out_root();
   if (argc == 3 && argv[1] == hansa::recover_disk_option) return hansa::recover_guest_disk(argv[2]);
+  if (argc == 2 && argv[1] == hansa::takes_layers_option) return std::fputs(argv[1], stdout) < 0 ? 1 : 0;
   if (argc == 3 && argv[1] == hansa::batch_option)
     return hansa::run_wrapper(hansa::control_folder_in(argv[2]).c_str(), -1, false);
   if (argc < 2 || argc > 4) {

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "src/base/os/file_identity.hpp"
+#include "src/base/os/input_mark.hpp"
 #include "src/files/links_and_holes.hpp"
 #include "src/files/names_beneath.hpp"
 #include "src/files/pack.hpp"
@@ -42,7 +43,7 @@ std::map<std::uint32_t, std::set<std::string>> names_by_link_group(const std::ve
 class CopyComparison {
  public:
   CopyComparison(int folder, const Manifest& sent, const std::string& layout, const std::vector<ManifestEntry>& found)
-      : folder_(folder) {
+      : folder_(folder), has_marks_(layout == layout_of_marks) {
     for (const auto& entry : sent.entries) sent_[entry.path] = &entry;
     read_layout(layout);
     auto names_sent = names_by_link_group(sent.entries);
@@ -68,6 +69,7 @@ class CopyComparison {
 
   // The file's path when it was sent; empty for a new file. Without file identities, only equal paths can match.
   std::string sent_as(const ManifestEntry& now) const {
+    if (has_marks_) return attribute_of(open_to_read(now.path).get(), input_mark).value_or("");
     if (const auto path = paths_.find(stamp_at(folder_, now.path).identity); path != paths_.end()) return path->second;
     const auto was = sent_.find(now.path);
     return paths_.empty() && was != sent_.end() && was->second->link_group == 0 && now.link_group == 0 ? now.path : "";
@@ -85,14 +87,19 @@ class CopyComparison {
     }
   }
 
+  Fd open_to_read(const std::string& path) const {
+    return open_beneath(folder_, path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
+  }
+
   bool has_content_of(const ManifestEntry& was) const {
-    const Fd file = open_beneath(folder_, was.path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
+    const Fd file = open_to_read(was.path);
     ManifestEntry read;
     NullSink nowhere;
     return pack_file(file.get(), read, nowhere) && read.chunks == was.chunks;
   }
 
   int folder_;
+  bool has_marks_;
   std::map<std::string, const ManifestEntry*> sent_;
   std::map<std::string, FileStamp> stamps_;   // by path
   std::map<std::string, std::string> paths_;  // by identity

@@ -18,6 +18,9 @@ inline std::uint32_t mode_laid_out(const ManifestEntry& entry, bool is_exact) {
 // Records the identity and ctime of each input file, for find_changes(). Call it after unpacking. Never returns "".
 std::string describe_layout(int folder, const Manifest& inputs);
 
+// Stands for the layout of a folder whose input files have marks instead (src/base/os/input_mark.hpp).
+inline constexpr const char* layout_of_marks = "marks";
+
 // Returns what the job deleted or renamed. `found` lists the folder as it is now; unchanged entries are erased from it.
 // An empty `layout` means that inputs may never have arrived, so a result that lists deletions is marked incomplete.
 FolderChanges find_changes(int folder, const Manifest& sent, const std::string& layout,

@@ -5,6 +5,7 @@
 #include "hansa/types/ids.hpp"
 #include "messages/transfers.hpp"
 #include "src/files/chunk.hpp"
+#include "src/files/file_time.hpp"
 
 namespace hansa::staging {
 
@@ -45,15 +46,41 @@ Result<std::string_view> cut_out(std::string_view shared, std::uint64_t offset, 
   return refusal({ReasonCode::chunk_not_shared, {{"hash", to_hex(hash)}}});
 }
 
+void FilePacker::skip_known_files(KnownFiles& known, Reopen reopen) {
+  known_ = &known;
+  reopen_ = std::move(reopen);
+}
+
 Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {
   const auto offset = bytes_.size();
   at_first_chunk_ = true;
-  auto read = pack_file(file, entry, *this, may_change);
+  auto read = pack_unless_known(file, entry, may_change);
   if (!read.ok()) bytes_.resize(offset);
   if (bytes_.size() == offset) return read;
   entry.shared_offset = static_cast<std::uint32_t>(offset);
   members_.push_back(&entry);
   return bytes_.size() >= shared_chunk_bytes || entry.chunks.front().bytes[0] == 0 ? finish() : success();
+}
+
+// A file that changes while it is read gets another key, so what is noted for it here is never found.
+Status FilePacker::pack_unless_known(int file, ManifestEntry& entry, bool may_change) {
+  struct stat facts {};
+  const auto key =
+      known_ != nullptr && ::fstat(file, &facts) == 0 ? KnownFiles::key_of_file(entry.path, facts) : std::nullopt;
+  entry.chunks = key ? known_->find(*key) : std::vector<ContentHash>();
+  const auto size = static_cast<std::uint64_t>(facts.st_size);
+  if (entry.chunks.empty() || entry.chunks.size() != chunk_count(size)) {
+    if (auto read = pack_file(file, entry, *this, may_change); !read.ok()) return read;
+  } else {
+    entry.size_bytes = size;
+    entry.modified_ns = modified_ns(facts);
+    if (shares_ && size <= small_file_bytes) {
+      bytes_.resize(bytes_.size() + size);
+      skipped_.push_back(&entry);
+    }
+  }
+  if (key && !entry.chunks.empty()) known_->note(*key, entry.chunks);
+  return success();
 }
 
 // Intercepts small files for the shared chunk. If a file's first chunk is small, that chunk is the whole file.
@@ -64,13 +91,36 @@ Status FilePacker::put(const ContentHash& hash, std::string_view bytes) {
   return success();
 }
 
+Status FilePacker::read_skipped() {
+  std::string bytes;
+  for (const auto* entry : skipped_) {
+    const auto file = reopen_(*entry);
+    has_met_stale_file_ = !file || !read_at(file->get(), 0, entry->size_bytes, bytes) ||
+                          chunk_hash(bytes) != entry->chunks.front() || bytes.size() != entry->size_bytes;
+    if (has_met_stale_file_) return internal_error(about_file(entry->path, ReasonCode::file_changed));
+    bytes_.replace(entry->shared_offset, bytes.size(), bytes);
+  }
+  return success();
+}
+
+// Adds the shared chunk to the manifest. The sink gets it unless all its files and the chunk itself are known.
+Status FilePacker::put_shared_chunk() {
+  auto& chunks = tree_.manifest.shared_chunks;
+  const auto key = KnownFiles::key_of_shared_chunk(members_);
+  const auto earlier = skipped_.size() == members_.size() ? known_->find(key) : std::vector<ContentHash>();
+  if (auto read = earlier.empty() ? read_skipped() : success(); !read.ok()) return read;
+  chunks.push_back(earlier.empty() ? chunk_hash(bytes_) : earlier.front());
+  if (known_ != nullptr) known_->note(key, {chunks.back()});
+  return earlier.empty() ? sink_.put(chunks.back(), bytes_) : success();
+}
+
 Status FilePacker::finish() {
   if (members_.empty()) return success();
-  auto& chunks = tree_.manifest.shared_chunks;
-  chunks.push_back(chunk_hash(bytes_));
-  auto stored = sink_.put(chunks.back(), bytes_);
+  const auto& chunks = tree_.manifest.shared_chunks;
+  auto stored = put_shared_chunk();
   if (!stored.ok() && stored.error().kind != ErrorKind::refused) return stored;
   bytes_.clear();
+  skipped_.clear();
   for (auto* entry : std::exchange(members_, {})) {
     entry->shared_chunk = static_cast<std::uint32_t>(chunks.size());
     if (!stored.ok()) tree_.refused.push_back({entry->path, reason_of(stored.error())});

@@ -1,6 +1,8 @@
 #include "src/files/unpack.hpp"
 
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -11,6 +13,8 @@
 #include <vector>
 
 #include "messages/transfers.hpp"
+#include "src/base/os/input_mark.hpp"
+#include "src/base/os/sparse_file.hpp"
 #include "src/base/os/thread_name.hpp"
 #include "src/files/beneath.hpp"
 #include "src/files/chunk.hpp"
@@ -42,7 +46,8 @@ class Unpacker {
     constexpr std::size_t worth_a_thread = 64;
     while (progress_.entry_ < manifest.entries.size()) {
       const auto end = end_of_shared_chunk(manifest);
-      const bool are_many = end - progress_.entry_ >= worth_a_thread && !progress_.file_.valid();
+      const bool are_many =
+          end - progress_.entry_ >= worth_a_thread && !progress_.file_.valid() && options_.copies_from < 0;
       if (auto done = are_many ? lay_out_in_halves(manifest, end) : lay_out(manifest, end); !done.ok()) return done;
     }
     join_links(root_, manifest.entries);
@@ -136,13 +141,33 @@ class Unpacker {
   }
 
   Status fill_file(const Manifest& manifest, const ManifestEntry& entry) {
+    if (progress_.chunk_ == 0) {
+      if (auto copied = copy_if_cached(entry); !copied.ok()) return copied;
+    }
     for (; progress_.chunk_ < entry.chunks.size(); ++progress_.chunk_) {
       auto filled = manifest.is_shared(entry) ? fill_shared(manifest, entry) : fill_chunk(entry, progress_.chunk_);
       if (!filled.ok()) return filled;
     }
     const Fd file = std::exchange(progress_.file_, Fd());
     progress_.chunk_ = 0;
+    if (options_.marks_files && !set_input_mark(file.get(), entry.path))
+      return file_error(ReasonCode::path_not_written, entry.path, errno);
     return hand_over(file.get(), entry);
+  }
+
+  // Does nothing if the cached file is missing or was changed, so that the chunks are used instead.
+  Status copy_if_cached(const ManifestEntry& entry) {
+    if (options_.copies_from < 0) return success();
+    const Fd cached = open_beneath(options_.copies_from, entry.path, O_RDONLY | O_NONBLOCK);
+    struct stat facts {};
+    if (::fstat(cached.get(), &facts) != 0 || static_cast<std::uint64_t>(facts.st_size) != entry.size_bytes ||
+        modified_ns(facts) != entry.modified_ns)
+      return success();
+    const int file = progress_.file_.get();
+    if (::ioctl(file, FICLONE, cached.get()) != 0 && !copy_sparse_file(cached.get(), file))
+      return file_error(ReasonCode::path_not_written, entry.path, errno);
+    progress_.chunk_ = entry.chunks.size();
+    return success();
   }
 
   Status fill_chunk(const ManifestEntry& entry, std::size_t i) {

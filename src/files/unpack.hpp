@@ -47,6 +47,10 @@ struct UnpackOptions {
   // others are written. Else it is an error.
   std::vector<Refused>* left_out = nullptr;
   bool exact_modes = false;  // in the copy of a submission folder, where every change of a mode must show
+  bool marks_files = false;  // see src/base/os/input_mark.hpp
+  // An open folder into which some of the files were unpacked before. They are copied from there, by reflink if
+  // possible.
+  int copies_from = -1;
 };
 
 class Unpacking {

@@ -8,6 +8,7 @@
 #include "src/backends/process/played_nodes.hpp"
 #include "src/backends/process/run_supervisor.hpp"
 #include "src/backends/shared/environment/accelerators.hpp"
+#include "src/base/os/layer_record.hpp"
 #include "src/base/os/process_limits.hpp"
 #include "src/node/run/process_handle.hpp"
 #include "src/node/run/short_tmp.hpp"
@@ -66,6 +67,8 @@ void RunSupervisor::start_untouched(const StartRun& ordered) {
   if (!abilities().offers(ordered.network)) return fail_start(ordered.run, ReasonCode::network_not_available);
   // It was queued before a restart with less isolation.
   if (ordered.origin == settings_.site && is_platform_user(ordered.request->user) && !abilities().isolates_guests)
+    return fail_start(ordered.run, ReasonCode::host_cannot_isolate);
+  if (!(abilities_.takes_layers && is_bounded(ordered)) && LayerRecord::exists_beside(folders_.work_of(ordered.run)))
     return fail_start(ordered.run, ReasonCode::host_cannot_isolate);
   if (layout_.takes_guest_id(ordered) && !layout_.account_of(ordered) && folders_.make(ordered.run))
     return start_later(ordered);

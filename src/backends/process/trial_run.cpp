@@ -7,6 +7,7 @@
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
 #include "src/base/text/split.hpp"
+#include "src/node/shim/limits/folder_layer.hpp"
 
 namespace hansa {
 namespace {
@@ -24,6 +25,11 @@ Reason why_it_failed(const Outcome& outcome, const std::string& printed, const s
   if (outcome.state == FinalState::completed) return {};
   return said(outcome.reason.text() + (printed.empty() ? "" : ", after it printed '" + printed + "'") +
               (environment_file.empty() ? "" : "; look at " + environment_file));
+}
+
+// An older wrapper would start a job without the files of its layer.
+bool wrapper_takes_layers(const std::string& shim) {
+  return printed_by({shim, std::string(takes_layers_option)}, std::chrono::minutes(1)) == takes_layers_option;
 }
 
 }  // namespace
@@ -59,6 +65,7 @@ void RunSupervisor::earn_labels() {
   trial.shared_uid = layout_.account().uid;
   trial.no_memory_limit = ReasonCode::remedy_cgroups;
   trial.no_disk = no_disk;
+  abilities_.takes_layers = !disk_formatter_.empty() && wrapper_takes_layers(settings_.shim_path);
   announce_denials(trial, abilities_);
 }
 

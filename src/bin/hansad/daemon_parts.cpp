@@ -192,6 +192,7 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   const RunFolders runs(traits.runs_folder.empty() ? config.state : traits.runs_folder);
   calls = std::make_unique<CallRelay>(config.site, runs, traits.runs_on_other_machines, *directory, bulk, *runtime);
   auto options = staging_options(config);
+  options.takes_layers = backend->abilities().takes_layers;
   options.make_room = [this](std::uint64_t bytes) {
     volume_service->volumes().cache().yield_disk(bytes);
     wait_for_room(*backend, bytes);

@@ -17,6 +17,7 @@
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
 #include "src/files/glob.hpp"
+#include "src/files/inputs/known_files.hpp"
 #include "src/files/manifest_check.hpp"
 #include "src/files/tree_walk.hpp"
 
@@ -38,6 +39,7 @@ struct InputOptions {
   bool reads_ignore_files = true;
   // Called for each selected file, with its path in the bundle and its real path. True leaves the file out.
   std::function<bool(const std::string& path, const std::string& real)> withholds = {};
+  KnownFilesPlace known{};
 };
 
 struct FoundInputs {

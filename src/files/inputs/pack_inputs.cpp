@@ -53,6 +53,28 @@ std::string relative_to(const std::string& base, const std::string& input) {
   return path.lexically_normal().generic_string();
 }
 
+// A file that was deleted meanwhile gets an empty path.
+Status read_input_files(std::vector<ManifestEntry>& entries, const FilePacker::Reopen& open, bool in_use,
+                        FilePacker& packer) {
+  for (auto& entry : entries) {
+    if (entry.kind != EntryKind::file) continue;
+    const auto file = open(entry);
+    if (!file.ok() && file.error().kind == ErrorKind::not_found && in_use) {
+      entry.path.clear();
+      continue;
+    }
+    if (!file.ok()) return refusal(reason_of(file.error()));
+    if (auto read = packer.pack(file->get(), entry, in_use); !read.ok()) return read;
+  }
+  return packer.finish();
+}
+
+// A small folder is read as fast as its list of known files, and so leaves none in the user's cache.
+std::optional<KnownFiles> known_files_of(const std::string& base, const Manifest& found, const KnownFilesPlace& place) {
+  if (place.cache_folder.empty() || found.size_bytes() < 1u << 20) return std::nullopt;
+  return KnownFiles(place, base);
+}
+
 Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& globs, const InputOptions& options,
                           ChunkSink& sink) {
   auto found = find_inputs(base, globs, options);
@@ -62,17 +84,19 @@ Result<PackedInputs> pack(const std::string& base, const std::vector<Glob>& glob
   leave_out_escaping_links(tree);
   if (options.strict && !tree.refused.empty()) return refusal(tree.refused.front().why);
   FilePacker packer(tree, sink, options.may_share && is_worth_sharing(tree.manifest.entries));
-  for (auto& entry : tree.manifest.entries) {
-    if (entry.kind != EntryKind::file) continue;
-    const auto file = open_input(source_of(base, found->followed, entry.path));
-    if (!file.ok() && file.error().kind == ErrorKind::not_found && options.in_use) {
-      entry.path.clear();
-      continue;
-    }
-    if (!file.ok()) return refusal(reason_of(file.error()));
-    if (auto read = packer.pack(file->get(), entry, options.in_use); !read.ok()) return read.error();
+  const auto open = [&](const ManifestEntry& entry) {
+    return open_input(source_of(base, found->followed, entry.path));
+  };
+  auto known = known_files_of(base, tree.manifest, options.known);
+  if (known) packer.skip_known_files(*known, open);
+  const auto read = read_input_files(tree.manifest.entries, open, options.in_use, packer);
+  if (packer.has_met_stale_file()) {
+    auto again = options;
+    again.known.reads_all = true;
+    return pack(base, globs, again, sink);
   }
-  if (auto finished = packer.finish(); !finished.ok()) return finished.error();
+  if (!read.ok()) return read.error();
+  if (known) known->save();
   std::erase_if(tree.manifest.entries, [](const auto& entry) { return entry.path.empty(); });
   if (auto sound = check_manifest(tree.manifest, options.limits, BundleUse::inputs); !sound.ok()) return sound.error();
   return PackedInputs{std::move(tree.manifest), std::move(found->followed), std::move(found->links_followed),

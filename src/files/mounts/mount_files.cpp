@@ -19,8 +19,8 @@ ManifestEntry plain_folder_entry(std::string path) {
   return {.path = std::move(path), .kind = EntryKind::folder, .mode = 0755};
 }
 
-Status pack_root(const FileRoot& root, const BundleLimits& limits, ChunkSink& sink, PackedInputs& all) {
-  auto packed = pack_folder(root.folder(), options_for_copy(root, limits), sink);
+Status pack_root(const FileRoot& root, const InputOptions& options, ChunkSink& sink, PackedInputs& all) {
+  auto packed = pack_folder(root.folder(), options, sink);
   if (!packed) return packed.error();
   auto& entries = packed->manifest.entries;
   if (const auto folder = open_folder(root.folder())) find_links_and_holes(folder->get(), entries);
@@ -78,14 +78,17 @@ VolumeSource source_for_volume(const FileRoot& root) {
       }};
 }
 
-Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) {
+Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, const KnownFilesPlace& known,
+                                 ChunkSink& sink) {
   PackedInputs all;
   if (home.copies_mounts())
     all.manifest.entries = {plain_folder_entry(mounts_folder), plain_folder_entry(mounts_cover)};
   for (const auto& root : roots_of(home)) {
     if (!root.mount.is_copied) continue;
     auto packed = root.place.empty() ? success() : check_mount_source(root.mount, home.users_home);
-    if (packed) packed = pack_root(root, limits, sink, all);
+    auto options = options_for_copy(root, limits);
+    options.known = known;
+    if (packed) packed = pack_root(root, options, sink, all);
     if (!packed) return packed.error();
   }
   if (!home.copies_mounts()) return all;

@@ -18,7 +18,8 @@ InputOptions options_for_copy(const FileRoot& root, const BundleLimits& limits);
 VolumeSource source_for_volume(const FileRoot& root);
 
 // Packs the submission folder, if it is sent, and the copied mounts. `followed` has the real paths of mounts' files.
-Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, ChunkSink& sink);
+Result<PackedInputs> pack_copies(const JobHome& home, const BundleLimits& limits, const KnownFilesPlace& known,
+                                 ChunkSink& sink);
 
 // Makes the job's changes to its folder and copied mounts its results. Call it once those files are among the inputs.
 void ask_for_changes(const JobHome& home, JobPayload& payload);

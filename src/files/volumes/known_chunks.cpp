@@ -1,12 +1,29 @@
 #include "src/files/volumes/known_chunks.hpp"
 
 #include <cstring>
+#include <ctime>
 
 #include "src/base/os/replace_file.hpp"
 #include "src/files/chunk.hpp"
 #include "src/files/files.hpp"
 
 namespace hansa::staging {
+
+VolumeStamp volume_stamp(const struct stat& facts) {
+  return {static_cast<std::int64_t>(facts.st_ino),
+          facts.st_size,
+          facts.st_mtim.tv_sec,
+          facts.st_mtim.tv_nsec,
+          facts.st_ctim.tv_sec,
+          facts.st_ctim.tv_nsec};
+}
+
+bool changed_just_now(const struct stat& facts) {
+  struct timespec now {};
+  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
+  if (facts.st_ctim.tv_nsec == 0) return facts.st_ctim.tv_sec + 2 > now.tv_sec;
+  return std::pair(facts.st_ctim.tv_sec, facts.st_ctim.tv_nsec) >= std::pair(now.tv_sec, now.tv_nsec);
+}
 
 std::string known_chunks_path(const std::string& cache_folder, const std::string& source) {
   std::error_code ignored;

@@ -3,8 +3,6 @@
 #include <fcntl.h>
 
 #include <algorithm>
-#include <array>
-#include <ctime>
 #include <utility>
 
 #include "src/files/beneath.hpp"
@@ -12,28 +10,10 @@
 #include "src/files/file_time.hpp"
 #include "src/files/inputs/submission_folder.hpp"
 #include "src/files/links_and_holes.hpp"
+#include "src/files/volumes/known_chunks.hpp"
 
 namespace hansa::staging {
 namespace {
-
-using VolumeStamp = std::array<std::int64_t, 6>;
-
-VolumeStamp volume_stamp(const struct stat& facts) {
-  return {static_cast<std::int64_t>(facts.st_ino),
-          facts.st_size,
-          facts.st_mtim.tv_sec,
-          facts.st_mtim.tv_nsec,
-          facts.st_ctim.tv_sec,
-          facts.st_ctim.tv_nsec};
-}
-
-// Such a file's hashes must not be cached: it could change again within this clock tick and keep its timestamps.
-bool changed_just_now(const struct stat& facts) {
-  struct timespec now {};
-  ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
-  if (facts.st_ctim.tv_nsec == 0) return facts.st_ctim.tv_sec + 2 > now.tv_sec;
-  return std::pair(facts.st_ctim.tv_sec, facts.st_ctim.tv_nsec) >= std::pair(now.tv_sec, now.tv_nsec);
-}
 
 class VolumePacker {
  public:

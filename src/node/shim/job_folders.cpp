@@ -54,7 +54,9 @@ Reason prepare_folder(int control_folder, const RunSpec& spec, JobFiles& files) 
     return not_prepared(ReasonCode::home_not_created);
   if (!make_replacements(spec)) return not_prepared(ReasonCode::tmp_not_created);
   if (spec.switch_user) {
-    if (!give_away_tree(spec.work_folder, spec) || !give_away_tree(spec.tmp_folder, spec, spec.hidden.empty()))
+    const bool owns_work = !spec.limits.disk_formatter.empty();  // GuestDisk has given it away
+    if ((!owns_work && !give_away_tree(spec.work_folder, spec)) ||
+        !give_away_tree(spec.tmp_folder, spec, spec.hidden.empty()))
       return not_prepared(ReasonCode::folder_not_given);
     if (!spec.script.empty() && ::fchownat(control_folder, "script", spec.uid, spec.gid, AT_SYMLINK_NOFOLLOW) != 0)
       return not_prepared(ReasonCode::script_not_given);

@@ -104,9 +104,10 @@ bool FolderAccess::is_gone(const JobHome& home) {
   return !identity && reason_of(identity.error()).code == ReasonCode::folder_gone;
 }
 
-Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits,
-                                    staging::ChunkSink& sink) {
+Result<Manifest> FolderAccess::read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink,
+                                    bool reads_all) {
   FieldText order;
+  order.add("reads_all", reads_all ? 1 : 0);
   order.add("bytes_max", static_cast<std::int64_t>(limits.bytes_max));
   order.add("entries_max", static_cast<std::int64_t>(limits.entries_max));
   const auto result = ask_helper(home, order, store_chunks_in(sink));

@@ -24,7 +24,8 @@ class FolderAccess final : public staging::UserFolders {
   // Lets results include files that run by themselves, such as .envrc. Call it before the first write().
   void allow_start_files() { is_strict_ = false; }
 
-  Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink) override;
+  Result<Manifest> read(const JobHome& home, const staging::BundleLimits& limits, staging::ChunkSink& sink,
+                        bool reads_all) override;
   Result<staging::WrittenBack> write(const JobHome& home, const staging::WriteBack& plan,
                                      staging::ChunkSource& source) override;
   Result<ContentHash> pack(const JobHome& home, const std::string& path, const staging::VolumeLimits& limits,

@@ -64,7 +64,8 @@ Result<FieldText> read_files(const FieldText& order, const JobHome& layout) {
   const staging::BundleLimits limits{.bytes_max = static_cast<std::uint64_t>(order.number("bytes_max")),
                                      .entries_max = static_cast<std::size_t>(order.number("entries_max"))};
   DaemonStore store;
-  const auto packed = staging::pack_copies(layout, limits, store);
+  const staging::KnownFilesPlace known{layout.users_home + "/.cache", order.number("reads_all") != 0};
+  const auto packed = staging::pack_copies(layout, limits, known, store);
   if (!packed) return packed.error();
   FieldText result;
   result.add("files", encode(packed->manifest));

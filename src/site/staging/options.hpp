@@ -25,6 +25,7 @@ struct StagingOptions {
   BundleLimits input_limits;
   BundleLimits output_limits;
   std::optional<Owner> owner;  // whom laid-out inputs are given to: the user that jobs run as
+  bool takes_layers = false;   // as in BackendAbilities
   ChunkStoreOptions chunks;
   DownloadOptions downloads;
   PeerRequestOptions peer_requests;

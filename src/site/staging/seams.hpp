@@ -100,7 +100,8 @@ struct VolumeReading {
 class UserFolders {
  public:
   virtual ~UserFolders() = default;
-  virtual Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink) = 0;
+  // Unless it `reads_all`, the sink may not get the chunks of files that are as they were the last time.
+  virtual Result<Manifest> read(const JobHome& home, const BundleLimits& limits, ChunkSink& sink, bool reads_all) = 0;
   virtual Result<WrittenBack> write(const JobHome& home, const WriteBack& plan, ChunkSource& source) = 0;
   // A folder within it, as a volume.
   virtual Result<ContentHash> pack(const JobHome&, const std::string&, const VolumeLimits&, ChunkSink&) {
@@ -125,6 +126,7 @@ class RunCalls {
 };
 
 class OutputVolumes;
+class VolumeCache;
 class WorkspaceSaves;
 
 // The site's volumes (volumes/volumes.hpp). All return at once, but for stop() and add().
@@ -138,6 +140,7 @@ class RunVolumes {
   virtual void give_up(const RunKey& run) = 0;
   // Of a run that a former daemon has staged.
   virtual void pin(const RunKey& run, const std::vector<Volume>& volumes) = 0;
+  virtual VolumeCache& cache() = 0;
   virtual OutputVolumes& outputs() = 0;
   virtual WorkspaceSaves& workspaces() = 0;
   virtual std::vector<StagedVolume> staged(const SiteName& origin, const std::vector<Volume>& volumes) = 0;

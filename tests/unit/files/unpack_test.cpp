@@ -37,6 +37,19 @@ Manifest small_files(MemoryChunks& chunks) {
   return manifest;
 }
 
+TEST(Unpack, CopiesFilesFromAnEarlierUnpackingAndUsesChunksForThoseThatChangedThere) {
+  test::TemporaryFolder cache, to;
+  MemoryChunks all, some;
+  Manifest manifest{{file_of(all, "cached", "1", 0750), file_of(some, "changed", "2"), file_of(some, "gone", "3")}};
+  for (auto& entry : manifest.entries) entry.modified_ns = 1'000'000'000;
+  ASSERT_TRUE(unpack({{manifest.entries.front()}}, cache.path(), all, {}).ok());
+  cache.write("changed", "9");
+  const auto cached = open_folder(cache.path());
+  ASSERT_TRUE(unpack(manifest, to.path(), some, {.copies_from = cached->get()}).ok());
+  EXPECT_EQ(to.read("cached") + to.read("changed") + to.read("gone"), "123");
+  EXPECT_EQ(mode_of(to, "cached"), 0750u);
+}
+
 TEST(Unpack, LaysOutManySmallFilesOnceTheirChunkIsHereAndNamesThoseWhosePlaceIsTakenInOrder) {
   test::TemporaryFolder to;
   MemoryChunks chunks, none;

@@ -11,6 +11,7 @@
 #include "protocol/wire/limits.hpp"
 #include "src/clients/command/files/fetch_report.hpp"
 #include "src/clients/command/files/input_credentials.hpp"
+#include "src/clients/command/files/volume.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/output.hpp"
 #include "src/files/inputs/ignore_files.hpp"
@@ -131,6 +132,7 @@ Result<Bundle> pack_bundle(Daemon& daemon, const SubmitForm& form) {
   auto options = limits_in(answer);
   options.links = link_policy(form.links);
   options.strict = form.strict;
+  options.known = {users_cache_folder()};
   IgnoredInputs ignored(form);
   options.withholds = [&](const std::string& path, const std::string& real) {
     return ignored.withholds(real) || credentials.withholds(path, real);

@@ -15,11 +15,9 @@ namespace {
 
 // The file that caches a folder's chunk hashes. Empty if they are not cached, as for an image.
 std::filesystem::path known_chunks_file(const staging::VolumeSource& source) {
-  const char* cache = std::getenv("XDG_CACHE_HOME");
-  const char* home = std::getenv("HOME");
-  const bool has_cache = cache != nullptr && cache[0] == '/';
-  if (source.kind == VolumeKind::image || (!has_cache && home == nullptr)) return {};
-  return staging::known_chunks_path(has_cache ? cache : home + std::string("/.cache"), source.folder);
+  const auto cache = users_cache_folder();
+  if (source.kind == VolumeKind::image || cache.empty()) return {};
+  return staging::known_chunks_path(cache, source.folder);
 }
 
 // Sends one batch of chunks while the next is read.
@@ -95,6 +93,12 @@ Result<Volume> pack_and_send(Daemon& daemon, const staging::VolumeSource& source
 }
 
 }  // namespace
+
+std::string users_cache_folder() {
+  if (const char* cache = std::getenv("XDG_CACHE_HOME"); cache != nullptr && cache[0] == '/') return cache;
+  const char* home = std::getenv("HOME");
+  return home != nullptr ? home + std::string("/.cache") : "";
+}
 
 Result<Volume> send_volume(Daemon& daemon, const staging::VolumeSource& source) {
   const auto file = known_chunks_file(source);

@@ -6,6 +6,9 @@
 
 namespace hansa::client {
 
+// Empty if the user has none.
+std::string users_cache_folder();
+
 // Uploads a folder as a volume, and sends only the chunks that the daemon lacks. Unchanged files are not read again, as
 // their hashes are kept in ~/.cache/hansa/volumes. Sets the volume's kind, hash, bytes and files.
 Result<Volume> send_volume(Daemon& daemon, const staging::VolumeSource& source);

@@ -219,7 +219,7 @@ Status SubmitMounts::look_at_files(const SubmitFolder& folder) {
 Status SubmitMounts::pack(Bundle& bundle) {
   if (!home_.is_remote || form_.manner.test_only) return success();
   staging::NullSink nowhere;
-  auto packed = staging::pack_copies(home_, limits_, nowhere);
+  auto packed = staging::pack_copies(home_, limits_, {users_cache_folder()}, nowhere);
   if (!packed) return packed.error();
   staging::append_entries(packed->manifest, bundle.manifest);
   bundle.followed.merge(packed->followed);

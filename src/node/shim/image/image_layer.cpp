@@ -40,17 +40,6 @@ Fd namespace_with_root_as(uid_t user, gid_t group) {
   return users;
 }
 
-bool mount_as_owned_by_job(const RunSpec& spec, const char* path) {
-  const auto* image = spec.mounts.image.c_str();
-  if (!spec.switch_user) return ::mount(image, path, nullptr, MS_BIND, nullptr) == 0;
-  const Fd users = namespace_with_root_as(spec.uid, spec.gid);
-  const Fd tree(users.valid() ? ::open_tree(AT_FDCWD, image, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC) : -1);
-  mount_attr mapped{.attr_set = MOUNT_ATTR_IDMAP | MOUNT_ATTR_RDONLY,
-                    .userns_fd = static_cast<std::uint64_t>(users.get())};
-  return tree.valid() && ::mount_setattr(tree.get(), "", AT_EMPTY_PATH, &mapped, sizeof mapped) == 0 &&
-         ::move_mount(tree.get(), "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH) == 0;
-}
-
 // The paths are relative, since a comma or a colon in them would end an option. Without `volatile`, the job's end would
 // sync the host's whole disk. `redirect_dir`, which lets the job rename the image's folders, needs root.
 bool mount_overlay(const RunSpec& spec) {
@@ -71,13 +60,24 @@ bool can_change_image(const RunSpec& spec) {
 
 }  // namespace
 
+bool mount_as_owned_by_job(const RunSpec& spec, const std::string& folder, const std::string& path) {
+  if (!spec.switch_user) return ::mount(folder.c_str(), path.c_str(), nullptr, MS_BIND, nullptr) == 0;
+  const Fd users = namespace_with_root_as(spec.uid, spec.gid);
+  const Fd tree(users.valid() ? ::open_tree(AT_FDCWD, folder.c_str(), OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC) : -1);
+  mount_attr mapped{.attr_set = MOUNT_ATTR_IDMAP | MOUNT_ATTR_RDONLY,
+                    .userns_fd = static_cast<std::uint64_t>(users.get())};
+  return tree.valid() && ::mount_setattr(tree.get(), "", AT_EMPTY_PATH, &mapped, sizeof mapped) == 0 &&
+         ::move_mount(tree.get(), "", AT_FDCWD, path.c_str(), MOVE_MOUNT_F_EMPTY_PATH) == 0;
+}
+
 // An empty file system covers the layer's folders: the kernel must be the only one that changes them.
 bool mount_image_layer(const RunSpec& spec) {
   const auto folder = spec.tmp_folder + "/.layer";
   if (::mkdir(folder.c_str(), 0700) != 0 || ::chdir(folder.c_str()) != 0) return false;
   for (const auto* name : {"image", "changes", "work"}) ::mkdir(name, 0755);
   if (spec.switch_user && ::lchown("changes", spec.uid, spec.gid) != 0) return false;
-  if (::mount("none", folder.c_str(), "tmpfs", MS_RDONLY, "mode=0555") != 0 || !mount_as_owned_by_job(spec, "image"))
+  if (::mount("none", folder.c_str(), "tmpfs", MS_RDONLY, "mode=0555") != 0 ||
+      !mount_as_owned_by_job(spec, spec.mounts.image, "image"))
     return false;
   const bool is_mounted = mount_overlay(spec);
   ::umount2("image", MNT_DETACH);

@@ -9,6 +9,9 @@
 
 namespace hansa {
 
+// Shows a folder of the daemon's user at `path`, with the job's user as its owner. Returns false with errno set.
+bool mount_as_owned_by_job(const RunSpec& spec, const std::string& folder, const std::string& path);
+
 // Mounts the layer over the image's path. Call it as root or in a user namespace, in the job's mount namespace, before
 // the job's user owns the temporary folder. On failure it returns false with errno set, and the image is unchanged.
 bool mount_image_layer(const RunSpec& spec);

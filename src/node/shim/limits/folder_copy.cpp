@@ -1,37 +1,24 @@
 #include "src/node/shim/limits/folder_copy.hpp"
 
 #include <fcntl.h>
-#include <sys/sendfile.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <vector>
 
 #include "src/base/os/file_identity.hpp"
+#include "src/base/os/input_mark.hpp"
+#include "src/base/os/sparse_file.hpp"
 #include "src/node/run/disk_use.hpp"
 
 namespace hansa {
 namespace {
-
-constexpr off_t copy_piece_bytes = 16 << 20;
-
-std::optional<std::vector<std::string>> entry_names(const std::string& folder) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
-    names.push_back(entry->path().filename().string().insert(0, 1, '/'));
-  return error ? std::nullopt : std::optional(std::move(names));
-}
 
 // The file's identity, with slashes replaced so that it can serve as a file name.
 std::string identity_at(const std::string& path) {
   auto identity = file_identity(Fd(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)).get());
   std::ranges::replace(identity, '/', '-');
   return identity;
-}
-
-bool is_same_time(const timespec& one, const timespec& other) {
-  return one.tv_sec == other.tv_sec && one.tv_nsec == other.tv_nsec;
 }
 
 bool is_untouched(const struct stat& was, const struct stat& now) {
@@ -45,37 +32,49 @@ bool is_small_and_dense(const std::string& path, const struct stat& facts) {
          ::lseek(Fd(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC)).get(), 0, SEEK_HOLE) == facts.st_size;
 }
 
+// An overlay's sign of a deleted file. A guest can make no device file itself.
+bool is_whiteout(const struct stat& facts) {
+  return S_ISCHR(facts.st_mode) && facts.st_rdev == 0;
+}
+
 bool copy_special_file(const std::string& from, const std::string& to, const struct stat& facts) {
   if (!S_ISLNK(facts.st_mode)) return ::mknod(to.c_str(), facts.st_mode, 0) == 0;
   std::error_code error;
   return ::symlink(std::filesystem::read_symlink(from, error).c_str(), to.c_str()) == 0;
 }
 
+bool copy_input_mark(int from, int to) {
+  const auto mark = attribute_of(from, input_mark);
+  return mark && (mark->empty() || set_input_mark(to, *mark));
+}
+
 }  // namespace
 
-bool copy_sparse_file(int from, int to, const std::function<void(off_t, off_t)>& copied) {
-  for (off_t at = ::lseek(from, 0, SEEK_DATA); at >= 0; at = ::lseek(from, at, SEEK_DATA)) {
-    const auto end = ::lseek(from, at, SEEK_HOLE);
-    if (end < 0 || ::lseek(to, at, SEEK_SET) < 0) return false;
-    while (at < end) {
-      const auto bytes = ::sendfile(to, from, &at, static_cast<std::size_t>(std::min(end - at, copy_piece_bytes)));
-      if (bytes <= 0) return false;
-      if (copied) copied(at - bytes, bytes);
-    }
-  }
-  // Extend the file to its full size only now: otherwise a copy that failed would look complete, but end in zeros.
-  if (errno != ENXIO) return false;
-  const auto size = ::lseek(from, 0, SEEK_END);
-  return ::lseek(to, 0, SEEK_END) == size || ::ftruncate(to, size) == 0;
+std::optional<std::vector<std::string>> entry_names(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
+    names.push_back(entry->path().filename().string().insert(0, 1, '/'));
+  return error ? std::nullopt : std::optional(std::move(names));
+}
+
+bool is_same_time(const timespec& one, const timespec& other) {
+  return one.tv_sec == other.tv_sec && one.tv_nsec == other.tv_nsec;
 }
 
 bool FolderCopy::copy_in(const std::string& original, const std::string& copy, Owner owner) {
-  owner_ = owner;
-  if (!copy_entry(original, copy)) return false;
+  if (!add(original, copy, owner)) return false;
   note_copies(original, copy);
+  return true;
+}
+
+bool FolderCopy::add(const std::string& from, const std::string& to, Owner owner) {
+  owner_ = owner;
+  first_names_.clear();
+  const bool is_whole = copy_tree(from, to);
   owner_.reset();
   first_names_.clear();
-  return true;
+  return is_whole;
 }
 
 void FolderCopy::note_copies(const std::string& original, const std::string& copy) {
@@ -120,10 +119,15 @@ void FolderCopy::drop_entry(const std::string& original, const std::string& copy
 }
 
 bool FolderCopy::copy_back(const std::string& copy, const std::string& original) {
-  const bool is_whole = copy_entry(copy, original);
-  lacked_room_ = lacked_room_ || (!is_whole && (errno == ENOSPC || errno == EDQUOT));
+  const bool is_whole = copy_tree(copy, original);
   std::error_code ignored;
   std::filesystem::remove_all(spare_, ignored);
+  return is_whole;
+}
+
+bool FolderCopy::copy_tree(const std::string& from, const std::string& to) {
+  const bool is_whole = copy_entry(from, to);
+  lacked_room_ = lacked_room_ || (!is_whole && (errno == ENOSPC || errno == EDQUOT));
   return is_whole;
 }
 
@@ -132,6 +136,7 @@ bool FolderCopy::copy_entry(const std::string& from, const std::string& to) {
   struct stat facts {};
   if (::lstat(from.c_str(), &facts) != 0) return errno == ENOENT || errno == ENAMETOOLONG;
   if (S_ISREG(facts.st_mode)) return unchanged_.contains(to) || copy_file(from, to, facts);
+  if (is_whiteout(facts)) return true;
   if (!S_ISDIR(facts.st_mode)) return copy_special_file(from, to, facts) ? take_attributes(to, facts) : errno == EEXIST;
   ::unlink(to.c_str());  // never through a link
   if (::mkdir(to.c_str(), 0700) != 0 && errno != EEXIST) return false;
@@ -157,7 +162,7 @@ bool FolderCopy::copy_file(const std::string& from, const std::string& to, const
     if (!owner_ && space_at(to).free_bytes < reserve_bytes_ + 2 * copy_piece_bytes) give_up(source.get(), at, bytes);
   };
   return source.valid() && target.valid() && copy_sparse_file(source.get(), target.get(), arrived) &&
-         take_attributes(target.get(), facts);
+         copy_input_mark(source.get(), target.get()) && take_attributes(target.get(), facts);
 }
 
 // Frees a copied range on the guest's disk. The loop file shrinks only when ext4 commits, so this syncs now and then.

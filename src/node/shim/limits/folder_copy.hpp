@@ -7,17 +7,18 @@
 #include <sys/stat.h>
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace hansa {
 
-// Gives `to` the size and the data of `from`, and skips holes. Calls `copied` after each range that it has copied.
-bool copy_sparse_file(int from, int to, const std::function<void(off_t at, off_t bytes)>& copied = {});
+// The names in a folder, each with a slash before it. Returns nullopt after an error.
+std::optional<std::vector<std::string>> entry_names(const std::string& folder);
+bool is_same_time(const timespec& one, const timespec& other);
 
 // Methods that return false leave the cause in errno.
 class FolderCopy {
@@ -29,6 +30,10 @@ class FolderCopy {
       : spare_(std::move(spare)), reserve_bytes_(reserve_bytes) {}
 
   bool copy_in(const std::string& original, const std::string& copy, Owner owner);
+  // Copies a file or folder of a layer. The original stays as it is, and nothing is copied back to it.
+  bool add(const std::string& from, const std::string& to, Owner owner);
+  // Keeps copy_back() from making the file at this path.
+  void skip(std::string original) { unchanged_.insert(std::move(original)); }
   // Removes from the original what the guest changed or deleted in the copy, except files that copy_back() will
   // overwrite. If this object did not do the copy_in(), it compares the files' modification times.
   void drop_changed(const std::string& original, const std::string& copy);
@@ -43,6 +48,7 @@ class FolderCopy {
     struct stat facts;
   };
 
+  bool copy_tree(const std::string& from, const std::string& to);
   bool copy_entry(const std::string& from, const std::string& to);
   bool copy_file(const std::string& from, const std::string& to, const struct stat& facts);
   bool take_attributes(int file, const struct stat& facts) const;
@@ -53,7 +59,7 @@ class FolderCopy {
 
   const std::string spare_;  // holds the originals of changed files, by the identity of their copies
   const std::uint64_t reserve_bytes_;
-  std::optional<Owner> owner_;                // set only during copy_in()
+  std::optional<Owner> owner_;                // set only during copy_in() and add()
   std::map<std::string, Copied> copies_;      // by the path of the original
   std::set<std::string> unchanged_;           // paths of originals that the guest did not change
   std::map<ino_t, std::string> first_names_;  // where each hard-linked file was first copied to

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "src/base/os/sparse_file.hpp"
 #include "src/base/os/step_log.hpp"
 #include "src/node/run/disk_use.hpp"
 #include "src/node/shim/limits/loop_file.hpp"
@@ -35,17 +36,11 @@ std::uint64_t files_for(std::uint64_t bytes, const std::string& host_folder) {
   return counts_files ? std::min<std::uint64_t>(wanted, host.f_favail / 2) : wanted;
 }
 
-// Holes do not count, or sparse inputs would enlarge the disk. st_blocks can't be used, as the host may compress files.
+// Holes do not count, or sparse inputs would enlarge the disk.
 off_t data_bytes_of(const char* path, const struct stat& facts) {
   if (!S_ISREG(facts.st_mode)) return facts.st_size;
   const Fd file(::open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
-  off_t bytes = 0;
-  for (off_t at = ::lseek(file.get(), 0, SEEK_DATA); at >= 0;) {
-    const auto end = ::lseek(file.get(), at, SEEK_HOLE);
-    bytes += end - at;
-    at = ::lseek(file.get(), end, SEEK_DATA);
-  }
-  return bytes / static_cast<off_t>(facts.st_nlink);
+  return data_bytes_in(file.get()) / static_cast<off_t>(facts.st_nlink);
 }
 
 void count_inputs(const std::string& folder, std::uint64_t& bytes, std::uint64_t& files) {
@@ -95,7 +90,7 @@ Reason GuestDisk::enter() {
   if (!problem.empty()) return {ReasonCode::guest_disk_not_made, {{"error", problem}}};
   has_results_ = true;
   const auto free_bytes = space_at(mounted_).free_bytes;
-  const auto allowed = std::min(free_bytes, static_cast<std::uint64_t>(spec_.disk_bytes_max));
+  const auto allowed = std::min(free_bytes, static_cast<std::uint64_t>(spec_.disk_bytes_max) + layer_.spare_bytes());
   free_bytes_min_ = std::max(free_bytes - allowed, disk_slack_bytes / 2);
   return {};
 }
@@ -104,7 +99,7 @@ std::string GuestDisk::make() {
   auto bytes = static_cast<std::uint64_t>(spec_.disk_bytes_max) + disk_slack_bytes;
   auto files = files_for(bytes, run_);
   count_inputs(spec_.work_folder, bytes, files);
-  return make_loop_file(run_ + disk_file, spec_.limits.disk_formatter, bytes, files);
+  return make_loop_file(run_ + disk_file, spec_.limits.disk_formatter, bytes + layer_.bytes(), files + layer_.files());
 }
 
 std::string GuestDisk::mount() {
@@ -121,7 +116,7 @@ bool GuestDisk::fill() {
   root_ = open_folder(mounted_);
   logs_ = open_folder(control);
   return copy_.copy_in(spec_.work_folder, mounted_ + arriving_work, {spec_.uid, spec_.gid}) &&
-         ::rename((mounted_ + arriving_work).c_str(), work.c_str()) == 0 && cover(spec_.work_folder, work) &&
+         layer_.lay_beneath(mounted_ + arriving_work, work, root_.get()) && cover(spec_.work_folder, work) &&
          cover(spec_.tmp_folder, temporary) &&
          point_link(run_ + live_link, "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(root_.get()));
 }
@@ -154,11 +149,13 @@ bool GuestDisk::bring_back() {
     if (!copy_.copy_back(mounted_ + part, run_ + part) && part == "/tmp/home") remove_quietly(run_ + part);
   }
   remove_quietly(mounted_ + "/tmp");
-  if (const auto work = mounted_ + "/work"; ::access(work.c_str(), F_OK) == 0) {
+  const auto work = mounted_ + "/work";
+  if (!layer_.take_apart(work)) return false;
+  if (::access(work.c_str(), F_OK) == 0) {
     copy_.drop_changed(spec_.work_folder, work);
     if (::rename(work.c_str(), (mounted_ + leaving_work).c_str()) != 0) return false;
   }
-  return copy_.copy_back(mounted_ + leaving_work, spec_.work_folder);
+  return layer_.copy_back(mounted_ + leaving_work);
 }
 
 void GuestDisk::recover() {

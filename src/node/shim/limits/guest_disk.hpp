@@ -10,6 +10,7 @@
 
 #include "src/node/run/run_spec.hpp"
 #include "src/node/shim/limits/folder_copy.hpp"
+#include "src/node/shim/limits/folder_layer.hpp"
 
 namespace hansa {
 
@@ -43,6 +44,7 @@ class GuestDisk {
   const std::string run_;      // the run's folder
   const std::string mounted_;  // the disk's mount point
   FolderCopy copy_;
+  FolderLayer layer_{spec_, mounted_, copy_};
   Fd root_;
   Fd logs_;
   bool has_results_ = false;

@@ -15,8 +15,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "src/base/os/sparse_file.hpp"
 #include "src/base/os/subprocess.hpp"
-#include "src/node/shim/limits/folder_copy.hpp"
 
 namespace hansa {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "protocol/wire/codec.hpp"
+#include "src/base/os/layer_record.hpp"
 #include "src/files/mounts/mount_layout.hpp"
 #include "src/site/staging/checkpoints/checkpoint_inputs.hpp"
 #include "src/site/staging/inputs/input_limits.hpp"
@@ -60,7 +61,6 @@ void InputFetcher::ask_for_missing(const Op& op) {
       });
 }
 
-// Holds the inputs before it checks what is missing, so that no chunk can be collected in between.
 Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   auto decoded = decode<JobPayload>(*fetch.command.payload);
   if (!decoded.ok()) return decoded.error();
@@ -77,13 +77,22 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   }
   if (auto sound = admit_inputs(context_, fetch.command, manifest); !sound.ok()) return sound.error();
   fetch.has_manifest = true;
-  if (chunks_of(manifest).empty()) return Missing{};
+  fetch.shared = SharedInputs::plan(context_, fetch.command, *decoded, manifest, unpack_options(fetch));
+  fetch.is_streamed = fetch.command.makes_folder && !fetch.shared;
+  if (fetch.shared) fetch.beside_layer = fetch.shared->own_inputs_if_cached();
+  return hold(fetch);
+}
+
+// Holds the inputs before it checks what is missing, so that no chunk can be collected in between.
+Result<InputFetcher::Missing> InputFetcher::hold(Fetch& fetch) const {
+  const auto& needed = fetch.needed();
+  if (chunks_of(needed).empty()) return Missing{};
   if (fetch.command.origin != context_.options.self) {  // a job of this site already holds its inputs
-    if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), manifest); !held.ok()) return held.error();
+    if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), needed); !held.ok()) return held.error();
   }
-  auto missing = missing_in_order(manifest, fetch.command.origin, context_);
-  if (auto fits = reserve_inputs(context_, fetch.command, manifest, missing); !fits.ok()) return fits.error();
-  fetch.progress.bytes_here = total_bytes(fetch.command.volumes) + bytes_without(manifest, missing);
+  auto missing = missing_in_order(needed, fetch.command.origin, context_);
+  if (auto fits = reserve_inputs(context_, fetch.command, needed, missing); !fits.ok()) return fits.error();
+  fetch.progress.bytes_here = total_bytes(fetch.command.volumes) + bytes_without(fetch.manifest, missing);
   return missing;
 }
 
@@ -105,7 +114,7 @@ void InputFetcher::on_arrived(const RunKey& run, const ContentHash& hash, std::s
   }
   if (op->progress.add(bytes, context_.options.progress_every))
     context_.seams.handler.on_event(InputsProgress{run, op->progress.bytes_here});
-  if (op->command.makes_folder && !op->read.contains(hash)) op->unread[hash] = bytes;
+  if (op->is_streamed && !op->read.contains(hash)) op->unread[hash] = bytes;
   lay_out(op);
   count_backlog(op);
 }
@@ -137,18 +146,32 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
   const auto folder = context_.seams.folders.folder_of(op->run);
   if (!folder.ok()) return folder.error();
   if (folder->empty()) return all_came;  // a backend that lays files out itself
+  if (op->shared && !all_came) return false;
   StoreSource source(context_, op->command.origin, *op, [this, op](const ContentHash& hash) {
     context_.workers.post([this, op, hash] {
       op->read.insert(hash);
       if (op->unread.erase(hash) > 0) count_backlog(op);
     });
   });
-  const auto limits = limits_of_inputs(context_.options.input_limits, op->command);
-  auto done = op->layout.go_on(
-      op->manifest, *folder, source,
-      {.limits = limits, .use = BundleUse::inputs, .owner = context_.options.owner, .exact_modes = op->is_folder_copy});
-  if (!done || !*done || !op->is_folder_copy) return done;
-  const auto kept = keep_layout(context_.options, op->run, *folder, op->manifest);
+  return unpack_into(*folder, *op, source);
+}
+
+UnpackOptions InputFetcher::unpack_options(const Fetch& fetch) const {
+  return {.limits = limits_of_inputs(context_.options.input_limits, fetch.command),
+          .owner = context_.options.owner,
+          .exact_modes = fetch.is_folder_copy,
+          .copies_from = fetch.layer.get()};
+}
+
+Result<bool> InputFetcher::unpack_into(const std::string& folder, Fetch& fetch, ChunkSource& source) const {
+  if (const auto shared = std::exchange(fetch.shared, std::nullopt)) {
+    if (shared->lay_out_for_overlay(folder, source)) return true;
+    fetch.layer = shared->open_for_copy(source);
+  }
+  LayerRecord::remove_beside(folder);  // an earlier attempt may have left one
+  auto done = fetch.layout.go_on(fetch.manifest, folder, source, unpack_options(fetch));
+  if (!done || !*done || !fetch.is_folder_copy) return done;
+  const auto kept = keep_layout(context_.options, fetch.run, folder, fetch.manifest);
   return kept ? done : kept.error();
 }
 
@@ -166,7 +189,7 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
   if (!done.ok() && done.error().kind != ErrorKind::corrupt) return fail(op, reason_of(done.error()));
   if (!done.ok()) return lay_out_again(op, reason_of(done.error()));
   if (*done) {
-    count_inputs(context_, op->command, op->manifest);
+    count_inputs(context_, op->command, op->needed());
     downloads_.drop(op->transfer());
     return finish(op);
   }

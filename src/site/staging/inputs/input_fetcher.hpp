@@ -1,7 +1,7 @@
 // InputFetcher: at the host, fetches the chunks that a run's inputs lack, and lays the files out in the run's folder.
 //
 // Chunks are requested in the order in which they are laid out. Each pass of laying out stops at the first chunk that
-// has not arrived, so no worker ever waits for the network.
+// has not arrived, so no worker ever waits for the network. Inputs that runs share are laid out once all have arrived.
 //
 // Threading: only on the staging event loop.
 #pragma once
@@ -14,6 +14,7 @@
 #include "hansa/ports/staging.hpp"
 #include "src/files/unpack.hpp"
 #include "src/site/staging/context.hpp"
+#include "src/site/staging/inputs/shared_inputs.hpp"
 #include "src/site/staging/operations.hpp"
 #include "src/site/staging/transfer/chunk_listener.hpp"
 #include "src/site/staging/transfer/progress.hpp"
@@ -39,6 +40,10 @@ class InputFetcher final : public ChunkListener {
     Manifest manifest;  // once known
     bool has_manifest = false;
     bool is_folder_copy = false;
+    bool is_streamed = false;              // files are laid out while chunks still arrive
+    std::optional<SharedInputs> shared;    // until it has been tried
+    Fd layer;                              // from which files are copied
+    std::optional<Manifest> beside_layer;  // the run's own inputs, if the cache has all others
     TransferProgress progress;
     Unpacking layout;               // the progress of laying out
     int rounds = 0;                 // how often laying out restarted after a damaged chunk
@@ -47,6 +52,7 @@ class InputFetcher final : public ChunkListener {
     std::set<ContentHash> read;     // chunks laid out, possibly before on_arrived() reports them
     std::optional<Reason> failure;  // reported once the running worker is done
 
+    const Manifest& needed() const { return beside_layer ? *beside_layer : manifest; }
     TransferKey transfer() const { return {run, BundleSide::inputs}; }
   };
   using Op = std::shared_ptr<Fetch>;
@@ -55,9 +61,12 @@ class InputFetcher final : public ChunkListener {
   void volumes_staged(const Op& op, const std::optional<InputsFailed>& failure);
   void ask_for_missing(const Op& op);
   Result<Missing> plan(Fetch& fetch) const;
+  Result<Missing> hold(Fetch& fetch) const;
   void fetch_or_lay_out(const Op& op, const Missing& missing);
   void lay_out(const Op& op);
   Result<bool> unpack(const Op& op, bool all_came);
+  UnpackOptions unpack_options(const Fetch& fetch) const;
+  Result<bool> unpack_into(const std::string& folder, Fetch& fetch, ChunkSource& source) const;
   void count_backlog(const Op& op);
   void laid_out(const Op& op, const Result<bool>& done);
   void lay_out_again(const Op& op, const Reason& problem);

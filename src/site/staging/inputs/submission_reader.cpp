@@ -109,15 +109,31 @@ Status add_earlier_results(const Context& context, const ReadFolder& command, Ma
   return success();
 }
 
+// The user's own cache names the chunks of unchanged files. If the store lacks one, or this user never sent it, all
+// files are read.
+Result<Manifest> read_changed_files(const Context& context, const ReadFolder& command, const Uploader& user) {
+  const auto read = [&](bool reads_all) {
+    FolderSink store(context, user);
+    SinkUntilEnd sink(context, command.run.job, store);
+    return context.seams.users->read(*command.home, context.options.input_limits, sink, reads_all);
+  };
+  auto files = read(false);
+  if (!files || context.uploads.missing(user, chunks_of(*files)).empty()) return files;
+  return read(true);
+}
+
 // Reads the submission folder and the mounts into the inputs. Uploaded inputs are kept unless the folder replaces them.
 Status read_copies(const Context& context, const ReadFolder& command, JobPayload& payload) {
   const auto& home = *command.home;
   const auto owner = context.seams.directory.owner_of(command.run.job);
   if (!owner) return not_found(ReasonCode::job_record_gone);
-  FolderSink store(context, {.user = *owner, .is_operator = home.account == "root"});
-  SinkUntilEnd sink(context, command.run.job, store);
-  if (home.is_remote) return add_earlier_results(context, command, payload.inputs, sink);
-  const auto files = context.seams.users->read(home, context.options.input_limits, sink);
+  const Uploader user{.user = *owner, .is_operator = home.account == "root"};
+  if (home.is_remote) {
+    FolderSink store(context, user);
+    SinkUntilEnd sink(context, command.run.job, store);
+    return add_earlier_results(context, command, payload.inputs, sink);
+  }
+  const auto files = read_changed_files(context, command, user);
   if (!files) return files.error();
   if (home.folder_travels()) payload.inputs = {};
   std::erase_if(payload.inputs.entries, is_of_mounts);

@@ -21,6 +21,7 @@
 #include "src/files/mounts/mount_layout.hpp"
 #include "src/files/paths.hpp"
 #include "src/files/stream_path.hpp"
+#include "src/site/staging/inputs/shared_inputs.hpp"
 #include "src/site/staging/results/surplus.hpp"
 #include "src/site/staging/results/temporary_home.hpp"
 #include "src/site/staging/run_files/run_stream.hpp"
@@ -82,7 +83,7 @@ class Collection {
   void note_unused(int root, const std::vector<Glob>& globs, const WalkedTree& tree);
   void leave_out_surplus(std::vector<ManifestEntry>& found);
   std::uint64_t share_for(std::uint64_t bytes) const;
-  WalkOptions walk_options(const std::vector<Glob>& globs);
+  WalkOptions walk_options(const std::vector<Glob>& globs, const Manifest* inputs);
   void fit_list();
 
   const WantedOutputs& wanted_;
@@ -137,7 +138,9 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
   }
   auto limits = limits_;
   limits.entries_max += Surplus::walked_max;
-  auto tree = walk_tree(root->get(), globs, limits, walk_options(globs));
+  const auto listed = wanted_.unless_in != nullptr ? inputs_listed_beside(*folder, *wanted_.unless_in) : std::nullopt;
+  const auto* inputs = listed ? &*listed : wanted_.unless_in;
+  auto tree = walk_tree(root->get(), globs, limits, walk_options(globs, inputs));
   make_own_links_relative(*folder, tree.found);
   make_mount_links_relative(wanted_.options, tree.found);
   for (auto& entry : tree.found) {
@@ -145,8 +148,9 @@ Status Collection::add_files(const Result<std::string>& folder, const std::vecto
       entry.target = relative_target(wanted_.sent_from, entry.path, entry.target).value_or(entry.target);
   }
   note_unused(root->get(), globs, tree);
-  if (wanted_.unless_in != nullptr && !wanted_.has_stream_files) {  // else the run had no copy
-    collected_.manifest.changes = find_changes(root->get(), *wanted_.unless_in, wanted_.layout, tree.found);
+  if (inputs != nullptr && !wanted_.has_stream_files) {  // else the run had no copy
+    collected_.manifest.changes =
+        find_changes(root->get(), *inputs, listed ? layout_of_marks : wanted_.layout, tree.found);
   }
   std::erase_if(collected_.manifest.changes.deleted, [this](const std::string& path) { return is_of_dataset(path); });
   leave_out_surplus(tree.found);
@@ -181,10 +185,10 @@ std::uint64_t Collection::share_for(std::uint64_t bytes) const {
 }
 
 // Files that were sent are always compared.
-WalkOptions Collection::walk_options(const std::vector<Glob>& globs) {
+WalkOptions Collection::walk_options(const std::vector<Glob>& globs, const Manifest* inputs) {
   std::set<std::string_view> sent;
-  if (wanted_.unless_in != nullptr) {
-    for (const auto& entry : wanted_.unless_in->entries) sent.insert(entry.path);
+  if (inputs != nullptr) {
+    for (const auto& entry : inputs->entries) sent.insert(entry.path);
   }
   return {.ignores = [this, &globs, sent = std::move(sent)](const std::string& path, bool is_folder) {
     if (wanted_.changed_in_copy != nullptr && !wanted_.changed_in_copy->contains(path)) return true;

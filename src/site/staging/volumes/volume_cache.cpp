@@ -20,7 +20,7 @@ namespace {
 constexpr std::uint64_t journal_room_bytes = 16u << 20;
 
 bool holds_volume(const VolumeCache::Entry& entry, const Volume& volume) {
-  return entry.hash == volume.hash && entry.is_image == (volume.kind == VolumeKind::image);
+  return !entry.is_layer && entry.hash == volume.hash && entry.is_image == (volume.kind == VolumeKind::image);
 }
 
 // Counts hard-linked chunks in full, because the other volume that shares them may be evicted.
@@ -74,7 +74,7 @@ Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in,
   std::ostringstream text;
   text << entry.origin << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes
        << ' ' << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << ' ' << std::quoted(entry.base)
-       << ' ' << entry.shared_bytes << '\n';
+       << ' ' << entry.shared_bytes << ' ' << entry.is_layer << '\n';
   if (replace_file(entry.folder + "/about", text.str(), {.is_synced = is_synced})) return success();
   return file_error(ReasonCode::path_not_written, "about", errno);
 }
@@ -98,8 +98,8 @@ void VolumeCache::take_up(const std::string& folder) {
   about >> entry->origin >> hex >> entry->is_image >> entry->whole_in >> entry->file_bytes >> std::quoted(entry->name);
   const auto hash = parse_hash(hex);
   if (!about || !hash) return remove_volume_tree(folder);
-  about >> std::quoted(entry->organisation) >> std::quoted(entry->base) >>
-      entry->shared_bytes;  // absent in older releases
+  about >> std::quoted(entry->organisation) >> std::quoted(entry->base) >> entry->shared_bytes >>
+      entry->is_layer;  // absent in older releases
   entry->folder = folder;
   entry->hash = *hash;
   entry->used_ns = last_used_ns(folder);
@@ -111,6 +111,7 @@ void VolumeCache::take_up(const std::string& folder) {
   for_each_name(entry->chunks_folder(), [&](const std::string& name) {
     if (const auto chunk = parse_hash(name)) entry->chunks.insert(sample_of(*chunk));
   });
+  if (entry->is_layer) take_up_runs_of(*entry);
   entries_.push_back(std::move(entry));
 }
 
@@ -139,15 +140,19 @@ void VolumeCache::pin(const RunKey& run, const std::vector<Volume>& volumes) {
 std::string VolumeCache::folder_of(const SiteName& origin, const Volume& volume) {
   std::unique_lock lock(mutex_);
   const auto entry = find_whole(origin, volume);
-  if (!entry) return {};
-  entry->used_ns = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+  return entry && use(*entry, lock) ? entry->files_folder() : std::string();
+}
+
+// Marks the entry as used. Returns false if its files are gone. It may release the lock.
+bool VolumeCache::use(Entry& entry, std::unique_lock<std::mutex>& lock) {
+  entry.used_ns = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
   lock.unlock();
-  mark_used(entry->folder);
-  if (::access(entry->files_folder().c_str(), F_OK) == 0 || errno != ENOENT) return entry->files_folder();
+  mark_used(entry.folder);
+  if (::access(entry.files_folder().c_str(), F_OK) == 0 || errno != ENOENT) return true;
   lock.lock();
-  entry->whole_in = "-";  // somebody cleared the cache
-  entry->places = std::make_shared<ChunkPlaces>();
-  return {};
+  entry.whole_in = "-";  // somebody cleared the cache
+  entry.places = std::make_shared<ChunkPlaces>();
+  return false;
 }
 
 std::uint64_t VolumeCache::missing_bytes(const SiteName& origin, const Volume& volume) const {
@@ -277,6 +282,7 @@ void VolumeCache::abandon(Entry& entry) {
 }
 
 void VolumeCache::tidy() {
+  tidy_layers();
   std::unique_lock lock(mutex_);
   forget_ended_runs();
   std::map<Slot, std::uint64_t> unsynced;

@@ -5,19 +5,25 @@
 //   about     which volume it is, who sent it, and whether it is whole
 //   files/    what jobs see
 //   chunks/   its file list, and the layers of an image, as they arrived
+//   runs/     of a layer: an empty file for each run that uses it
 //
 // Other chunks are read from the files (cached_files.hpp). Versions share equal files by hard links.
 //
 // A volume counts as present only for the origin that sent it, unless the operator made it public. The least recently
 // used volume is evicted first, but never one that a run needs.
 //
+// The cache also holds layers, the inputs that runs share. Idle layers are evicted before any volume, because the
+// chunk store can give them again.
+//
 // Threading: any thread. estimate() never waits for the disk.
 #pragma once
 
+#include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_set>
@@ -30,6 +36,18 @@
 
 namespace hansa::staging {
 
+struct LayerWish {
+  SiteName origin;
+  ContentHash hash;
+  std::string organisation{};
+  std::uint64_t bytes = 0;       // at most
+  std::optional<RunKey> user{};  // the layer is not evicted while this run is alive, also after a restart
+};
+struct CachedLayer {
+  std::string folder;
+  std::uint64_t bytes = 0;
+};
+
 class VolumeCache final : public VolumeEstimator {
  public:
   struct Entry {
@@ -41,6 +59,7 @@ class VolumeCache final : public VolumeEstimator {
     std::string organisation{};  // the origin's organisation that brought it; empty for other users
 
     // The cache's mutex guards the members below.
+    bool is_layer = false;
     std::string whole_in = "-";  // "-": unfinished; "always": synced; else the boot in which it was written
     bool is_filling = false;
     std::uint64_t file_bytes = 0;
@@ -101,11 +120,23 @@ class VolumeCache final : public VolumeEstimator {
   // Ends the borrowing. Replaced relatives are deleted if the new volume `is_written`.
   void return_relatives(const std::vector<Relative>& relatives, bool is_written);
 
+  // --- Layers, in cached_layers.cpp. A filler makes the folder that it is given, and returns the bytes that it takes.
+  using FillLayer = std::function<Result<std::uint64_t>(const std::string& folder)>;
+  // Fills the layer unless the cache has it. Waits while another thread fills the same one.
+  // With an empty `fill`, it only looks for the layer.
+  Result<CachedLayer> layer(const LayerWish& wish, const FillLayer& fill);
+
   // Syncs newly completed volumes, and evicts volumes until the cache is within its limit.
   void tidy();
 
  private:
   void take_up(const std::string& folder);
+  void take_up_runs_of(const Entry& layer);
+  Slot find_layer(const LayerWish& wish);
+  Result<Slot> make_layer(const LayerWish& wish, const FillLayer& fill);
+  void tidy_layers();
+  void evict_unless_pinned(const Slot& entry);
+  static bool use(Entry& entry, std::unique_lock<std::mutex>& lock);
   bool counts_for(const Entry& entry, const std::string& origin) const;
   Slot find_whole(const SiteName& origin, const Volume& volume) const;
   std::uint64_t missing_bytes(const SiteName& origin, const Volume& volume) const;
@@ -127,6 +158,8 @@ class VolumeCache final : public VolumeEstimator {
   std::vector<Slot> entries_;
   std::map<RunKey, std::vector<ContentHash>> pins_;
   std::map<SiteName, double> speeds_;
+  std::set<ContentHash> busy_layers_;  // that a thread is looking for or filling
+  std::condition_variable layer_is_free_;
 };
 
 // Writes the entry's file `about`. For the values of `whole_in` see VolumeCache::Entry.

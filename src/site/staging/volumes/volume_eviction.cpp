@@ -94,8 +94,17 @@ Status VolumeCache::keep_to_share(const Entry& entry, std::uint64_t bytes, std::
   return success();
 }
 
-// The folder to remove next; empty if everything is needed. Idle volumes go first, then idle volumes from which another
-// is being filled, and last the layers of images in use.
+void VolumeCache::evict_unless_pinned(const Slot& entry) {
+  const std::lock_guard room(room_mutex_);
+  std::unique_lock lock(mutex_);
+  forget_ended_runs();
+  if (pinned_volumes().contains(entry->hash) || std::erase(entries_, entry) == 0) return;
+  lock.unlock();
+  remove_victim(entry->folder);
+}
+
+// The folder to remove next; empty if everything is needed. Idle layers of inputs go first, then idle volumes, then
+// those from which another is being filled, and last the layers of images in use.
 std::string VolumeCache::take_victim() {
   forget_ended_runs();
   const auto pinned = pinned_volumes();
@@ -107,7 +116,8 @@ std::string VolumeCache::take_victim() {
     return found;
   };
   const auto is_idle = [&](const Entry& each) { return !each.is_whole() || !pinned.contains(each.hash); };
-  auto idle = oldest([&](const Entry& each) { return is_idle(each) && each.readers == 0; });
+  auto idle = oldest([&](const Entry& each) { return is_idle(each) && each.is_layer; });
+  if (!idle) idle = oldest([&](const Entry& each) { return is_idle(each) && each.readers == 0; });
   if (!idle) idle = oldest(is_idle);
   if (idle) {
     std::erase(entries_, idle);

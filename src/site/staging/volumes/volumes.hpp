@@ -25,7 +25,7 @@ class Volumes final : public RunVolumes {
 
   const VolumeOptions& options() const { return options_; }
   VolumeStore& store() { return store_; }
-  VolumeCache& cache() { return cache_; }
+  VolumeCache& cache() override { return cache_; }
   // Runs VolumeCache::yield_disk() on another thread, for callers that could deadlock with a cache filler.
   void shrink_cache_soon(std::uint64_t bytes) {
     timer_.offer([this, bytes] { cache_.yield_disk(bytes); });

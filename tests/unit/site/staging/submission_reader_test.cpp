@@ -8,13 +8,15 @@ namespace hansa::staging {
 namespace {
 
 struct OwnFolders : UserFolders {
-  Result<Manifest> read(const JobHome& home, const BundleLimits&, ChunkSink& sink) override {
+  Result<Manifest> read(const JobHome& home, const BundleLimits&, ChunkSink& sink, bool reads_all) override {
     if (home.account != "mei" && home.account != "root") released.wait();
+    if (!reads_all && remembered) return *remembered;
     return pack_all(home.folder, {}, sink);  // without limits, as if files grew after they were measured
   }
   Result<WrittenBack> write(const JobHome&, const WriteBack&, ChunkSource&) override { return refusal("read only"); }
   void stop() override {}
 
+  std::optional<Manifest> remembered;  // what the user's cache says of the folder
   std::promise<void> release;
   std::shared_future<void> released = release.get_future();
 };
@@ -48,6 +50,15 @@ TEST_F(ReadingASubmission, MakesItsFilesTheInputsOnceTheyAreOnDisk) {
   EXPECT_TRUE(job.changes_only);
   EXPECT_TRUE(chunks->missing(chunks_of(job.inputs)).empty());
   EXPECT_TRUE(chunks->is_synced(chunks_of(job.inputs)));
+}
+
+TEST_F(ReadingASubmission, ReadsAllFilesIfTheUsersCacheNamesAChunkThatThisUserHasNotSent) {
+  work.write("train.py", "import torch");
+  ASSERT_TRUE(uploads.put_bytes({.user = ChunkOwner::user("bob")}, chunk_hash("of bob"), "of bob").ok());
+  users.remembered = at_peer({{"remembered", "of bob"}});
+  EXPECT_THAT(paths_in(decode<JobPayload>(*read(work.path()).payload)->inputs), testing::ElementsAre("train.py"));
+  users.remembered = at_peer({{"remembered", "import torch"}});
+  EXPECT_THAT(paths_in(decode<JobPayload>(*read(work.path()).payload)->inputs), testing::ElementsAre("remembered"));
 }
 
 TEST_F(ReadingASubmission, StopsWhenItsJobIsCancelled) {

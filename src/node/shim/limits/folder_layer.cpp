@@ -1,0 +1,107 @@
+#include "src/node/shim/limits/folder_layer.hpp"
+
+#include <fcntl.h>
+#include <sys/mount.h>
+
+#include <algorithm>
+#include <array>
+
+#include "src/node/shim/image/image_layer.hpp"
+
+namespace hansa {
+namespace {
+
+// Names on the guest's disk.
+constexpr const char* upper_layer = "/changes";
+constexpr const char* overlay_parts = "/overlay";  // the layer's mount point, and the kernel's own work folder
+constexpr const char* copy_stamp = "/copied";      // exists only if the layer was copied
+
+bool rename_folder(const std::string& from, const std::string& to) {
+  return ::rename(from.c_str(), to.c_str()) == 0;
+}
+
+// Makes a folder whose ctime is later than that of every file so far. That may take one tick of the kernel's clock.
+bool make_later_stamp(const std::string& path) {
+  struct stat first {};
+  if (::mkdir(path.c_str(), 0700) != 0 || ::stat(path.c_str(), &first) != 0) return false;
+  for (auto now = first; is_same_time(now.st_ctim, first.st_ctim); ::usleep(1'000)) {
+    if (::chmod(path.c_str(), 0700) != 0 || ::stat(path.c_str(), &now) != 0) return false;
+  }
+  return true;
+}
+
+// Keeps the mtime of the parent of `to`, since that is a result too.
+bool copy_moved(FolderCopy& copy, const std::string& from, const std::string& to, FolderCopy::Owner owner) {
+  const auto parent = to.substr(0, to.rfind('/'));
+  struct stat facts {};
+  if (::lstat(parent.c_str(), &facts) != 0 || !copy.add(from, to, owner)) return false;
+  const std::array times{facts.st_atim, facts.st_mtim};
+  return ::utimensat(AT_FDCWD, parent.c_str(), times.data(), AT_SYMLINK_NOFOLLOW) == 0;
+}
+
+}  // namespace
+
+// The job must never start with a part of its inputs, so a record that can't be read is an error.
+bool FolderLayer::lay_beneath(const std::string& own, const std::string& work, int root) {
+  if (!record_ && LayerRecord::exists_beside(spec_.work_folder)) return errno = EIO, false;
+  if (!record_) return rename_folder(own, work);
+  if (::access(record_->layer.c_str(), F_OK) != 0 || !rename_folder(own, disk_ + upper_layer)) return false;
+  if (mount_overlay(work, root)) return true;
+  ::rmdir(work.c_str());
+  return rename_folder(disk_ + upper_layer, own) && copy_layer(own) && rename_folder(own, work);
+}
+
+// The paths go through /proc, since a comma or a colon in them would end an option. redirect_dir lets the job rename
+// the layer's folders, and xino gives all its files one device number. Without `volatile`, the job's fsync() still
+// counts.
+bool FolderLayer::mount_overlay(const std::string& work, int root) {
+  const auto parts = disk_ + overlay_parts;
+  for (const auto& folder : {work, parts, parts + "/layer", parts + "/work"}) ::mkdir(folder.c_str(), 0700);
+  const auto top = "/proc/self/fd/" + std::to_string(root);
+  const auto options = "lowerdir=" + top + overlay_parts + "/layer,upperdir=" + top + upper_layer + ",workdir=" + top +
+                       overlay_parts + "/work,redirect_dir=on,xino=on,index=off,metacopy=off";
+  if (!mount_as_owned_by_job(spec_, record_->layer, parts + "/layer") ||
+      ::mount("overlay", work.c_str(), "overlay", MS_NOSUID | MS_NODEV, options.c_str()) != 0)
+    return false;
+  overlay_ = open_folder(work);
+  return true;
+}
+
+bool FolderLayer::copy_layer(const std::string& folder) {
+  return copy_.add(record_->layer, folder, {spec_.uid, spec_.gid}) && make_later_stamp(disk_ + copy_stamp);
+}
+
+bool FolderLayer::take_apart(const std::string& work) const {
+  if (::access((disk_ + upper_layer).c_str(), F_OK) != 0) return true;
+  ::umount2(work.c_str(), MNT_DETACH);
+  return rename_folder(disk_ + upper_layer, work);
+}
+
+// Each step can be repeated by the process that recovers the disk of a killed wrapper.
+bool FolderLayer::copy_back(const std::string& left) {
+  const auto& work = spec_.work_folder;
+  if (!record_ || ::access(left.c_str(), F_OK) != 0) return copy_.copy_back(left, work);
+  const auto changes = find_changes(left);
+  list(changes);
+  if (!changes) return copy_.copy_back(left, work);
+  for (const auto& path : changes->untouched) copy_.skip(work + path);
+  return copy_.copy_back(left, work) && std::ranges::all_of(changes->moved, [&](const auto& paths) {
+           return copy_moved(copy_, record_->layer + paths.first, work + paths.second, {spec_.uid, spec_.gid});
+         });
+}
+
+std::optional<LayerChanges> FolderLayer::find_changes(const std::string& left) const {
+  struct stat stamp {};
+  if (::stat((disk_ + copy_stamp).c_str(), &stamp) != 0) return changes_in_upper_layer(record_->layer, left);
+  return changes_in_copy_of_layer(record_->layer, left, stamp.st_ctim);
+}
+
+// If the changes can't be listed, the record goes. The results then count as incomplete, and delete nothing at home.
+void FolderLayer::list(const std::optional<LayerChanges>& changes) {
+  if (!changes) return LayerRecord::remove_beside(spec_.work_folder);
+  for (const auto& path : changes->touched) record_->listed.insert(path.substr(1));
+  if (!changes->touched.empty() && !record_->write_beside(spec_.work_folder))
+    LayerRecord::remove_beside(spec_.work_folder);
+}
+
+}  // namespace hansa
