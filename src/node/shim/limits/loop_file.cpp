@@ -55,27 +55,15 @@ bool attach_loop_file(int device, int file) {
   return false;
 }
 
-bool was_never_mounted(int file) {
-  constexpr off_t mount_count_at = 1024 + 52;  // s_mnt_count in the superblock
-  std::uint16_t mounts = 0;
-  return ::pread(file, &mounts, sizeof mounts, mount_count_at) == sizeof mounts && mounts == 0;
-}
-
-bool change_options(const std::string& folder, const char* options) {
-  return ::mount(nullptr, folder.c_str(), nullptr, MS_REMOUNT | disk_mount_flags, options) == 0;
-}
-
 // `discard` returns the space of deleted files to the host. Older kernels refuse no_prefetch_block_bitmaps.
-// Each barrier syncs the file to the host's disk. A new file needs none yet: its first commit syncs all earlier writes.
-bool mount_ext4(const std::string& name, const std::string& folder, bool is_new) {
-  const auto with = [&](const std::string& options) {
-    return ::mount(("/dev/" + name).c_str(), folder.c_str(), "ext4", disk_mount_flags, options.c_str()) == 0;
+bool mount_ext4(const std::string& name, const std::string& folder) {
+  const auto with = [&](const char* options) {
+    return ::mount(("/dev/" + name).c_str(), folder.c_str(), "ext4", disk_mount_flags, options) == 0;
   };
-  const std::string options = is_new ? "discard,noinit_itable,nobarrier" : "discard,noinit_itable";
-  if (!with(options + ",no_prefetch_block_bitmaps") && !with(options)) return false;
-  // Otherwise the first new file would make the kernel compute the bitmaps of up to 256 empty groups.
+  if (!with("discard,noinit_itable,no_prefetch_block_bitmaps") && !with("discard,noinit_itable")) return false;
+  // Otherwise the first new file would make the kernel compute the bitmaps of up to 256 empty groups of blocks.
   std::ofstream("/sys/fs/ext4/" + name + "/mb_prefetch") << 1;
-  return !is_new || change_options(folder, "barrier");
+  return true;
 }
 
 }  // namespace
@@ -116,7 +104,6 @@ std::string mount_loop_file(const std::string& path, const std::string& folder) 
   // The lock waits for an earlier mount to go: a loop device keeps its file open, and with it the lock.
   const Fd file(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (!file.valid() || ::flock(file.get(), LOCK_EX) != 0) return loop_problem(path);
-  const bool is_new = was_never_mounted(file.get());
   const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
   // Retry, because another process may take the free device first.
   for (int tries = 0; control.valid() && tries < 10'000; ++tries) {
@@ -125,14 +112,14 @@ std::string mount_loop_file(const std::string& path, const std::string& folder) 
     const auto name = "loop" + std::to_string(number);
     const Fd device = open_loop_device(name);
     if (device.valid() && attach_loop_file(device.get(), file.get()))
-      return mount_ext4(name, folder, is_new) ? "" : loop_problem("mount -t ext4");
+      return mount_ext4(name, folder) ? "" : loop_problem("mount -t ext4");
     if (errno != EBUSY && errno != ENXIO) return loop_problem("/dev/" + name);
   }
   return loop_problem("/dev/loop-control");
 }
 
 void unmount_deleted_loop_file(const std::string& folder) {
-  change_options(folder, "nobarrier,nodiscard");
+  ::mount(nullptr, folder.c_str(), nullptr, MS_REMOUNT | disk_mount_flags, "nobarrier,nodiscard");
   ::umount2(folder.c_str(), MNT_DETACH);
 }
 
