@@ -8,6 +8,14 @@ namespace {
 constexpr std::uint64_t tail_window_min = 16u << 10;
 constexpr std::uint64_t tail_window_max = 256u << 10;  // the most that a daemon sends at once
 
+// A log that grows may have passed the place that was taken for its end, and that place may lie within a line.
+Result<std::uint64_t> find_end_of_line(const ReadLogAt& read, std::uint64_t end) {
+  if (end == 0) return end;
+  const auto bytes = read(end - 1, tail_window_min);
+  if (!bytes) return bytes.error();
+  return bytes->empty() ? end : end + std::min(bytes->find('\n'), bytes->size() - 1);
+}
+
 // Returns a size that the log had during this search. A log that grows faster than it is read can't prolong the search.
 Result<std::uint64_t> find_log_end(const ReadLogAt& read) {
   constexpr std::uint64_t growth = 16;
@@ -20,7 +28,7 @@ Result<std::uint64_t> find_log_end(const ReadLogAt& read) {
     if (!bytes) return bytes.error();
     (bytes->empty() ? most : least) = offset + bytes->size();
   }
-  return least;
+  return find_end_of_line(read, least);
 }
 
 // Returns fewer bytes only if the log no longer has them.
