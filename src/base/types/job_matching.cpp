@@ -32,7 +32,9 @@ bool meets_in_any_case(const Criterion& criterion, std::string_view value) {
 }
 
 bool meets_search(const std::string& part, const JobFacts& job) {
-  const auto is_in = [&](const std::string& text) { return !std::ranges::search(text, part, is_same_letter).empty(); };
+  const auto is_in = [&](const std::string& text) {
+    return std::search(text.begin(), text.end(), part.begin(), part.end(), is_same_letter) != text.end();
+  };
   return part.empty() || is_in(job.request.name) || is_in(format_job(job.origin, job.id));
 }
 
