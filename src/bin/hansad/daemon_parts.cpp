@@ -353,7 +353,8 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
                         .site = config.site,
                         .audit = note,
                         .health = [this] { return health(); },
-                        .backend = backend.get()});
+                        .backend = backend.get(),
+                        .audit_all = [this](std::vector<AuditNote> notes) { audit->note_all(std::move(notes)); }});
   auto options = gateway_options(config, stored.store, token);
   auto book = TokenBook::open(config.tokens, [this] { return clock.now().wall; });
   if (!book) return book.error();
