@@ -149,6 +149,7 @@ class EasyPlanner final : public Planner, public LoanPlanner {
   };
   struct PoolState {
     std::optional<Turn> turn;
+    ShareId last_compared = 0;  // the next search for a lighter owner goes on behind this one
     std::optional<KnownReservation> known;
     bool has_head = false;  // `known` is for the head of the pool's line
     RunKey head;

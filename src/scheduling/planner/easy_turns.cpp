@@ -14,6 +14,9 @@
 namespace hansa {
 namespace {
 
+// Each start and end looks for a lighter owner. With more waiting owners than this, they are compared in rotation.
+constexpr std::size_t owners_compared_max = 128;
+
 // Whether `rival` queues many far longer runs. It is skipped: usage lags hours behind them, so it would win each turn.
 bool is_longer_burst(const Group::Line& rival, Duration first_run, std::size_t first_count) {
   const auto run = rival.begin()->run->second.terms.expected_run;
@@ -57,7 +60,11 @@ bool EasyPlanner::give_turn(std::size_t pool, Instant now) {
   const auto& lines = line_.by_owner(pool);
   const auto of_first = lines.find(first->second.terms.owner);
   const auto first_count = of_first == lines.end() ? 1 : of_first->second.size();
-  for (const auto& [owner, line] : lines) {
+  auto next = lines.upper_bound(states_[pool].last_compared);
+  for (auto left = std::min(lines.size(), owners_compared_max); left > 0; --left) {
+    if (next == lines.end()) next = lines.begin();
+    const auto& [owner, line] = *next++;
+    states_[pool].last_compared = owner;
     if (is_longer_burst(line, first->second.terms.expected_run, first_count)) continue;
     if (shares_->goes_before(owner, first->second.terms.owner, now)) rivals.push_back(*line.begin());
   }

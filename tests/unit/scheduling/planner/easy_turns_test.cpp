@@ -13,9 +13,11 @@ constexpr ShareId flood = 1, light = 2, middling = 3;
 
 struct GivenUsage : ShareOrder {
   bool goes_before(ShareId first, ShareId second, Instant) const override {
+    ++comparisons;
     return first != 0 && second != 0 && usage.at(first) < usage.at(second);
   }
   std::map<ShareId, double> usage{{flood, 100}, {light, 0}, {middling, 50}};
+  mutable std::size_t comparisons = 0;
 };
 
 QueueEntry owned(ShareId owner, std::uint64_t number, Duration limit = hours(1), Instant queued = at(0)) {
@@ -53,6 +55,20 @@ TEST_F(Turns, ALightUsersJobIsOfferedTheNextCoreAndGetsIt) {
   EXPECT_EQ(planner.expected_start(run(2'000), at(5)), at(600));
   EXPECT_EQ(after(1, 600), Numbers{2'000});
   EXPECT_EQ(after(2'000, 2'400), Numbers{2});
+}
+
+TEST_F(Turns, AmongThousandsOfOwnersEachEventComparesFewAndTheLightOneIsFound) {
+  for (ShareId owner = 10; owner < 2'010; ++owner) {
+    shares.usage[owner] = owner == 1'500 ? 0 : shares.usage[flood];
+    planner.put(owned(owner, 2'000 + owner, minutes(30), at(5)));
+  }
+  for (int second = 5; second < 25; ++second) {
+    planner.put(owned(flood, 5'000 + second, minutes(10), at(second)));
+    shares.comparisons = 0;
+    planner.starts(at(second));
+    EXPECT_LT(shares.comparisons, 600U);
+  }
+  EXPECT_EQ(after(1, 600), Numbers{3'500});
 }
 
 TEST_F(Turns, OwnersWhoHaveUsedTheSameKeepTheirOrder) {
