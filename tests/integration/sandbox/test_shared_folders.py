@@ -168,6 +168,14 @@ class SharedFolders(unittest.TestCase):
         self.assertEqual(me.shell("cd; cat got/stdout got/kept/* got/new/* set/*").split(),
                          ["overlayfs", "kept/a", "two/a", "two/b", "two/c", "one/a", "one/b", "one/c", "d"])
 
+    def test_a_writable_mount_is_shared_too(self):
+        me = Person(self.home)
+        me.shell(f"mkdir ../data; cd ../data; {FILL}")
+        script = "cd ../data; stat -fc %T .; echo more >> edited; rm removed; mv moved arrived"
+        self.assertEqual(me.output(script, "--sites overlay --mount ../data:rw"), "overlayfs")
+        self.assertEqual(me.shell("cd ../data; cat edited arrived/a kept/a; test ! -e removed -a ! -e moved").split(),
+                         ["edited", "more", "moved/a", "kept/a"])
+
     def test_a_checkpoint_and_the_changes_reach_the_next_run(self):
         me = self.person()
         script = ("if [ -e state/saved ]; then cat state/* arrived/a; ls -d gone; exit 0; fi; stat -fc %T . > state/saved; "
@@ -185,7 +193,7 @@ class SharedFolders(unittest.TestCase):
             host.kill()
             host.start().sees(self.home)
             self.assertEqual(me.shell(f"hansa fetch --from-host --only kept/a {job} ~/got >&2; cat ~/got/kept/a"), "kept/a")
-            disk, = Path(host.folder).glob("state/runs/*/disk")
+            disk, = Path(host.folder).glob("state/runs/[!.]*/disk")  # the new daemon's trial job has a disk too
             subprocess.run(["kill", "-KILL", (disk.parent / "control/claim").readlink().name.split()[1]], check=True)
             me.run(f"hansa wait {job}")
             self.assertEqual(me.shell("cat edited arrived/inner/a kept/b; test ! -e removed -a ! -e moved").split(),

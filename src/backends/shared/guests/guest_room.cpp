@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/backends/shared/guests/guest_shares.hpp"
+#include "src/base/os/layer_record.hpp"
 #include "src/node/run/disk_use.hpp"
 #include "src/node/run/start_claim.hpp"
 
@@ -41,7 +42,8 @@ DiskSpace GuestRoom::keep_ahead(const DiskSpace& space) const {
 void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
   constexpr std::uint64_t loop_bytes_max = std::uint64_t{1} << 43;
   const auto& rules = settings_.disk;
-  const auto input_bytes = bytes_used(spec.work_folder);
+  const auto layer = LayerRecord::read_beside(spec.work_folder);  // its files may be copied to the guest's disk
+  const auto input_bytes = bytes_used(spec.work_folder) + (layer ? layer->bytes : 0);
   auto free_bytes = space_at(folders_.root()).free_bytes;
   free_bytes += deletable_bytes(free_bytes);
   std::uint64_t promised = 0;
