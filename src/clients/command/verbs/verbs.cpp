@@ -128,7 +128,7 @@ constexpr Option logs_options[] = {
 constexpr Option fetch_options[] = {
     {"list", 0, "", N_("list the results with their sizes, and fetch nothing")},
     {"only", 0, "GLOB", N_("only these files; repeatable")},
-    {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file of the job")},
+    {"from-host", 0, "", N_("fetch from the job's host what was not collected; with --only, any file that it changed")},
     {"merge", 0, "", N_("merge the results into the folder and the mounts that this machine sent with the job")},
     {"deleted", 0, "", N_("fetch the files that the job deleted in its submission folder")},
     report_option,
