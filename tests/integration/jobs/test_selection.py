@@ -119,6 +119,10 @@ class ManyJobs(SelectingSite):
         self.lines("hansa cancel " + " ".join(ids))
         self.assertEqual([line.split()[0] for line in self.lines("hansa history -h --limit 1200")], ids[-1_200:])
 
+    def test_a_poll_finds_a_name_with_commas(self):
+        self.submit(held=True, name="lr=0.1,size=32")
+        self.assertEqual(self.lines("hansa-sacct -X -P -n -o JobName --name lr=0.1,size=32"), ["lr=0.1,size=32"])
+
     def test_no_waiting_job_starts_while_all_are_cancelled_and_each_is_logged(self):
         ids = self.submit(300, user="ana")
         spared = self.submit(user="bo", held=True)

@@ -51,6 +51,15 @@ JobSelector::Words items_given(const Args& args, std::string_view name) {
   return items;
 }
 
+// A job's name may hold commas itself, as in "lr=0.1,size=32".
+JobSelector::Words accounted_names(const Args& args) {
+  auto names = items_given(args, "name");
+  for (const auto& [option, value] : args.given) {
+    if (option == "name" && value.find(',') != std::string::npos) names.push_back(value);
+  }
+  return names;
+}
+
 JobSelector::Words accounted_users(Daemon& daemon, const Args& args) {
   if (!args.has("jobs") && !args.has("allusers") && !args.has("user") && ::geteuid() != 0)
     return {user_name_at(daemon)};
@@ -68,7 +77,7 @@ Result<JobSelector> accounting_selector(Daemon& daemon, const Args& args) {
   return JobSelector{.phase = JobPhase::any,
                      .source = JobSource::own,
                      .users = accounted_users(daemon, args),
-                     .names = items_given(args, "name"),
+                     .names = accounted_names(args),
                      .accounted_states = split(*states, ','),
                      .until = {(std::max<std::int64_t>(*until, 0) + 1) * 1'000},
                      .ended_from = {std::max<std::int64_t>(*from, 0) * 1'000},
