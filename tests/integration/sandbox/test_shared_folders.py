@@ -153,6 +153,18 @@ class SharedFolders(unittest.TestCase):
             self.assertEqual(self.home.hansa("wait", job).returncode, 0)
             self.assertEqual([self.home.hansa("logs", f"{job}_{task}").stdout for task in (1, 2)], ["edited\n"] * 2)
 
+    def test_no_folder_changes_when_a_job_first_reads_it(self):
+        me = self.person()
+        me.shell("mkdir -p kept/deep/deeper; ln -s ../../a kept/deep/deeper/link")
+        script = "set -e; stat -fc %T .; touch $TMPDIR/start; sleep 0.02; tar cf $TMPDIR/all.tar .; find . -cnewer $TMPDIR/start"
+        self.assertEqual(me.output(script, "--sites overlay"), "overlayfs")
+
+    def test_a_job_can_pack_its_folder_into_a_folder_that_it_leaves_out(self):
+        me = self.person()
+        # tar waits at the full pipe until the archive has been created.
+        script = "stat -fc %T .; tar c --exclude=empty . | (head -c 1 > /dev/null; sleep 0.02; wc > empty/n); echo $PIPESTATUS"
+        self.assertEqual(me.output(script, "--sites overlay").split(), ["overlayfs", "0"])
+
     def test_the_layer_of_one_user_serves_no_other(self):
         counts = []
         for me in (self.person("daemon"), self.person("bin"), self.person("bin")):

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 #include "src/node/shim/image/image_layer.hpp"
 
@@ -28,6 +29,18 @@ bool make_later_stamp(const std::string& path) {
     if (::chmod(path.c_str(), 0700) != 0 || ::stat(path.c_str(), &now) != 0) return false;
   }
   return true;
+}
+
+// The kernel marks a folder that both layers have, and its parent, at the first lookup. That changes their ctimes. If
+// it happened during the job, tar would fail with "file changed as we read it".
+void look_up_own_folders(const std::string& upper, const std::string& work) {
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(upper, error), end; !error && entry != end;
+       entry.increment(error)) {
+    struct stat facts {};
+    if (!entry->is_symlink(error) && entry->is_directory(error))
+      ::lstat((work + entry->path().native().substr(upper.size())).c_str(), &facts);
+  }
 }
 
 // Keeps the mtime of the parent of `to`, since that is a result too.
@@ -64,6 +77,7 @@ bool FolderLayer::mount_overlay(const std::string& work, int root) {
       ::mount("overlay", work.c_str(), "overlay", MS_NOSUID | MS_NODEV, options.c_str()) != 0)
     return false;
   overlay_ = open_folder(work);
+  look_up_own_folders(disk_ + upper_layer, work);
   return true;
 }
 

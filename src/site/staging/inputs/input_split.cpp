@@ -8,6 +8,7 @@
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/files/glob.hpp"
 #include "src/files/mounts/mount_layout.hpp"
+#include "src/files/paths.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -27,10 +28,24 @@ std::vector<Glob> globs_of_whole_results(const JobPayload& payload) {
   return globs;
 }
 
+// The first write below a shared folder changes the ctime of that folder's parent, and so would fail
+// `tar czf out/all.tgz --exclude=out .`. Each folder that a run owns costs it about 10 KiB, so many stay shared.
+std::set<std::string_view> few_folders_in(const std::string& start, const Manifest& inputs) {
+  constexpr std::size_t folders_max = 16;
+  std::set<std::string_view> folders;
+  for (const auto& entry : inputs.entries) {
+    if (entry.kind == EntryKind::folder && parent_of(entry.path) == start) folders.insert(entry.path);
+  }
+  if (folders.size() > folders_max) folders.clear();
+  return folders;
+}
+
 class OwnInputs {
  public:
-  OwnInputs(const JobPayload& payload, const FetchInputs& command)
-      : results_(globs_of_whole_results(payload)), entered_{mounts_folder, plain_input_path(payload.workdir)} {
+  OwnInputs(const Manifest& inputs, const JobPayload& payload, const FetchInputs& command)
+      : results_(globs_of_whole_results(payload)),
+        top_folders_(few_folders_in(plain_input_path(payload.workdir), inputs)),
+        entered_{mounts_folder, plain_input_path(payload.workdir)} {
     if (!command.checkpoint.empty()) whole_.push_back(plain_input_path(command.checkpoint));
     for (const auto& dataset : command.datasets->outputs) whole_.push_back(plain_input_path(dataset.folder));
     entered_.insert(entered_.end(), whole_.begin(), whole_.end());
@@ -38,6 +53,7 @@ class OwnInputs {
 
   bool has(const ManifestEntry& entry) const {
     return entry.kind == EntryKind::link || entry.link_group != 0 || is_entered(entry) || is_in_whole_folder(entry) ||
+           top_folders_.contains(entry.path) ||
            std::ranges::any_of(results_, [&](const Glob& glob) { return glob.matches(entry.path); });
   }
 
@@ -52,6 +68,7 @@ class OwnInputs {
 
  private:
   std::vector<Glob> results_;
+  std::set<std::string_view> top_folders_;
   std::vector<std::string> entered_;
   std::vector<std::string> whole_;
 };
@@ -91,7 +108,7 @@ bool suits_overlay(const Manifest& inputs, const JobPayload& payload, const Fetc
 
 std::optional<InputSplit> split_inputs(const Manifest& inputs, const JobPayload& payload, const FetchInputs& command) {
   if (!is_worth_a_layer(inputs)) return std::nullopt;
-  const OwnInputs own(payload, command);
+  const OwnInputs own(inputs, payload, command);
   Manifest layer{.shared_chunks = inputs.shared_chunks};
   std::ranges::copy_if(inputs.entries, std::back_inserter(layer.entries), [&](const ManifestEntry& entry) {
     return entry.kind == EntryKind::folder ? !own.is_in_whole_folder(entry) : !own.has(entry);
