@@ -65,11 +65,12 @@ Status FilePacker::pack(int file, ManifestEntry& entry, bool may_change) {
 // A file that changes while it is read gets another key, so what is noted for it here is never found.
 Status FilePacker::pack_unless_known(int file, ManifestEntry& entry, bool may_change) {
   struct stat facts {};
-  const auto key =
+  auto key =
       known_ != nullptr && ::fstat(file, &facts) == 0 ? KnownFiles::key_of_file(entry.path, facts) : std::nullopt;
   entry.chunks = key ? known_->find(*key) : std::vector<ContentHash>();
   const auto size = static_cast<std::uint64_t>(facts.st_size);
   if (entry.chunks.empty() || entry.chunks.size() != chunk_count(size)) {
+    if (key && !prepare_to_remember(file)) key.reset();
     if (auto read = pack_file(file, entry, *this, may_change); !read.ok()) return read;
   } else {
     entry.size_bytes = size;

@@ -1,10 +1,16 @@
 #include "src/files/volumes/known_chunks.hpp"
 
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
 #include <cstring>
 #include <ctime>
 
 #include "src/base/os/replace_file.hpp"
 #include "src/files/chunk.hpp"
+#include "src/files/file_lease.hpp"
 #include "src/files/files.hpp"
 
 namespace hansa::staging {
@@ -23,6 +29,18 @@ bool changed_just_now(const struct stat& facts) {
   ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
   if (facts.st_ctim.tv_nsec == 0) return facts.st_ctim.tv_sec + 2 > now.tv_sec;
   return std::pair(facts.st_ctim.tv_sec, facts.st_ctim.tv_nsec) >= std::pair(now.tv_sec, now.tv_nsec);
+}
+
+// A write through a map sets the timestamps only if its page is write-protected. Pages are protected in a new map, and
+// again once they are written to the disk. A file system without a disk protects none.
+bool prepare_to_remember(int file) {
+  constexpr std::uint32_t in_memory[] = {TMPFS_MAGIC, RAMFS_MAGIC, HUGETLBFS_MAGIC};
+  struct statfs facts {};
+  if (::fstatfs(file, &facts) != 0 || std::ranges::count(in_memory, static_cast<std::uint32_t>(facts.f_type)) > 0)
+    return false;
+  if (const auto lease = try_lease(file); lease != Lease::unknown) return lease == Lease::granted;
+  constexpr unsigned all_pages = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  return ::sync_file_range(file, 0, 0, all_pages) == 0;
 }
 
 std::string known_chunks_path(const std::string& cache_folder, const std::string& source) {

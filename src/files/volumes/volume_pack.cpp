@@ -170,11 +170,18 @@ class VolumePacker {
     return success();
   }
 
+  bool prepare_to_remember_all(const Group& group) const {
+    return std::ranges::all_of(group.files, [this](const File& file) {
+      return prepare_to_remember(source_.open(file.path, O_RDONLY | O_NONBLOCK).get());
+    });
+  }
+
   Status end_group() {
     if (group_.files.empty()) return success();
-    const auto group = std::exchange(group_, {});
+    auto group = std::exchange(group_, {});
     const auto key = chunk_hash(group.stamps);
     auto earlier = earlier_.extract(key);
+    if (!earlier) group.is_settled = group.is_settled && prepare_to_remember_all(group);
     if (!earlier && source_.is_home) return add_group_as_it_is(group, key);
     auto hashes = earlier ? std::move(earlier.mapped()) : std::vector<ContentHash>();
     for (std::uint64_t i = 0, offset = 0; offset < group.bytes; ++i, offset += chunk_bytes_max) {

@@ -223,6 +223,8 @@ class SharedFolders(unittest.TestCase):
 
     def test_after_an_edit_the_origin_reads_only_what_changed(self):
         me = self.person("ada")  # the only account here with a home to keep a cache in
+        if me.shell("stat -fc %T .") == "tmpfs":
+            self.skipTest("no file on a tmpfs is remembered")
         me.sbatch("true", "-W --sites overlay -o /dev/null")
         me.shell("echo more >> edited")
         read = self.bytes_read_at_home()

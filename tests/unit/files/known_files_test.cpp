@@ -1,5 +1,8 @@
 // Packing a folder again reads only the files that have changed, and gives the same manifest as reading them all.
+#include <fcntl.h>
 #include <gmock/gmock.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 
 #include "tests/support/temporary_folder.hpp"
 #include "tests/unit/files/memory_chunks.hpp"
@@ -8,9 +11,30 @@
 namespace hansa::staging {
 namespace {
 
+// A shared map of a file's first byte. The file itself is closed.
+class MappedByte {
+ public:
+  explicit MappedByte(const std::string& path)
+      : map_(::mmap(nullptr, 1, PROT_READ | PROT_WRITE, MAP_SHARED, Fd(::open(path.c_str(), O_RDWR | O_CLOEXEC)).get(),
+                    0)) {}
+  MappedByte(const MappedByte&) = delete;
+  MappedByte& operator=(const MappedByte&) = delete;
+  ~MappedByte() { ::munmap(map_, 1); }
+
+  // It reads before it writes, as that hides even a first write on tmpfs.
+  void raise() {
+    auto* byte = static_cast<volatile char*>(map_);
+    *byte = static_cast<char>(*byte + 1);
+  }
+
+ private:
+  void* map_;
+};
+
 class KnownFilesTest : public ::testing::Test, ChunkSink {
  protected:
-  KnownFilesTest() {
+  // /tmp may be a tmpfs, on which nothing is remembered.
+  explicit KnownFilesTest(const char* parent = "/var/tmp") : folder_(parent) {
     folder_.write("large", noise(chunk_bytes_max + 1));
     folder_.write("empty", "");
     for (std::uint64_t i = 0; i < 100; ++i) folder_.write("small/" + std::to_string(i), noise(50'000, i));
@@ -35,6 +59,29 @@ class KnownFilesTest : public ::testing::Test, ChunkSink {
     return bytes_;
   }
 
+  // Packs the folder as a job's inputs and as volumes, and compares each with a packing that knows no file.
+  void expect_current_hashes() {
+    settle();
+    pack();
+    NullSink nowhere;
+    for (const bool is_home : {false, true}) {
+      const VolumeSource source{.folder = folder_.path(), .is_home = is_home};
+      KnownChunks none;
+      EXPECT_EQ(pack_volume(source, {}, nowhere, of_volumes_[is_home]).value(),
+                pack_volume(source, {}, nowhere, none).value());
+    }
+  }
+
+  void expect_that_edits_through_maps_are_seen() {
+    MappedByte large(folder_.path("large"));
+    MappedByte small(folder_.path("small/7"));
+    for (int edit = 0; edit < 2; ++edit) {
+      large.raise();
+      small.raise();
+      expect_current_hashes();
+    }
+  }
+
   Status put(const ContentHash& hash, std::string_view bytes) override {
     EXPECT_EQ(chunk_hash(bytes), hash);
     bytes_ += bytes.size();
@@ -43,6 +90,7 @@ class KnownFilesTest : public ::testing::Test, ChunkSink {
   }
 
   test::TemporaryFolder folder_, other_;
+  std::map<bool, KnownChunks> of_volumes_;
   std::uint64_t bytes_ = 0;
   std::function<void()> on_put_;
 };
@@ -74,6 +122,43 @@ TEST_F(KnownFilesTest, ASkippedFileThatChangesBeforeItsChunkEndsIsReadAgain) {
   folder_.write("small/1", "edited");
   on_put_ = [this] { folder_.write("small/0", noise(50'000, 2'000)); };
   EXPECT_GT(pack(), chunk_bytes_max);
+}
+
+TEST_F(KnownFilesTest, EditsThroughAMapAreSeenAndTheFileIsKnownAgainOnceItIsClosed) {
+  expect_that_edits_through_maps_are_seen();
+  expect_current_hashes();
+  EXPECT_EQ(pack(), 0u);
+}
+
+// Only a file's owner gets a lease.
+TEST_F(KnownFilesTest, EditsThroughAMapAreSeenInFilesOfAnotherUser) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root can act as another user";
+  constexpr uid_t nobody = 65'534;
+  const Fd file(::open(folder_.path("large").c_str(), O_RDONLY | O_CLOEXEC));
+  MappedByte byte(folder_.path("large"));
+  byte.raise();
+  settle();
+  struct stat before {};
+  ASSERT_EQ(::fstat(file.get(), &before), 0);
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(::setuid(nobody) == 0 && prepare_to_remember(file.get()) ? 0 : 1);
+  int status = -1;
+  ::waitpid(child, &status, 0);
+  byte.raise();
+  struct stat after {};
+  ASSERT_EQ(::fstat(file.get(), &after), 0);
+  EXPECT_TRUE(status != 0 || volume_stamp(after) != volume_stamp(before));
+}
+
+class KnownFilesInMemory : public KnownFilesTest {
+ protected:
+  KnownFilesInMemory() : KnownFilesTest("/dev/shm") {}
+};
+
+TEST_F(KnownFilesInMemory, AnEditThroughANewMapIsSeen) {
+  expect_current_hashes();
+  MappedByte(folder_.path("large")).raise();
+  expect_current_hashes();
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ class VolumeSites : public ::testing::Test,
   std::string user_of(const RunKey&) override { return "ana"; }
   void on_event(StagingEvent) override { ++progress_events_; }
 
-  test::TemporaryFolder folder_;
+  test::TemporaryFolder folder_{"/var/tmp"};  // /tmp may be a tmpfs, on which no file is remembered
   KnownChunks known_;
   std::set<ContentHash> needed_;
   std::uint64_t packed_bytes_ = 0;
