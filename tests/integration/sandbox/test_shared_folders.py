@@ -47,6 +47,14 @@ LIST = r"""
 find . ! -type d ! -name '*log*' -printf '%p %y %m %n %s %l\n' -o -type d -printf '%p %m\n' | sort
 grep -r . . --exclude=weights --exclude='*log*' | sort
 """
+COUNT_ROWS = """
+import sqlite3
+reader = sqlite3.connect("file:one/rows.sqlite?mode=ro", uri=True)
+reader.execute("pragma mmap_size = 1000000")
+for _ in range(2):
+    print(*reader.execute("select count(*) from t").fetchall()[0])
+    sqlite3.connect("one/rows.sqlite", isolation_level=None).execute("insert into t values (1)")
+"""
 # The kernel stacks no third overlay on them.
 STACK_TWO_OVERLAYS = """
 mkdir -p state/cache /run/0 /run/1 /run/upper1 /run/work1 /run/upper2 /run/work2
@@ -164,6 +172,12 @@ class SharedFolders(unittest.TestCase):
         # tar waits at the full pipe until the archive has been created.
         script = "stat -fc %T .; tar c --exclude=empty . | (head -c 1 > /dev/null; sleep 0.02; wc > empty/n); echo $PIPESTATUS"
         self.assertEqual(me.output(script, "--sites overlay").split(), ["overlayfs", "0"])
+
+    def test_a_reader_that_maps_a_database_sees_later_writes(self):
+        me = self.person()
+        (me.folder / "count.py").write_text(COUNT_ROWS, encoding="utf-8")
+        me.shell("""python3 -c 'import sqlite3; sqlite3.connect("one/rows.sqlite").execute("create table t(a)")'""")
+        self.assertEqual(me.output("stat -fc %T .; python3 count.py", "--sites overlay").split(), ["overlayfs", "0", "1"])
 
     def test_the_layer_of_one_user_serves_no_other(self):
         counts = []

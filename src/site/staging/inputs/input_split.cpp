@@ -1,5 +1,7 @@
 #include "src/site/staging/inputs/input_split.hpp"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <set>
@@ -40,6 +42,13 @@ std::set<std::string_view> few_folders_in(const std::string& start, const Manife
   return folders;
 }
 
+// A memory map of a shared file misses later writes to that file. SQLite and LMDB read through such maps.
+bool is_writable_database(const ManifestEntry& entry) {
+  constexpr std::string_view endings[] = {".db", ".db3", ".sqlite", ".sqlite3", ".mdb", ".lmdb"};
+  return entry.kind == EntryKind::file && (entry.mode & S_IWUSR) != 0 &&
+         std::ranges::any_of(endings, [&](auto ending) { return entry.path.ends_with(ending); });
+}
+
 class OwnInputs {
  public:
   OwnInputs(const Manifest& inputs, const JobPayload& payload, const FetchInputs& command)
@@ -53,7 +62,7 @@ class OwnInputs {
 
   bool has(const ManifestEntry& entry) const {
     return entry.kind == EntryKind::link || entry.link_group != 0 || is_entered(entry) || is_in_whole_folder(entry) ||
-           top_folders_.contains(entry.path) ||
+           top_folders_.contains(entry.path) || is_writable_database(entry) ||
            std::ranges::any_of(results_, [&](const Glob& glob) { return glob.matches(entry.path); });
   }
 

@@ -3,7 +3,7 @@
 // After a run on a layer, its folder holds only its own files and its changes. So a run owns whatever is read whole
 // then: its checkpoint, its output data sets, and inputs that are named as results. It also owns hard links, which an
 // overlay would break, and symbolic links, which the host checks before it mounts anything. Last, it owns what
-// common programs would find changed on an overlay: the folders at the top without their contents.
+// common programs would find changed on an overlay: databases, and the folders at the top without their contents.
 #pragma once
 
 #include <optional>
