@@ -179,6 +179,16 @@ class SharedFolders(unittest.TestCase):
         me.shell("""python3 -c 'import sqlite3; sqlite3.connect("one/rows.sqlite").execute("create table t(a)")'""")
         self.assertEqual(me.output("stat -fc %T .; python3 count.py", "--sites overlay").split(), ["overlayfs", "0", "1"])
 
+    def test_the_host_serves_unchanged_inputs_of_an_ended_job_until_their_layer_is_gone(self):
+        me = self.person("man")
+        layers = self.layers_at(self.host)
+        job = me.sbatch(STORY, "-W --sites overlay -o /dev/null")
+        me.shell(f"hansa fetch --from-host --only '**' {job} ~/got")
+        self.assertEqual(me.run("diff -r --no-dereference . ~/got").stdout, "")
+        layer, = self.layers_at(self.host) - layers
+        subprocess.run(["rm", "-rf", layer.parent], check=True)
+        self.assertIn("no longer has the inputs", me.run(f"hansa fetch --from-host --only weights {job} ~/late 2>&1").stdout)
+
     def test_the_layer_of_one_user_serves_no_other(self):
         counts = []
         for me in (self.person("daemon"), self.person("bin"), self.person("bin")):

@@ -15,6 +15,7 @@
 #include "src/files/paths.hpp"
 #include "src/site/staging/clock.hpp"
 #include "src/site/staging/run_files/run_stream.hpp"
+#include "src/site/staging/run_files/run_tree.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -59,34 +60,26 @@ std::string relative_to_link(const std::string& target, const std::string& root,
 // of the previous page. Everything up to that path is skipped without a stat().
 class PageWalk {
  public:
-  struct Root {
-    std::string path;
-    int folder;
-  };
-
-  PageWalk(const Root& root, const std::vector<Glob>& globs, const PageLimits& limits, RunFilePage& page)
-      : root_(root), globs_(globs), limits_(limits), page_(page), end_(boot_now() + limits.look_max) {}
+  PageWalk(const RunTree& tree, const std::vector<Glob>& globs, const PageLimits& limits, RunFilePage& page)
+      : tree_(tree), globs_(globs), limits_(limits), page_(page), end_(boot_now() + limits.look_max) {}
 
   void visit_folder(const std::string& path, const std::string& after) {
-    const Fd folder = open_beneath(root_.folder, path.empty() ? "." : path, O_RDONLY | O_DIRECTORY);
-    if (!folder.valid()) {
-      const auto error = errno;
-      if (page_.problems.size() < problems_max && error != ENOENT)
-        page_.problems.push_back((path.empty() ? "the job's folder" : in_quotes(path)) +
-                                 " can't be listed: " + errno_text(error));
-      return;
+    const auto entries = tree_.entries_of(path);
+    if (entries.error != 0 && entries.error != ENOENT && page_.problems.size() < problems_max) {
+      page_.problems.push_back((path.empty() ? "the job's folder" : in_quotes(path)) +
+                               " can't be listed: " + errno_text(entries.error));
     }
     const auto slash = after.find('/');
     const auto first = after.substr(0, slash);
-    for (const auto& name : names_in(folder.get())) {
+    for (const auto& [name, parent] : entries.parents) {
       if (!page_.next.empty()) return;
       if (name < first) continue;
       const auto below = path.empty() ? name : path + '/' + name;
       if (is_reserved(below)) continue;
       if (!after.empty() && name == first) {  // an earlier page listed it, and perhaps part of its contents
-        visit_folder_again(folder.get(), name, below, slash == std::string::npos ? "" : after.substr(slash + 1));
+        visit_folder_again(parent, name, below, slash == std::string::npos ? "" : after.substr(slash + 1));
       } else {
-        visit(folder.get(), name, below);
+        visit(parent, name, below);
       }
     }
   }
@@ -103,7 +96,7 @@ class PageWalk {
     if (::fstatat(parent, name.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) return;  // gone since the folder was read
     if (is_selected(path)) {
       auto file = describe(path, facts);
-      if (file.kind == RunFileKind::link) file.target = relative_to_link(target_of(parent, name), root_.path, path);
+      if (file.kind == RunFileKind::link) file.target = relative_to_link(target_of(parent, name), tree_.path(), path);
       text_bytes_ += path.size() + file.target.size();
       page_.files.push_back(std::move(file));
     }
@@ -124,7 +117,7 @@ class PageWalk {
            std::any_of(globs_.begin(), globs_.end(), [&](const Glob& glob) { return glob.may_match_beneath(path); });
   }
 
-  const Root root_;
+  const RunTree& tree_;
   const std::vector<Glob>& globs_;
   const PageLimits& limits_;
   RunFilePage& page_;
@@ -169,17 +162,18 @@ bool stays_below(const std::string& path) {
                       [](const std::string& part) { return part.empty() || part == "." || part == ".."; });
 }
 
-Result<Fd> open_file(RunFolders& folders, const RunKey& run, const Fd& root, const std::string& path) {
+Result<Fd> open_file(RunFolders& folders, const RunKey& run, const RunTree& tree, const std::string& path) {
   if (path == stdout_entry) return open_stream(folders, run, LogStream::out);
   if (path == stderr_entry) return open_stream(folders, run, LogStream::err);
   if (!stays_below(path)) return refusal({ReasonCode::path_outside_run, {{"path", in_quotes(path)}}});
+  const int root = tree.root_of(path);
   // O_NONBLOCK: a pipe that took the file's place must not hold us up.
-  Fd file = open_beneath(root.get(), path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
+  Fd file = open_beneath(root, path, O_RDONLY | O_NONBLOCK | O_NOCTTY);
   struct stat facts {};
   if (!file.valid() || ::fstat(file.get(), &facts) != 0)
     return refusal({ReasonCode::run_file_not_read, {{"path", in_quotes(path)}, {"error", errno_text(errno)}}});
   if (!S_ISREG(facts.st_mode)) return refusal({ReasonCode::run_file_not_regular, {{"path", in_quotes(path)}}});
-  if (is_foreign_hard_link(root.get(), facts))
+  if (is_foreign_hard_link(root, facts))
     return refusal({ReasonCode::run_file_of_another_user, {{"path", in_quotes(path)}}});
   return file;
 }
@@ -219,9 +213,11 @@ Result<RunFilePage> list_folder(RunFolders& folders, const RunKey& run, const st
   RunFilePage page;
   if (after.empty()) add_streams(folders, run, *globs, page);
   if (folder->empty()) return page;  // the batch system has the files
-  const auto root = open_folder(*folder);
-  if (!root.ok()) return root.error();
-  PageWalk({*folder, root->get()}, *globs, limits, page).visit_folder("", after);
+  const auto tree = RunTree::open(*folder);
+  if (!tree.ok()) return tree.error();
+  if (after.empty() && tree->has_lost_layer())
+    page.problems.emplace_back("the host no longer has the inputs that the job did not change: use your own copy");
+  PageWalk(*tree, *globs, limits, page).visit_folder("", after);
   return page;
 }
 
@@ -229,12 +225,12 @@ Result<FileSlices> read_slices(RunFolders& folders, const RunKey& run, const std
   if (slices.size() > slices_max) return usage_error(ReasonCode::too_many_slices);
   const auto folder = folder_of(folders, run);
   if (!folder.ok()) return folder.error();
-  const auto root = folder->empty() ? Result<Fd>(Fd()) : open_folder(*folder);
-  if (!root.ok()) return root.error();
+  const auto tree = RunTree::open(*folder);
+  if (!tree.ok()) return tree.error();
   FileSlices read;
   std::string bytes;
   for (const auto& slice : slices) {
-    const auto file = open_file(folders, run, *root, slice.path);
+    const auto file = open_file(folders, run, *tree, slice.path);
     if (!file.ok()) {
       read.facts.push_back({.error = file.error().text});
       continue;
