@@ -79,11 +79,18 @@ class Drafts {
            link_beneath(home_.root(), other->second, change.draft);
   }
 
+  // Such a file gets new names only from link_other_name(): the job may have moved it, and put a copy in its place.
+  bool stays_in_place(const std::string& path) const {
+    const auto change = merge_.changes.find(path);
+    return change == merge_.changes.end() || change->second.action == MergeAction::none;
+  }
+
   // If the job only renamed or linked a file, the draft is a hard link to it, so that the file keeps its inode.
   bool link_source(const PathChange& change) const {
     const auto* source = change.source;
-    return source != nullptr && same_content(*source, *change.result) && home_.look(source->path).holds(source) &&
-           check_writers(merge_, source->path) && link_beneath(home_.root(), source->path, change.draft);
+    return source != nullptr && !stays_in_place(source->path) && same_content(*source, *change.result) &&
+           home_.look(source->path).holds(source) && check_writers(merge_, source->path) &&
+           link_beneath(home_.root(), source->path, change.draft);
   }
 
   // Whether this sent folder was deleted at home, and so is recreated for the job's files. True only once per folder.

@@ -147,6 +147,14 @@ TEST_F(Merging, ANameOutsideFollowsAFileThatWasWrittenButNotOneThatWasReplaced) 
   EXPECT_EQ(shell(home, "cat a b ~/a ~/b | xargs"), "2 2 2 1\n");
 }
 
+TEST_F(Merging, AFileThatTheJobMovedIsNotLinkedToTheCopyInItsPlace) {
+  run("echo 1 | tee a b c",
+      "ln a a1; ln a a2; cp -p a t; mv t a; mv b b1; cp b1 b; ln c c1; mv c t; cp -p t c; ln c c2");
+  for (int again = 0; again < 2; ++again) EXPECT_EQ(told(), "");
+  shell(home, "echo 2 | tee a b c");
+  EXPECT_EQ(files(), "a1:1 a2:1 a:2 b1:1 b:2 c1:1 c2:2 c:2 t:1");
+}
+
 TEST_F(Merging, HolesStayOnBothWays) {
   const std::string are_small = "test $(du -sk | cut -f1) -lt 500";
   run("truncate -s 5M a", are_small + "; echo x >>a; echo x >b; truncate -s 5M b");
