@@ -2,13 +2,17 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstdlib>
+#include <string_view>
 
 #include "src/base/os/machine_name.hpp"
 #include "src/base/os/unix_socket.hpp"
 
 namespace hansa {
 namespace {
+
+constexpr std::size_t log_tail_bytes = 4'096;
 
 // Replaces each NUL in the path, the placeholder for %N, by the node's name. Only the node itself knows that name.
 std::string with_node(std::string path) {
@@ -55,8 +59,11 @@ int FolderStreams::open_file(Stream& stream) const {
 }
 
 void FolderStreams::write_to(std::size_t stream, Fd file) {
-  streams_.at(stream).copied = ::lseek(file.get(), 0, SEEK_END);
-  streams_.at(stream).file = std::move(file);
+  auto& chosen = streams_.at(stream);
+  chosen.copied = ::lseek(file.get(), 0, SEEK_END);
+  auto& tail = chosen.tail.emplace(std::min(static_cast<std::size_t>(chosen.copied), log_tail_bytes), '\0');
+  if (::pread(file.get(), tail.data(), tail.size(), chosen.copied - std::ssize(tail)) != std::ssize(tail)) tail.clear();
+  chosen.file = std::move(file);
 }
 
 void FolderStreams::open() {
@@ -75,18 +82,34 @@ void FolderStreams::take() {
   for (auto& stream : streams_) ::recv(wrapper_end_.get(), &stream.copied, sizeof stream.copied, 0);
 }
 
+// Returns false if there was nothing to do. It reads the tail again, since a truncated file may have grown back.
+bool FolderStreams::copy_piece(Stream& stream) {
+  const auto tail = stream.tail ? std::string_view(*stream.tail) : std::string_view();
+  constexpr std::size_t piece_bytes = 65'536;
+  char piece[log_tail_bytes + piece_bytes];
+  const auto count = ::pread(stream.file.get(), piece, tail.size() + piece_bytes, stream.copied - std::ssize(tail));
+  if (count < 0) return false;
+  const std::string_view bytes(piece, static_cast<std::size_t>(count));
+  if (stream.tail && !bytes.starts_with(tail)) {
+    stream.copied = 0;
+    stream.tail->clear();
+    return ::ftruncate(stream.copy, 0) == 0;
+  }
+  const auto added = bytes.substr(tail.size());
+  const auto written = added.empty() ? 0 : ::write(stream.copy, added.data(), added.size());
+  if (written <= 0) return false;
+  stream.copied += written;
+  const auto end = tail.size() + static_cast<std::size_t>(written);
+  if (stream.tail) stream.tail = bytes.substr(0, end).substr(end - std::min(end, log_tail_bytes));
+  return true;
+}
+
 bool FolderStreams::copy_some() {
   constexpr int pieces_max = 64;
-  char piece[65'536];
   bool has_more = false;
   for (auto& stream : streams_) {
     int pieces = 0;
-    for (; pieces < pieces_max && stream.file.valid(); ++pieces) {
-      const auto count = ::pread(stream.file.get(), piece, sizeof piece, stream.copied);
-      const auto written = count > 0 ? ::write(stream.copy, piece, static_cast<std::size_t>(count)) : 0;
-      if (written <= 0) break;
-      stream.copied += written;
-    }
+    while (pieces < pieces_max && stream.file.valid() && copy_piece(stream)) ++pieces;
     has_more = has_more || pieces == pieces_max;
   }
   return has_more;

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <array>
+#include <optional>
+#include <string>
 
 #include "src/node/run/run_spec.hpp"
 
@@ -16,6 +18,7 @@ class FolderStreams {
   FolderStreams(const RunSpec& spec, int output, int error);
 
   // For a job in a copy of its folder: makes the job append its stdout (`stream` 0) or stderr (1) to `file`.
+  // The run's stream stands for that file, so it starts again if the job truncates the file, as `>/dev/stderr` does.
   void write_to(std::size_t stream, Fd file);
 
   // Runs in the job's process, between vfork and exec. Output for a file that can't be opened goes to the run's stream.
@@ -34,7 +37,9 @@ class FolderStreams {
     int copy = -1;
     Fd file;
     off_t copied = 0;
+    std::optional<std::string> tail{};  // only after write_to(): the last bytes before `copied`
   };
+  static bool copy_piece(Stream& stream);
   int open_file(Stream& stream) const;
 
   const RunSpec& spec_;

@@ -179,6 +179,17 @@ class SharedFolders(unittest.TestCase):
         me.shell("""python3 -c 'import sqlite3; sqlite3.connect("one/rows.sqlite").execute("create table t(a)")'""")
         self.assertEqual(me.output("stat -fc %T .; python3 count.py", "--sites overlay").split(), ["overlayfs", "0", "1"])
 
+    def test_a_log_that_the_job_truncates_comes_home_as_the_job_left_it(self):
+        me = self.person()
+        marks = {"shorter": "echo fatal > /dev/stderr", "longer": "echo fatal > /dev/stderr; seq 9"}
+        jobs = [me.sbatch(f"echo one two; {self.sites.until_released(mark)}; {rest}", f"--sites overlay -o {mark}")
+                for mark, rest in marks.items()]
+        for job in jobs:
+            wait_until(lambda job=job: "one two" in me.run(f"hansa logs {job}").stdout, "the wrapper has copied the line")
+        self.sites.release(*marks)
+        me.shell(f"hansa wait {' '.join(jobs)}")
+        self.assertEqual([me.read(mark).split() for mark in marks], [["fatal"], ["fatal", *"123456789"]])
+
     def test_the_host_serves_unchanged_inputs_of_an_ended_job_until_their_layer_is_gone(self):
         me = self.person("man")
         layers = self.layers_at(self.host)
