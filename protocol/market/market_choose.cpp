@@ -49,7 +49,8 @@ void pass_over_other_currencies(Call& call, const std::string& currency) {
 
 void Market::quote(Now now, QuoteId id, const Shared<JobRequest>& request, const std::optional<HomeOffer>& home,
                    Effects& out, std::vector<HomeOffer> others) {
-  auto found = survey(now, *request, home, nullptr);
+  const JobId new_job;  // a quote is for one job, which no site has failed yet
+  auto found = survey(now, *request, home, &new_job);
   Call call{.quote = id, .request = request, .home = home, .aims = found.aims, .own = std::move(others)};
   if (request->wishes.ranks_by_figure()) compare_all(call);
   keep_best(found, call.compares_all ? options_.compare_fanout : options_.quote_fanout, worst_rank);
@@ -257,7 +258,8 @@ void Market::finish_quote(Now now, Call& call) {
   }
   const auto home =
       call.home ? std::optional(total_at_home(now.instant, *call.request, *call.home, call.aims)) : std::nullopt;
-  const bool stays = call.home && call.home->is_good_enough(now.instant, *call.request);
+  const bool stays = call.home && call.home->is_good_enough(now.instant, *call.request) &&
+                     !fits_better_elsewhere(now, {}, *call.request, *call.home);
   const bool away = !stays && !bids.empty() && (!home || home->plus(-seconds(options_.margin)) > bids.front().total);
   if (away) bids.front().used = 1;
   auto explanation =

@@ -47,6 +47,20 @@ TEST_F(Packing, ASmallJobLeavesAFreeNodeAtHomeForTheTightestGap) {
   EXPECT_EQ(host_of_new(of_cores(3)), "b");
 }
 
+TEST_F(Packing, AQuoteNamesTheSiteWhoseGapTheJobWouldFill) {
+  run_whole_node_at_home();
+  occupy(1, {4, 4, 4, 1});
+  occupy(2, {4, 4, 4, 3});
+  std::vector<std::string> chosen;
+  site(0).call({.user = "mei"}, QuoteJob{of_cores(1)}, [&](const ApiReply& reply) {
+    for (const auto& line : std::get<Quote>(reply.value()).lines) {
+      if (line.chosen) chosen.push_back(line.site.value);
+    }
+  });
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(chosen, std::vector<std::string>{"c"});
+}
+
 TEST_F(Packing, AJobThatFitsNoGapStaysAtHome) {
   run_whole_node_at_home();
   occupy(1, {4, 4, 4, 3});

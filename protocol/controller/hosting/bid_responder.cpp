@@ -178,17 +178,17 @@ void BidResponder::add_bids(const PoolOffers& offers, const CallForBids& m, cons
   auto first = m.hold ? hold(offers, m, only, held) : std::nullopt;
   const auto wanted = m.each_task ? std::clamp(m.count, 1u, limits::bids_per_call_max) : 1u;
   const auto left = wanted - std::min<std::size_t>(wanted, held.size());
-  if (first) {
-    bids.push_back(bid_of(offers.at(*first), *m.request, std::move(held)));
-    bids.back().gap_units = first->gap_units;
-  }
+  const auto add = [&](const Estimate& estimate, std::vector<BidId> ids) {
+    bids.push_back(bid_of(offers.at(estimate), *m.request, std::move(ids)));
+    bids.back().gap_units = estimate.gap_units;
+  };
+  if (first) add(*first, std::move(held));
   const auto owner = policy_.shares().hear(offers.now.instant, offers.origin, *m.request, *m.share);
   const auto later =
       left > 0 ? offers.or_by_reclaiming(planner_.estimate(*m.request, offers.now.instant, only, m.load_percent, owner),
                                          planner_, only)
                : std::nullopt;
-  if (later && (!first || takes_more(offers, later->pool)))
-    bids.push_back(bid_of(offers.at(*later), *m.request, queue(offers, m, *later, m.hold ? left : 0)));
+  if (later && (!first || takes_more(offers, later->pool))) add(*later, queue(offers, m, *later, m.hold ? left : 0));
   if (!first) first = later;
   if (const auto best = first ? offers.at_best_hour(*first, m.defer_max) : std::nullopt) {
     bids.push_back(bid_of(*best, *m.request, {}));
