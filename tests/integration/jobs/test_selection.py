@@ -123,6 +123,13 @@ class ManyJobs(SelectingSite):
         self.submit(held=True, name="lr=0.1,size=32")
         self.assertEqual(self.lines("hansa-sacct -X -P -n -o JobName --name lr=0.1,size=32"), ["lr=0.1,size=32"])
 
+    def test_a_list_of_thousands_of_names_selects_like_a_short_one(self):
+        self.submit(held=True, name="name4000")
+        self.submit(held=True, name="name4001")
+        names = ",".join(f"name{number}" for number in range(4_001))
+        for command in ("hansa-sacct -X -P -n -o JobName --name", "hansa-squeue -h -o %j -n"):
+            self.assertEqual(self.lines(f"{command} {names}"), ["name4000"])
+
     def test_no_waiting_job_starts_while_all_are_cancelled_and_each_is_logged(self):
         ids = self.submit(300, user="ana")
         spared = self.submit(user="bo", held=True)

@@ -25,7 +25,7 @@ std::string with_fields(const std::string& fields, const char* further) {
 }
 
 // The first page shows whether the daemon selects. If it does not, nothing was passed on yet, and the list begins anew.
-Status for_selected_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
+Status ask_for_selected_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
   std::size_t count = 0;
   const auto visit_within_limit = [&](nlohmann::json& job) {
     if (count++ < query.most) visit(job);
@@ -39,6 +39,18 @@ Status for_selected_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor
   if (!walked || daemon.selects_jobs == true) return walked;
   if (count > 0) return unreadable_answer();
   return select_for_older_daemon(daemon, query.selector, visit_within_limit);
+}
+
+// The daemon refuses a request whose head is too large. So very long lists of names, users or nodes are matched here.
+Status for_selected_jobs(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
+  constexpr std::size_t query_bytes_max = 8u << 10;
+  if (selector_query(query.selector).size() <= query_bytes_max) return ask_for_selected_jobs(daemon, query, visit);
+  JobQuery wider{.selector = query.selector};
+  wider.selector.names = wider.selector.users = wider.selector.nodes = {};
+  std::size_t count = 0;
+  return ask_for_selected_jobs(daemon, wider, [&](nlohmann::json& job) {
+    if (is_selected_here(query.selector, job) && count++ < query.most) visit(job);
+  });
 }
 
 // A job that ends meanwhile moves the older ones to later pages, so a page may repeat some.

@@ -48,12 +48,6 @@ JobView view_to_match(const nlohmann::json& job) {
           .request = request_to_match(job)};
 }
 
-// Before release 0.4.0 a daemon ignores only_guests. A guest is recognised by "@origin" in its user.
-bool is_selected_here(const JobSelector& selector, const nlohmann::json& job) {
-  const bool is_guest = text_of(job, "user").ends_with("@" + text_of(job, "origin"));
-  return (is_guest || selector.source != JobSource::guests) && matches(selector, view_to_match(job));
-}
-
 Status walk_older_jobs(Daemon& daemon, const PageWalk& walk, const JobVisitor& visit) {
   return walk_pages(daemon, walk, [&](nlohmann::json& jobs) {
     for (auto& job : jobs) {
@@ -97,6 +91,12 @@ Status select_in_phase(Daemon& daemon, const JobSelector& selector, const JobVis
 }
 
 }  // namespace
+
+// Before release 0.4.0 a daemon ignores only_guests. A guest is recognised by "@origin" in its user.
+bool is_selected_here(const JobSelector& selector, const nlohmann::json& job) {
+  const bool is_guest = text_of(job, "user").ends_with("@" + text_of(job, "origin"));
+  return (is_guest || selector.source != JobSource::guests) && matches(selector, view_to_match(job));
+}
 
 // Release 0.1.0 lists either live or ended jobs. The live ones are asked for first: a job that ends between the two
 // questions is then seen twice and counts as ended, rather than not at all.

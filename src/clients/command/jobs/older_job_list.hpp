@@ -7,6 +7,9 @@
 
 namespace hansa::client {
 
+// Whether a job, listed with all its fields, meets the selector.
+bool is_selected_here(const JobSelector& selector, const nlohmann::json& job);
+
 // As for_each_job(), with all fields. A name in the selector that means no job is an error.
 Status select_for_older_daemon(Daemon& daemon, const JobSelector& selector, const JobVisitor& visit);
 
