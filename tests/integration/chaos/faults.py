@@ -106,13 +106,13 @@ class Faults:
         return True
 
     def second_daemon(self):
-        site = self.some_site()
+        site = self.some_site(lambda each: each.holds_a_lock())
         if site is None:
             return False
         first = site.process
         code, said = site.try_to_start()
         if first.poll() is not None:
-            return False  # killed meanwhile, or still on its way to the lock: then the other was right to take it
+            return False  # killed meanwhile: then the other was right to take the lock
         if code != 1 or REFUSED_BESIDE not in said or len(said.splitlines()) != 1:
             self.world.fail(f"a second daemon on {site.name}'s state folder ended with {code} and said: {said}")
         return True

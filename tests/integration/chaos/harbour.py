@@ -12,6 +12,7 @@ import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 from charges import PRICE
 
@@ -157,6 +158,13 @@ class ChaosSite(Site):
                 return None
             found.update((job["id"], job) for job in answer["jobs"])
         return found
+
+    def holds_a_lock(self):
+        """False for a daemon that is stopped before it has locked its state folder. A second one may then take it."""
+        try:
+            return any("FLOCK" in each.read_text() for each in Path(f"/proc/{self.process.pid}/fdinfo").iterdir())
+        except OSError:
+            return False
 
     def try_to_start(self):
         """A start that is expected to be refused, beside what runs: (exit code, what it says)."""
