@@ -344,7 +344,7 @@ await run({
     await page.reload();
     await sees(/suzhouSites: 3 · busy: 0\/24 GPUs/, ".legend li");
     await inspect("regions");
-    await page.unrouteAll({ behavior: "wait" });
+    // The next two steps put their own routes before this one. Playwright can lose a route that follows unrouteAll().
   },
   async "each of a city's 35 sites has a ring, and a site without figures looks neither idle nor busy"() {
     await page.route("**/v1/sites", async (route) => {
@@ -362,7 +362,6 @@ await run({
     await sees("Sites: 33 · busy: 134/248 GPUs", ".site-tiles h3");
     assert.equal(await page.locator(".site-tiles .ring").count(), 35);
     await inspect("city");
-    await page.unrouteAll({ behavior: "wait" });
   },
   async "a thousand sites are shown page by page, and found by name"() {
     await page.route("**/v1/sites", async (route) => {
