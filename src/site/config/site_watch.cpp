@@ -41,14 +41,16 @@ static ino_t inode_of(const std::string& path) {
 
 void SiteWatch::start(std::function<void()> restart) {
   const auto is_untested = [](const GuestDenial& denial) { return denial.remedy.code == ReasonCode::remedy_trial; };
-  if (has_lost_protection() && std::ranges::any_of(backend_.abilities().denials, is_untested))
-    restart_ = std::move(restart);
+  if (!has_lost_protection() || std::ranges::none_of(backend_.abilities().denials, is_untested)) restart = {};
   for (const char* name : {"/journal.db", "/journal.db-wal", "/platform.db"}) {
     const auto path = config_.state + name;
     if (const auto inode = inode_of(path); inode != 0) open_databases_[path] = inode;
   }
   note_own_files();
-  adapter_.tell([](AdapterState& timer) { timer.tick(); });
+  adapter_.tell([this, restart](AdapterState& timer) {
+    timer.tick();  // before restart_ is set, because the controller may not know the trouble yet
+    restart_ = restart;
+  });
 }
 
 void SiteWatch::note_own_files() const {
@@ -86,13 +88,16 @@ void SiteWatch::look_at_provided_files() {
 }
 
 // A full disk or an unreachable login node keeps the sandbox from being tested, and only a start repeats that test.
+// The trouble may pass before the first look. So the process restarts once in any case, and then after each trouble.
 void SiteWatch::restart_after_trouble() {
+  static std::atomic<bool> may_restart = true;  // outlives this object, which a restart replaces
+  if (!has_lost_protection()) may_restart = true;
   if (!restart_) return;
   const auto reply = ask(GetStatus{});
   const auto* status = reply ? std::get_if<SiteStatus>(&*reply) : nullptr;
   if (status == nullptr) return;
-  has_seen_trouble_ = has_seen_trouble_ || status->degraded;
-  if (status->degraded || !status->ready || !has_seen_trouble_) return;
+  if (status->degraded) may_restart = true;
+  if (status->degraded || !status->ready || !may_restart.exchange(false)) return;
   log_event(LogSeverity::info, "protection_retried",
             {{"text", "the trouble at the last start has passed, so the daemon restarts to test its sandbox again"}});
   std::exchange(restart_, {})();

@@ -262,9 +262,9 @@ class DiskFull(unittest.TestCase):
         site.wait_for(site.submit("--wrap", "true"), "COMPLETED")
         site.kill()
         disk.fill()
-        site.start()
+        site.launch()
         self.wait_for_log(site, "event=protection_lost")
-        disk.make_room()
+        disk.make_room()  # so early that the daemon may never report the full disk
         wait_until(lambda: site.hansa("status").returncode == 0, "the site is well")
 
     def test_a_run_that_takes_more_than_one_run_may_is_ended(self):
