@@ -260,6 +260,8 @@ class DiskFull(unittest.TestCase):
         if "sandbox_guests" not in Path(site.folder, "home.inventory").read_text(encoding="utf-8"):
             self.skipTest("this machine has no sandbox")
         site.wait_for(site.submit("--wrap", "true"), "COMPLETED")
+        # The wrapper of the site's trial job would outlive the daemon, and free its space after the disk was filled.
+        wait_until(lambda: not glob.glob(f"{disk.state}/runs/.trial-*"), "the trial job's folder is gone")
         site.kill()
         disk.fill()
         site.launch()
