@@ -52,7 +52,7 @@ class SiteWatch {
   const Reason lost_at_start_;
   std::vector<std::string> working_protections_;
   std::vector<Reason> lost_protections_;
-  std::function<void()> restart_;  // empty unless a protection is lost because its test could not run
+  std::function<void()> restart_;                // empty unless a protection is lost because its test could not run
   std::map<std::string, ino_t> open_databases_;  // by path
   std::atomic<bool> is_looking_ = false;
   std::mutex mutex_;
