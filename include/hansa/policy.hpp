@@ -71,6 +71,14 @@ struct UserLimits {
   bool operator==(const UserLimits&) const = default;
 };
 
+// What leaves with this site's published system, and for which sites.
+struct SystemRule {
+  std::vector<std::string> sites;  // patterns; empty: all
+  std::vector<std::string> kept;   // absolute paths
+
+  bool operator==(const SystemRule&) const = default;
+};
+
 class Policy {
  public:
   virtual ~Policy() = default;
@@ -79,6 +87,7 @@ class Policy {
     return {.price_per_unit_hour = ask.pool.price_per_unit_hour};
   }
   virtual SendRuling on_send(const SendAsk&) const { return {}; }
+  virtual SystemRule system_rule() const { return {}; }
   // Why this site does not run a job of its own user in the job's image. on_guest() covers the images of guests.
   virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
   virtual UserLimits limits_of(std::string_view) const { return {}; }

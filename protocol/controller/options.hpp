@@ -37,6 +37,7 @@ struct ControllerOptions {
   TransportKey transport_key;
   ProtocolRange protocol = spoken_versions;
   const VolumeEstimator* volumes = nullptr;  // null: this site has no cache
+  const SystemGuard* systems = nullptr;      // null: this site publishes none
   std::uint64_t copy_bytes_per_second = 0;   // at which each node of a run gets its volumes; 0: they need no copy
 
   MembershipOptions membership;

@@ -19,6 +19,8 @@ void Bidder::choose_variant(const BidId& bid, const Shared<JobRequest>& called, 
 Shared<JobRequest> Bidder::with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const {
   const auto found = live_.find(bid);
   auto variant = found == live_.end() ? std::nullopt : found->second.variant;
+  // The origin left the job's system out of its call, so the job runs in this site's software.
+  if (!variant && awarded->system->exists()) variant.emplace(awarded).edit().system = {};
   if (!variant) return awarded;
   variant->edit().home = awarded->home;
   return *variant;
@@ -33,10 +35,11 @@ bool Bidder::is_for(const BidId& bid, const JobRequest& request) const {
   const auto found = live_.find(bid);
   if (found == live_.end()) return false;
   const auto& called = *found->second.request;
-  if (called.home == request.home) return called == request;
-  auto without_home = request;  // as calls for bids have it
-  without_home.home = request.home->for_bidders(called.home->has_folder());
-  return called == without_home;
+  if (called == request) return true;
+  auto as_called = request;
+  if (called.home != request.home) as_called.home = request.home->for_bidders(called.home->has_folder());
+  if (!called.system->exists()) as_called.system = {};
+  return called == as_called;
 }
 
 bool Bidder::use_up(const BidId& bid, const SiteName& caller) {

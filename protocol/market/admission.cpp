@@ -11,6 +11,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
 #include "messages/images.hpp"
+#include "messages/systems.hpp"
 #include "protocol/billing/rentals/rented_runs.hpp"
 #include "protocol/market/usual_memory.hpp"
 
@@ -39,6 +40,7 @@ Reason lacking_ability(const std::string& label) {
   if (label == isolates_label) return ReasonCode::host_cannot_isolate;
   if (label == sandbox_label) return ReasonCode::host_has_no_sandbox;
   if (label == lists_programs_label) return ReasonCode::host_lists_no_programs;
+  if (label.starts_with(cpu_level_label)) return ReasonCode::host_has_older_cpu;
   if (label == merges_label) return ReasonCode::host_cannot_merge;
   if (label == mounts_folder_label || label == mounts_environments_label) return ReasonCode::host_cannot_mount;
   if (!label.starts_with(glibc_label) && !label.starts_with(interpreter_prefix))

@@ -5,6 +5,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "protocol/market/admission.hpp"
+#include "protocol/market/home_system.hpp"
 #include "protocol/market/market.hpp"
 #include "protocol/market/packing.hpp"
 
@@ -38,12 +39,7 @@ std::optional<Reason> Market::why_not_asked(Instant now, const CapacityView::Sit
   if (sole_job != nullptr && passing_over_.passes_over(now, record.site, *sole_job)) {
     return ReasonCode::failed_this_job;
   }
-  return why_not(request, {.site = record.site,
-                           .region = record.region,
-                           .labels = record.labels,
-                           .pools = record.pools,
-                           .rtt = link.rtt,
-                           .datasets = record.datasets});
+  return why_not_at(view_, request, record);
 }
 
 void Market::leave_out(Survey& survey, ExplainedSite site) const {
@@ -208,12 +204,16 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
     request.edit().home.edit().folder = call.request->home->folder;
   if (!call.request->home->mounts.empty())
     request.edit().home = call.request->home->for_bidders(request->home->has_folder());
+  auto without_system = request;
+  if (request->system->exists()) without_system.edit().system = {};
   for (const auto& candidate : survey.candidates) {
+    const auto* site = capacity_.find(candidate.option.site);
+    const bool has_system = site != nullptr && gets_system(view_, *request, site->record);
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;
     out.send.push_back({candidate.option.site,
                         CallForBids{.call = call.id,
-                                    .request = request,
+                                    .request = has_system ? request : without_system,
                                     .count = count,
                                     .answer_by = patience - candidate.option.rtt,
                                     .hold = !call.quote,

@@ -112,7 +112,8 @@ SharedExplanation Market::explain(Now now, const Call& call, const std::vector<S
   const bool closed_early = now.instant < call.deadline;
   for (const auto& asked : call.asked) {
     explanation.sites.push_back(explain_asked(call, asked, standings, closed_early));
-    if (asked.bid && !call.request->volumes.empty()) explanation.sites.back().missing_bytes = asked.bid->missing_bytes;
+    if (asked.bid && call.request->may_send_volumes())
+      explanation.sites.back().missing_bytes = asked.bid->missing_bytes;
   }
   if (call.request->wishes.ranks_by_figure()) sort_by_rank(explanation.sites);
   explanation.sites.insert(explanation.sites.end(), call.not_asked.begin(), call.not_asked.end());

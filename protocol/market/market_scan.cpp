@@ -195,7 +195,7 @@ void Market::ask_for(Now now, OrderGroup& group, Effects& out) {
   if (call.jobs.empty()) return stay(now, group, std::move(call), std::move(found));
   const bool compares_again = group.can_stay && group.fresh.empty() && !wants_room;
   const auto fanout = compares_again ? std::min<std::size_t>(options_.fanout, 4) : options_.fanout;
-  const bool has_volumes = !group.request->volumes.empty();  // only a bid tells which site has them
+  const bool has_volumes = group.request->may_send_volumes();  // only a bid tells which site has them
   // The soonest sites may all be too dear, or lend nothing.
   const bool is_limited = group.request->home->has_cost_limit() || group.request->reclaimable.holds();
   keep_best(found,

@@ -116,6 +116,10 @@ class Filler {
     };
     value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
   }
+  // Likewise, they lack the published system, which came after release 0.5.0.
+  void fill(Shared<JobSystem>& value) {
+    if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();
+  }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));
     value = Duration(size);

@@ -376,6 +376,8 @@ class Backend {
   virtual WallTime killed_at(const RunKey&) const { return {}; }
   // The accelerators that the site can look at now. Any thread; returns at once.
   virtual std::vector<CardState> cards() const { return {}; }
+  // When software was last installed on a node of the pool, as far as ended runs have shown. Any thread.
+  virtual WallTime software_changed(const std::string& /*pool*/) const { return {}; }
   virtual Status signal(const RunKey&, const RunSignal&) { return refusal(ReasonCode::signals_unavailable); }
   // Runs a program on the daemon's machine in a guest's sandbox, outside the pools. Any thread; waits for its end.
   // The error of a program that fails holds the end of its output.

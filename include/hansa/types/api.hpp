@@ -86,6 +86,8 @@ struct ScriptNeeds {
   bool strict = false;                          // refuse the job if no site that fits it has what `finding` names
   std::vector<std::string> programs = {};       // of the system, which it calls
   bool lacks_evidence = false;                  // nobody knows what one of its programs uses: it stays if it fits here
+  bool host_software = false;                   // it must not run in this site's published system
+  std::vector<std::string> published_paths = {};  // those of `paths` that the job's system holds
 };
 
 struct Submission {

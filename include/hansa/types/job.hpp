@@ -17,6 +17,7 @@
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
 #include "hansa/types/job_home.hpp"
+#include "hansa/types/job_system.hpp"
 #include "hansa/types/lending/loan.hpp"
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/resources.hpp"
@@ -135,16 +136,18 @@ struct JobRequest {
   std::vector<Volume> volumes{};
   Shared<JobDatasets> datasets{};
   LoanWish reclaimable{};
+  Shared<JobSystem> system{};  // a host that runs the job in it adds its volumes to `volumes`
 
   // Its origin passes the files of each run to the next (S46). A submission folder does that by itself.
   bool hands_files_on() const { return (reclaimable.wished || !checkpoint.empty()) && !home->folder_travels(); }
   // Whether a host has to lay files out before the start.
   bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
   bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }
+  bool may_send_volumes() const { return !volumes.empty() || system->exists(); }
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
                begin_after, appended_group, home, appended_group, volumes, appended_group, datasets, appended_group,
-               reclaimable)
+               reclaimable, appended_group, system)
   bool operator==(const JobRequest&) const = default;
 };
 

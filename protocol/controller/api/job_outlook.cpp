@@ -9,6 +9,7 @@
 #include "messages/services.hpp"
 #include "protocol/controller/api/array_views.hpp"
 #include "protocol/market/admission.hpp"
+#include "protocol/market/home_system.hpp"
 
 namespace hansa {
 namespace {
@@ -33,7 +34,9 @@ Reason planned(const std::vector<Maintenance>& windows) {
 }
 
 bool could_run(const SiteRecord& at, const JobRequest& request, const SiteName& self) {
-  return !why_not(request, {at.site, at.site == self, at.region, at.labels, at.pools, {}, at.datasets});
+  const SiteFacts facts{at.site, at.site == self, at.region, at.labels, at.pools, {}, at.datasets};
+  return !why_not(request, facts) ||
+         (request.system->exists() && !facts.is_self && !why_not(*in_home_system(request), facts));
 }
 
 }  // namespace

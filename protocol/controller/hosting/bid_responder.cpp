@@ -9,6 +9,7 @@
 #include "protocol/billing/books/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
 #include "protocol/market/admission.hpp"
+#include "protocol/market/home_system.hpp"
 #include "protocol/market/usual_memory.hpp"
 #include "protocol/wire/decline_text.hpp"
 #include "protocol/wire/limits.hpp"
@@ -35,7 +36,7 @@ VolumeEstimate with_copies(VolumeEstimate fetch, const std::vector<Volume>& volu
 void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, const SiteCondition& condition,
                         Effects& out) {
   auto m = call;
-  m.request = as_guest_of(call.request, options_.labels);
+  m.request = as_guest_of(in_home_system(call.request), options_.labels);
   const auto decline = [&](DeclineReason reason, StatedReason text) {
     out.send.push_back({from, Decline{.call = m.call, .reason = reason, .text = std::move(text)}});
   };
@@ -97,7 +98,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
 // Fills in the rest of the bid. If its volumes or the origin's credit forbid it, withdraws it and returns the reason.
 std::optional<StatedReason> BidResponder::complete(const SiteName& from, const CallForBids& m, Bid& bid) {
   const auto& pool = *billing::pool_named(planner_.pools(), bid.pool);
-  const auto variant = as_run_in(as_guest_of(m.request, options_.labels), pool);
+  const auto variant = as_run_in(as_guest_of(in_home_system(m.request), options_.labels), pool);
   for (const auto& id : bid.bids) bidder_.choose_variant(id, m.request, variant);
   const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
   const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};

@@ -10,13 +10,28 @@
 
 namespace hansa {
 
+// The folders of a system may lie anywhere, also in /usr, because they cover only the system's own root.
+inline std::optional<Reason> why_system_is_not_mounted(const JobRequest& request, const BackendAbilities& abilities) {
+  const auto& volumes = request.system->volumes;
+  const bool has_image = std::ranges::count(request.volumes, VolumeKind::image, &Volume::kind) > 0;
+  for (const auto& volume : volumes) {
+    const bool is_root = &volume == &volumes.front();
+    const bool fits =
+        is_root ? volume.mount == "/" && !has_image : may_show_mount_at(volume.mount, true, abilities.site_folders);
+    if (!fits || volume.kind != VolumeKind::environment)
+      return Reason(ReasonCode::mount_refused, {{"path", shown_as_utf8(cut_to_bytes(volume.mount, 256))}});
+  }
+  return std::nullopt;
+}
+
 inline std::optional<Reason> why_not_mounted(const JobRequest& request, const BackendAbilities& abilities) {
+  if (auto why = why_system_is_not_mounted(request, abilities)) return why;
   std::vector<std::string> paths;
   const auto& labels = request.wishes.host_labels;
   if (request.home->folder_travels() && std::count(labels.begin(), labels.end(), mounts_folder_label) > 0)
     paths.push_back(request.home->folder);
   for (const auto& volume : request.volumes) {
-    if (volume.kind == VolumeKind::environment) paths.push_back(volume.mount);
+    if (volume.kind == VolumeKind::environment && !request.system->has(volume)) paths.push_back(volume.mount);
   }
   for (const auto& path : paths) {
     if (!may_mount_at(path, abilities.site_folders, abilities.shared_folders))

@@ -7,6 +7,7 @@
 #include "hansa/types/platform_user.hpp"
 #include "messages/pools.hpp"
 #include "protocol/market/admission.hpp"
+#include "protocol/market/home_system.hpp"
 #include "protocol/market/usual_memory.hpp"
 
 namespace hansa {
@@ -89,12 +90,7 @@ std::uint64_t Eligibility::usual_memory_in(const SiteName& site, const std::stri
 std::optional<Reason> Eligibility::why_not_there(const JobRequest& request, const SiteName& site,
                                                  const SiteRecord& record) const {
   if (auto kept = facts_.why_not_sent(request, site)) return kept;
-  return why_not(request, {.site = site,
-                           .region = record.region,
-                           .labels = record.labels,
-                           .pools = record.pools,
-                           .rtt = facts_.link(site).rtt,
-                           .datasets = record.datasets});
+  return why_not_at(facts_, request, record);
 }
 
 bool Eligibility::fits_somewhere(const JobRequest& request) const {

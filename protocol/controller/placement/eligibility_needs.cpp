@@ -144,9 +144,11 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   const bool wants_labels = needs.pmi || !needs.features.empty();
   if (!wants_labels && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
   auto narrower = *request;
+  auto left = needs;
+  rely_on_system(narrower, left);
   keep_to_architectures(narrower, needs);
-  const bool has_files = is_tied(needs) && keep_near_files(narrower, needs);
-  const bool has_modules = keep_near_modules(narrower, needs, overrules_needs(*request, needs, options_.site));
+  const bool has_files = is_tied(needs) && keep_near_files(narrower, left);
+  const bool has_modules = keep_near_modules(narrower, left, overrules_needs(*request, needs, options_.site));
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
   const bool fits_here = !why_not_here(narrower);
@@ -173,10 +175,12 @@ Reason Eligibility::settle_handing_on(Shared<JobRequest>& request) const {
 std::optional<Error> Eligibility::refuse_needs(Now now, const JobRequest& request, const ScriptNeeds& needs) const {
   if (!is_tied(needs) && needs.architectures.empty()) return refuse(now, request);
   auto narrower = request;
+  auto left = needs;
+  rely_on_system(narrower, left);
   keep_to_architectures(narrower, needs);
-  const bool is_met = keep_near_files(narrower, needs);
+  const bool is_met = keep_near_files(narrower, left);
   const bool is_overruled = overrules_needs(request, needs, options_.site);
-  keep_near_modules(narrower, needs, is_overruled);
+  keep_near_modules(narrower, left, is_overruled);
   if (auto error = refuse(now, narrower)) return error;
   if (is_met || !needs.strict || is_overruled) return std::nullopt;
   return refusal({ReasonCode::needs_its_home,

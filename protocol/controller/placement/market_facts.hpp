@@ -23,7 +23,7 @@ class MarketFacts final : public MarketView {
   MarketFacts(const SiteName& self, const ModelSpeeds& models, const Membership& membership,
               const std::set<SiteName>& links, const TransferSpeeds& speeds, const OwnLoad& load,
               const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,
-              Planner& planner, Billing& billing)
+              Planner& planner, Billing& billing, const SystemGuard* systems)
       : self_(self),
         models_(models),
         membership_(membership),
@@ -35,7 +35,8 @@ class MarketFacts final : public MarketView {
         origin_(origin),
         host_(host),
         planner_(planner),
-        billing_(billing) {}
+        billing_(billing),
+        systems_(systems) {}
 
   LinkFacts link(const SiteName& site) const override;
   std::uint64_t bandwidth_to(const SiteName& site, WallTime at) const override {
@@ -47,6 +48,9 @@ class MarketFacts final : public MarketView {
     return policy_.against_own_job(request);
   }
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
+  bool may_have_system(const JobSystem& system, const SiteName& site) const override {
+    return systems_ != nullptr && systems_->may_send(system, site);
+  }
   std::optional<Reason> why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) override;
   bool resells(const JobRequest& request) const override;
   double selling_price(const JobRequest& request, const HomeOffer& offer) const override;
@@ -76,6 +80,7 @@ class MarketFacts final : public MarketView {
   const Host& host_;
   Planner& planner_;
   Billing& billing_;
+  const SystemGuard* systems_;
 };
 
 }  // namespace hansa

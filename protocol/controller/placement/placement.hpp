@@ -24,7 +24,8 @@ struct Placement {
             Billing& billing)
       : speeds(options.site, host, origin),
         load(planner, origin),
-        facts(options.site, models, membership, links, speeds, load, promises, policy, origin, host, planner, billing),
+        facts(options.site, models, membership, links, speeds, load, promises, policy, origin, host, planner, billing,
+              options.systems),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),
         home(options, condition, eligibility, policy, load, market, planner),

@@ -95,6 +95,12 @@ TEST(Golden, APoolsLimitsOnOneJobAreWrittenAsRecorded) {
   expect_golden(1, "SiteRecord.job_limits", encode(record));
 }
 
+TEST(Golden, AJobsPublishedSystemIsWrittenAsRecorded) {
+  auto record = test::counted<JobRecord>();
+  record.request.edit().system = test::counted<JobSystem>();
+  expect_golden(1, "JobRecord.system", encode(record));
+}
+
 // Read and written again, the bytes say the same. A reader skips a field that it has no longer, so that reading alone
 // would not show the loss.
 template <class T>

@@ -1,0 +1,25 @@
+// Which hosts run a job in the published system of its own site, and what the job then asks of them.
+//
+// The origin decides for each site, and leaves the system out of its call to the others. Those sites get the job only
+// if they have its programs and modules themselves.
+#pragma once
+
+#include <optional>
+
+#include "hansa/types/site.hpp"
+#include "protocol/market/view.hpp"
+
+namespace hansa {
+
+// Whether the site may have the job's system, and can run the job in it on one node. Its architecture does not count:
+// a site with other processors must not run the job in its own software instead.
+bool gets_system(const MarketView& view, const JobRequest& request, const SiteRecord& site);
+
+// The request as a host runs it: with the volumes of its system, and without needs that the system meets.
+// Returns the same object for a job without a system.
+Shared<JobRequest> in_home_system(Shared<JobRequest> request);
+
+// why_not() for another site.
+std::optional<Reason> why_not_at(const MarketView& view, const JobRequest& request, const SiteRecord& site);
+
+}  // namespace hansa
