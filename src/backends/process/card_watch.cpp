@@ -96,13 +96,14 @@ void CardWatch::measure(const BackendSettings& settings, Pool& pool) const {
   for (const auto number : devices_.numbers_of(pool.name)) add_card({.memory_mib = cards[number].memory_mib}, facts);
   if (pool.card.memory_mib == 0) pool.card.memory_mib = facts.memory_mib;
   if (vendor.interface == CardInterface::nvidia) pool.card.cuda = cuda_of_driver(nvidia_driver_version(this_machine()));
-  if (!settings.takes_images || !values_for_pool(settings.own.of<MountSettings>().image_paths, pool.name).empty())
-    return;
+  if (!values_for_pool(settings.own.of<MountSettings>().image_paths, pool.name).empty()) return;
   const auto present = find_cards(vendor, this_machine());
   if (present.empty()) return;
   Cards first{present.front()};
   describe_access(vendor, run_cards_in(pool, settings).cdi, present, true, first);
-  if (!has_driver(vendor, first.front())) pool.lacks.emplace_back(mounts_images_label);
+  if (has_driver(vendor, first.front())) return;
+  if (settings.takes_images) pool.lacks.emplace_back(mounts_images_label);
+  pool.lacks.emplace_back(systems_label);
 }
 
 void CardWatch::start(std::function<void()> changed) {

@@ -146,7 +146,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   if (guests_see(found.find("apptainer"), settings)) labels.emplace_back(apptainer_label);
   if (own.mounts_folders)
     labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label, workspaces_label,
-                                 workspace_copies_label});
+                                 workspace_copies_label, systems_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
     abilities.limits += "; no images run here (" + why + ")";

@@ -154,6 +154,19 @@ void ShimBackend::keep_steps(const RunKey& run, const RunSteps& steps) const {
   if (!steps.empty()) write_file_at(control_of(run).get(), "steps", steps_as_text(steps), 0600);
 }
 
+// `where` begins with the pool's name: "a100[3]".
+void ShimBackend::note_software(const std::string& where, WallTime changed) {
+  const std::lock_guard lock(abilities_mutex_);
+  auto& latest = software_changed_[where.substr(0, where.find('['))];
+  latest = std::max(latest, changed);
+}
+
+WallTime ShimBackend::software_changed(const std::string& pool) const {
+  const std::lock_guard lock(abilities_mutex_);
+  const auto found = software_changed_.find(pool);
+  return found == software_changed_.end() ? WallTime() : found->second;
+}
+
 RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
   if (const auto notice = read_notice(control_of(run).get())) end_by_notice(status, notice->given_ms, notice->reason);
   auto steps = kept_steps(run);
@@ -164,6 +177,7 @@ RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
   sweeper_.look_soon();
   const auto spec = forget_environment(run);
   auto outcome = outcome_of(status, spec);
+  note_software(spec.where, WallTime{status.software_changed_ms});
   if (const auto pulse = read_pulse(control_of(run).get())) {
     outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);
     outcome.usage.batch_nodes = static_cast<std::uint32_t>(status.nodes);

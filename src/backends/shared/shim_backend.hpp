@@ -48,6 +48,7 @@ class ShimBackend : public Backend {
   RunUse use_of(const RunKey& run) const final { return UseReport::read(control_of(run).get()).use; }
   WallTime killed_at(const RunKey& run) const final;
   std::vector<CardState> cards() const override { return node_cards_.all(); }
+  WallTime software_changed(const std::string& pool) const final;
 
  protected:
   ShimBackend(BackendSettings settings, BackendAbilities abilities, Account account, RunFolders folders);
@@ -133,10 +134,12 @@ class ShimBackend : public Backend {
   RunSpec forget_environment(const RunKey& run) const;
   // The run's folder, or the path into its own disk while it is running on one. Any thread.
   std::string files_of(const RunKey& run) const;
+  void note_software(const std::string& where, WallTime changed);
   void look_at_disk();  // in the sweeper's thread
   void tell_results_deleted(const RunKey& run);
 
   mutable std::mutex abilities_mutex_;
+  std::map<std::string, WallTime> software_changed_;  // by pool, under abilities_mutex_
   std::vector<BackendCommand> waiting_;
   StrayRuns strays_{[this](StrayRunsStopped answer) { tell(std::move(answer)); }};
   std::atomic<bool> site_listens_{false};

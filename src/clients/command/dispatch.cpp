@@ -7,6 +7,7 @@
 
 #include "hansa/types/translation.hpp"
 #include "src/api/job_options/sbatch_options.hpp"
+#include "src/base/os/find_program.hpp"
 #include "src/base/os/standard_output.hpp"
 #include "src/clients/command/http/logins.hpp"
 #include "src/clients/command/http/problem.hpp"
@@ -135,7 +136,7 @@ int run_named(std::string_view program, const std::vector<std::string>& argument
     const bool asks_version = arguments.size() == 1 && (arguments[0] == "--version" || arguments[0] == "-V");
     // MPI launchers choose options by `srun --version`. So under Slurm the real srun answers, unless an image hides it.
     const bool is_slurms = has_slurms_name && alias->name == "srun" && std::getenv("HANSA_SLURM_JOB_ID") != nullptr &&
-                           std::getenv("HANSA_IMAGE") == nullptr;
+                           std::getenv("HANSA_IMAGE") == nullptr && from_environment("HANSA_STEP_SERVER").empty();
     return asks_version && !is_slurms ? print_version(has_slurms_name) : run_verb(*alias, arguments, has_slurms_name);
   }
   set_language(language_of_terminal());

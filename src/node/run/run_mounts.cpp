@@ -26,6 +26,8 @@ void RunMounts::add_to(FieldText& out) const {
     }
   }
   out.add("mounts.layer", has_layer);
+  if (is_system) out.add("mounts.system", is_system);
+  if (is_system) out.add("mounts.cpu_level", std::int64_t{cpu_level});
   for (const auto& word : entrypoint) out.add("mounts.entrypoint", word);
 }
 
@@ -40,6 +42,8 @@ RunMounts RunMounts::from(const FieldText& in) {
     }
   }
   mounts.has_layer = in.number("mounts.layer") != 0;
+  mounts.is_system = in.number("mounts.system") != 0;
+  mounts.cpu_level = static_cast<std::uint32_t>(in.number("mounts.cpu_level"));
   mounts.entrypoint = in.all("mounts.entrypoint");
   return mounts;
 }

@@ -1,6 +1,7 @@
 // What a run has mounted beside the files of its host, or in their place. A part of its spec.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,10 @@ struct RunMounts {
   // Folders that the wrapper adds to an image's cache of libraries, before and after the image's own.
   std::vector<std::string> first_libraries;
   std::vector<std::string> last_libraries;
+
+  // `image` is the published system of the job's own site. The wrapper mounts it by itself, without a runtime.
+  bool is_system = false;
+  std::uint32_t cpu_level = 0;  // that its modules may need
 
   bool has_layer = false;               // the job writes into an overlay above its image
   std::vector<std::string> entrypoint;  // the image's entrypoint, if the job asked to run it

@@ -227,6 +227,7 @@ std::string RunStatus::to_text() const {
   out.add("noticed_ms", noticed_ms);
   out.add("killed_ms", killed_ms);
   out.add("suspended_us", suspended_us);
+  out.add("software_changed_ms", software_changed_ms);
   out.add("unsettled", unsettled);
   return out.text();
 }
@@ -249,6 +250,7 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.killed_ms = in->number("killed_ms");
   status.noticed_ms = in->number("noticed_ms");
   status.suspended_us = in->number("suspended_us");
+  status.software_changed_ms = in->number("software_changed_ms");
   status.unsettled = in->number("unsettled") != 0;
   return status;
 }

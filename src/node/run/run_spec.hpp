@@ -125,9 +125,10 @@ struct RunStatus {
   // Under a batch system: only that knows why it ended (a kill from outside), or whether nothing of it is alive (on
   // other nodes). The daemon asks it and writes the status again.
   bool unsettled = false;
-  std::int64_t noticed_ms = 0;    // wall time; 0: it got no notice
-  std::int64_t killed_ms = 0;     // wall time; 0: its programs ended by themselves
-  std::int64_t suspended_us = 0;  // by the batch system; not part of `elapsed_us`
+  std::int64_t noticed_ms = 0;           // wall time; 0: it got no notice
+  std::int64_t killed_ms = 0;            // wall time; 0: its programs ended by themselves
+  std::int64_t suspended_us = 0;         // by the batch system; not part of `elapsed_us`
+  std::int64_t software_changed_ms = 0;  // of the node (node_software.hpp)
 
   std::string to_text() const;
   static std::optional<RunStatus> from_text(std::string text);

@@ -69,6 +69,7 @@ struct Child {
   ChildReport& report;
   std::vector<std::string> variables = {};  // of a job with mounts
   bool has_layer = false;
+  bool is_in_system = false;
 };
 
 // Raw calls: glibc's wrappers would look for other threads.
@@ -133,7 +134,15 @@ bool goes_well(const std::string& complaint, ChildReport& report) {
   return complaint.copy(report.setup_text, sizeof report.setup_text - 1) == 0;
 }
 
-std::optional<ReasonId> mount_on_host(const Child& child) {
+std::optional<ReasonId> mount_system(Child& child) {
+  if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
+  child.is_in_system = goes_well(enter_system(child.spec), child.report);
+  return child.is_in_system ? std::nullopt : std::optional<ReasonId>(ReasonCode::own_files_not_mounted);
+}
+
+// Root mounts a system while it still can. Others do so later, because their step server must stay outside.
+std::optional<ReasonId> mount_on_host(Child& child) {
+  if (child.spec.mounts.is_system && ::geteuid() == 0) return mount_system(child);
   if (child.spec.mounts.empty() || !child.spec.mounts.image.empty()) return std::nullopt;
   if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
   if (!goes_well(enter_host_root(child.spec), child.report)) return ReasonCode::own_files_not_mounted;
@@ -145,8 +154,11 @@ std::optional<ReasonId> start_in_mounts(Child& child) {
   const auto& spec = child.spec;
   const auto outer_user = std::to_string(::geteuid());
   if (!start_step_server(spec)) return ReasonCode::process_not_created;
-  if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report))
+  if (spec.mounts.is_system) {
+    if (const auto step = child.is_in_system ? std::nullopt : mount_system(child)) return step;
+  } else if (!spec.mounts.image.empty() && !goes_well(enter_image(spec, child.has_layer), child.report)) {
     return ReasonCode::image_not_entered;
+  }
   if (child.has_layer) send_pip_to_workspace(spec);
   if (::chdir(spec.mounts.start.c_str()) != 0) return ReasonCode::workdir_not_entered;
   link_into_home(spec);

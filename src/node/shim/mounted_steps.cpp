@@ -50,9 +50,11 @@ void take_environment_of_task(RunSpec& spec) {
 
 std::string build_root_of_task(const RunSpec& spec) {
   const PrivateView view(view_of(spec));
-  if ((spec.mounts.image.empty() || !view.empty()) && enter_user_namespace()) return std::strerror(errno);
+  const bool has_runtime = !spec.mounts.image.empty() && !spec.mounts.is_system;
+  if ((!has_runtime || !view.empty()) && enter_user_namespace()) return std::strerror(errno);
   if (!view.empty() && view.enter()) return std::strerror(errno);
-  return spec.mounts.image.empty() ? enter_host_root(spec) : enter_image(spec);
+  if (spec.mounts.is_system) return enter_system(spec);
+  return has_runtime ? enter_image(spec) : enter_host_root(spec);
 }
 
 std::string enter_root_of_task(RunSpec& spec) {

@@ -13,6 +13,7 @@
 #include <cstring>
 #include <optional>
 
+#include "src/base/os/node_software.hpp"
 #include "src/node/run/batch_environment.hpp"
 #include "src/node/run/process_origin.hpp"
 #include "src/node/run/run_files.hpp"
@@ -164,7 +165,7 @@ void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   const auto what = spec.script.empty() ? said(spec.arguments[0]) : Reason(ReasonCode::script_or_interpreter);
   auto reason = quoting(ReasonCode::cannot_execute, "what", what);
   reason.values.emplace_back("error", std::strerror(error));
-  const bool image_lacks_it = error == ENOENT && !spec.mounts.image.empty();
+  const bool image_lacks_it = error == ENOENT && !spec.mounts.image.empty() && !spec.mounts.is_system;
   status.reason = image_lacks_it ? Reason(ReasonCode::image_lacks_program, {{"program", first_program(spec)}}) : reason;
 }
 
@@ -227,6 +228,7 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   folder.reset();
   remove_named_ports(spec);
   read_usage(status);
+  status.software_changed_ms = software_changed_ms();
   settle_setup(spec, status);
   if (status.ending == RunEnding::exited) read_memory_kills(kills, status);
   if (status.ending == RunEnding::exited) limits.blame(status);

@@ -10,6 +10,7 @@
 #include "hansa/types/guests/denial.hpp"
 #include "hansa/types/modules.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "src/base/os/node_software.hpp"
 
 namespace hansa {
 
@@ -23,6 +24,7 @@ static std::set<std::string> labels_of_this_machine() {
       if (!error) labels.insert(interpreter_label(entry.path().native(), real.filename().native()));
     }
   }
+  labels.insert(cpu_level_label + ("=" + std::to_string(cpu_level())));
   labels.insert({environment_files_label, brought_modules_label, makes_links_label});
   for (const std::string home : usual_module_homes) {
     if (std::error_code error; std::filesystem::exists(home + "/init/bash", error))

@@ -9,6 +9,7 @@
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
+#include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/sandbox.hpp"
@@ -36,6 +37,7 @@ class MountChoice {
       : settings_(settings), command_(command), payload_(payload), spec_(spec), place_(place) {}
 
   Status make() {
+    if (auto added = add_system(); !added) return added;
     for (const auto& staged : command_.volumes) {
       if (auto added = add_volume(staged); !added) return added;
     }
@@ -112,13 +114,38 @@ class MountChoice {
     if (path.size() > 1 && path.starts_with('/')) mounts_.of_host.push_back({kind, path, path});
   }
 
-  Status add_volume(const StagedVolume& staged) {
-    const auto& volume = staged.volume;
-    if (is_home_volume(volume)) return success();
+  Status open_to_job(const StagedVolume& staged) const {
     errno = ENOENT;
     if (staged.folder.empty() ||
         (spec_.switch_user && !own_.has_private_view && !open_volume_to(staged.folder, spec_.uid)))
       return refusal({ReasonCode::own_files_not_opened, {{"error", std::strerror(errno)}}});
+    return success();
+  }
+
+  // The system of the job's own site is like a read-only image, but the job keeps its variables.
+  Status add_system() {
+    const auto& system = *command_.request->system;
+    for (const auto& staged : command_.volumes) {
+      if (!system.has(staged.volume)) continue;
+      if (auto opened = open_to_job(staged); !opened) return opened;
+      const auto& path = staged.volume.mount;
+      if (!can_mount() || (path != "/" && !may_show_mount_at(path, true, own_.site_folders)))
+        return refusal({ReasonCode::mount_refused, {{"path", path}}});
+      path == "/" ? void(mounts_.image = staged.folder) : bring({Bind::read_only, staged.folder, path});
+    }
+    if (mounts_.image.empty()) return success();
+    mounts_.is_system = true;
+    mounts_.cpu_level = system.cpu_level;
+    spec_.preparation = preparation_in_system(system, payload_.script);
+    show_folders_of_site();
+    add_drivers();
+    return success();
+  }
+
+  Status add_volume(const StagedVolume& staged) {
+    const auto& volume = staged.volume;
+    if (is_home_volume(volume) || command_.request->system->has(volume)) return success();
+    if (auto opened = open_to_job(staged); !opened) return opened;
     if (volume.kind == VolumeKind::image) return add_image(staged.folder);
     if (is_mount_volume(volume)) return success();
     if (volume.kind == VolumeKind::dataset) {
@@ -185,12 +212,16 @@ class MountChoice {
     return success();
   }
 
-  void show_folders_in_image() {
+  void show_folders_of_site() {
     for (const auto& path : settings_.shared_paths) show(Bind::writable, path);
     for (const auto& path : own_.guest_folders) show(Bind::writable, path);
     for (const auto& wish : command_.request->wishes.datasets) {
       if (settings_.datasets.contains(wish.name)) show(Bind::read_only, settings_.datasets.at(wish.name));
     }
+  }
+
+  void show_folders_in_image() {
+    show_folders_of_site();
     const auto home = users_home().empty() ? place_.home_folder : users_home();
     if (spec_.submit_folder.empty() || is_system_path(home) || payload_.passed_through.hides_home) {
       place_.of_image["HOME"] = spec_.tmp_folder + "/home";

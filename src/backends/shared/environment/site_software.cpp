@@ -48,6 +48,17 @@ export MODULERCFILE=$hansa_file ${LMOD_MODULERCFILE:+"LMOD_MODULERCFILE=$LMOD_MO
 )sh";
 }
 
+// Shell lines that define `module` unless the job has it, and add the folders of `modules` to MODULEPATH.
+std::string lines_offering(const ModuleSetup& modules, const std::string& script) {
+  auto lines = "hansa_homes=(" + (modules.home.empty() ? "" : shell_quoted(modules.home));
+  for (const auto* home : usual_module_homes) lines.append(" ").append(home);
+  lines += ") hansa_folders=(";
+  for (const auto& folder : modules.paths) lines.append(shell_quoted(folder)).append(" ");
+  lines.append(")").append(offer_modules).append(alias_lines(modules.aliases));
+  const bool is_for_sh = script.starts_with("#!/bin/sh\n") || script.starts_with("#!/usr/bin/env sh\n");
+  return is_for_sh && !modules_loaded_by(script).empty() ? lines + use_bash_as_sh : lines;
+}
+
 }  // namespace
 
 Result<std::string> read_preparation(const std::string& path) {
@@ -80,13 +91,13 @@ std::string preparation_with_modules(const std::string& preparation, const Backe
                       : is_guest ? forget_modules_of_home
                                  : "hansa_brought=\n";
   lines += ". <(echo " + shell_quoted(preparation + "\n") + ")\n" + (brings_own ? "eval \"$hansa_brought\"\n" : "");
-  lines += "hansa_homes=(" + (modules.home.empty() ? "" : shell_quoted(modules.home));
-  for (const auto* home : usual_module_homes) lines.append(" ").append(home);
-  lines += ") hansa_folders=(";
-  for (const auto& folder : modules.paths) lines.append(shell_quoted(folder)).append(" ");
-  lines.append(")").append(offer_modules).append(alias_lines(modules.aliases));
-  const bool is_for_sh = script.starts_with("#!/bin/sh\n") || script.starts_with("#!/usr/bin/env sh\n");
-  return is_for_sh && !modules_loaded_by(script).empty() ? lines + use_bash_as_sh : lines;
+  return lines + lines_offering(modules, script);
+}
+
+std::string preparation_in_system(const JobSystem& system, const std::string& script) {
+  if (system.module_paths.empty()) return {};
+  return "hansa_brought=\n" +
+         lines_offering({.paths = system.module_paths, .home = system.module_home, .aliases = {}}, script);
 }
 
 }  // namespace hansa

@@ -14,4 +14,7 @@ Result<std::string> read_preparation(const std::string& path);
 std::string preparation_with_modules(const std::string& preparation, const BackendSettings& settings,
                                      const StartRun& command, const std::string& script);
 
+// The lines that give a job the modules of its own site's system, in place of this site's preparation.
+std::string preparation_in_system(const JobSystem& system, const std::string& script);
+
 }  // namespace hansa

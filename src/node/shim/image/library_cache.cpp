@@ -8,6 +8,7 @@
 
 #include "src/base/os/subprocess.hpp"
 #include "src/node/accelerators/card_access.hpp"
+#include "src/node/shim/job_launch.hpp"
 #include "src/node/shim/root/mount_tree.hpp"
 
 namespace hansa {
@@ -82,7 +83,7 @@ bool prefer_compat(const std::string& driver_version, RunSpec& spec) {
 }
 
 // With a writable layer it also adds a file to ld.so.conf.d, so that the driver stays known if apt reruns ldconfig.
-LibraryCache::LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer) {
+LibraryCache::LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer) : spec_(spec) {
   const auto first = as_lines(spec.mounts.first_libraries), last = as_lines(spec.mounts.last_libraries);
   if (first.empty() && last.empty()) return;
   const auto folder = open_folder(scratch);
@@ -103,10 +104,14 @@ LibraryCache::LibraryCache(const RunSpec& spec, const std::string& scratch, bool
 std::string LibraryCache::rebuild() const {
   if (settings_.empty()) return {};
   const auto deadline_us = boottime_us() + 60'000'000;
+  const auto drop_root = [this] {
+    if (::geteuid() == 0 && spec_.switch_user && !become_user_of_job(spec_)) ::_exit(126);
+  };
   const auto end = run_subprocess({.file = "/proc/self/fd/3",
                                    .words = {"ldconfig", "-X", "-i", "-f", settings_, "-C", output_},
                                    .environment = std::vector<std::string>(),
-                                   .descriptors = {null_stream, null_stream, null_stream, program_.get()}},
+                                   .descriptors = {null_stream, null_stream, null_stream, program_.get()},
+                                   .before_exec = drop_root},
                                   [&](pid_t) { return boottime_us() < deadline_us; });
   if (end.code != 0)
     return "ldconfig: " + (end.start_error != 0 ? std::strerror(end.start_error) : end.err.substr(0, 300));

@@ -24,10 +24,11 @@ class LibraryCache {
   LibraryCache(const RunSpec& spec, const std::string& scratch, bool has_layer);
 
   const std::vector<Bind>& mounts() const { return mounts_; }
-  // Runs the host's ldconfig. Call it inside the image, as the job's user. Returns an error, or "".
+  // Runs the host's ldconfig. Call it inside the image. Root runs it as the job's user. Returns an error, or "".
   std::string rebuild() const;
 
  private:
+  const RunSpec& spec_;
   std::vector<Bind> mounts_;
   std::string settings_;  // empty: the cache stays as it is
   std::string output_;

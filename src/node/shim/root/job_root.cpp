@@ -13,6 +13,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/base/os/machine_name.hpp"
+#include "src/base/os/node_software.hpp"
 #include "src/node/shim/image/library_cache.hpp"
 #include "src/node/shim/image/root_inside.hpp"
 #include "src/node/shim/root/mount_tree.hpp"
@@ -22,6 +23,8 @@ namespace hansa {
 namespace {
 
 constexpr std::size_t accounts_bytes_max = 4u << 20;
+constexpr const char* files_of_host_in_system[] = {"/etc/nsswitch.conf", "/etc/host.conf", "/etc/gai.conf",
+                                                   "/etc/hostname", "/etc/machine-id"};
 
 std::string real_source(const std::string& path) {
   std::error_code error;
@@ -87,6 +90,7 @@ class JobRoot {
     }
     if (!missing_.empty()) return missing_;
     const auto built = tree_.build(scratch_);
+    if (built && mounts.is_system) return enter_mounts_alone(*built) ? libraries.rebuild() : std::strerror(errno);
     if (built && has_image) {
       const auto problem = enter_container(mounts.runtime, *built, scratch_);
       return problem.empty() ? libraries.rebuild() : problem;
@@ -145,6 +149,9 @@ class JobRoot {
   void want_system_and_run() {
     for (const auto* path : {"/dev", "/proc"}) want_in_place(Bind::writable, path);
     for (const auto* path : {"/etc/hosts", "/etc/resolv.conf"}) want_in_place(Bind::read_only, path);
+    if (spec_.mounts.is_system) {
+      for (const auto* path : files_of_host_in_system) want_in_place(Bind::read_only, path);
+    }
     if (is_own_root_) {
       want_declared();
     } else {
@@ -183,11 +190,12 @@ class JobRoot {
   }
 
   void want_with_line(const std::string& name, std::string text) {
-    const auto source = tree_.source_of(tree_.resolved("/etc/" + name));
+    const auto path = "/etc/" + name;
+    const auto source = spec_.mounts.is_system ? real_source(path) : tree_.source_of(tree_.resolved(path));
     if (std::error_code error; std::filesystem::is_regular_file(std::filesystem::symlink_status(source, error)))
       text += read_file_at(AT_FDCWD, source.c_str(), accounts_bytes_max).value_or("");
     if (write_file_at(open_folder(scratch_).get(), name.c_str(), text, 0644))
-      want_if_there({has_layer_ ? Bind::writable : Bind::read_only, scratch_ + "/" + name, "/etc/" + name});
+      want_if_there({has_layer_ ? Bind::writable : Bind::read_only, scratch_ + "/" + name, path});
   }
 
   const RunSpec& spec_;
@@ -213,6 +221,12 @@ bool use_files_as_user(const RunSpec& spec) {
 std::string enter_host_root(const RunSpec& spec) {
   if (::geteuid() == 0 && !use_files_as_user(spec)) return std::strerror(EPERM);
   return JobRoot(spec).enter();
+}
+
+// Under a batch system, the daemon announces the processor of its own machine, and a node may have an older one.
+std::string enter_system(const RunSpec& spec) {
+  if (cpu_level() < spec.mounts.cpu_level) return "this node's processor is older than the job's modules may need";
+  return enter_host_root(spec);
 }
 
 std::string enter_image(const RunSpec& spec, bool has_layer) {

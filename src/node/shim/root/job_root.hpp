@@ -1,5 +1,5 @@
 // Builds the root of a job's or task's process from the spec's mounts. What the process's private view hides stays
-// hidden. Both enter_ functions return what went wrong, or an empty text.
+// hidden. The enter_ functions return what went wrong, or an empty text.
 #pragma once
 
 #include <string>
@@ -10,6 +10,9 @@ namespace hansa {
 
 // For a job without an image: the host's files or a guest's subset, plus its mounts. Needs root or a user namespace.
 std::string enter_host_root(const RunSpec& spec);
+
+// For a job in the published system of its own site. Needs root or a user namespace.
+std::string enter_system(const RunSpec& spec);
 
 // Call this as the job's user. Pass `has_layer` if mount_image_layer() has succeeded.
 std::string enter_image(const RunSpec& spec, bool has_layer = false);

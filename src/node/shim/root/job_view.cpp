@@ -155,7 +155,7 @@ bool copy_with_line(const RunSpec& spec, const std::string& name, const std::str
 
 // Whether the guest needs lines in /etc/passwd and /etc/group: Apptainer starts no image for an id without a name.
 bool names_guest_to_runtime(const RunSpec& spec) {
-  return !spec.mounts.image.empty() && spec.switch_user && !spec.isolation.guest.empty();
+  return !spec.mounts.image.empty() && !spec.mounts.is_system && spec.switch_user && !spec.isolation.guest.empty();
 }
 
 bool copy_accounts_with_guest(const RunSpec& spec) {

@@ -64,6 +64,10 @@ bool assemble(const std::vector<Bind>& mounts, bool (*mount_one)(const Bind&)) {
          std::all_of(mounts.begin(), mounts.end(), mount_one) && ::chdir(assembly_folder) == 0;
 }
 
+bool leave_mount_namespace() {
+  return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
+}
+
 bool cover_root() {
   return ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0;
 }
@@ -135,14 +139,17 @@ std::string complaint_of(const std::string& runtime, int output) {
 }  // namespace
 
 bool enter_mounts(const std::vector<Bind>& mounts) {
-  return ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
-         assemble(mounts, mount_in_assembly) && cover_root();
+  return leave_mount_namespace() && assemble(mounts, mount_in_assembly) && cover_root();
 }
 
 // pivot_root() fails on a node that runs from its initial RAM disk. There the old root is only covered.
 bool enter_only_mounts(const std::vector<Bind>& mounts) {
   if (!assemble(mounts, mount_whole_in_assembly)) return false;
   return ::syscall(SYS_pivot_root, ".", ".") == 0 ? ::umount2(".", MNT_DETACH) == 0 : cover_root();
+}
+
+bool enter_mounts_alone(const std::vector<Bind>& mounts) {
+  return leave_mount_namespace() && enter_only_mounts(mounts);
 }
 
 bool can_enter_mounts() {

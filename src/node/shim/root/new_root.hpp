@@ -15,6 +15,8 @@ bool enter_mounts(const std::vector<Bind>& mounts);
 bool can_enter_mounts();
 // For a guest's own root, within its private view. Read-only applies to submounts too; the host's root is unmounted.
 bool enter_only_mounts(const std::vector<Bind>& mounts);
+// Like enter_only_mounts(), in a new mount namespace, so that the job's other helpers keep their root.
+bool enter_mounts_alone(const std::vector<Bind>& mounts);
 
 // For an image, without privileges. bubblewrap or Apptainer starts a copy of this program in a container. The copy
 // passes its namespaces to the caller and exits, and the caller joins them. So no runtime process stays between the job
