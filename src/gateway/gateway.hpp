@@ -30,6 +30,7 @@
 
 namespace hansa {
 
+class PublishedSystems;
 class VolumeHandler;
 
 class AdapterHost;
@@ -78,8 +79,9 @@ struct GatewayOptions {
   PolicyAccess policy = {};
   RunFilesHandler* run_files = nullptr;  // outlives the gateway; null: files at hosts can't be read here
   CardAccess cards = {};
-  VolumeHandler* volumes = nullptr;  // outlives the gateway; null: this daemon keeps none
-  TokenBook* tokens = nullptr;       // outlives the gateway; null: the token above is the only one
+  VolumeHandler* volumes = nullptr;     // outlives the gateway; null: this daemon keeps none
+  PublishedSystems* systems = nullptr;  // likewise
+  TokenBook* tokens = nullptr;          // outlives the gateway; null: the token above is the only one
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   Withholding withholds = Withholding::nothing;

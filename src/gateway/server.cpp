@@ -61,6 +61,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .run_files = options_.run_files,
                .cards = options_.cards,
                .volumes = options_.volumes,
+               .systems = options_.systems,
                .tokens = options_.tokens,
                .audit = options_.audit,
                .settle_home = options_.settle_home,

@@ -287,6 +287,7 @@ const FormField<ScriptNeeds> need_fields[] = {
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},
     {"modules", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.modules, 256); }},
     {"programs", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.programs, 255); }},
+    {"host_software", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.host_software); }},
     {"lacks_evidence", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.lacks_evidence); }},
     {"travel", read_travel},
     {"strict", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.strict); }},

@@ -60,6 +60,8 @@ DaemonHealth Daemon::Parts::health() {
   for (const auto& queue : stalled_queues()) found.problems.push_back(problem_of(queue, clock.now().wall));
   card_report->add_problems(clock.now().wall, found.problems);
   backups->report(found);
+  systems->add_problems(found.problems);
+  system_age->add_problems(found.problems);
   if (const auto damage = capacity_history->damage()) found.problems.push_back(*damage);
   for (auto& problem : problems_of_files()) found.problems.push_back(std::move(problem));
   if (const auto problem = gateway ? gateway->tls_problem() : std::nullopt) found.problems.push_back(*problem);
@@ -115,6 +117,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
   options.programs = guest_programs;
   options.own_modules = own_modules;
   options.volumes = &volume_service->volumes().cache();
+  options.systems = systems.get();
   options.copy_bytes_per_second = config.backend.traits().copy_bytes_per_second;
   auto controller = std::make_unique<Controller>(std::move(options), std::move(brain), stored);
   system->start(std::move(controller), std::move(stored));

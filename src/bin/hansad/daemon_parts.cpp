@@ -155,6 +155,26 @@ void Daemon::Parts::offer_object_stores(staging::VolumeOptions& options) {
   };
 }
 
+void Daemon::Parts::open_systems() {
+  const auto rule = [this] {
+    const auto in_force = policy.policy();
+    return in_force ? in_force->system_rule() : SystemRule();
+  };
+  const auto find = [this](const ContentHash& hash) {
+    auto* holder = volume_service->volumes().store().holder_of(hash);
+    return holder != nullptr ? holder->find(hash) : staging::volume_gone(hash);
+  };
+  systems = std::make_unique<PublishedSystems>(PublishedSystems::Parts{.file = config.state + "/systems",
+                                                                       .pools = config.pools,
+                                                                       .kept_modules = config.backend.modules_kept,
+                                                                       .rule = rule,
+                                                                       .find_volume = find,
+                                                                       .clock = [this] { return clock.now().wall; }});
+  const auto traits = config.backend.traits();
+  system_age = std::make_unique<SystemAge>(*systems, *backend,
+                                           traits.has_local_software && !traits.runs_on_other_machines, *runtime);
+}
+
 // After the backend: rules may name pools that only the batch system knows.
 Status Daemon::Parts::open_volumes(const StoredState& stored) {
   config.labels.emplace_back(volumes_label);
@@ -163,6 +183,7 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
   auto options = volume_options(config, clock.boot());
   options.make_room = std::bind_front(wait_for_room, std::ref(*backend));
   offer_object_stores(options);
+  open_systems();
   const std::lock_guard lock(volumes_mutex);
   volume_service = std::make_unique<VolumeService>(
       std::move(options),
@@ -176,7 +197,9 @@ Status Daemon::Parts::open_volumes(const StoredState& stored) {
           .current_folder_of = [this](const auto& run,
                                       const auto& cancelled) { return current_folder_of(*backend, run, cancelled); },
           .is_suspended = std::bind_front(&Parts::is_suspended, this),
-          .on_restricted = [this](const auto& restriction) { note_revocation(sealed::change_by(restriction)); }});
+          .on_restricted = [this](const auto& restriction) { note_revocation(sealed::change_by(restriction)); },
+          .systems = systems.get()});
+  systems->load();
   if (auto loaded = volume_service->restore(stored.runs); !loaded) return loaded;
   const auto note = restore_note_in(config.state);
   if (!std::filesystem::exists(note)) return success();
@@ -361,6 +384,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   tokens = std::move(*book);
   options.tokens = tokens.get();
   options.volumes = volume_service.get();
+  options.systems = systems.get();
   options.audit = note;
   options.settle_home = open_home();
   const auto shared_runs = config.backend.traits().runs_folder;

@@ -47,6 +47,7 @@
 #include "src/site/staging/transfer/bulk_lane.hpp"
 #include "src/site/store/sqlite_store.hpp"
 #include "src/site/streams/stream_service.hpp"
+#include "src/site/systems/system_age.hpp"
 #include "src/site/transport/zmq_transport.hpp"
 
 namespace hansa {
@@ -102,6 +103,8 @@ struct Daemon::Parts {
   FolderAccess user_folders;
   std::unique_ptr<CallRelay> calls;
   std::unique_ptr<JobMail> mail;  // null: no mailer
+  std::unique_ptr<PublishedSystems> systems;
+  std::unique_ptr<SystemAge> system_age;
   std::unique_ptr<VolumeService> volume_service;
   std::unique_ptr<staging::StagingService> staging;
   std::unique_ptr<FederationService> trust;
@@ -131,6 +134,7 @@ struct Daemon::Parts {
   Status open_policy(const JudgedPolicy& judged);
   void offer_object_stores(staging::VolumeOptions& options);
   void lend_cache_space(DiskRules& rules);
+  void open_systems();
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
   Status open_transport();

@@ -75,6 +75,7 @@ std::size_t bytes_of_job(const Submission& job) {
   if (const auto& kept = request.home->options; !kept.same_object({}))
     bytes += sizeof(HomeOptions) + block_overhead_bytes + bytes_of_lists(kept->repeated, kept->remarks);
   for (const auto& volume : request.volumes) bytes += bytes_of_lists(volume.samples);
+  for (const auto& volume : request.system->volumes) bytes += sizeof volume + bytes_of_lists(volume.samples);
   for (const auto& choice : job.needs.features) bytes += bytes_of_lists(choice);
   return bytes + bytes_of_lists(job.array.tasks, job.needs.modules, job.needs.paths, job.needs.features,
                                 request.dependencies, request.resources.models, request.resources.labels,

@@ -32,6 +32,7 @@
 #include "src/gateway/routing/routes_common.hpp"
 #include "src/platform/image_fetch/image_access.hpp"
 #include "src/platform/services/service_access.hpp"
+#include "src/site/systems/published_systems.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -203,6 +204,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
     if (!notes) return notes.error();
     parsed.notes.insert(parsed.notes.end(), notes->begin(), notes->end());
   }
+  if (const auto* systems = reading.limits.systems) systems->add_to(form->request, form->payload, form->needs);
   if (form->remarks) {
     form->remarks->lines.insert(form->remarks->lines.end(), parsed.notes.begin(), parsed.notes.end());
     keep_remarks(*form->remarks, form->request);

@@ -26,6 +26,7 @@
 
 namespace hansa {
 class ImageAccess;
+class PublishedSystems;
 class StreamAccess;
 }  // namespace hansa
 
@@ -53,7 +54,8 @@ struct RouteContext {
   RunFilesHandler* run_files = nullptr;
   CardAccess cards = {};
   VolumeHandler* volumes = nullptr;
-  TokenBook* tokens = nullptr;  // null: this daemon keeps none
+  PublishedSystems* systems = nullptr;  // null: this daemon keeps none
+  TokenBook* tokens = nullptr;          // null: this daemon keeps none
   std::function<void(AuditNote)> audit = [](AuditNote) {};
   SettleHome settle_home = {};
   Withholding withholds = Withholding::nothing;

@@ -160,6 +160,7 @@ struct PolicyRules {
   VolumeRule datasets;
   VolumeRule environments;
   ImageRules images;
+  SystemRule system;
   std::map<std::string, double> prices;  // by pool
   std::map<std::string, double> own_prices;
   std::vector<PriceRule> price_rules;  // the first that holds

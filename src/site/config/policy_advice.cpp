@@ -75,6 +75,7 @@ UsedNames sites_used_by(const PolicyRules& rules) {
   for (const auto& rule : rules.networks) used.add_sites_of("[network]", {rule.guest});
   used.add("[datasets]", rules.datasets.sites);
   used.add("[environments]", rules.environments.sites);
+  used.add("[system]", rules.system.sites);
   used.add("[images]", rules.images.origins);
   used.add_sites_of("[sandbox]", rules.unfiltered);
   used.add_sites_of("[sandbox]", rules.cluster.value_or(std::vector<std::string>()));

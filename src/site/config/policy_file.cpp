@@ -78,7 +78,7 @@ class PolicyReader {
   static bool known(const std::string& name) {
     return name == "guests" || name == "send" || name == "images" || name == "datasets" || name == "environments" ||
            name == "prices" || name == "accounts" || name == "users" || name == "network" || name == "credit" ||
-           name == "weights" || name == "sandbox" || name == "bandwidth" || name == "reach";
+           name == "weights" || name == "sandbox" || name == "bandwidth" || name == "reach" || name == "system";
   }
 
   // The zone stands above the first table, or in [guests], where it takes the place of utc_offset.
@@ -102,6 +102,7 @@ class PolicyReader {
     if (name == "send") return read_send(table);
     if (name == "datasets") return keys::read_volume_rule(table, file_, name, rules_.datasets);
     if (name == "environments") return keys::read_volume_rule(table, file_, name, rules_.environments);
+    if (name == "system") return keys::read_system_rule(table, file_, rules_.system);
     if (name == "bandwidth") return read_bandwidth(table);
     if (name == "users") return read_users(table);
     if (name == "network") return keys::read_networks(table, file_, rules_);

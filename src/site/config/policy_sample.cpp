@@ -113,6 +113,11 @@ users = ["*"]
 #[environments]
 #size_max = "20GiB"             # and the other keys of [datasets]
 
+# Which sites may have the system that hansa system publish publishes, and what stays here.
+#[system]
+#sites = ["wujiang", "tai*"]    # without it, all sites to which jobs may go
+#keep = ["/usr/local/MATLAB"]   # licensed software; for modules, see backend.modules_kept in hansad.toml
+
 # Which container images run here, if images.enabled is on in hansad.toml.
 #[images]
 #repositories = ["docker.io/library/*", "nvcr.io/nvidia/*"]   # "archive/*" means users' files

@@ -268,7 +268,7 @@ std::vector<Shared<JobRequest>> RunIndex::requests_with_volumes() const {
   const std::lock_guard lock(mutex_);
   std::vector<Shared<JobRequest>> requests;
   for (const auto& [id, job] : jobs_) {
-    if (job.ended || job.request->volumes.empty()) continue;
+    if (job.ended || !job.request->may_send_volumes()) continue;
     if (requests.empty() || !requests.back().same_object(job.request)) requests.push_back(job.request);
   }
   return requests;

@@ -13,11 +13,6 @@
 namespace hansa {
 namespace {
 
-bool names_volume(const JobRequest& request, const ContentHash& hash) {
-  return std::any_of(request.volumes.begin(), request.volumes.end(),
-                     [&](const auto& each) { return each.hash == hash; });
-}
-
 ContentHash mounted_at(const JobRequest& request, const std::string& path) {
   const auto found = std::ranges::find(request.volumes, path, &Volume::mount);
   return found == request.volumes.end() ? ContentHash{} : found->hash;
@@ -28,20 +23,18 @@ ContentHash mounted_at(const JobRequest& request, const std::string& path) {
 VolumeService::VolumeService(staging::VolumeOptions options, Parts parts)
     : parts_(std::move(parts)),
       catalogue_(options.store_folder),
-      volumes_(std::move(options),
-               {.directory = parts_.directory,
-                .sender = parts_.sender,
-                .handler = parts_.handler,
-                .needed = std::bind_front(&VolumeService::needed_by, this),
-                .job_names = [this](const JobId& job,
-                                    const ContentHash& hash) { return names_volume(*request_of(job), hash); },
-                .admits = std::bind_front(&VolumeService::admits, this),
-                .request_of = std::bind_front(&VolumeService::request_of, this),
-                .owner_of = volume_owner_of_job,
-                .add_version = std::bind_front(&VolumeService::add_made_version, this),
-                .workspaces = &workspaces_,
-                .current_folder_of = parts_.current_folder_of,
-                .may_go_on = std::bind_front(&VolumeService::may_go_on, this)}) {}
+      volumes_(std::move(options), {.directory = parts_.directory,
+                                    .sender = parts_.sender,
+                                    .handler = parts_.handler,
+                                    .needed = std::bind_front(&VolumeService::needed_by, this),
+                                    .job_names = std::bind_front(&VolumeService::job_names, this),
+                                    .admits = std::bind_front(&VolumeService::admits, this),
+                                    .request_of = std::bind_front(&VolumeService::request_of, this),
+                                    .owner_of = volume_owner_of_job,
+                                    .add_version = std::bind_front(&VolumeService::add_made_version, this),
+                                    .workspaces = &workspaces_,
+                                    .current_folder_of = parts_.current_folder_of,
+                                    .may_go_on = std::bind_front(&VolumeService::may_go_on, this)}) {}
 
 Status VolumeService::may_go_on(const std::string& user) const {
   return parts_.is_suspended(user) ? refusal(ReasonCode::organisation_suspended) : success();
@@ -66,11 +59,21 @@ Shared<JobRequest> VolumeService::request_of(const JobId& job) const {
   return placed ? placed->request : Shared<JobRequest>();
 }
 
+bool VolumeService::job_names(const SiteName& site, const JobId& job, const ContentHash& volume) const {
+  const auto request = request_of(job);
+  const auto is_among = [&](const std::vector<Volume>& all) {
+    return std::ranges::count(all, volume, &Volume::hash) > 0;
+  };
+  return is_among(request->volumes) || (is_among(request->system->volumes) && parts_.systems != nullptr &&
+                                        parts_.systems->may_send(*request->system, site));
+}
+
 // The volumes that must not be deleted. All users' jobs count, because an operator may submit a job for another user.
 std::set<ContentHash> VolumeService::needed_by(const ContentHash& user) const {
-  std::set<ContentHash> needed;
+  auto needed = parts_.systems != nullptr ? parts_.systems->volumes() : std::set<ContentHash>();
   for (const auto& request : parts_.directory.requests_with_volumes()) {
     for (const auto& volume : request->volumes) needed.insert(volume.hash);
+    for (const auto& volume : request->system->volumes) needed.insert(volume.hash);
   }
   for (const auto& dataset : catalogue_.list(user)) {
     for (const auto& version : dataset.versions) needed.insert(version.hash);

@@ -19,6 +19,7 @@
 #include "src/site/requests/run_index.hpp"
 #include "src/site/requests/workspace_catalogue.hpp"
 #include "src/site/staging/volumes/volumes.hpp"
+#include "src/site/systems/published_systems.hpp"
 
 namespace hansa {
 
@@ -38,6 +39,7 @@ class VolumeService final : public VolumeHandler {
     std::function<bool(const std::string& user)> is_suspended = [](const std::string&) { return false; };
     // Called from any thread when a user has changed the sites to which a data set may go.
     std::function<void(const DatasetRestriction&)> on_restricted = [](const DatasetRestriction&) {};
+    const PublishedSystems* systems = nullptr;
   };
   VolumeService(staging::VolumeOptions options, Parts parts);
   ~VolumeService() override { stopping_ = true; }
@@ -110,6 +112,7 @@ class VolumeService final : public VolumeHandler {
 
   const SiteName& self() const { return volumes_.options().self; }
   Shared<JobRequest> request_of(const JobId& job) const;
+  bool job_names(const SiteName& site, const JobId& job, const ContentHash& volume) const;
   std::set<ContentHash> needed_by(const ContentHash& user) const;
   ApiReply ask(ApiCall call) const;
   // Warns if the job will run in a copy of a workspace whose last save failed. Otherwise empty.

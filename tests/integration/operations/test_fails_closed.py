@@ -36,7 +36,7 @@ RELIED_ON = ("hansad.toml", "policy.toml", "templates.toml", "environment.sh", "
              "state/chunks/", "state/outputs/")
 # The daemon makes these again from the journal, or does without them.
 EXPENDABLE = re.compile(r"log|hansa\.sock.*|clinic\.inventory|state/(lock|events.*|load|cache|runs|bundles|owners|checks|"
-                        r"revocations|known_names|last_policy\.toml|capacity\.db.*|\w+\.db-(wal|shm|journal))")
+                        r"systems|revocations|known_names|last_policy\.toml|capacity\.db.*|\w+\.db-(wal|shm|journal))")
 WITHOUT_NAMESPACES = Path(PROGRAMS).parent / "tests" / "without_namespaces"
 
 

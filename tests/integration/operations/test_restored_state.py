@@ -509,6 +509,21 @@ class Checks(State):
         return "failed its last check" in json.dumps(self.get("status"))
 
 
+class Systems(State):
+    def change(self):
+        folder = Path(self.site.world.folder, "system")
+        folder.mkdir()
+        (folder / "file").write_text("software")
+        root = json.loads(must(self.site.hub, "dataset", "add", "--json", "root", str(folder)))
+        system = {"architecture": "x86_64", "parts": [{"mount": "/", "hash": root["hash"]}]}
+        self.call("publish_system", body=system)
+        self.call("withdraw_system")
+        self.call("publish_system", body=system)
+
+    def look(self):
+        return self.get("system")["systems"]
+
+
 def name_of(state):
     return re.sub(r"(?<=.)([A-Z])", r" \1", type(state).__name__).lower()
 

@@ -34,7 +34,8 @@ struct VolumeSeams {
   BulkSender& sender;
   StagingHandler& handler;
   VolumeStore::NeededBy needed;
-  std::function<bool(const JobId& job, const ContentHash& volume)> job_names;
+  // Whether the job has this volume when it runs at that site.
+  std::function<bool(const SiteName& site, const JobId& job, const ContentHash& volume)> job_names;
   // Whether this site's policy accepts an offered volume. It may block.
   std::function<Status(const SiteName& from, const VolumeOffer& offer)> admits;
   // These three serve output data sets, and know only this site's own jobs.

@@ -174,7 +174,7 @@ ShareHolder Volumes::holder_of_request(const SiteName& from, const VolumeGet& ge
 }
 
 bool Volumes::hosts_run_with_volume(const SiteName& site, const VolumeGet& get) const {
-  return seams_.directory.is_host(site, get.run) && seams_.job_names(get.run.job, get.volume);
+  return seams_.directory.is_host(site, get.run) && seams_.job_names(site, get.run.job, get.volume);
 }
 
 // Returns the store from which the peer may read the volume. Its permission outlasts the run that asked first, because

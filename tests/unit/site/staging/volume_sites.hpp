@@ -31,7 +31,7 @@ class VolumeSites : public ::testing::Test,
 
   std::unique_ptr<Volumes> make_site(const VolumeOptions& options) {
     return std::make_unique<Volumes>(options, VolumeSeams{*this, *this, *this, [this](auto&) { return needed_; },
-                                                          [this](auto&, auto&) { return is_named_.load(); },
+                                                          [this](auto&, auto&, auto&) { return is_named_.load(); },
                                                           [](auto&, auto&) { return success(); }});
   }
   void restart() {
