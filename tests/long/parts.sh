@@ -260,11 +260,12 @@ long_programs() (
   needs_micromamba
   setup_tests; build
   setup blender bwa ffmpeg fonts-dejavu-core gnuplot-nox graphviz gromacs imagemagick lammps lammps-data octave povray \
-    r-base-core snakemake sqlite3
+    mmdebstrap r-base-core snakemake sqlite3
   submitit=$(mktemp -d); trap 'rm -rf "$submitit"' EXIT; chmod 755 "$submitit"
   micromamba create -qy -p "$submitit/env" -c conda-forge submitit
   as_root env HANSA_SUBMITIT="$submitit/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=600 \
     python3 -B tests/integration/files/real_programs.py
+  as_root env HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=600 python3 -B tests/integration/files/real_system.py
 )
 
 # every order of events in small worlds; needs 20 GB of memory

@@ -131,6 +131,12 @@ std::size_t find_modules_of_shell(InitOptions& options) {
   return client::list_modules(options.module_paths).size();
 }
 
+// The software of a Kubernetes site lies in images, which travel anyway.
+std::string advice_to_publish(const InitOptions& options) {
+  if (options.backend == "kubernetes") return {};
+  return tr("then:       hansa system publish    (lets its jobs take its software to other sites)\n");
+}
+
 }  // namespace
 
 int create_site(const std::vector<std::string>& arguments) {
@@ -157,12 +163,14 @@ int create_site(const std::vector<std::string>& arguments) {
   if (options.is_system) {
     client::print(tr("{} is ready in {}\nstart it:   systemctl start hansad\nuse it:     hansa sites\n", options.site,
                      options.folder));
+    client::print(advice_to_publish(options));
     return 0;
   }
   client::print(
       tr("{} is ready in {}\nstart it:   hansad --config {}/hansad.toml\nuse it:     HANSA_SOCKET={}/hansa.sock hansa "
          "sites\n",
          options.site, options.folder, options.folder, options.folder));
+  client::print(advice_to_publish(options));
   return 0;
 }
 

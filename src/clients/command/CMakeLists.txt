@@ -4,7 +4,7 @@ hansa_library(hansa_tls_pipe UNITS "http/tls_pipe" LINKS hansa_types PRIVATE_LIN
 # No HTTP library, no configuration, threads for large uploads alone: the command must start fast.
 # hansa-init and hansa-simulate need only the first unit.
 hansa_library(hansa_command LIGHT
-  UNITS "text/* http/*" "* shared/* jobs/* files/* reach/*" "submit/* watch/* check/*" "slurm/* slurm/*/*" "billing/*" "verbs/*"
+  UNITS "text/* http/*" "* shared/* jobs/* files/* reach/*" "submit/* watch/* check/*" "system/*" "slurm/* slurm/*/*" "billing/*" "verbs/*"
   LINKS hansa_api
   PRIVATE_LINKS hansa_node hansa_toml utf8proc)
 target_compile_definitions(hansa_command PRIVATE HANSA_VERSION="${PROJECT_VERSION}")

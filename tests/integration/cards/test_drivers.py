@@ -9,6 +9,7 @@ from pathlib import Path
 
 import nodes
 from card_sites import OnANode, wait_until
+from home_systems import PersonAtHome, Software, needs_own_software
 
 ORIGIN = """void *dlopen(const char*, int), *dlsym(void*, const char*); int puts(const char*);
 int main(void) { return puts(((char* (*)(void))dlsym(dlopen("libcuda.so.1", 2), "origin"))()) < 0; }"""
@@ -40,6 +41,19 @@ class Drivers(OnNvidia):
         script = "echo \"$LD_LIBRARY_PATH\"; LD_LIBRARY_PATH=/none origin; LD_LIBRARY_PATH=/app origin"
         image = self.image_with("app", LD_LIBRARY_PATH="/own")
         self.assertEqual(self.output(self.guest, script, f"--gpus 1 --image {image}").split(), ["/own", "host", "image"])
+
+    @needs_own_software
+    def test_a_job_in_the_system_of_its_home_gets_the_hosts_driver_and_not_that_of_home(self):
+        self.home.stop()
+        software = Software(self.home).fill_with_little()
+        subprocess.run(["cc", "-xc", "-", "-o", software.path("/usr/bin/origin")], input=ORIGIN, text=True, check=True)
+        nodes.build_library(software.path("/usr/lib/libcuda.so.1"), "CUDA", 'ORIGIN="home"')
+        self.home.start().sees(self.host)
+        software.publish()
+        self.addCleanup(self.home.hansa, "system", "withdraw", "--yes")
+        me = PersonAtHome(self.home)
+        self.assertEqual(me.shell("origin"), "home")
+        self.assertEqual(me.output("origin; cat /etc/os-release", "--gpus 1 --travel always").split(), ["host", "NAME=home"])
 
     def test_an_image_for_a_later_minor_version_runs_with_the_hosts_driver(self):
         image = self.image_with(NVIDIA_REQUIRE_CUDA="cuda>=12.6")

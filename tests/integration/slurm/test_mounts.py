@@ -1,7 +1,10 @@
 """Folders, environments, data sets and images at a real Slurm. HANSA_IMAGE_RUNTIME names another one than bubblewrap."""
+import subprocess
 import unittest
+from pathlib import Path
 
 from cluster import ClusterTest
+from home_systems import PersonAtHome, Software, SystemRuns, needs_own_software
 from images import Image, needs_image_tools
 from mounted_runs import RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
 from person import Person, needs_root
@@ -47,6 +50,35 @@ class UnderOrdinaryUser(UnderRoot):
     def configure(cls):
         super().configure()
         hand_to_ordinary_user(cls.site)
+
+
+@needs_own_software
+class InPublishedSystem(SystemRuns, ClusterTest):
+    host = "alpha"
+
+    @classmethod
+    def configure(cls):
+        software = Software(cls.other).fill_with_little()
+        cls.other.start()
+        software.publish()
+
+    def setUp(self):
+        self.other.sees(self.site)
+        self.me = PersonAtHome(self.other)
+
+    def test_a_cluster_publishes_from_a_node_and_the_next_job_there_shows_new_software(self):
+        self.site.write_policy('[system]\nkeep = ["/usr/*"]\n')  # this machine's software is large
+        self.site.spare_network_notice()
+        self.shell("hansa reload")
+        self.assertIn("/etc/ld.so.cache", self.shell("hansa system publish --yes"))
+        self.addCleanup(self.shell, "hansa system withdraw --yes")
+        self.assertNotIn("older than", self.shell("hansa status || :"))
+        slurmd = next(Path(self.conf).parent.rglob("slurmd*.pid")).read_text().strip()
+        on_nodes = ["nsenter", "-m", "-t", slurmd]
+        subprocess.run([*on_nodes, "mount", "-nt", "tmpfs", "none", "/usr/local/lib"], check=True)
+        self.addCleanup(subprocess.run, [*on_nodes, "umount", "-n", "/usr/local/lib"], check=True)
+        self.shell("hansa wait $(hansa submit --parsable --time 5m --sites alpha --pool cpu --wrap true)")
+        self.assertIn("older than", self.shell("hansa status || :"))
 
 
 if __name__ == "__main__":

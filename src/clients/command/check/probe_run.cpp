@@ -4,7 +4,6 @@
 #include <thread>
 
 #include "hansa/types/translation.hpp"
-#include "src/api/job_options/gather_form.hpp"
 #include "src/base/os/subprocess.hpp"
 #include "src/base/text/split.hpp"
 #include "src/clients/command/check/probe_files.hpp"
@@ -20,19 +19,9 @@ using Steady = std::chrono::steady_clock;
 // The probe's job gets none of this process's environment variables, so that it runs as a job from another site would.
 Result<std::string> submit_probe(Context& context, const ProbeOptions& options, std::vector<std::string> words) {
   words.insert(words.begin(), std::string("./") + probe_name);
-  const Work work{.script = "", .arguments = std::move(words), .default_name = "hansa-check"};
-  const auto form = gather_form(work, [&](SubmitForm& into) -> Status {
-    for (const auto& list : {ProbeOptions{{"input", probe_name}, {"time", "5m"}, {"export", "NONE"}}, options}) {
-      for (const auto& [name, value] : list) {
-        if (auto applied = apply_submit_option(name, value, into); !applied) return applied;
-      }
-    }
-    into.manner.quiet = true;
-    return success();
-  });
-  const auto reply = form ? send_job(context, work, *form) : form.error();
-  const auto answer = reply ? parse_answer(reply->body) : reply.error();
-  return answer ? Result<std::string>(text_of(*answer, "id")) : answer.error();
+  ProbeOptions all{{"input", probe_name}, {"time", "5m"}, {"export", "NONE"}};
+  all.insert(all.end(), options.begin(), options.end());
+  return submit_quietly(context, {.script = "", .arguments = std::move(words), .default_name = "hansa-check"}, all);
 }
 
 // Searches the output for the probe's JSON line, because a vendor's library may print lines of its own.

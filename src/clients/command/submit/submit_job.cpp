@@ -319,6 +319,20 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   return reply;
 }
 
+Result<std::string> submit_quietly(Context& context, const Work& work,
+                                   const std::vector<std::pair<std::string, std::string>>& options) {
+  const auto form = gather_form(work, [&](SubmitForm& into) -> Status {
+    for (const auto& [name, value] : options) {
+      if (auto applied = apply_submit_option(name, value, into); !applied) return applied;
+    }
+    into.manner.quiet = true;
+    return success();
+  });
+  const auto reply = form ? send_job(context, work, *form) : form.error();
+  const auto answer = reply ? parse_answer(reply->body) : reply.error();
+  return answer ? Result<std::string>(text_of(*answer, "id")) : answer.error();
+}
+
 Outcome submit_job(Context& context, const Work& work, const SubmitForm& form) {
   const auto reply = send_job(context, work, form);
   if (!reply) return reply.error();

@@ -6,12 +6,12 @@
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
-#include "src/api/json/job_remarks.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/submit/brought_modules.hpp"
 #include "src/clients/command/submit/job_survey.hpp"
 #include "src/clients/command/submit/mount_proposal.hpp"
 #include "src/clients/command/submit/project.hpp"
+#include "src/clients/command/submit/published_software.hpp"
 #include "src/clients/command/submit/submit_environment.hpp"
 #include "src/clients/command/submit/travel_option.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -35,10 +35,11 @@ class NeedsOfSubmission {
       advice = tr("to let Hansa watch what the job uses, and send that along, run: {}", command_to_watch());
     }
     if (advice.empty()) advice = warning_of_unwatched_parts();
+    keep_out_of_differing_system();
     write_system_files();
     keep_user_for_mounts();
     write_machine();
-    return {gateway::with_modules(need_, needs_.modules), advice};
+    return {published_.with_modules(need_, needs_.modules), advice};
   }
 
  private:
@@ -63,9 +64,10 @@ class NeedsOfSubmission {
     if (!std::ranges::all_of(form_.mounts, &MountForm::has_consent)) return true;
     if (form_.travel == "always") return false;
     if (!parts_.folder.links_outside().empty()) return true;
-    auto findings = needs_.findings;
+    auto findings = published_.beyond(needs_.findings);
     std::erase_if(findings, [](const Finding& finding) { return !mount_for(finding); });
-    const auto modules = needs_.modules.empty() ? std::nullopt : files_of_modules(needs_, around_.variables);
+    const auto modules =
+        published_.has_all(needs_.modules) ? std::nullopt : files_of_modules(needs_, around_.variables);
     if (findings.empty() && !modules) return false;
     const auto sites = known_sites(context_.daemon);
     const KeptModules kept(own_site(sites), needs_);
@@ -90,7 +92,7 @@ class NeedsOfSubmission {
     const bool is_inside = std::ranges::any_of(survey_.environments,
                                                [&](const auto& f) { return path_is_within(f, survey_.folder_sent); });
     if (is_inside || form_.is_remote ||
-        (!parts_.folder.is_of_parent() && may_leave(context_.daemon, form_, needs_.findings))) {
+        (!parts_.folder.is_of_parent() && may_leave(context_.daemon, form_, published_.beyond(needs_.findings)))) {
       const auto sent =
           send_environment(context_.daemon, environment, survey_.folder_sent, form_.manner.test_only, job_);
       if (sent) return;
@@ -132,6 +134,14 @@ class NeedsOfSubmission {
       return false;
     job_["needs"]["lacks_evidence"] = true;
     return true;
+  }
+
+  void keep_out_of_differing_system() {
+    const auto& path = published_.differing_path();
+    if (path.empty()) return;
+    job_["needs"]["host_software"] = true;
+    need_.append(need_.empty() ? "" : ", ")
+        .append(tr("uses {}, which the site's published system does not have as it is here", staging::in_quotes(path)));
   }
 
   // Warns a remote user that the job may need unknown files. --quiet and --parsable store the warning with the job.
@@ -202,6 +212,7 @@ class NeedsOfSubmission {
   const Surroundings& around_ = survey_.around;
   JobNeeds& needs_ = survey_.needs;
   std::set<std::string>& labels_ = needs_.host_labels;
+  const PublishedSoftware published_{context_.daemon, parts_, survey_};
   std::string need_;
 };
 

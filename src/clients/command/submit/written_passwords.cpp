@@ -38,11 +38,14 @@ bool holds_password(const std::string& file) {
   if (path.has_extension() &&
       !is_among(path.extension().native(), " .cfg .cnf .conf .ini .json .properties .toml .xml .yaml .yml "))
     return false;
-  const auto text = in_lower_case(small_text_file(file));
-  const bool is_hidden = path.filename().native().starts_with('.');
-  return text.find('\0') == std::string::npos && !text.starts_with("#!") &&
-         std::ranges::any_of(split_at_any(text, "\r\n"),
-                             [&](const std::string& line) { return sets_password(line, is_hidden); });
+  const auto text = small_text_file(file);
+  return !text.starts_with("#!") && text_holds_password(text, path.filename().native().starts_with('.'));
+}
+
+bool text_holds_password(const std::string& text, bool is_hidden_file) {
+  return text.find('\0') == std::string::npos &&
+         std::ranges::any_of(split_at_any(in_lower_case(text), "\r\n"),
+                             [&](const std::string& line) { return sets_password(line, is_hidden_file); });
 }
 
 bool sets_secret_variable(const std::string& file) {

@@ -7,6 +7,7 @@ namespace hansa::client {
 
 // Whether this is a small file of settings with a password, a token or a private key in it.
 bool holds_password(const std::string& file);
+bool text_holds_password(const std::string& text, bool is_hidden_file = false);
 
 // Checks only the first thousand files that a mount of the folder would send.
 bool has_file_with_password(const std::string& folder);

@@ -117,6 +117,7 @@ constexpr Question questions[] = {
     {"org", "leave", 1, N_("You leave your organisation, and need a new invitation to return.")},
     {"org", "statement", 1, nullptr, ask_about_statement},
     {"token", "revoke", 2, N_("This revokes the token or key {}. Programs that use it lose their access.")},
+    {"system", "withdraw", 1, N_("This withdraws the published system, also from the jobs that wait.")},
     {"reclaim", "", 1, nullptr, ask_about_reclaim},
     {"drain", "", 0, nullptr, ask_about_guests},
     {"federation", "sponsor", 2, N_("This casts this site's vote to let {} admit new sites.")},
@@ -144,7 +145,7 @@ constexpr std::pair<std::string_view, std::string_view> noun_listings[] = {
     {"job", "queue"},        {"template", "template list"},   {"dataset", "dataset list"},
     {"token", "token list"}, {"workspace", "workspace list"}, {"policy", "policy show"},
     {"audit", "audit list"}, {"federation", "sites --trust"}, {"key", "sites --trust"},
-    {"site", "sites"},
+    {"site", "sites"},       {"system", "system list"},
 };
 
 // Removes control characters from each line, since the sentences quote names from the user and from the daemon.

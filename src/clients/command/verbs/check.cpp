@@ -15,6 +15,7 @@
 #include "src/clients/command/files/bundle.hpp"
 #include "src/clients/command/files/results.hpp"
 #include "src/clients/command/files/submit_files.hpp"
+#include "src/clients/command/submit/published_software.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/json_report.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
@@ -154,7 +155,8 @@ Outcome run_site_check(Context& context, const Args& args) {
   if (args.has("short")) return say(site, retold(text), true);
   const auto pools = pools_to_name(context.daemon, site);
   if (!pools) return pools.error();
-  const auto job = canary(site, *pools);
+  auto job = canary(site, *pools);
+  if (has_published_system(context.daemon)) job["needs"]["host_software"] = true;  // sending it would take minutes
   const auto why = no_bid(context.daemon, site, job);
   if (!why) return say(site, tr("bid") + ": " + why.error().text, false);
   if (!why->empty()) return say(site, tr("bid: {} makes no offer for one core: {}", site, *why), false);

@@ -100,6 +100,11 @@ constexpr Option check_options[] = {
     json_option,
     help_option,
 };
+constexpr Option system_options[] = {
+    {"yes", 0, "", N_("agree without being asked")},
+    json_option,
+    help_option,
+};
 constexpr Option site_state_option{"json", 0, "", N_("print the site's state and its guests in JSON")};
 constexpr Option drain_options[] = {
     {"at", 0, "TIME",
@@ -582,6 +587,14 @@ constexpr Verb site_verbs[] = {
      "[options] [POOL...]", "  hansa check\n  hansa check --image oci-archive:cann.tar 910b\n", check_options,
      run_check, Words::anywhere,
      N_("Each job loads the vendor's library, counts its cards, and checks a small computation or copy.\n")},
+    {"system", N_("publish this site's software, so that its jobs run in it at other sites (operators)"),
+     "publish [POOL] | list | withdraw [POOL]",
+     "  hansa system publish\n  hansa system publish a100\n  hansa system withdraw\n", system_options, run_system,
+     Words::anywhere,
+     N_("publish reads a compute node in a job, shows what would leave, and asks. Without POOL, the system is for all\n"
+        "pools that have none of their own. [system] in the policy names the sites that may have it, and paths to "
+        "keep.\n"),
+     "list"},
     {"drain", N_("stop accepting guests and new work at this site, now or at a planned time (operators)"), "[options]",
      "  hansa drain\n  hansa drain --at '2026-12-20 03:00' --until '2026-12-20 06:00'\n  hansa drain --at +2h\n"
      "  hansa drain --wait --reason 'the cooling has failed'\n",

@@ -47,6 +47,7 @@ Outcome run_key(Context&, const Args&);
 Outcome run_status(Context&, const Args&);
 Outcome run_nodes(Context&, const Args&);
 Outcome run_check(Context&, const Args&);
+Outcome run_system(Context&, const Args&);
 Outcome run_site_check(Context&, const Args&);
 Outcome run_version(Context&, const Args&);
 Outcome run_web(Context&, const Args&);

@@ -38,6 +38,7 @@ const std::map<std::string, std::string> other_commands{
     {"selling", "show margin price reclaimable discount allow-loss refuse-loss storage"},
     {"services", "list show resize stop"},
     {"site", "check adopt"},
+    {"system", "publish list"},  // publish asks by itself, after it has shown what would leave
     {"template", "list show submit"},
     {"token", "create list"},
     {"voucher", "add trust distrust claim key sign verify"},

@@ -1,0 +1,12 @@
+// What `hansa system publish` shows before it asks.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+namespace hansa::client {
+
+// `preview` comes from read_this_node(), with the policy's patterns as "sites".
+std::string preview_text(const nlohmann::json& preview);
+
+}  // namespace hansa::client
