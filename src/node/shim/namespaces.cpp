@@ -86,17 +86,17 @@ bool forbid_foreign_sockets() {
   return rules.valid() && ::syscall(SYS_landlock_restrict_self, rules.get(), 0) == 0;
 }
 
-// With 127.0.0.1 alone, getaddrinfo() takes IPv4 for missing (AI_ADDRCONFIG). So it gets 127.0.0.2 too.
+// With 127.0.0.1 alone, getaddrinfo() takes IPv4 for missing (AI_ADDRCONFIG). It counts the address of a peer, so
+// 127.0.0.2 becomes that. With a second address of its own, Open MPI would ignore loopback and find no interface.
 bool bring_up_loopback() {
   const Fd socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   ifreq request{};
   std::memcpy(request.ifr_name, "lo", sizeof "lo");
   request.ifr_flags = IFF_UP;
   if (!socket.valid() || ::ioctl(socket.get(), SIOCSIFFLAGS, &request) != 0) return false;
-  const sockaddr_in second{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK + 1)}};
-  std::memcpy(request.ifr_name, "lo:1", sizeof "lo:1");
-  std::memcpy(&request.ifr_addr, &second, sizeof second);
-  return ::ioctl(socket.get(), SIOCSIFADDR, &request) == 0;
+  const sockaddr_in peer{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK + 1)}};
+  std::memcpy(&request.ifr_dstaddr, &peer, sizeof peer);
+  return ::ioctl(socket.get(), SIOCSIFDSTADDR, &request) == 0;
 }
 
 // In a user namespace, the kernel refuses to drop the flags that a mount came with.
