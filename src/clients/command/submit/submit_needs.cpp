@@ -1,11 +1,13 @@
 #include "src/clients/command/submit/submit_needs.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
+#include "src/api/job_options/shell_words.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/submit/brought_modules.hpp"
 #include "src/clients/command/submit/job_survey.hpp"
@@ -173,15 +175,18 @@ class NeedsOfSubmission {
     named = (named.is_string() ? named.get<std::string>() + "," : "") + "USER,LOGNAME";
   }
 
-  // The list has a size limit, so the first pass takes one file of each font and package, and the second pass the rest.
+  // The list has a size limit, so it takes one file of each font and package, then data, and then source code.
+  // Programs fail if a module is missing, but often go on without a table or a grid.
   void write_system_files() {
     constexpr std::size_t bytes_max = 32U << 10;
     std::map<std::string, std::string> lines;
     std::size_t bytes = 0;
-    for (const bool only_first : {true, false}) {
+    for (const int pass : {0, 1, 2}) {
       std::string_view last;
       for (const auto& [whole, path] : survey_.system_files) {
-        if ((std::exchange(last, whole) != whole) == only_first && (bytes += whole.size() + path.size()) < bytes_max)
+        const bool is_source = is_among(std::filesystem::path(path).extension().native(), " .py .pm .pl .rb .h .hpp ");
+        const int rank = std::exchange(last, whole) != whole ? 0 : is_source ? 2 : 1;
+        if (rank == pass && (bytes += whole.size() + path.size()) < bytes_max)
           lines[whole].append(whole).append("\t").append(path).append("\n");
       }
     }

@@ -15,12 +15,14 @@ bool is_font_file(const std::filesystem::path& file) {
   return is_among(in_lower_case(file.extension().string()), " .ttf .ttc .otf .otc .pfb .t1 .woff .woff2 ");
 }
 
-// Whether a host may have its own version of this file, such as a library or a locale. Programs are checked separately.
+// Whether a host may have its own version of this file, such as a library, a locale or a plugin of srun. Programs are
+// checked separately.
 bool differs_between_hosts(const std::filesystem::path& file) {
   const std::string name = file.filename();
   return (name.starts_with("lib") && name.find(".so") != std::string::npos) || name.ends_with(".cache") ||
          name.ends_with(".pth") || std::any_of(file.begin(), file.end(), [](const auto& part) {
-           return is_among(part.native(), " bin sbin locale gconv fontconfig terminfo zoneinfo ") ||
+           return is_among(part.native(),
+                           " bin sbin locale gconv fontconfig terminfo zoneinfo hansa slurm slurm-wlm ") ||
                   is_among(part.extension().native(), " .dist-info .egg-info ");
          });
 }
@@ -66,11 +68,10 @@ std::set<std::pair<std::string, std::string>> name_system_files(const std::set<s
     }
   }
   auto packages = packages_of(files);
-  std::set<std::pair<std::string, std::string>> folders;
   for (const auto& file : files) {
     const auto folder = file.substr(0, file.rfind('/'));
     const auto whole = packages[file].empty() ? "a file of " + folder : "the package " + packages[file];
-    if (folders.emplace(whole, folder).second) named.emplace(whole, file);
+    named.emplace(whole, file);
   }
   return named;
 }
