@@ -40,6 +40,15 @@ TEST(ContainerVariables, AnImageDoesNotChooseTheJobsDevices) {
   EXPECT_EQ(spec.variable("ASCEND_RT_VISIBLE_DEVICES"), "-1");
 }
 
+TEST(ContainerVariables, ADefaultImageGivesAGuestNoLocale) {
+  const std::vector<std::string> container{"LC_ALL=en_US.UTF-8"};
+  for (const std::string origin : {"taihu", "wujiang"}) {
+    RunSpec spec{.environment = {"HANSA_SITE=taihu", "HANSA_ORIGIN=" + origin}};
+    add_container_variables(c_strings(container).data(), spec);
+    EXPECT_EQ(spec.variable("LC_ALL"), origin == "taihu" ? "en_US.UTF-8" : "");
+  }
+}
+
 TEST(ContainerVariables, ADefaultImageOnlyAddsToTheUsers) {
   const auto spec = in_container({});
   EXPECT_EQ(spec.variable("PATH"), "/hansa/bin:/venv/bin:/opt/conda/bin");
