@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "hansa/types/provisions.hpp"
 #include "hansa/types/site.hpp"
 #include "protocol/admission/options.hpp"
 #include "protocol/billing/records/options.hpp"
@@ -31,6 +32,7 @@ struct ControllerOptions {
   std::vector<std::string> labels;
   std::vector<std::string> own_modules;  // as labels: those of its own users, also if no guest has them
   std::set<std::string> programs;        // that guests find; empty: unknown
+  const Provider* provider = nullptr;    // null: this site runs no programs
   std::vector<std::string> datasets;     // what data lies here, by name
   std::vector<std::string> endpoints;
   std::vector<std::string> bulk_endpoints;

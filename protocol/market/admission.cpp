@@ -8,6 +8,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
+#include "hansa/types/provisions.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/access.hpp"
 #include "messages/images.hpp"
@@ -37,6 +38,8 @@ std::string missing_label(const SiteFacts& facts, const std::vector<std::string>
 }
 
 Reason lacking_ability(const std::string& label) {
+  if (label.starts_with(mpi_prefix)) return {ReasonCode::host_gives_no_ranks, {{"label", label}}};
+  if (label == checks_provisions_label) return ReasonCode::host_checks_no_provisions;
   if (label == isolates_label) return ReasonCode::host_cannot_isolate;
   if (label == sandbox_label) return ReasonCode::host_has_no_sandbox;
   if (label == lists_programs_label) return ReasonCode::host_lists_no_programs;
@@ -119,6 +122,8 @@ std::optional<Reason> why_not(const JobRequest& request, const SiteFacts& facts)
   if (!labels_meet(facts.labels, resources.labels)) {
     if (missing_label(facts, resources.labels) == mounts_images_label) return ReasonCode::images_not_run;
     if (missing_label(facts, resources.labels) == writable_images_label) return ReasonCode::images_read_only;
+    if (missing_label(facts, resources.labels) == "pmi")
+      return Reason(ReasonCode::host_gives_no_ranks, {{"label", "pmi"}});
     return Reason(ReasonCode::label_missing, {{"label", missing_label(facts, resources.labels)}});
   }
   if (const auto dataset = missing_dataset(facts.datasets, wishes); !dataset.empty())

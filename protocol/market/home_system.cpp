@@ -39,6 +39,7 @@ Shared<JobRequest> in_home_system(Shared<JobRequest> request) {
   keep_to_one_able_node(there.resources);
   there.resources.architectures = {system.architecture};
   there.wishes.programs.clear();
+  there.wishes.provisions.clear();
   std::erase_if(there.wishes.host_labels, names_host_software);
   if (system.cpu_level > 0)
     there.wishes.host_labels.push_back(cpu_level_label + (">=" + std::to_string(system.cpu_level)));

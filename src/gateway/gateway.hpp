@@ -17,6 +17,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "hansa/types/provisions.hpp"
 #include "hansa/types/withholding.hpp"
 #include "src/base/os/ip_range.hpp"
 #include "src/gateway/access/billing_access.hpp"
@@ -87,7 +88,8 @@ struct GatewayOptions {
   Withholding withholds = Withholding::nothing;
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   bool travel_needs_evidence = false;
-  ImageAccess* images = nullptr;  // null: this daemon fetches none
+  const Provider* provider = nullptr;  // null: this site runs no programs
+  ImageAccess* images = nullptr;       // null: this daemon fetches none
   PageAccess page = {};
   BillingAccess billing = {};
   PlatformAccess platform = {};

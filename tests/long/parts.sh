@@ -314,6 +314,7 @@ long_versions() {
   build_optimised programs
   build_optimised slurm_contract_test
   python3 tests/integration/slurm/test_steps.py
+  python3 tests/integration/slurm/test_ranks.py
   for version in 20.11 24.11; do deploy/slurm-testbed/with-version $version "$build_dir" tests/integration/slurm/all; done
 }
 

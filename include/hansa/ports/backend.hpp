@@ -330,7 +330,8 @@ struct BackendAbilities {
   std::vector<std::string> organisation_accounts = {};  // each is given to one organisation at a time
   bool runs_guest_commands = false;                     // see Backend::run_as_guest
   std::vector<std::string> programs = {};               // that a trial guest found in its PATH
-  bool takes_layers = false;  // a guest's folder may lack the files that it shares with other runs (LayerRecord)
+  bool takes_layers = false;     // a guest's folder may lack the files that it shares with other runs (LayerRecord)
+  std::string mpi_default = {};  // Slurm's MpiDefault; empty: a plain srun gives no MPI ranks
 
   bool gives_account_to(const std::string& user, const GuestRights& rights) const {
     return !organisation_accounts.empty() && is_platform_user(user) && !rights.has_own_account;

@@ -88,6 +88,7 @@ struct ScriptNeeds {
   bool lacks_evidence = false;                  // nobody knows what one of its programs uses: it stays if it fits here
   bool host_software = false;                   // it must not run in this site's published system
   std::vector<std::string> published_paths = {};  // those of `paths` that the job's system holds
+  std::vector<std::string> provisions = {};       // become those of its wishes if it fits here
 };
 
 struct Submission {

@@ -70,7 +70,8 @@ struct PlacementWishes {
   WallTime start_by = {};
   bool names_fastest = false;  // its user wrote the word, which is also the default of `prefer`
   std::string rental = {};     // only on its nodes; set in a call for bids and at the host, never in the job itself
-  std::vector<std::string> programs = {};  // of the system, by name: a host that lists its programs must have them
+  std::vector<std::string> programs = {};    // of the system, by name: a host that lists its programs must have them
+  std::vector<std::string> provisions = {};  // of its own site's system, which a host must match (provisions.hpp)
 
   // It may wait for a cheaper or greener hour.
   bool is_patient() const { return deadline.known() && !start_by.known() && prefer != Prefer::local; }
@@ -81,7 +82,7 @@ struct PlacementWishes {
 
   HANSA_FIELDS(prefer, region, within, sites, excluded, datasets, appended_group, host_labels, appended_group, greenest,
                speeds, deadline, start_by, appended_group, names_fastest, appended_group, rental, appended_group,
-               programs)
+               programs, appended_group, provisions)
   bool operator==(const PlacementWishes&) const = default;
 };
 

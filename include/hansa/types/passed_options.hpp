@@ -64,10 +64,13 @@ struct PassedOptions : LaunchOptions {
   bool tasks_implied = false;  // the user gave no number of tasks; clients send "ntasks" anyway
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
   bool tasks_by_node = false;  // the number of tasks is --ntasks-per-node times the nodes granted from a range
-  // The origin sets the next three fields; they are not options of the user.
+  bool calls_srun = false;     // in a file of the job other than its script
+  // The origin sets the next five fields; they are not options of the user.
   std::optional<std::string> sent_from;  // the folder's path at home, at which the run may see its copy
-  bool returns_home = false;  // the origin accepts files from the job's temporary home; older ones refuse them
-  bool hands_on = false;      // the origin wants all files that a run changed, if the job runs again (S46)
+  bool returns_home = false;       // the origin accepts files from the job's temporary home; older ones refuse them
+  bool hands_on = false;           // the origin wants all files that a run changed, if the job runs again (S46)
+  bool zone_implied = false;       // TZ is the zone of the job's own site, and is only for other hosts
+  std::optional<std::string> mpi;  // the plugin with which srun gives MPI ranks at the job's own site
   // Options of sbatch that a host passes on by name, to its Slurm and in variables, and options of other releases.
   std::map<std::string, std::string> words;
 
@@ -92,6 +95,9 @@ struct PassedOptions : LaunchOptions {
     visit("sent-from", self.sent_from);
     visit("return-home", self.returns_home, "1");
     visit("hand-on", self.hands_on, "1");
+    visit("calls-srun", self.calls_srun, "1");
+    visit("zone-implied", self.zone_implied, "1");
+    visit("mpi-default", self.mpi);
   }
   bool operator==(const PassedOptions&) const = default;
 

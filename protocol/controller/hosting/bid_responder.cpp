@@ -8,6 +8,7 @@
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/books/pricing.hpp"
 #include "protocol/controller/hosting/mount_check.hpp"
+#include "protocol/controller/hosting/provision_check.hpp"
 #include "protocol/market/admission.hpp"
 #include "protocol/market/home_system.hpp"
 #include "protocol/market/usual_memory.hpp"
@@ -60,6 +61,8 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   const auto terms = policy_.terms_for(now, from, *m.request);
   policy_.note_terms(from, *m.request, terms, out);
   if (!terms.accepted) return decline(DeclineReason::policy, policy_text(terms.rule, terms.why));
+  if (const auto why = why_not_provided(m.request->wishes, options_.provider))
+    return decline(DeclineReason::labels, *why);
   const PoolOffers offers{options_.billing, policy_, planner_.pools(), now, from, *m.request, m.hourly_prices};
   std::vector<Bid> bids;
   if (m.each_pool) {

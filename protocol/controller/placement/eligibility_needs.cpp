@@ -141,8 +141,8 @@ bool Eligibility::keep_near_files(JobRequest& request, ScriptNeeds needs) const 
 }
 
 Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const ScriptNeeds& needs) const {
-  const bool wants_labels = needs.pmi || !needs.features.empty();
-  if (!wants_labels && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
+  const bool asks_of_host = needs.pmi || !needs.features.empty() || !needs.provisions.empty();
+  if (!asks_of_host && !is_tied(needs) && needs.architectures.empty() && !request->home->in_place) return request;
   auto narrower = *request;
   auto left = needs;
   rely_on_system(narrower, left);
@@ -152,6 +152,7 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
   const bool fits_here = !why_not_here(narrower);
+  if (!needs.provisions.empty() && fits_here) narrower.wishes.provisions = needs.provisions;
   if (needs.lacks_evidence && fits_here) narrower.wishes.sites = {options_.site};
   if (has_files && has_modules && (fits_here || !needs.lacks_evidence))
     narrower.home.edit().options.edit().needs_met = true;

@@ -71,6 +71,7 @@ struct JobNeeds {
   std::vector<std::string> modules;           // the environment modules that the job loads
   std::vector<std::string> container_mounts;  // Pyxis mounts whose text has no unknown variable
   std::vector<std::string> module_paths;      // the folders of the job's MODULEPATH
+  bool calls_srun = false;                    // without --mpi, and for more than one task if the job has more
   std::set<std::string> host_labels;
   JobVariables variables;  // extra variables that the job needs at another site; they change nothing here
   // The environments outside the job's folder that the job uses, and the user's own site-packages.

@@ -6,6 +6,7 @@
 #include "hansa/types/modules.hpp"
 #include "src/api/job_needs/installed_programs.hpp"
 #include "src/api/job_needs/need_collector.hpp"
+#include "src/api/job_options/script_paths.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/api/json/usual_programs.hpp"
 #include "src/files/paths.hpp"
@@ -125,6 +126,7 @@ class CommandReader {
     found_.note_address(line, scope_);
     read_mounts(line);
     if (command_calls_apptainer(words)) note_apptainer(line, found_);
+    if (!scope_.is_startup && leaves_ranks_to_default(line, true)) found_.needs.calls_srun = true;
     // A launcher or a quoted argument may carry a command that loads software. Read it up to the first separator.
     if (is_among(words[0], launchers) || with_plain_spaces(line) != line)
       read_software(line.substr(0, line.find_first_of(";&|(\n")));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "hansa/types/modules.hpp"
 #include "src/api/job_options/formats.hpp"
@@ -65,13 +66,37 @@ std::vector<const ToolSign*> signs_in(std::string_view line) {
   return found;
 }
 
+// Without comments, and with continued lines joined.
+std::vector<std::string> command_lines(std::string_view script) {
+  auto text = without_comments(script);
+  for (auto at = text.find("\\\n"); at != std::string::npos; at = text.find("\\\n", at)) text.replace(at, 2, "  ");
+  return split(text, '\n');
+}
+
+// Reads the options after "srun". It stops at the first word that may be the program, whose own -n means something
+// else.
+bool step_leaves_ranks_to_default(std::span<const std::string> words, bool has_several_tasks) {
+  bool is_several = has_several_tasks;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const auto& word = words[i];
+    if (word.find_first_of("-$0123456789") != 0) break;
+    const auto option = word.starts_with("--") ? word.substr(0, word.find('=')) : word.substr(0, 2);
+    auto value = word == option && i + 1 < words.size() ? words[i + 1] : word.substr(option.size());
+    if (value.starts_with('=')) value.erase(0, 1);
+    if (option == "--mpi") return false;
+    const bool is_total = option == "-n" || option == "--ntasks";
+    if (is_total && value == "1") return false;
+    const auto count = parse_count(value);
+    if ((is_total || option == "--ntasks-per-node") && count && *count > 1) is_several = true;
+  }
+  return is_several;
+}
+
 }  // namespace
 
 std::optional<WorkflowTool> workflow_tool_of(std::string_view script) {
-  auto text = without_comments(script);
-  for (auto at = text.find("\\\n"); at != std::string::npos; at = text.find("\\\n", at)) text.replace(at, 2, "  ");
   std::optional<WorkflowTool> found;
-  for (const auto& line : split(text, '\n')) {
+  for (const auto& line : command_lines(script)) {
     for (const auto* sign : signs_in(line)) {
       if (!found || found->is_step) found = WorkflowTool{sign->tool, sign->is_step};
     }
@@ -91,6 +116,32 @@ bool needs_pmi(std::string_view script) {
             name.find("mvapich") != std::string::npos);
   };
   return has("srun ") && !has("--mpi=none") && std::any_of(modules.begin(), modules.end(), is_mpi);
+}
+
+bool leaves_ranks_to_default(std::string_view script, bool has_several_tasks) {
+  if (script.find("srun") == std::string_view::npos) return false;
+  bool is_left = false;
+  for (const auto& line : command_lines(script)) {
+    const auto words = split_at_any(line, " \t\r\"'`;&|()[],");
+    for (auto word = words.begin(); word != words.end(); ++word) {
+      if (word->starts_with("SLURM_MPI_TYPE=")) return is_left;
+      if (word->substr(word->find_last_of("/=") + 1) != "srun") continue;
+      is_left = is_left || step_leaves_ranks_to_default({word + 1, words.end()}, has_several_tasks);
+    }
+  }
+  return is_left;
+}
+
+std::vector<std::pair<std::string, std::string>> assignments_in(std::string_view script) {
+  auto text = without_comments(script);
+  std::erase_if(text, [](char c) { return c == '"' || c == '\''; });
+  std::vector<std::pair<std::string, std::string>> found;
+  for (const auto& word : split_at_any(text, " \t\r\n`;&|(),")) {
+    const auto length = name_length(word);
+    if (length > 0 && word[length] == '=' && word.find('$') == std::string::npos)
+      found.emplace_back(word.substr(0, length), word.substr(length + 1));
+  }
+  return found;
 }
 
 }  // namespace hansa::client

@@ -7,6 +7,7 @@
 #include <future>
 
 #include "hansa/types/job_number.hpp"
+#include "hansa/types/provisions.hpp"
 #include "messages/guests.hpp"
 #include "messages/health.hpp"
 #include "src/backends/shared/cards/card_settings.hpp"
@@ -118,6 +119,13 @@ void offer_sandbox(const std::string& printed, BackendSettings& settings, Backen
     abilities.not_enforced.emplace_back(ReasonCode::gap_outbound);
 }
 
+// Older releases of srun print the list on standard error.
+void announce_mpi(const std::string& configuration, const CommandResult& listed, BackendAbilities& abilities) {
+  abilities.mpi_default = slurm::parse_mpi_default(configuration);
+  for (const auto& plugin : slurm::parse_mpi_plugins(listed.out + "\n" + listed.err + "\n" + abilities.mpi_default))
+    abilities.labels.push_back(mpi_prefix + plugin);
+}
+
 bool limits_memory(std::string configuration) {
   std::erase(configuration, ' ');
   const auto has = [&](const char* words) { return ::strcasestr(configuration.c_str(), words) != nullptr; };
@@ -201,6 +209,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   constexpr int exit_of_failed_ssh = 255;
   const bool is_in_reach = own.ssh.empty() || (!nodes.timed_out && nodes.code != exit_of_failed_ssh);
   const auto printed = is_in_reach ? run_now(commands.command(trial)).out : "";
+  announce_mpi(configuration, is_in_reach ? run_now(commands.command({"srun", "--mpi=list"})) : CommandResult(),
+               abilities);
   announce_mounts(printed, *account, resolved, abilities);
   offer_sandbox(printed, resolved, abilities);
   abilities.runs_guest_commands = abilities.runs_guest_commands && own.ssh.empty();

@@ -428,4 +428,22 @@ std::vector<Accounted> parse_accounted(std::string_view text) {
   return jobs;
 }
 
+std::string parse_mpi_default(std::string_view configuration) {
+  for (const auto line : lines_of(configuration)) {
+    const auto sides = trimmed_cells(line, '=');
+    if (sides.front() == "MpiDefault" && !parse_mpi_plugins(std::string(sides.back())).empty())
+      return std::string(sides.back());
+  }
+  return {};
+}
+
+std::set<std::string> parse_mpi_plugins(const std::string& listed) {
+  std::set<std::string> plugins;
+  for (auto& word : split_at_any(listed, " \t\r\n,")) {
+    if (word == "pmi2" || word == "pmix" || word.starts_with("pmix_v") || word == "cray_shasta")
+      plugins.insert(std::move(word));
+  }
+  return plugins;
+}
+
 }  // namespace hansa::slurm

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -148,5 +149,10 @@ std::string_view value_in(std::string_view line, std::string_view name);
 
 // The word before "+" or " by 1000".
 std::string_view base_state(std::string_view state);
+
+// MpiDefault in `scontrol show config`; empty if it gives no MPI ranks.
+std::string parse_mpi_default(std::string_view configuration);
+// The plugins in `srun --mpi=list` that give MPI ranks.
+std::set<std::string> parse_mpi_plugins(const std::string& listed);
 
 }  // namespace hansa::slurm

@@ -114,6 +114,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .audit = [this](AuditNote note) { audit->note(std::move(note)); }};
   system = std::make_unique<SiteSystem>(std::move(ports), addresses, std::move(on_fatal), restart, runtime);
   auto options = controller_options(config, keys);
+  options.provider = provider.get();
   options.programs = guest_programs;
   options.own_modules = own_modules;
   options.volumes = &volume_service->volumes().cache();

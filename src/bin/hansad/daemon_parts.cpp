@@ -114,6 +114,7 @@ Status Daemon::Parts::open_backend() {
     policy.follow_pools([this] { return backend->abilities().pools; });
   card_report = std::make_unique<CardReport>(*backend, config.pools, config.state);
   add_machine_facts(config.pools, config.labels, config.backend.traits().has_local_software);
+  provider = make_provider(config, abilities);
   guest_programs = add_backend_labels(config, std::move(abilities));
   return success();
 }
@@ -386,6 +387,7 @@ Status Daemon::Parts::open_gateway(const StoredState& stored) {
   options.volumes = volume_service.get();
   options.systems = systems.get();
   options.audit = note;
+  options.provider = provider.get();
   options.settle_home = open_home();
   const auto shared_runs = config.backend.traits().runs_folder;
   options.is_job =

@@ -75,6 +75,7 @@ struct Daemon::Parts {
   std::atomic<bool> may_have_retired_key = false;
   std::vector<std::string> own_modules;
   std::set<std::string> guest_programs;
+  std::unique_ptr<Provider> provider;  // null: the backend runs no programs
   BootClock clock;
   SodiumIds ids;
   std::shared_ptr<Addresses> addresses = std::make_shared<Addresses>();

@@ -80,7 +80,8 @@ std::size_t bytes_of_job(const Submission& job) {
   return bytes + bytes_of_lists(job.array.tasks, job.needs.modules, job.needs.paths, job.needs.features,
                                 request.dependencies, request.resources.models, request.resources.labels,
                                 request.resources.pools, request.wishes.sites, request.wishes.excluded,
-                                request.wishes.datasets, request.wishes.programs, job.needs.programs, request.volumes);
+                                request.wishes.datasets, request.wishes.programs, job.needs.programs, request.volumes,
+                                request.wishes.provisions, job.needs.provisions);
 }
 
 }  // namespace

@@ -24,6 +24,7 @@
 #include "src/files/glob.hpp"
 #include "src/files/stream_path.hpp"
 #include "src/gateway/http/reading_budget.hpp"
+#include "src/gateway/jobs/home_provisions.hpp"
 #include "src/gateway/jobs/mount_rules.hpp"
 #include "src/gateway/jobs/submission_size.hpp"
 #include "src/gateway/jobs/workspace_copies.hpp"
@@ -196,6 +197,8 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds, form->payload, form->request, form->needs);
   settle_programs(reading.limits.travel_needs_evidence, *form);
+  if (const auto* home = reading.limits.provider)
+    settle_provisions(reading.context.site, *home, reading.limits.travel_needs_evidence, *form);
   settle_travel(reading.context.site, reading.limits.travel_on_request, *form);
   if (auto settled = settle_mounts(reading.context.site, *form); !settled) return settled;
   // Only now: the sites that a data set may go to are no wish of the job to travel.

@@ -12,6 +12,7 @@
 #include "hansa/audit.hpp"
 #include "hansa/run_files_handler.hpp"
 #include "hansa/types/api.hpp"
+#include "hansa/types/provisions.hpp"
 #include "hansa/types/withholding.hpp"
 #include "src/gateway/access/billing_access.hpp"
 #include "src/gateway/access/home_access.hpp"
@@ -61,7 +62,8 @@ struct RouteContext {
   Withholding withholds = Withholding::nothing;
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   bool travel_needs_evidence = false;
-  ImageAccess* images = nullptr;  // null: this daemon fetches none
+  const Provider* provider = nullptr;  // null: this site runs no programs
+  ImageAccess* images = nullptr;       // null: this daemon fetches none
   PageAccess page = {};
   BillingAccess billing = {};
   PlatformAccess platform = {};

@@ -11,6 +11,7 @@
 #include "hansa/types/modules.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/base/os/node_software.hpp"
+#include "src/site/config/site_provider.hpp"
 
 namespace hansa {
 
@@ -35,7 +36,7 @@ static std::set<std::string> labels_of_this_machine() {
 
 void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& labels, bool runs_jobs_here) {
   auto found = runs_jobs_here ? labels_of_this_machine() : std::set<std::string>();
-  found.insert({merges_label, hands_on_label, sponsor_votes_label, variants_label});
+  found.insert({merges_label, hands_on_label, sponsor_votes_label, variants_label, checks_provisions_label});
   for (const auto& label : found) {
     if (!labels_meet(labels, {label.substr(0, label.find('='))})) labels.push_back(label);
   }
@@ -45,6 +46,14 @@ void add_machine_facts(std::vector<Pool>& pools, std::vector<std::string>& label
   for (auto& pool : pools) {
     if (pool.architecture.empty() && machine.machine != usual_architecture) pool.architecture = machine.machine;
   }
+}
+
+std::unique_ptr<Provider> make_provider(const SiteConfig& config, const BackendAbilities& abilities) {
+  const auto traits = config.backend.traits();
+  if (!traits.runs_programs) return nullptr;
+  auto survey = traits.has_local_software ? survey_this_machine() : SystemSurvey();
+  survey.mpi_default = abilities.mpi_default;
+  return std::make_unique<SiteProvider>(std::move(survey), config.labels);
 }
 
 std::set<std::string> add_backend_labels(SiteConfig& config, BackendAbilities abilities) {

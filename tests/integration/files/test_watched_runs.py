@@ -1,4 +1,5 @@
 """hansa prepare --run and the evidence that it leaves. Perl stands for a program that Hansa can't read."""
+import re
 import shutil
 import tomllib
 import unittest
@@ -22,9 +23,9 @@ print "$ENV{HANSA_SITE}\n";"""
 class WatchedRuns(Leaving):
     @classmethod
     def configure(cls):
-        """The host's /usr lacks the programs ptx and pinky, and the Perl module Text::Abbrev."""
+        """The host's /usr lacks the programs ptx and pinky, and the Perl module Term::Cap."""
         gone = Path(cls.sites.folder, "gone")
-        module = next(Path("/usr/share/perl").glob("*/Text/Abbrev.pm")).resolve().relative_to("/usr")
+        module = next(Path("/usr/share/perl").glob("*/Term/Cap.pm")).resolve().relative_to("/usr")
         hide = f"for f in bin/ptx bin/pinky {module}; do mkdir -p {gone}/${{f%/*}}; mknod {gone}/$f c 0 0; done"
         cls.sites.away.inside = ["sh", "-ec", f'{hide}; mount -nt overlay none -o lowerdir={gone}:/usr /usr; exec "$@"', "sh"]
         cls.sites.away.set("", "labels = ['program:pinky']")
@@ -288,10 +289,12 @@ class WatchedRuns(Leaving):
         self.addCleanup(self.me.shell, f"scancel {job}")
         wait_until(lambda: "lacks the program ptx" in self.me.shell(f"hansa why {job}"), "away declines")
 
-    def test_the_log_names_a_watched_package_that_the_host_lacks(self):
-        self.script("perl -e 'eval { require Text::Abbrev }'")
+    def test_a_host_declines_a_job_whose_watched_run_read_a_system_file_that_it_lacks(self):
+        self.script("perl -e 'require Term::ANSIColor; eval { require Term::Cap }'")
         self.watch()
-        self.assertRegex(self.result(), r"^hansa: this host lacks the package perl-modules.*Abbrev.pm$")
+        job = self.me.shell("sbatch --parsable job.sh")
+        self.addCleanup(self.me.shell, f"scancel {job}")
+        wait_until(lambda: re.search("lacks the file /usr/.*/Term/Cap.pm", self.me.shell(f"hansa why {job}")), "away declines")
 
     def test_a_script_reads_and_moves_its_own_logs(self):
         self.script("echo E$1; grep E $2 > energy")

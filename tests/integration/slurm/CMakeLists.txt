@@ -4,7 +4,7 @@ set_tests_properties(slurm.soak PROPERTIES LABELS "slurm;integration;long" TIMEO
   ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 
 # Scripts as their users wrote them for sbatch, why jobs wait, Slurm's commands, and the limits of its accounting.
-foreach(subject IN ITEMS restore preemption sandbox scripts waiting growth access accounts guest_runs commands limits mounts day polling failing_node)
+foreach(subject IN ITEMS restore preemption sandbox scripts waiting growth access accounts guest_runs commands limits mounts day polling failing_node ranks)
   hansa_add_test(slurm.${subject} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py -v)
   set_tests_properties(slurm.${subject} PROPERTIES LABELS "slurm;integration;long" TIMEOUT 600 RESOURCE_GROUPS slurm:1 COST 100
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -10,12 +10,13 @@
 
 namespace hansa {
 
-// Slurm runs this before each task of a step. It sets SLURM_JOB_ID back to Hansa's job number, and the vendor's
-// variables to the task's devices. The first task also tells Hansa's srun which step this is
-// (src/clients/command/slurm/steps/slurm_step.cpp).
+// Slurm runs this before each task of a step. It sets SLURM_JOB_ID back to Hansa's job number, a missing TZ to the zone
+// of the job's own site, and the vendor's variables to the task's devices. The first task also tells Hansa's srun which
+// step this is (src/clients/command/slurm/steps/slurm_step.cpp).
 static constexpr std::string_view task_prolog = R"(#!/bin/sh
 echo "export SLURM_JOB_ID=$SLURM_HANSA_JOB_ID"
 echo "export SLURM_JOBID=$SLURM_HANSA_JOB_ID"
+[ -n "${TZ+set}" ] || [ -z "$SLURM_HANSA_TIME_ZONE" ] || echo "export TZ=$SLURM_HANSA_TIME_ZONE"
 for node in $SLURM_HANSA_NODE_CARDS; do
   [ "${node%=*}" != "$SLURMD_NODENAME" ] || of_node=${node#*=}
 done

@@ -1,5 +1,6 @@
 #include "src/backends/shared/environment/job_environment.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "hansa/types/datasets.hpp"
@@ -137,6 +138,19 @@ static void keep_commands_through_login(std::string_view script, std::map<std::s
     out["BASH_FUNC_" + name + "%%"] = "() { \"$HANSA_SLURM_COMMANDS/" + name + "\" \"$@\"\n}";
 }
 
+// The job's own site and an image have the right zone without TZ. Elsewhere, srun also gives it to a step whose
+// --export drops TZ.
+static void settle_time_zone(const StartRun& start, const JobPayload& payload, const JobPlace& place,
+                             std::map<std::string, std::string>& out) {
+  out.erase("HANSA_TIME_ZONE");
+  if (!payload.passed_through.zone_implied) return;
+  if (start.origin == place.site || std::ranges::count(start.request->volumes, VolumeKind::image, &Volume::kind) > 0) {
+    out.erase("TZ");
+  } else {
+    out["HANSA_TIME_ZONE"] = out["TZ"];
+  }
+}
+
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,
                                                    const JobPlace& place) {
   auto out = payload.environment;
@@ -146,6 +160,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   }
   const bool is_of_laptop = start.request->home->is_remote && !start.request->home->runs_as_account;
   if (start.is_foreign_at(place.site) || start.request->home->confined || is_of_laptop) fit_to_host(place.account, out);
+  settle_time_zone(start, payload, place, out);
   fit_to_image(place.of_image, out);
   drop_submitters_job(out);
   drop_launcher_variables_of_sbatch(out);

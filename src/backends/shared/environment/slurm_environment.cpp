@@ -103,6 +103,7 @@ Variables variables_unknown_to_slurm(const PassedOptions& passed) {
   add_if("SLURM_OPEN_MODE", passed.open_mode.value_or("").substr(0, 1), out);
   add_if("SLURM_JOB_QOS", passed.qos.value_or(""), out);
   add_if("SLURM_JOB_DEPENDENCY", passed.text("dependency"), out);
+  add_if("SLURM_MPI_TYPE", passed.mpi.value_or(""), out);
   for (const auto* option : gpu_options) {
     if (passed.text(option) == std::to_string(passed.count(option))) repeat_option(option, passed, out);
   }

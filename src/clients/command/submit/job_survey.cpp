@@ -138,6 +138,7 @@ class JobSurveyor {
     auto text = work.script + "\n";
     for (const auto& argument : work.arguments) text.append(argument).append(" ");
     if (needs_pmi(text)) job_["needs"]["pmi"] = true;
+    if (found.calls_srun && !leaves_ranks_to_default(text, true)) job_["passed_through"]["calls-srun"] = "1";
     runs_without_image_ = runs_without_image_ || !has_image;
     if (!has_image) needs_.glibc_minor = std::max(needs_.glibc_minor, found.glibc_minor);
     needs_.same_path = needs_.same_path || found.same_path;

@@ -18,6 +18,15 @@ TEST(SlurmText, AHostListIsExpandedAsSlurmCountsIt) {
   EXPECT_EQ(hosts_in("n[1-99999999][1-99999999]"), Words{}) << "no cluster has so many";
 }
 
+TEST(SlurmText, OnlyPluginsThatGiveRanksCountForMpi) {
+  EXPECT_EQ(parse_mpi_default("MpiDefault              = pmix_v4\nMpiParams = (null)\n"), "pmix_v4");
+  EXPECT_EQ(parse_mpi_default("MpiDefault = none\n") + parse_mpi_default("MpiDefault = (null)\n"), "");
+  EXPECT_EQ(parse_mpi_plugins("MPI plugin types are...\n\tnone\n\tpmix\nspecific pmix plugin versions available: "
+                              "pmix_v3,pmix_v4\n"),
+            (std::set<std::string>{"pmix", "pmix_v3", "pmix_v4"}));
+  EXPECT_EQ(parse_mpi_plugins("srun: MPI types are...\nsrun: none\nsrun: pmi2\n"), std::set<std::string>{"pmi2"});
+}
+
 TEST(SlurmText, MemoryIsReadInEveryUnit) {
   EXPECT_EQ(parse_memory_mib("100M"), 100u);
   EXPECT_EQ(parse_memory_mib("16G"), 16'384u);

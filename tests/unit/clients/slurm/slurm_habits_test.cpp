@@ -14,6 +14,17 @@ TEST(ScriptPaths, OnlySrunWithMpiNeedsPmi) {
   EXPECT_FALSE(needs_pmi("module load compiler/gcc\nsrun ./a.out\n"));
 }
 
+TEST(ScriptPaths, AStepOfSeveralTasksLeavesItsRanksToSlurmsDefault) {
+  for (const char* line : {"srun pw.x", "time /usr/bin/srun -l ./a -n 1", "RUN=\"srun -n $N\"", "srun\\\n  ./a\r\n",
+                           "srun -n1 ./prepare; srun ./a", "srun ./a --mpi=none"})
+    EXPECT_TRUE(leaves_ranks_to_default(line, true)) << line;
+  for (const char* line : {"mpirun ./a # not srun", "srun -N 1 -n 1 --exact ./a &", "srun --ntasks=1 ./a",
+                           "srun --mpi none ./a", "export SLURM_MPI_TYPE=none\nsrun ./a", "./mysrun"})
+    EXPECT_FALSE(leaves_ranks_to_default(line, true)) << line;
+  EXPECT_FALSE(leaves_ranks_to_default("srun ./a", false));
+  EXPECT_TRUE(leaves_ranks_to_default("srun -n4 ./a", false));
+}
+
 TEST(SrunOptions, EndWhereTheCommandBegins) {
   const std::vector<std::string> words{"-ln2", "--cpu_bind", "cores", "-K", "--exclusive", "--time", "5", "echo", "-n"};
   EXPECT_THAT(as_words(*parse_srun(words)),

@@ -113,6 +113,7 @@ StepVariables exported_to_step(const Args& args) {
     });
   }
   for (const auto& [name, value] : exported(words, ::environ)) variables[name] = value;
+  if (const auto zone = from_environment("HANSA_TIME_ZONE"); !zone.empty()) variables.emplace("TZ", zone);
   if (const auto cores = args.last("cpus-per-task")) variables["SLURM_CPUS_PER_TASK"] = *cores;
   return variables;
 }

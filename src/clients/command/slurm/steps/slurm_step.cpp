@@ -107,6 +107,7 @@ Outcome run_slurm_step(Args args) {
   }
   if (is_of_hansa) use_slurms_number(args, variables);
   leave_devices_to_prolog(variables);
+  if (const auto zone = from_environment("HANSA_TIME_ZONE"); !zone.empty()) variables["SLURM_HANSA_TIME_ZONE"] = zone;
   auto words = as_words(args);
   words.insert(words.begin(), program);
   // The job's wrapper searches for processes left over from steps only if the file `shared` exists.
