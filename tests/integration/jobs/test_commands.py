@@ -106,7 +106,7 @@ class Commands(AtHome):
                           f"{job + '.batch':12}      batch                   lab          2     FAILED      3:0"])
         self.assertRegex(self.me.shell(f"seff {job}"), r"(?s)State: FAILED \(exit code 3\).*CPU Efficiency")
         self.assertIn("no steps running", self.me.run(f"sstat -j {job}").stderr)
-        self.assertIn("Nodes=home-cpu-[0-1],away-cpu-[0-1]", self.me.shell("scontrol show partition cpu"))
+        self.assertIn("Nodes=home-cpu-[0-1]\n", self.me.shell("scontrol show partition cpu"))
         self.assertIn("Gres=gpu:a100:4", self.me.shell("scontrol show node away-gpu-0"))
 
     def test_scancel_takes_single_tasks_out_of_an_array_that_waits(self):
@@ -133,9 +133,18 @@ class Commands(AtHome):
         self.assertEqual(self.me.run("squeue -h -A b -o %i -i 1 | head -3").stdout.split(), [jobs[2]] * 2)
 
     def test_sinfo_has_one_line_for_nodes_that_its_format_cannot_tell_apart(self):
-        self.assertEqual(self.me.shell("sinfo -h -o '%P %D'").splitlines(), ["cpu* 4", "gpu 2"])
+        self.assertEqual(self.me.shell("sinfo -h -o '%P %c'").splitlines(), ["cpu* 4", "gpu 4"])
         self.assertRegex(self.me.shell("sinfo -h -o %C"), r"^\d+/\d+/0/24$")
         self.assertIn("'idel' is not a node state", self.me.run("sinfo -t idel").stderr)
+
+    def test_a_job_can_have_the_whole_of_each_partition_that_is_shown(self):
+        self.assertEqual(self.me.shell("sinfo -h -o '%P %D'").splitlines(), ["cpu* 2", "cpu* 2", "gpu 1", "gpu 1"])
+        self.assertEqual(self.me.shell("sinfo -h -p cpu -o %D").split(), ["2", "2"])
+        records = [dict(word.split("=") for word in line.split())
+                   for line in self.me.shell("scontrol -o show partition cpu").splitlines()]
+        self.assertEqual([record["Site"] for record in records], ["home", "away"])
+        for record in records:
+            self.me.shell("scancel $(sbatch --parsable -H -p cpu -N {TotalNodes} -n {TotalCPUs} --wrap true)".format(**record))
 
     def test_sinfo_names_nodes_as_squeue_does(self):
         self.assertEqual(self.me.shell("sinfo -h -p cpu -o %N"), "home-cpu-[0-1],away-cpu-[0-1]")

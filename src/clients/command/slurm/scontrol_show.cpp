@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "hansa/types/host_list.hpp"
 #include "src/base/os/find_program.hpp"
@@ -128,42 +129,32 @@ Outcome show_nodes(const nlohmann::json& pools, const std::string& list, bool on
   return wanted->empty() ? Outcome(0) : not_found("Node " + wanted->front() + " not found");
 }
 
-double limit_of(const nlohmann::json& pool, const char* field) {
-  const auto limit = number_of(pool, field);
-  return limit > 0 ? limit : HUGE_VAL;
+Record partition_record(const nlohmann::json& pool) {
+  const auto names = node_names(pool);
+  const auto nodes_max = number_of(pool, "nodes_max"), time_max = number_of(pool, "time_limit_max_s");
+  const auto cores = names.size() * static_cast<std::size_t>(number_of(pool, "cores_per_node"));
+  const bool is_up = text_of(pool, "state") == "alive" && !flag_of(pool, "draining");
+  return {{{"PartitionName", text_of(pool, "pool")}},
+          {{"AllowGroups", "ALL"}, {"AllowAccounts", "ALL"}, {"AllowQos", "ALL"}},
+          {{"Default", "NO"},
+           {"MaxNodes", nodes_max > 0 ? std::to_string(std::llround(nodes_max)) : "UNLIMITED"},
+           {"MaxTime", time_max > 0 ? clock_time(time_max) : "UNLIMITED"}},
+          {{"Nodes", compact_host_list(names)}},
+          {{"State", is_up ? "UP" : "DOWN"},
+           {"TotalCPUs", std::to_string(cores)},
+           {"TotalNodes", std::to_string(names.size())}},
+          {{"Site", text_of(pool, "site")}}};
 }
 
-// Pools of one name are one partition, across all sites.
+// A job runs at one site, so each site's pool has its own record. Among those of one name, this site's comes first.
 Outcome show_partitions(const nlohmann::json& pools, const std::string& wanted, bool one_line) {
-  struct Partition {
-    std::vector<std::string> nodes;
-    std::uint64_t cores = 0;
-    bool is_up = false;
-    double time_limit_max_s = 0, nodes_max = 0;  // the most that any of its pools allows
-  };
-  std::map<std::string, Partition> partitions;
+  std::multimap<std::pair<std::string, bool>, Record> records;
   for (const auto& pool : pools) {
-    if (!wanted.empty() && wanted != text_of(pool, "pool")) continue;
-    auto& partition = partitions[text_of(pool, "pool")];
-    for (auto& name : node_names(pool)) partition.nodes.push_back(std::move(name));
-    partition.cores += static_cast<std::uint64_t>(number_of(pool, "nodes") * number_of(pool, "cores_per_node"));
-    partition.is_up = partition.is_up || (text_of(pool, "state") == "alive" && !flag_of(pool, "draining"));
-    partition.time_limit_max_s = std::max(partition.time_limit_max_s, limit_of(pool, "time_limit_max_s"));
-    partition.nodes_max = std::max(partition.nodes_max, limit_of(pool, "nodes_max"));
+    if (wanted.empty() || wanted == text_of(pool, "pool"))
+      records.emplace(std::pair(text_of(pool, "pool"), !flag_of(pool, "self")), partition_record(pool));
   }
-  for (const auto& [name, each] : partitions) {
-    const auto nodes_max = std::isinf(each.nodes_max) ? "UNLIMITED" : std::to_string(std::llround(each.nodes_max));
-    const auto time_max = std::isinf(each.time_limit_max_s) ? "UNLIMITED" : clock_time(each.time_limit_max_s);
-    print_record({{{"PartitionName", name}},
-                  {{"AllowGroups", "ALL"}, {"AllowAccounts", "ALL"}, {"AllowQos", "ALL"}},
-                  {{"Default", "NO"}, {"MaxNodes", nodes_max}, {"MaxTime", time_max}},
-                  {{"Nodes", compact_host_list(each.nodes)}},
-                  {{"State", each.is_up ? "UP" : "DOWN"},
-                   {"TotalCPUs", std::to_string(each.cores)},
-                   {"TotalNodes", std::to_string(each.nodes.size())}}},
-                 one_line);
-  }
-  return partitions.empty() ? not_found("Partition " + wanted + " not found") : Outcome(0);
+  for (const auto& each : records) print_record(each.second, one_line);
+  return records.empty() ? not_found("Partition " + wanted + " not found") : Outcome(0);
 }
 
 Outcome show_hosts(const std::string& given, bool as_list) {

@@ -165,6 +165,9 @@ class PoolLines {
     if (!is_strict_ && args_.has("summarize")) return {text_of(pool, "site"), text_of(pool, "pool")};
     if (!is_strict_ || by_node_) return {std::to_string(place)};
     std::vector<std::string> key;
+    // A job runs at one site, so a partition's size must not add up over sites.
+    if (shows_one_of(listing_, "ACDF") && (shows_one_of(listing_, "PR") || args_.has("partition")))
+      key.push_back(text_of(pool, "site"));
     for (const auto* column : listing_.chosen()) {
       if (sinfo_sums.find(column->letter) == std::string_view::npos) key.push_back(column->value(line));
     }
