@@ -8,6 +8,7 @@
 #include "hansa/types/job.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "src/api/job_needs/job_needs.hpp"
+#include "src/api/job_options/shell_words.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/helper_path.hpp"
 #include "src/base/os/replace_file.hpp"
@@ -48,6 +49,31 @@ JobVariables variables_of_array(const std::vector<std::int32_t>& tasks) {
           {"SLURM_ARRAY_TASK_MAX", std::to_string(tasks.back())},
           {"SLURM_ARRAY_TASK_STEP", std::to_string(tasks.size() > 1 ? tasks[1] - tasks[0] : 1)},
           {"SLURM_ARRAY_TASK_COUNT", std::to_string(tasks.size())}};
+}
+
+// The program that the #! line of this file names, or "".
+std::string interpreter_of(const std::string& file) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(file, error)) return {};
+  std::string head(256, '\n');  // as much as Linux reads
+  std::ifstream(file, std::ios::binary).read(head.data(), std::ssize(head));
+  if (!head.starts_with("#!")) return {};
+  const auto words = split_at_any(head.substr(2, head.find('\n') - 2), " \t");
+  return words.empty() ? "" : words.front();
+}
+
+// The kernel starts a script's interpreter, which may be a script too, without a call that strace could show.
+void add_interpreters(const std::string& folder, FileUses& uses) {
+  std::vector<std::string> programs;
+  for (const auto& [path, use] : uses) {
+    if (use.is_run) programs.push_back(path);
+  }
+  while (!programs.empty()) {
+    const auto named = interpreter_of(programs.back());
+    programs.pop_back();
+    const std::string path = std::filesystem::path(folder) / named;
+    if (!named.empty() && !std::exchange(uses[path].is_run, true)) programs.push_back(path);
+  }
 }
 
 Error watch_interrupted() {
@@ -227,6 +253,7 @@ class RunWatcher {
       read_strace_log(log, folder_, run_);
     }
     if (run_.uses.empty()) return refusal(tr("the run could not be watched: {}", tr("its script did not start")));
+    add_interpreters(start_folder_of(form_, folder_), run_.uses);
     // SQLite and others open a file for writing even if they only read it.
     const auto began = std::filesystem::last_write_time(own_ + "/script", error);
     for (auto& [path, use] : run_.uses) {
