@@ -6,6 +6,33 @@ import support  # noqa: F401
 from leaving import Leaving
 from person import needs_root
 
+# Prints the file "../tables/a". It opens the file through io_uring, and like libuv falls back to open(), unless it has an argument.
+RING_READER = r"""
+#include <fcntl.h>
+#include <linux/io_uring.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static int open_by_ring(int ring, const struct io_uring_params* p, const char* path) {
+  char* queues = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, ring, IORING_OFF_SQ_RING);
+  struct io_uring_sqe* entry = mmap(0, sizeof *entry, PROT_WRITE, MAP_SHARED, ring, IORING_OFF_SQES);
+  *entry = (struct io_uring_sqe){.opcode = IORING_OP_OPENAT, .fd = AT_FDCWD, .addr = (unsigned long)path};
+  *(unsigned*)(queues + p->sq_off.tail) = 1;
+  syscall(SYS_io_uring_enter, ring, 1, 1, IORING_ENTER_GETEVENTS, 0, 0);
+  return ((struct io_uring_cqe*)(queues + p->cq_off.cqes))->res;
+}
+
+int main(int count, char** words) {
+  struct io_uring_params p = {0};
+  char text[64];
+  int ring = syscall(SYS_io_uring_setup, 1, &p);
+  if (ring < 0 && count > 1) return 1;
+  int size = read(ring < 0 ? open("../tables/a", O_RDONLY) : open_by_ring(ring, &p, "../tables/a"), text, sizeof text);
+  return size <= 0 || write(1, text, size) != size;
+}
+"""
+
 
 @needs_root
 class LearnedNeeds(Leaving):
@@ -28,6 +55,16 @@ class LearnedNeeds(Leaving):
         self.watch()
         self.assertEqual(self.mounts(), ["~/tool"])
         self.assertEqual(self.result(), "away")
+
+    def test_a_watch_sees_the_files_of_a_program_that_prefers_io_uring(self):
+        self.put("~/tables/a", "7")
+        self.me.shell("cc -x c -o reader -", input=RING_READER)
+        if self.me.run("./reader only").returncode != 0:
+            self.skipTest("this machine allows no io_uring")
+        self.assertIn("has no io_uring", self.me.run("hansa prepare --run --here -- ./reader only").stderr)
+        self.script("./reader; echo $HANSA_SITE")
+        self.watch()
+        self.assertEqual(self.result(), "7\naway")
 
 
 if __name__ == "__main__":

@@ -63,6 +63,8 @@ Status learn_from_run(const JobToPrepare& job, const SubmitForm& as_given, const
   if (const auto before = survey_texts(job); !before) return before.error();
   auto run = watch_run(job.context, job.work, as_given, options);
   if (!run) return run.error();
+  if (run->has_failed() && run->asked_for_io_uring)
+    remark(tr("a watched run has no io_uring: if the job needs it, name its files with --mount, and use --vouch"));
   if (run->has_failed())
     return refusal(
         tr("the watched run failed with exit code {}, so it shows too little: mend the job, and watch it again",

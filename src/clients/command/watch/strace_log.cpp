@@ -82,6 +82,7 @@ class StraceReader {
     const auto id = line.substr(0, line.find(' '));
     auto text = line.substr(std::min(line.size(), line.find_first_not_of(' ', id.size())));
     auto& process = processes_[id];
+    if (text.starts_with("io_uring_setup(")) trace_.asked_for_io_uring = true;
     if (text.ends_with(unfinished)) {
       process.unfinished = text.substr(0, text.size() - unfinished.size());
       return;

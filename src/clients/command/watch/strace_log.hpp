@@ -24,6 +24,7 @@ struct RunTrace {
   FileUses uses;                                          // only from calls that succeeded
   std::set<std::string> missing;                          // paths that it looked for in vain
   std::set<std::pair<std::string, std::string>> renames;  // except those of mv, which copies if a rename fails
+  bool asked_for_io_uring = false;
 };
 
 // The calls that the reader needs, for strace's -e.

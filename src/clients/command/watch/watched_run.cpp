@@ -30,9 +30,12 @@ namespace {
 
 // A script that runs its arguments under strace. srun also puts it before each task, because Slurm's tasks are not
 // children of the job's script. With -D the traced program keeps this process id, and so its signals and exit code.
+// strace can't see the files that io_uring opens, so the run is told that the kernel lacks it, and uses plain calls.
 constexpr const char* trace_script = R"sh(
 grep -q '^TracerPid:.0$' /proc/$$/status || exec "$@"
 options=(-f -q -y -e "$calls" -e signal=none)
+no_rings=(-e "$calls,io_uring_setup" -e inject=io_uring_setup:error=ENOSYS)
+strace "${options[@]}" "${no_rings[@]}" true 2>/dev/null && options+=("${no_rings[@]}")
 strace --seccomp-bpf "${options[@]}" true 2>/dev/null && options+=(--seccomp-bpf)
 problem=$(strace "${options[@]}" -o /dev/null true 2>&1) || { echo "${problem#*: line *: }" >"${0%/*}/problem"; exit 1; }
 printenv | sed -nE 's/^(TMPDIR|HANSA_DATASET_\w+|HANSA_SLURM_COMMANDS)=//p' >>"${0%/*}/given"
