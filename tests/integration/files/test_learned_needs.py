@@ -1,4 +1,5 @@
 """What a watched run must see, and what hansa prepare must leave out. Perl stands for a program that Hansa can't read."""
+import shutil
 import tomllib
 import unittest
 
@@ -39,6 +40,11 @@ class LearnedNeeds(Leaving):
     def watch(self, words="job.sh"):
         return self.me.shell(f"hansa prepare --run --here --yes {words}")
 
+    def temporary_folder(self):
+        folder = self.me.shell("mktemp -d /tmp/RtmpXXXXXX")
+        self.addCleanup(shutil.rmtree, folder)
+        return folder
+
     def mounts(self):
         return sorted(tomllib.loads(self.me.shell("cat hansa.toml; true")).get("mounts", []))
 
@@ -65,6 +71,16 @@ class LearnedNeeds(Leaving):
         self.script("./reader; echo $HANSA_SITE")
         self.watch()
         self.assertEqual(self.result(), "7\naway")
+
+    def test_a_temporary_folder_in_a_variable_is_no_new_need_but_a_folder_of_data_is(self):
+        self.script("perl -e 'print $ENV{HANSA_SITE}'")
+        self.watch()
+        session = self.temporary_folder()
+        self.put(f"{session}/file1", "7")
+        self.me.environment.update(R_SESSION_TMPDIR=session, WORK=self.temporary_folder(), SPILL="/var/tmp")
+        self.assertEqual(self.result(), "away")
+        self.me.environment["TABLES"] = session
+        self.assertIn("is new since the watched run", self.why_it_stays())
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ Result<JobSurvey> survey_job(Context& context, const SubmitParts& parts, nlohman
 
 // The step of survey_job() that applies what watched runs have shown (survey_evidence.cpp).
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey);
-// The outside files and folders that the job's variables name, except those of the login session and of Python.
+// The outside paths that the job's variables name, except temporary folders and those of the login session and Python.
 std::set<std::string> paths_in_variables(const Surroundings& around);
 // Names the unknown programs, in words that complete a sentence beginning with "the job".
 std::string calls_unknown_programs(const JobSurvey& survey);

@@ -11,6 +11,7 @@
 #include "src/api/job_options/shell_words.hpp"
 #include "src/clients/command/submit/brought_modules.hpp"
 #include "src/clients/command/submit/job_survey.hpp"
+#include "src/clients/command/submit/temporary_paths.hpp"
 #include "src/files/files.hpp"
 #include "src/files/inputs/credentials.hpp"
 
@@ -202,12 +203,13 @@ std::set<std::string> paths_in_variables(const Surroundings& around) {
   for (const auto& [name, value] : around.variables) {
     if (name.starts_with('_') ||
         is_among(name.substr(0, name.find('_')),
-                 " CONDA GIT HANSA HOME INFOPATH LMOD MAIL MAMBA MANPATH MODULEPATH MODULES OLDPWD PATH PWD SHELL SLURM"
-                 " SSH TMPDIR VIRTUAL VSCODE XAUTHORITY "))
+                 " CONDA GIT HANSA HOME INFOPATH KRB5CCNAME LMOD MAIL MAMBA MANPATH MODULEPATH MODULES OLDPWD PATH PWD"
+                 " SHELL SLURM SSH TMPDIR VIRTUAL VSCODE XAUTHORITY "))
       continue;
     for (const auto& path : split_at_any(value, ":")) {
       if (!path.starts_with('/') || is_on_every_machine(path) || path_is_within(plain_path(path), around.folder))
         continue;
+      if (names_temporary_folder(name, plain_path(path))) continue;
       std::error_code error;
       if (std::filesystem::is_regular_file(path, error) || std::filesystem::is_directory(path, error))
         paths.insert(shown_as_utf8(plain_path(path)));
