@@ -82,6 +82,15 @@ class LearnedNeeds(Leaving):
         self.me.environment["TABLES"] = session
         self.assertIn("is new since the watched run", self.why_it_stays())
 
+    def test_the_advice_never_names_the_temporary_script_of_a_tool(self):
+        self.put("~/data/a", "7")
+        for script, body, advice in ((f"{self.temporary_folder()}/file1.job", "perl -e 1", "--run SCRIPT  # a script of your own"),
+                                     ("tmpk3_9x.sh", "cat ~/data/a", "SCRIPT  # a script of your own"),
+                                     ("logs/step.sh", "cat ~/data/a; python3 -m snakemake --mode remote", "$"),
+                                     ("../mine.sh", "perl -e 1", "--run ../mine.sh")):
+            self.put(script, f"#!/bin/sh\n{body}")
+            self.assertRegex(self.why_it_stays(script), f"(?m)run: hansa prepare ?{advice}")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -12,6 +12,7 @@
 #include "src/base/os/replace_file.hpp"
 #include "src/clients/command/submit/mount_groups.hpp"
 #include "src/clients/command/submit/submit_environment.hpp"
+#include "src/clients/command/submit/temporary_paths.hpp"
 #include "src/clients/command/submit/travel_option.hpp"
 #include "src/clients/command/submit/written_passwords.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -190,7 +191,7 @@ Status Project::enforce_consent(Daemon& daemon, const Work& work, SubmitForm& fo
   form.unagreed_path = files.back().path;
   if (is_at_site && is_allowed_site(form, own)) return success();
   return refusal(tr("the job would send {}, to which you have not agreed; to see it all and agree, run: {}",
-                    staging::in_quotes(form.unagreed_path), prepare_command(work)));
+                    staging::in_quotes(form.unagreed_path), advised_command(work)));
 }
 
 std::string Project::own_folder(const Work& work) const {
@@ -274,6 +275,12 @@ std::string prepare_command(const Work& work, const std::string& option) {
   for (const auto& argument : work.arguments) words.append(" ").append(as_shell_word(argument));
   return "hansa prepare " + (option.empty() ? "" : option + " ") +
          (words.size() > bytes_max || !is_utf8(words) ? "SCRIPT" : words);
+}
+
+std::string advised_command(const Work& work, const std::string& option) {
+  if (!is_temporary_script(work.source)) return prepare_command(work, option);
+  return "hansa prepare " + (option.empty() ? "" : option + " ") + "SCRIPT  # " +
+         tr("a script of your own that uses the same programs and files");
 }
 
 }  // namespace hansa::client

@@ -60,6 +60,9 @@ std::string as_shell_word(const std::string& word);
 
 // The command to suggest to the user, such as "hansa prepare job.sh".
 std::string prepare_command(const Work& work, const std::string& option = {});
+// The same for a job that is being submitted. It names no temporary script, which is gone when the user reads the
+// advice.
+std::string advised_command(const Work& work, const std::string& option = {});
 // The options of hansa prepare that watch this job: "--run", and the typed options that change what the job does.
 std::string options_to_watch(const SubmitForm& form);
 

@@ -48,12 +48,13 @@ class NeedsOfSubmission {
   // A workflow step's script is a temporary file, so the advice is to watch the whole workflow instead.
   std::string command_to_watch() const {
     return needs_.is_workflow_step ? "hansa prepare --run --here -- WORKFLOW_COMMAND"
-                                   : prepare_command(parts_.work, options_to_watch(form_));
+                                   : advised_command(parts_.work, options_to_watch(form_));
   }
 
   std::string advice_to_prepare() const {
-    const auto command =
-        needs_.is_workflow_step && around_.is_prepared ? command_to_watch() : prepare_command(parts_.work);
+    const auto command = !needs_.is_workflow_step ? advised_command(parts_.work)
+                         : around_.is_prepared    ? command_to_watch()
+                                                  : "hansa prepare";
     return form_.is_remote
                ? tr("the job goes without files of this machine that it names; to send them next time, run: {}",
                     command)

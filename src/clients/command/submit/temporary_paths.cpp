@@ -31,4 +31,17 @@ bool names_temporary_folder(const std::string& name, const std::string& path) {
          is_among(path, " /tmp /var/tmp ") || std::filesystem::is_empty(path, error);
 }
 
+bool is_temporary_script(const std::string& file) {
+  const auto path = real_path(std::filesystem::path(real_path(".")) / file), folder = real_path(".");
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return path_exists(file);  // a pipe, such as /dev/fd/63
+  if (is_in_temporary_folder(path) && (!path_is_within(path, folder) || is_among(folder, " /tmp /var/tmp ")))
+    return true;
+  const auto way = std::filesystem::path(path).lexically_relative(folder);
+  return std::any_of(way.begin(), way.end(), [](const std::filesystem::path& part) {
+    const auto& name = part.native();
+    return name.starts_with("tmp") || name.starts_with(".tmp") || name.starts_with("Rtmp") || name.ends_with(".tmp");
+  });
+}
+
 }  // namespace hansa::client
