@@ -56,6 +56,7 @@ struct Finding {
   bool is_cache = false;      // the path is a cache folder that a library chooses
   bool is_watched = false;    // seen in a watched run; path and access describe the mount to propose
   bool is_too_large = false;  // the watched run wrote into this folder, which is too large to mount
+  bool is_scratch = false;    // the watched run kept only temporary files in this folder
 };
 
 struct JobNeeds {

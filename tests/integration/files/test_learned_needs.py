@@ -91,6 +91,23 @@ class LearnedNeeds(Leaving):
             self.put(script, f"#!/bin/sh\n{body}")
             self.assertRegex(self.why_it_stays(script), f"(?m)run: hansa prepare ?{advice}")
 
+    def test_a_scratch_folder_that_the_job_can_make_at_a_host_is_not_proposed(self):
+        session = self.temporary_folder()
+        self.me.shell("mkdir ~/scratch; echo private > ~/scratch/other")
+        self.script(f"set -e; for s in ~/scratch/$SLURM_JOB_ID $(echo {session[::-1]} | rev)/$$; do\n"
+                    "mkdir -p $s; echo $HANSA_SITE > $s/a; cat $s/a; rm -r $s; done")
+        self.assertIn("the job can leave", self.watch())
+        self.assertEqual(self.mounts(), [])
+        self.assertEqual(self.result(), "away\naway")
+
+    def test_any_other_scratch_folder_keeps_the_job_at_home_until_the_user_names_it(self):
+        self.me.shell("mkdir ../scratch ../queue; touch ../queue/old")
+        self.script("set -e; rm -f ../queue/old; t=$(mktemp -p ../scratch); echo $HANSA_SITE > $t; cat $t; rm $t")
+        self.assertIn("keeps only temporary files there", self.watch())
+        self.assertEqual(self.mounts(), ["~/queue:rw"])
+        self.assertIn("scratch", self.why_it_stays())
+        self.assertEqual(self.result("--mount ../scratch:rw job.sh"), "away")
+
 
 if __name__ == "__main__":
     unittest.main()

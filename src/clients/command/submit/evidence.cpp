@@ -29,6 +29,7 @@ RunEvidence run_of_record(const nlohmann::json& record) {
   run.ended_s = static_cast<std::int64_t>(std::clamp(number_of(record, "ended_s"), 0.0, 1e12));
   run.paths_in_variables = names_in_record(record, "paths_in_variables");
   run.missing_paths = names_in_record(record, "missing_paths");
+  run.scratch_folders = names_in_record(record, "scratch_folders");
   for (const auto& file : list_of(record, "binary_files"))
     run.binary_files.emplace(text_of(file, "path"), text_of(file, "stamp"));
   for (const auto& file : list_of(record, "system_files"))
@@ -37,7 +38,8 @@ RunEvidence run_of_record(const nlohmann::json& record) {
     run.findings.push_back({.path = text_of(use, "path"),
                             .access = flag_of(use, "is_written") ? PathAccess::written : PathAccess::read,
                             .is_watched = true,
-                            .is_too_large = flag_of(use, "is_too_large")});
+                            .is_too_large = flag_of(use, "is_too_large"),
+                            .is_scratch = flag_of(use, "is_scratch")});
   return run;
 }
 
@@ -47,7 +49,8 @@ nlohmann::json record_of_run(const RunEvidence& run) {
                         {"unused_programs", run.unused_programs},
                         {"ended_s", run.ended_s},
                         {"paths_in_variables", run.paths_in_variables},
-                        {"missing_paths", run.missing_paths}};
+                        {"missing_paths", run.missing_paths},
+                        {"scratch_folders", run.scratch_folders}};
   for (const auto& [whole, path] : run.system_files) record["system_files"].push_back({{"of", whole}, {"path", path}});
   for (const auto& [path, stamp] : run.binary_files)
     record["binary_files"].push_back({{"path", path}, {"stamp", stamp}});
@@ -55,7 +58,8 @@ nlohmann::json record_of_run(const RunEvidence& run) {
   for (const auto& use : run.findings)
     record["uses"].push_back({{"path", is_utf8(use.path) ? use.path : ""},
                               {"is_written", use.access == PathAccess::written},
-                              {"is_too_large", use.is_too_large}});
+                              {"is_too_large", use.is_too_large},
+                              {"is_scratch", use.is_scratch}});
   return record;
 }
 

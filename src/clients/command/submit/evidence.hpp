@@ -22,7 +22,8 @@ struct RunEvidence {
   std::set<std::string> unused_programs;  // programs that the scripts seemed to name, but a whole run never called
   std::int64_t ended_s = 0;               // seconds since 1970
   std::set<std::string> paths_in_variables;
-  std::set<std::string> missing_paths;  // paths outside the job's folder and mounts that the run did not find
+  std::set<std::string> missing_paths;    // paths outside the job's folder and mounts that the run did not find
+  std::set<std::string> scratch_folders;  // outside folders in which the run kept only temporary files
   // The stamp_of_file() of each binary file that the run used in its folder, by path. A result has an empty stamp.
   std::map<std::string, std::string> binary_files;
 };

@@ -109,6 +109,8 @@ Result<MountForm> mount_for(const Finding& finding) {
   if (finding.path.empty() || finding.kind == NeedKind::environment) return refusal(tr("no mount can give this"));
   if (auto allowed = check_mountable(finding.path); !allowed) return allowed.error();
   if (holds_password(finding.path)) return refusal(tr("it holds keys, which never travel"));
+  if (finding.is_scratch)
+    return refusal(tr("the job keeps only temporary files there: let it use $TMPDIR, or add --mount FOLDER:rw"));
   if (finding.is_too_large)
     return refusal(
         tr("that folder holds much more than the job uses: name it with --mount, or give the job a smaller one"));

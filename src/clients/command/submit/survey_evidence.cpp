@@ -95,6 +95,7 @@ bool is_overtaken(const Finding& named, const RunEvidence& run, const std::strin
   if (named.is_watched || named.path.empty() || named.kind == NeedKind::environment ||
       staging::holds_secrets(named.path))
     return false;
+  if (is_within_any(named.path, run.scratch_folders)) return true;
   // Dot files in the home folder that the job only writes need no mount, since a host gives it a temporary home.
   if (named.kind == NeedKind::home && !named.is_cache && named.path.starts_with(home + "/.")) return true;
   return std::ranges::any_of(run.findings, [&](const Finding& used) {

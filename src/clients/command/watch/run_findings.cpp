@@ -13,6 +13,7 @@
 #include "src/clients/command/submit/mount_groups.hpp"
 #include "src/clients/command/submit/mount_proposal.hpp"
 #include "src/clients/command/submit/written_passwords.hpp"
+#include "src/clients/command/watch/scratch_folders.hpp"
 #include "src/clients/command/watch/system_files.hpp"
 #include "src/files/inputs/submission_folder.hpp"
 #include "src/files/paths.hpp"
@@ -25,7 +26,8 @@ bool is_of_this_machine(const std::filesystem::path& path) {
   return path.native().find("/.cache/fontconfig") != std::string::npos ||
          path.native().find("/.config/pulse") != std::string::npos ||
          std::any_of(path.begin(), path.end(), [](const auto& part) {
-           return is_among(part.native(), " __pycache__ .Xauthority .ICEauthority .fontconfig .nv ");
+           return is_among(part.native(), " __pycache__ .Xauthority .ICEauthority .fontconfig .nv ") ||
+                  part.native().starts_with("hsperfdata_");
          });
 }
 
@@ -46,8 +48,8 @@ class RunJudge {
   RunJudge(const WatchedRun& run, const JobSurvey& survey) : run_(run), survey_(survey) {
     for (const auto& [path, use] : run.uses) {
       auto& all = uses_[path_to_mount(path)];
-      all = {all.is_read || use.is_read, all.is_listed || use.is_listed, all.is_run || use.is_run,
-             all.is_written || use.is_written, all.is_made || use.is_made};
+      all = {all.is_read || use.is_read,       all.is_listed || use.is_listed, all.is_run || use.is_run,
+             all.is_written || use.is_written, all.is_made || use.is_made,     all.may_be_new || use.may_be_new};
       if (use.is_run && !use.is_made) note_program(plain_path(path));
     }
   }
@@ -156,6 +158,19 @@ class RunJudge {
     return path_exists(path) ? path : "";
   }
 
+  // False if the folder is more than scratch space. Scratch space that a host would lack keeps the job at home.
+  bool set_aside_as_scratch(const std::string& place) {
+    auto& scratch = found_.evidence.scratch_folders;
+    if (is_within_any(place, scratch)) return true;
+    if (!is_scratch_folder(place, uses_)) return false;
+    scratch.insert(place);
+    if (!is_made_at_host(place, uses_, survey_))
+      add({.path = place, .access = PathAccess::written, .is_scratch = true});
+    for (auto* paths : {&written_, &inputs_.listed})
+      std::erase_if(*paths, [&](const std::string& path) { return path_is_within(path, place); });
+    return true;
+  }
+
   void propose_results() {
     constexpr std::uint64_t bytes_max = 1U << 30, files_max = 20'000;
     std::set<std::string> places;
@@ -166,6 +181,7 @@ class RunJudge {
     for (const auto& place : places) {
       if (place.empty() || is_within_any(place, results_) || code_.contains(place) || has_path_below(code_, place))
         continue;
+      if (set_aside_as_scratch(place)) continue;
       const bool is_too_large =
           !suggests_output(place.substr(place.rfind('/'))) && holds_more_than(place, bytes_max, files_max);
       add({.path = place, .access = PathAccess::written, .is_too_large = is_too_large});
@@ -215,6 +231,7 @@ class RunJudge {
   void keep_missing_paths() {
     constexpr std::size_t paths_max = 2'000;
     std::set<std::string> covered{folder_, home_ + "/.cache"};
+    covered.insert(found_.evidence.scratch_folders.begin(), found_.evidence.scratch_folders.end());
     for (const auto& finding : found_.evidence.findings) covered.insert(finding.path);
     for (const auto& named : run_.missing) {
       const auto path = plain_path(named);

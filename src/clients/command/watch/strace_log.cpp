@@ -21,6 +21,7 @@ struct TracedCall {
   std::string descriptor;          // the path of the last descriptor that no file name followed
   std::string flags;               // all other text between the brackets
   std::string result;              // the return value's digits; empty if the call failed with ENOENT
+  bool made_nothing = false;       // a mkdir() of a folder that exists
 
   bool has(const char* flag) const { return flags.find(flag) != std::string::npos; }
 };
@@ -48,7 +49,7 @@ std::string take_text_until(char end, std::string_view& rest) {
   return text;
 }
 
-// Returns nothing for a line that is no call, and for a call that failed with another error than ENOENT.
+// Returns nothing for a line that is no call, and for a failed call that says nothing about what the run needs.
 std::optional<TracedCall> parse_traced_call(std::string_view rest) {
   TracedCall call;
   call.name = take_text_until('(', rest);
@@ -68,7 +69,8 @@ std::optional<TracedCall> parse_traced_call(std::string_view rest) {
   }
   if (rest.empty()) return std::nullopt;
   if (rest.starts_with(" = -1 ENOENT")) return call;
-  call.result = rest.substr(3, rest.find_first_not_of("0123456789", 3) - 3);
+  call.made_nothing = call.name.starts_with("mkdir") && rest.starts_with(" = -1 EEXIST");
+  call.result = call.made_nothing ? "0" : rest.substr(3, rest.find_first_not_of("0123456789", 3) - 3);
   return call.result.empty() ? std::nullopt : std::optional(std::move(call));
 }
 
@@ -151,6 +153,7 @@ class StraceReader {
 
   void note(const TracedCall& call, const std::string& path, const std::string& last_path) {
     const auto& name = call.name;
+    if (call.made_nothing) return void(uses_[path].may_be_new = true);
     if (is_among(name, " open openat openat2 ")) note_open(call, uses_[path]);
     if (is_among(name, " execve execveat ")) uses_[path].is_run = true;
     if (is_among(name, " access faccessat faccessat2 stat lstat newfstatat statx link linkat "))
@@ -163,6 +166,7 @@ class StraceReader {
   static void note_open(const TracedCall& call, FileUse& use) {
     if (call.has("O_PATH") || call.has("O_TMPFILE")) return;
     use.is_made = use.is_made || call.has("O_TRUNC") || call.has("O_EXCL");
+    use.may_be_new = use.may_be_new || call.has("O_CREAT");
     use.is_written = use.is_written || !call.has("O_RDONLY");
     if (!use.is_made && !call.has("O_WRONLY")) (call.has("O_DIRECTORY") ? use.is_listed : use.is_read) = true;
   }

@@ -14,7 +14,8 @@ struct FileUse {
   bool is_listed = false;
   bool is_run = false;
   bool is_written = false;
-  bool is_made = false;  // created or truncated
+  bool is_made = false;     // created or truncated
+  bool may_be_new = false;  // the run would have created it, had it been missing
 };
 
 // By absolute path, as the run named it: with its links and "..".
