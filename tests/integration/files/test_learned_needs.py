@@ -108,6 +108,27 @@ class LearnedNeeds(Leaving):
         self.assertIn("scratch", self.why_it_stays())
         self.assertEqual(self.result("--mount ../scratch:rw job.sh"), "away")
 
+    def test_a_cache_that_goes_along_stays_writable_at_home(self):
+        for path in (".cache/models/a", ".cache/matplotlib/fonts.json", "tables/a"):
+            self.put(f"~/{path}", "7")
+        self.put("read.pl", 'for (qw(.cache/models/a .cache/matplotlib/fonts.json tables/a)) { open F, $ENV{"HO" . "ME"} . "/$_" }')
+        self.watch("-- perl read.pl")
+        self.assertEqual(self.mounts(), ["~/.cache/models", "~/tables"])
+        probe = "--wrap 'for f in ~/.cache/models ~/tables; do test -w $f; echo $?; done'"
+        self.assertEqual(self.result(probe), "1\n1")
+        self.home.hansa("resume")
+        for options, refusals in (("", "0\n1"), ("--mount ~/.cache/models", "1\n1")):
+            self.assertEqual(self.me.log(self.me.shell(f"sbatch --parsable --sites home {options} {probe}")), refusals)
+
+    def test_a_folder_of_settings_that_its_program_wants_writable_stays_so(self):
+        self.put("~/.config/plot/rc", "sharp")
+        self.put("plot.py", 'import os\nfolder = os.environ["HO" + "ME"] + "".join(["/.con", "fig/plot"])\n'
+                            'print(open(folder + "/rc").read() if os.access(folder, os.W_OK) else "default")')
+        self.script("python3 plot.py")
+        self.watch()
+        self.assertEqual(self.mounts(), ["~/.config/plot/rc"])
+        self.assertEqual(self.result(), "sharp")
+
 
 if __name__ == "__main__":
     unittest.main()

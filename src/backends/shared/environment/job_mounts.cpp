@@ -172,7 +172,7 @@ class MountChoice {
     }
     if (!has_own_files) return add_placed_mounts(command_);
     if (!can_mount()) return success();
-    for (const auto& each : binds_at_home(home, in_image)) bring(each);
+    for (const auto& each : binds_at_home(home, payload_, in_image)) bring(each);
     auto rest = command_;
     std::erase_if(rest.request.edit().home.edit().mounts, [](const Mount& mount) { return mount.dataset.empty(); });
     return add_placed_mounts(rest);

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
 
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/files/files.hpp"
 #include "src/files/mounts/mount_layout.hpp"
+#include "src/files/mounts/open_at_home.hpp"
 #include "src/files/paths.hpp"
 
 namespace hansa {
@@ -85,6 +87,16 @@ bool lies_in_shown_folder(const Mount& mount, const JobHome& home) {
          staging::source_shown_at(home, staging::parent_of(mount.path)).has_value();
 }
 
+bool is_open_at_home(const Mount& mount, const JobPayload& payload) {
+  const auto found = payload.environment.find(staging::open_at_home_variable);
+  if (!mount.is_own_path || found == payload.environment.end()) return false;
+  std::istringstream lines(found->second);
+  for (std::string path; std::getline(lines, path);) {
+    if (path_is_within(mount.source, path)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
@@ -131,11 +143,11 @@ Result<Bind> bind_for(const PlacedMount& placed, const StartRun& command, const 
   return Bind{kind, source, placed.path};
 }
 
-std::vector<Bind> binds_at_home(const JobHome& home, bool in_image) {
+std::vector<Bind> binds_at_home(const JobHome& home, const JobPayload& payload, bool in_image) {
   std::vector<Bind> binds;
   for (const auto& mount : home.mounts) {
     if (mount.source.empty()) continue;
-    const auto kind = mount.writable ? Bind::writable : Bind::read_only;
+    const auto kind = mount.writable || is_open_at_home(mount, payload) ? Bind::writable : Bind::read_only;
     if (mount.is_own_path && may_show_mount_at(mount.source, in_image))
       binds.push_back({kind, mount.source, mount.source});
     if (!mount.is_own_path || (in_image && mount.path != mount.source && !lies_in_shown_folder(mount, home)))

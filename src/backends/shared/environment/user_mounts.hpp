@@ -29,7 +29,7 @@ Result<std::vector<PlacedMount>> place_mounts(const StartRun& command,
 Result<Bind> bind_for(const PlacedMount& placed, const StartRun& command, const std::string& work_folder);
 
 // The mounts of a run that has its user's own files and rights. Data sets are left out.
-std::vector<Bind> binds_at_home(const JobHome& home, bool in_image);
+std::vector<Bind> binds_at_home(const JobHome& home, const JobPayload& payload, bool in_image);
 
 std::string users_home_of(const StartRun& command, const JobPayload& payload);
 

@@ -21,6 +21,7 @@
 #include "src/clients/command/http/patience.hpp"
 #include "src/clients/command/jobs/job_wait.hpp"
 #include "src/clients/command/submit/consent_check.hpp"
+#include "src/clients/command/submit/mount_at_home.hpp"
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/submit/service_text.hpp"
 #include "src/clients/command/submit/submit_folder.hpp"
@@ -290,6 +291,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   wait_for_files_of_submitit(work, evidence, form);
   auto job = job_json(work, form, *shape);
   project->pass_on(job);
+  open_at_home(caches_among(project->file().mounts), form, job);
   if (!bundle->manifest.empty()) {
     if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
     job["inputs"] = bundle->json();

@@ -49,7 +49,7 @@ void tell_what_is_unknown(const WatchedRun& run, const RunFindings& found) {
   for (const auto& path : found.refused_writes)
     print(
         tr("warning: the run changed {}, which holds settings, programs or a cache. A host could plant code there, so "
-           "its mount is read-only, and that change will then fail, also at home\n",
+           "its mount is read-only, and that change will then fail\n",
            staging::in_quotes(path)));
 }
 

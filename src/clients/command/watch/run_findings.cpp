@@ -4,6 +4,7 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <utility>
 
 #include "hansa/types/mount_path.hpp"
 #include "src/api/job_needs/elf_file.hpp"
@@ -21,14 +22,19 @@
 namespace hansa::client {
 namespace {
 
-// These files belong to the machine or the login session, and would only disturb a job at another site.
+// These files belong to the machine or the login session, or are caches that a program rebuilds by itself. They would
+// only disturb a job at another site.
 bool is_of_this_machine(const std::filesystem::path& path) {
-  return path.native().find("/.cache/fontconfig") != std::string::npos ||
-         path.native().find("/.config/pulse") != std::string::npos ||
-         std::any_of(path.begin(), path.end(), [](const auto& part) {
-           return is_among(part.native(), " __pycache__ .Xauthority .ICEauthority .fontconfig .nv ") ||
-                  part.native().starts_with("hsperfdata_");
-         });
+  std::string above;
+  return std::any_of(path.begin(), path.end(), [&](const std::filesystem::path& part) {
+    const auto& name = part.native();
+    const auto both = std::exchange(above, name) + "/" + name;
+    return is_among(name, " __pycache__ .Xauthority .ICEauthority .ccache .fontconfig .nv ") ||
+           name.starts_with("hsperfdata_") ||
+           is_among(both,
+                    " .cache/ccache .cache/fontconfig .cache/matplotlib .cache/mesa_shader_cache .config/pulse"
+                    " .cupy/kernel_cache .triton/cache ");
+  });
 }
 
 bool is_code_file(const std::string& path, const FileUse& use) {
@@ -50,6 +56,7 @@ class RunJudge {
       auto& all = uses_[path_to_mount(path)];
       all = {all.is_read || use.is_read,       all.is_listed || use.is_listed, all.is_run || use.is_run,
              all.is_written || use.is_written, all.is_made || use.is_made,     all.may_be_new || use.may_be_new};
+      if (use.is_tested_for_writing) tested_for_writing_.insert(path_to_mount(path));
       if (use.is_run && !use.is_made) note_program(plain_path(path));
     }
   }
@@ -191,9 +198,12 @@ class RunJudge {
                   [&](const auto& path) { return is_within_any(path, results_) || place_of_result(path).empty(); });
   }
 
-  // Whether the run wrote into this dot folder of ~. A read-only mount of it would make those writes fail at a host.
+  // Whether the run wrote into this dot folder of ~, or asked whether it could. In a read-only mount, those writes
+  // would fail, and matplotlib would ignore its settings and rebuild its cache.
   bool is_rewritten_setting(const std::string& folder) const {
-    return folder.starts_with(home_ + "/.") && has_path_below(written_, folder);
+    return folder.starts_with(home_ + "/.") &&
+           (has_path_below(written_, folder) || tested_for_writing_.contains(folder) ||
+            has_path_below(tested_for_writing_, folder));
   }
 
   void propose_inputs() {
@@ -273,7 +283,7 @@ class RunJudge {
   const std::string folder_ = survey_.around.folder, home_ = plain_path(survey_.around.home);
   FileUses uses_;  // by the paths that mounts would have
   UsedPaths inputs_;
-  std::set<std::string> written_, code_, results_, of_system_;
+  std::set<std::string> written_, tested_for_writing_, code_, results_, of_system_;
   RunFindings found_;
 };
 

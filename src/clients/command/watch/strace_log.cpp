@@ -157,7 +157,7 @@ class StraceReader {
     if (is_among(name, " open openat openat2 ")) note_open(call, uses_[path]);
     if (is_among(name, " execve execveat ")) uses_[path].is_run = true;
     if (is_among(name, " access faccessat faccessat2 stat lstat newfstatat statx link linkat "))
-      uses_.try_emplace(path);
+      uses_[path].is_tested_for_writing |= call.has("W_OK");
     if (is_among(name, " rename renameat renameat2 unlink unlinkat rmdir truncate ")) uses_[path].is_written = true;
     if (is_among(name, " creat mkdir mkdirat rename renameat renameat2 link linkat symlink symlinkat "))
       uses_[last_path].is_written = uses_[last_path].is_made = true;

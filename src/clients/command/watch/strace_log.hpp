@@ -16,6 +16,7 @@ struct FileUse {
   bool is_written = false;
   bool is_made = false;     // created or truncated
   bool may_be_new = false;  // the run would have created it, had it been missing
+  bool is_tested_for_writing = false;
 };
 
 // By absolute path, as the run named it: with its links and "..".
