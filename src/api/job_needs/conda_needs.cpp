@@ -171,6 +171,8 @@ std::string conda_root(const TextScope& scope, const NeedCollector& found) {
 
 void read_environment_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found) {
   const auto name = words[0].substr(words[0].rfind('/') + 1);
+  if (name == "pyenv" && words.size() > 2 && is_among(words[1], " shell activate "))
+    scope.variables["PYENV_VERSION"] = words[2];
   if (words.size() < 2 || !is_among(name, " conda mamba micromamba source . spack workon ")) return;
   const std::vector arguments(words.begin() + 1, words.end());
   auto line = name;

@@ -11,6 +11,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/api/job_needs/elf_file.hpp"
 #include "src/api/job_needs/job_needs.hpp"
+#include "src/api/job_needs/pyenv.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/files/files.hpp"
@@ -161,7 +162,8 @@ std::string installation_of(const std::string& path) {
     if (!is_among(part.substr(part.rfind('/') + 1), " bin sbin lib lib64 libexec include ")) continue;
     const auto above = staging::parent_of(part);
     const bool is_too_wide = staging::parent_of(above).size() < 2 || above.ends_with("/.local") ||
-                             path_exists(above + "/.bashrc") || path_exists(above + "/.ssh") ||
+                             holds_all_pythons(above) || path_exists(above + "/.bashrc") ||
+                             path_exists(above + "/.ssh") ||
                              !staging::why_folder_is_not_sent(above, from_environment("HOME")).empty();
     return is_too_wide ? part : above;
   }

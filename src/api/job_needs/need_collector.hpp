@@ -113,6 +113,8 @@ void note_apptainer(const std::string& line, NeedCollector& found);
 // If the command activates an environment, as `conda activate` does, sets the variables in `scope` to match.
 void read_environment_command(const std::vector<std::string>& words, TextScope& scope, NeedCollector& found);
 std::string conda_root(const TextScope& scope, const NeedCollector& found);  // empty: unknown
+// If `marked` is pyenv or one of its shims, notes what that needs. Returns the program that runs in the end.
+std::string follow_pyenv(const std::string& marked, const TextScope& scope, NeedCollector& found);
 // Reads ~/.bashrc or another startup file of a shell. Returns false if `word` names any other file.
 bool read_startup_file(const std::string& word, TextScope& scope, NeedCollector& found);
 void read_login_files(TextScope& scope, NeedCollector& found);

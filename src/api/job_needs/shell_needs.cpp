@@ -246,7 +246,7 @@ class CommandReader {
     if (is_among(word, shell_builtins) || is_hansas_own(word)) return {};
     const bool is_path = word.find('/') != word.npos;
     if (!is_path) read_code(scope_.variable("BASH_FUNC_" + word + "%%"), word);
-    const auto path = is_path ? word : in_search_path(word);
+    const auto path = follow_pyenv(is_path ? word : in_search_path(word), scope_, found_);
     if (!is_among(word, " apptainer singularity ")) note_program(path, scope_, found_);
     auto file = is_path ? note_script(word) : found_.note_software(path, word, scope_);
     note_call(path, file, scope_, found_);

@@ -2,6 +2,7 @@
 import shutil
 import tomllib
 import unittest
+from pathlib import Path
 
 import support  # noqa: F401
 from leaving import Leaving
@@ -128,6 +129,31 @@ class LearnedNeeds(Leaving):
         self.watch()
         self.assertEqual(self.mounts(), ["~/.config/plot/rc"])
         self.assertEqual(self.result(), "sharp")
+
+    def install_pyenv(self, *versions):
+        pyenv = shutil.which("pyenv") or self.skipTest("this machine has no pyenv")
+        root = self.me.home / ".pyenv"
+        for part in ("libexec", "pyenv.d"):
+            shutil.copytree(Path(pyenv).resolve().parents[1] / part, root / part, symlinks=True)
+        shutil.chown(root, self.me.account.pw_uid)
+        self.me.environment["PATH"] = f"{root}/shims:{root}/bin:" + self.me.environment["PATH"]
+        self.me.shell(f"cd {root}; mkdir bin; ln -s ../libexec/pyenv bin; for v in {' '.join(versions)}; do "
+                      "mkdir -p versions/$v/bin; cp /usr/bin/python3 versions/$v/bin; done; pyenv rehash")
+        self.put("which.py", "import os, sys\nversions, own = sys.executable.split('versions')\n"
+                             "print(own.split('/')[1], len(os.listdir(versions + 'versions')), os.getenv('HANSA_SITE'))")
+
+    def test_under_pyenv_only_the_chosen_python_goes_along(self):
+        self.install_pyenv("3.9.2", "3.9.10", "3.12.1")
+        self.script("python3 which.py")
+        for choice, version in (("pyenv global 3.12.1", "3.12.1"), ("echo 3.9 > ~/.python-version", "3.9.10"),
+                                ("pyenv local 3.9.2", "3.9.2")):
+            self.me.shell(choice)
+            self.assertEqual(self.result(), f"{version} 1 away")
+        self.me.environment["PATH"] = self.me.environment["PATH"].split(":", 1)[1]
+        self.script('set -e; eval "$(pyenv init - bash)"; python3 which.py; pyenv shell 3.12.1; python3 which.py')
+        self.assertIn("the job can leave", self.watch())
+        self.assertEqual(self.mounts(), [])
+        self.assertEqual(self.result(), "3.9.2 2 away\n3.12.1 2 away")
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@
 #include "hansa/types/translation.hpp"
 #include "hansa/types/utf8.hpp"
 #include "src/api/job_needs/module_tree.hpp"
+#include "src/api/job_needs/pyenv.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/clients/command/submit/written_passwords.hpp"
@@ -89,7 +90,7 @@ bool is_setting_or_library(const std::string& path, const std::string& job_folde
 
 bool may_stand_for_its_files(const std::string& folder, const std::string& job_folder) {
   const auto in_home = std::filesystem::path(folder).lexically_relative(from_environment("HOME"));
-  return !path_is_within(job_folder, folder) && check_mountable(folder).ok() &&
+  return !path_is_within(job_folder, folder) && check_mountable(folder).ok() && !holds_all_pythons(folder) &&
          !is_among(in_home.native(), " .cache .config .local .local/share .local/state ");
 }
 

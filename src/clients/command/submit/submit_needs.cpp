@@ -79,10 +79,13 @@ class NeedsOfSubmission {
            (modules && std::ranges::all_of(modules->paths, may_go) && !is_announced_elsewhere(needs_.modules, sites));
   }
 
-  // Prefers an environment other than Conda's base, which is sent only to activate the other one.
+  // Prefers an environment other than Conda's base or pyenv's scripts, which are sent only to start the other one.
   std::string main_environment() const {
     for (const auto& folder : survey_.environments) {
       if (path_exists(folder + "/conda-meta") && !path_exists(folder + "/bin/conda")) return folder;
+    }
+    for (const auto& part : survey_.environment.parts) {
+      if (path_exists(part.folder + "/bin/python")) return part.folder;
     }
     return survey_.environment.parts.front().folder;
   }

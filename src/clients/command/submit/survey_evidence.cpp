@@ -205,7 +205,7 @@ std::set<std::string> paths_in_variables(const Surroundings& around) {
     if (name.starts_with('_') ||
         is_among(name.substr(0, name.find('_')),
                  " CONDA GIT HANSA HOME INFOPATH KRB5CCNAME LMOD MAIL MAMBA MANPATH MODULEPATH MODULES OLDPWD PATH PWD"
-                 " SHELL SLURM SSH TMPDIR VIRTUAL VSCODE XAUTHORITY "))
+                 " PYENV SHELL SLURM SSH TMPDIR VIRTUAL VSCODE XAUTHORITY "))
       continue;
     for (const auto& path : split_at_any(value, ":")) {
       if (!path.starts_with('/') || is_on_every_machine(path) || path_is_within(plain_path(path), around.folder))

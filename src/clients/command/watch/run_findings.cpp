@@ -10,6 +10,7 @@
 #include "src/api/job_needs/elf_file.hpp"
 #include "src/api/job_needs/installed_programs.hpp"
 #include "src/api/job_needs/module_tree.hpp"
+#include "src/api/job_needs/pyenv.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/clients/command/submit/mount_groups.hpp"
 #include "src/clients/command/submit/mount_proposal.hpp"
@@ -115,6 +116,13 @@ class RunJudge {
            !is_hansas_own(path.substr(path.rfind('/') + 1));
   }
 
+  // Shells and pyenv list the folders of PATH to find commands. The commands that they then run count by themselves.
+  bool is_in_search_path(const std::string& folder) const {
+    const auto list = survey_.around.variables.find("PATH");
+    return list != survey_.around.variables.end() &&
+           std::ranges::count(split_at_any(list->second, ":"), folder, plain_path) > 0;
+  }
+
   void sort(const std::string& path, const FileUse& use) {
     std::error_code error;
     const bool is_file = std::filesystem::is_regular_file(path, error);
@@ -126,12 +134,15 @@ class RunJudge {
     if (use.is_listed && path != folder_ && (path == home_ || path_is_within(folder_, path)))
       found_.unsent_listings.insert(path);
     if (comes_anyway(path) || path_is_within(folder_, path) || survey_.around.sends_any_of(path)) return;
+    // pyenv looks through all of its Pythons and plugins, which is no use of them.
+    if (!use.is_read && !use.is_run && !pyenv_root_of(path).empty()) return;
     const bool is_outside = !path_is_within(path, folder_);
     if (use.is_written && is_outside) written_.insert(path);
     if (use_of(staging::parent_of(path)).is_made ||
         (use.is_written && (!is_outside || path_is_within(path, home_ + "/.cache"))))
       return;
-    if (use.is_listed && is_outside && path_exists(path) && may_stand_for_its_files(path, folder_))
+    if (use.is_listed && is_outside && path_exists(path) && may_stand_for_its_files(path, folder_) &&
+        !is_in_search_path(path))
       inputs_.listed.insert(path);
     if (is_file && is_code_file(path, use)) code_.insert(path);
     if (is_file && (use.is_read || (use.is_run && !use.is_made) || counts_by_presence(path, use))) add_input(path, use);
