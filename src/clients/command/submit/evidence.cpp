@@ -29,6 +29,10 @@ RunEvidence run_of_record(const nlohmann::json& record) {
   run.ended_s = static_cast<std::int64_t>(std::clamp(number_of(record, "ended_s"), 0.0, 1e12));
   run.paths_in_variables = names_in_record(record, "paths_in_variables");
   run.missing_paths = names_in_record(record, "missing_paths");
+  run.folder = text_of(record, "folder");
+  run.program_files = names_in_record(record, "program_files");
+  run.named_paths = names_in_record(record, "named_paths");
+  run.shared_files = names_in_record(record, "shared_files");
   run.scratch_folders = names_in_record(record, "scratch_folders");
   for (const auto& file : list_of(record, "binary_files"))
     run.binary_files.emplace(text_of(file, "path"), text_of(file, "stamp"));
@@ -50,7 +54,11 @@ nlohmann::json record_of_run(const RunEvidence& run) {
                         {"ended_s", run.ended_s},
                         {"paths_in_variables", run.paths_in_variables},
                         {"missing_paths", run.missing_paths},
-                        {"scratch_folders", run.scratch_folders}};
+                        {"scratch_folders", run.scratch_folders},
+                        {"folder", run.folder},
+                        {"program_files", run.program_files},
+                        {"named_paths", run.named_paths},
+                        {"shared_files", run.shared_files}};
   for (const auto& [whole, path] : run.system_files) record["system_files"].push_back({{"of", whole}, {"path", path}});
   for (const auto& [path, stamp] : run.binary_files)
     record["binary_files"].push_back({{"path", path}, {"stamp", stamp}});
@@ -67,10 +75,17 @@ nlohmann::json record_of_run(const RunEvidence& run) {
 
 Evidence Evidence::of(const Project& project) {
   const auto text = staging::read_file(project.evidence_path(), evidence_bytes_max);
-  if (!text) return {};
-  const auto record = nlohmann::json::parse(text_of_file(*text), nullptr, false);
+  auto evidence = text ? of_text(*text) : Evidence();
+  evidence.path = project.evidence_path();
+  return evidence;
+}
+
+Evidence Evidence::of_text(const std::string& text) {
+  const auto record = nlohmann::json::parse(text_of_file(text), nullptr, false);
   const auto of_programs = object_of(record, "programs"), of_scripts = object_of(record, "scripts");
   Evidence evidence;
+  evidence.project_folder = text_of(record, "project");
+  evidence.stands_alone = flag_of(record, "stands_alone");
   evidence.is_prepared = flag_of(record, "is_prepared");
   for (const auto& each : of_programs.items()) evidence.programs[each.key()] = run_of_record(each.value());
   for (const auto& each : of_scripts.items()) evidence.scripts[each.key()] = run_of_record(each.value());
@@ -80,11 +95,19 @@ Evidence Evidence::of(const Project& project) {
 }
 
 Status Evidence::record(const Project& project) const {
-  nlohmann::json whole{{"project", project.file().folder}, {"is_prepared", is_prepared}};
+  nlohmann::json whole{
+      {"project", project.file().folder}, {"is_prepared", is_prepared}, {"stands_alone", stands_alone}};
   for (const auto& [name, run] : programs) whole["programs"][name] = record_of_run(run);
   for (const auto& [key, run] : scripts) whole["scripts"][key] = record_of_run(run);
   for (const auto& [hash, run] : jobs) whole["jobs"][hash] = record_of_run(run);
   return write_record(project.evidence_path(), whole.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
+}
+
+const RunEvidence* Evidence::run_of(const Work& work) const {
+  if (scripts.empty() && jobs.empty()) return nullptr;
+  if (const auto job = jobs.find(job_hash(work)); job != jobs.end()) return &job->second;
+  const auto script = scripts.find(script_key(work));
+  return script == scripts.end() ? nullptr : &script->second;
 }
 
 std::string stamp_of_file(const std::string& path) {

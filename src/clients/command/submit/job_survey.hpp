@@ -29,6 +29,8 @@ Result<JobSurvey> survey_job(Context& context, const SubmitParts& parts, nlohman
 
 // The step of survey_job() that applies what watched runs have shown (survey_evidence.cpp).
 void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey);
+// Adds to a project's evidence what it lacks for this job, from the runs that the user has watched in other projects.
+Evidence with_runs_of_other_projects(Evidence evidence, const Work& work, const JobSurvey& survey);
 // The outside paths that the job's variables name, except temporary folders and those of the login session and Python.
 std::set<std::string> paths_in_variables(const Surroundings& around);
 // Names the unknown programs, in words that complete a sentence beginning with "the job".

@@ -220,7 +220,6 @@ Status write_record(const std::string& path, const std::string& text) {
 
 void Project::forget_consent() const {
   ::unlink(record_path().c_str());
-  ::unlink(evidence_path().c_str());
 }
 
 // XDG_CONFIG_HOME is ignored if it lies inside the project, which could otherwise bring its own record of consent.

@@ -42,7 +42,6 @@ class Project {
   // The files of settings that have gained a password or key since the user agreed. That ends the consent for them.
   std::set<std::string> settings_with_new_keys() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
-  // Also deletes the evidence from watched runs.
   void forget_consent() const;
   std::string evidence_path() const { return record_path() + ".evidence"; }
 

@@ -109,14 +109,6 @@ void drop_overtaken_findings(const RunEvidence& run, JobSurvey& survey) {
                 [&](const Finding& named) { return is_overtaken(named, run, survey.around.home); });
 }
 
-// The watched run of this script with these arguments, or else the latest run of the same file. Null if there is none.
-const RunEvidence* own_run_in(const Evidence& evidence, const Work& work) {
-  if (evidence.scripts.empty() && evidence.jobs.empty()) return nullptr;
-  if (const auto job = evidence.jobs.find(job_hash(work)); job != evidence.jobs.end()) return &job->second;
-  const auto script = evidence.scripts.find(script_key(work));
-  return script == evidence.scripts.end() ? nullptr : &script->second;
-}
-
 void add_own_run(const RunEvidence& run, const Work& work, JobSurvey& survey) {
   add_watched_run(run, survey);
   survey.was_watched = run.job_hash == job_hash(work);
@@ -172,11 +164,12 @@ std::string calls_programs(const std::set<std::string>& names) {
 
 }  // namespace
 
-void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey) {
+void add_evidence(const Evidence& of_project, const Work& work, JobSurvey& survey) {
   for (const auto& possible : survey.needs.possible_programs) {
     if (survey.needs.programs.insert(possible).second) survey.needs.optional_programs.insert(possible.first);
   }
   drop_programs_of_modules(survey);
+  const auto evidence = with_runs_of_other_projects(of_project, work, survey);
   for (const auto& [name, path] : survey.needs.programs) {
     if (must_be_at_host(path) && !survey.needs.optional_programs.contains(name)) survey.host_programs.insert(name);
     if (!add_evidence_of(name, evidence, survey) && needs_evidence(path)) survey.unknown_programs.insert(name);
@@ -190,7 +183,7 @@ void add_evidence(const Evidence& evidence, const Work& work, JobSurvey& survey)
     add_watched_run(run, survey);
     drop_overtaken_findings(run, survey);
   }
-  const auto* own = own_run_in(evidence, work);
+  const auto* own = evidence.run_of(work);
   if (own != nullptr) add_own_run(*own, work, survey);
   for (const auto& [name, path] : survey.needs.programs) {
     const auto known = evidence.programs.find(name);

@@ -162,6 +162,16 @@ void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, co
   }
 }
 
+Outcome forget_project(const Project& project) {
+  project.forget_consent();
+  ::unlink(project.evidence_path().c_str());
+  print(tr("your consent for {} is withdrawn\n", staging::shown_path(project.file().folder)));
+  Evidence none;
+  none.stands_alone = true;
+  if (const auto recorded = none.record(project); !recorded) remark(recorded.error().text);
+  return 0;
+}
+
 }  // namespace
 
 Outcome run_prepare(Context& context, const Args& args) {
@@ -170,10 +180,7 @@ Outcome run_prepare(Context& context, const Args& args) {
   if (!options) return options.error();
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
-  if (words == std::vector<std::string>{"--forget"}) {
-    project->forget_consent();
-    return print(tr("your consent for {} is withdrawn\n", staging::shown_path(project->file().folder))), 0;
-  }
+  if (words == std::vector<std::string>{"--forget"}) return forget_project(*project);
   const auto work = work_to_prepare(words);
   if (!work) return work.error();
   auto form = gather_form(*work, [&](SubmitForm& into) {

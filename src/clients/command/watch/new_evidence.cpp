@@ -91,11 +91,18 @@ Status vouch_for_programs(const JobToPrepare& job) {
   if (!survey) return survey.error();
   survey->unknown_programs.merge(survey->unwatched_programs);
   auto evidence = Evidence::of(job.project);
-  evidence.scripts.erase(script_key(job.work));
+  evidence.scripts[script_key(job.work)] = {};
   evidence.jobs.erase(job_hash(job.work));
   for (const auto& name : survey->unknown_programs) {
-    evidence.programs[name] = {};
-    print(tr("you have vouched for {} in this project\n", staging::shown_path(name)));
+    auto& vouch = evidence.programs[name] = {};
+    const auto installed = survey->needs.programs.find(name);
+    // Other projects lack this one's mounts, on which the user may rely.
+    if (job.form.mounts.empty() && installed != survey->needs.programs.end()) {
+      vouch.folder = survey->around.folder;
+      vouch.program_files = {real_path(installed->second)};
+    }
+    print(vouch.folder.empty() ? tr("you have vouched for {} in this project\n", staging::shown_path(name))
+                               : tr("you have vouched for {} in all your projects\n", staging::shown_path(name)));
   }
   for (const auto& [name, path] : survey->needs.programs) {
     if (evidence.programs.contains(name)) evidence.programs[name].binary_files.clear();

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <utility>
 
+#include "hansa/types/job_home.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "src/api/job_needs/elf_file.hpp"
 #include "src/api/job_needs/installed_programs.hpp"
@@ -55,8 +56,9 @@ class RunJudge {
   RunJudge(const WatchedRun& run, const JobSurvey& survey) : run_(run), survey_(survey) {
     for (const auto& [path, use] : run.uses) {
       auto& all = uses_[path_to_mount(path)];
-      all = {all.is_read || use.is_read,       all.is_listed || use.is_listed, all.is_run || use.is_run,
-             all.is_written || use.is_written, all.is_made || use.is_made,     all.may_be_new || use.may_be_new};
+      for (const auto flag : {&FileUse::is_read, &FileUse::is_listed, &FileUse::is_run, &FileUse::is_written,
+                              &FileUse::is_made, &FileUse::may_be_new, &FileUse::is_from_afar})
+        all.*flag = all.*flag || use.*flag;
       if (use.is_tested_for_writing) tested_for_writing_.insert(path_to_mount(path));
       if (use.is_run && !use.is_made) note_program(plain_path(path));
     }
@@ -69,6 +71,9 @@ class RunJudge {
     keep_missing_paths();
     keep_unused_programs();
     find_rename_between_mounts();
+    for (const auto& named : survey_.needs.findings) found_.evidence.named_paths.insert(named.path);
+    for (const auto& named : survey_.mounted) found_.evidence.named_paths.insert(named.path);
+    found_.evidence.folder = folder_;
     found_.evidence.ended_s = std::time(nullptr);
     found_.evidence.paths_in_variables = paths_in_variables(survey_.around);
     found_.evidence.system_files = name_system_files(of_system_);
@@ -92,7 +97,10 @@ class RunJudge {
 
   void note_program(const std::string& path) {
     const auto name = path.substr(path.rfind('/') + 1);
-    if (needs_evidence(path)) found_.programs.insert(name);
+    if (needs_evidence(path)) {
+      found_.programs.insert(name);
+      found_.evidence.program_files.insert(real_path(path));
+    }
     if (must_be_at_host(path) && !survey_.host_programs.contains(name)) found_.evidence.further_programs.insert(name);
   }
 
@@ -130,7 +138,10 @@ class RunJudge {
       if (is_file && use.is_read) of_system_.insert(path);
       return;
     }
-    if (is_file && path_is_within(path, folder_)) keep_if_binary(path, use);
+    if (is_file && path_is_within(path, folder_)) {
+      keep_if_binary(path, use);
+      keep_if_shared(path, use);
+    }
     if (use.is_listed && path != folder_ && (path == home_ || path_is_within(folder_, path)))
       found_.unsent_listings.insert(path);
     if (comes_anyway(path) || path_is_within(folder_, path) || survey_.around.sends_any_of(path)) return;
@@ -153,6 +164,13 @@ class RunJudge {
     auto& files = found_.evidence.binary_files;
     if (files.size() >= files_max || !(use.is_read || use.is_written) || comes_anyway(path)) return;
     if (is_binary_file(path) && !read_elf(path)) files[path] = use.is_written ? "" : stamp_of_file(path);
+  }
+
+  void keep_if_shared(const std::string& path, const FileUse& use) {
+    constexpr std::size_t files_max = 2 * mounts_per_job_max;  // so many keep a job at home
+    auto& files = found_.evidence.shared_files;
+    if (use.is_read && use.is_from_afar && !use.is_made && files.size() < files_max && !comes_anyway(path))
+      files.insert(path);
   }
 
   // For a program, proposes its whole installation, since a later run may load any part of it.

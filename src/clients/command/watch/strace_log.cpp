@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "hansa/types/mount_path.hpp"
 #include "src/api/job_needs/installed_programs.hpp"
 #include "src/api/job_needs/job_needs.hpp"
 #include "src/api/job_options/shell_words.hpp"
@@ -148,7 +149,10 @@ class StraceReader {
     if (call.name.starts_with("execve")) process.program = path.substr(path.rfind('/') + 1);
     if (call.name.starts_with("rename") && process.program != "mv")
       trace_.renames.emplace(path, absolute(call.paths.back()));
-    if (!is_hansas_own(process.program)) note(call, path, absolute(call.paths.back()));
+    if (is_hansas_own(process.program)) return;
+    note(call, path, absolute(call.paths.back()));
+    if (call.name.starts_with("open") && (!path_is_within(path, *process.folder) || path.find("/../") != path.npos))
+      uses_[path].is_from_afar = true;
   }
 
   void note(const TracedCall& call, const std::string& path, const std::string& last_path) {

@@ -17,6 +17,7 @@ struct FileUse {
   bool is_made = false;     // created or truncated
   bool may_be_new = false;  // the run would have created it, had it been missing
   bool is_tested_for_writing = false;
+  bool is_from_afar = false;  // opened by a process whose current folder does not hold it
 };
 
 // By absolute path, as the run named it: with its links and "..".

@@ -1,0 +1,72 @@
+"""A folder for each calculation needs nothing new. Perl stands for a program that Hansa can't read."""
+import unittest
+
+import support  # noqa: F401
+from leaving import Leaving
+from person import needs_root
+
+# Prints the files that its input names backwards, so that only a watched run finds them.
+SOLVER = """for (split ' ', `cat input`) { print open(F, scalar reverse $_) ? <F> : "default\\n" }
+print $ENV{HANSA_SITE};"""
+
+
+@needs_root
+class CalculationFolders(Leaving):
+    def calculation(self, folder, *paths):
+        self.me.shell(f"mkdir -p ~/{folder}")
+        self.me.folder = self.me.home / folder
+        self.put("solve.pl", SOLVER)
+        self.put("input", " ".join(path[::-1] for path in paths))
+        self.script(f"#SBATCH -J {self.me.folder.name}\nperl solve.pl")
+
+    def watch(self, options="--yes"):
+        return self.me.shell(f"hansa prepare --run --here {options} job.sh")
+
+    def test_a_watched_program_leaves_from_any_folder_but_another_of_its_name_does_not(self):
+        self.calculation("scan/a1")
+        self.watch()
+        for folder in ("scan/a2", "other"):
+            self.calculation(folder)
+            self.assertEqual(self.result(), "away")
+        self.me.shell("mkdir -p ~/new/bin; cp /usr/bin/perl ~/new/bin")
+        self.assertIn("calls perl", self.why_it_stays("--mount ~/new --wrap '~/new/bin/perl solve.pl'"))
+        self.me.shell("hansa prepare --forget")
+        self.assertIn("calls perl", self.why_it_stays())
+
+    def test_the_nearest_run_counts_and_is_no_consent(self):
+        self.put("~/scan/tables/a", "7")
+        self.calculation("scan/a1", "../tables/a")
+        self.watch("")
+        self.calculation("other")
+        self.watch()
+        self.calculation("scan/a2", "../tables/a")
+        self.assertIn("was seen to read", self.why_it_stays())
+
+    def test_a_run_does_not_count_where_its_relative_paths_lead_to_other_files(self):
+        self.put("~/one/tables/a", "1")
+        self.put("~/two/tables/a", "2")
+        self.calculation("one/a1", "../tables/a")
+        self.watch()
+        self.calculation("two/a1", "../tables/a")
+        self.assertIn("two/tables' is new since the watched run", self.why_it_stays("--mount ~/one/tables job.sh"))
+
+    def test_a_run_in_the_folder_above_shows_the_files_that_the_calculations_share(self):
+        self.put("~/scan/tables/a", "7")
+        self.calculation("scan/a1", "../tables/a")
+        self.me.shell("cd ..; hansa prepare --run --here --yes --wrap 'cd a1; ./job.sh'")
+        self.calculation("scan/a2", "../tables/a")
+        self.assertRegex(self.why_it_stays(), "was seen to read '[^']*/tables/a'")
+
+    def test_a_vouch_holds_in_other_folders_unless_it_relies_on_mounts(self):
+        self.put("~/tables/a", "7")
+        self.calculation("scan/a1")
+        self.me.shell("hansa prepare --vouch --yes --mount ~/tables job.sh")
+        self.calculation("scan/a2")
+        self.assertIn("calls perl", self.why_it_stays())
+        self.me.shell("hansa prepare --vouch job.sh")
+        self.calculation("scan/a3")
+        self.assertEqual(self.result(), "away")
+
+
+if __name__ == "__main__":
+    unittest.main()
