@@ -47,6 +47,15 @@ class Programs(Leaving):
             "~/mine/R/a.R": "twice <- function(x) 2 * x",
             "fit.R": "print(mine::twice(coef(lm(weight ~ group, PlantGrowth))))"}, "mkdir -p ~/R/library; R CMD INSTALL ~/mine")
 
+    def test_a_script_that_r_writes_and_submits_in_the_next_folder_needs_nothing_new(self):
+        self.put("~/.Rprofile", "options(digits = 3)")
+        self.put("fit.R", '#!/usr/bin/Rscript\ncat(format(pi), Sys.getenv("HANSA_SITE"))')
+        self.me.shell("hansa prepare --run --here --yes fit.R; mkdir ../next")
+        self.me.folder = self.me.home / "next"
+        self.put("go.R", 'job <- tempfile(); file.copy("../project/fit.R", job); system(paste("sbatch -W -o log", job))')
+        self.me.shell("Rscript go.R")
+        self.assertEqual(self.me.read("log"), "3.14 away")
+
     def test_povray_has_the_library_path_of_its_settings(self):
         self.compare("povray +Ia.pov +Of.bmp +FB -D +W16 +H16 +WT1; cp f.bmp result", {
             "~/parts/ball.inc": "sphere{0,1 pigment{rgb x} finish{ambient 1}}", "a.pov": 'camera{location -4*z}\n#include "ball.inc"',

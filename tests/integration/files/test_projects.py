@@ -54,7 +54,7 @@ class Projects(Leaving):
         self.assertEqual(self.result("--mount ~/data --mount ~/b job.sh"), "1\n2")
         self.follow_advice()
         self.assertEqual(self.result(), "1\n2")
-        self.assertIn("consent", self.me.run("cp -a . ../clone; cd ../clone; sbatch --sites away job.sh").stderr)
+        self.assertIn("consent", self.me.run("cp -a . ../clone; cd ../clone; sed -i s,b/in,b, job.sh; sbatch --sites away job.sh").stderr)
         for change in ("sed -i s/data/data:rw/ hansa.toml", "ln -sfn b ~/data", "hansa prepare --forget"):
             self.me.shell(change)
             self.follow_advice()

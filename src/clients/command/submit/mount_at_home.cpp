@@ -33,12 +33,11 @@ bool is_cache_path(const std::string& path) {
 
 }  // namespace
 
-std::vector<MountForm> caches_among(std::vector<MountForm> mounts) {
+void open_at_home(std::vector<MountForm> of_project, const std::vector<MountForm>& added, const SubmitForm& form,
+                  nlohmann::ordered_json& job) {
+  auto mounts = std::move(of_project);
   std::erase_if(mounts, [](const MountForm& mount) { return mount.source.empty() || !is_cache_path(mount.source); });
-  return mounts;
-}
-
-void open_at_home(const std::vector<MountForm>& mounts, const SubmitForm& form, nlohmann::ordered_json& job) {
+  mounts.insert(mounts.end(), added.begin(), added.end());
   std::string lines;
   for (const auto& mount : mounts) {
     const auto real = real_path(mount.source);

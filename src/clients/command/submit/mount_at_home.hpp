@@ -8,10 +8,10 @@
 
 namespace hansa::client {
 
-// The mounts that hold caches. A program that can't update its cache computes or downloads everything in each run.
-std::vector<MountForm> caches_among(std::vector<MountForm> mounts);
-
-// Lets the job write to these mounts at home, except where the command line names a read-only mount.
-void open_at_home(const std::vector<MountForm>& mounts, const SubmitForm& form, nlohmann::ordered_json& job);
+// Lets the job write at home to the caches among the project's mounts, since a program that can't update its cache
+// computes or downloads everything in each run. It may also write to the mounts that Hansa has `added` by itself.
+// A read-only mount on the command line stays read-only.
+void open_at_home(std::vector<MountForm> of_project, const std::vector<MountForm>& added, const SubmitForm& form,
+                  nlohmann::ordered_json& job);
 
 }  // namespace hansa::client

@@ -9,12 +9,9 @@
 #include "hansa/types/utf8.hpp"
 #include "src/api/json/secret_variables.hpp"
 #include "src/base/os/find_program.hpp"
-#include "src/base/os/replace_file.hpp"
-#include "src/clients/command/submit/mount_groups.hpp"
 #include "src/clients/command/submit/submit_environment.hpp"
 #include "src/clients/command/submit/temporary_paths.hpp"
 #include "src/clients/command/submit/travel_option.hpp"
-#include "src/clients/command/submit/written_passwords.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/output.hpp"
 #include "src/files/chunk.hpp"
@@ -78,12 +75,6 @@ std::vector<std::string> sites_that_share(const std::vector<Finding>& files, con
   return names;
 }
 
-// Only a small folder is searched for passwords, because a folder of data is too large to read at each submission.
-bool may_be_settings(const std::string& path) {
-  constexpr std::uint64_t bytes_max = 16U << 20, files_max = 200;
-  return !holds_more_than(path, bytes_max, files_max);
-}
-
 // Whether advice may quote this --export. Advice is stored with the job, so it must not show a secret's value.
 bool may_be_repeated(const std::string& export_words) {
   constexpr std::size_t bytes_max = 200;
@@ -105,11 +96,6 @@ std::string as_shell_word(const std::string& word) {
 
 bool is_private_folder(const std::string& folder) {
   return !staging::why_folder_is_not_sent(folder, from_environment("HOME")).empty();
-}
-
-bool covers(const Consent& consent, const std::string& real, bool is_written) {
-  return std::ranges::any_of(
-      consent, [&](const auto& given) { return path_is_within(real, given.first) && (given.second || !is_written); });
 }
 
 Result<Project> Project::of_current_folder() {
@@ -200,26 +186,16 @@ std::string Project::own_folder(const Work& work) const {
 }
 
 Status Project::record_consent(const std::vector<MountForm>& mounts) const {
-  auto consent = recorded();
-  for (const auto& mount : mounts) consent[shown_as_utf8(real_path(mount.source))] |= mount.writable;
-  nlohmann::json record{{"project", shown_as_utf8(file_.folder)}, {"is_writable", consent}};
-  auto had_no_keys = settings_with_new_keys();
-  for (const auto& [path, is_written] : consent) {
-    had_no_keys.erase(path);
-    if (!is_written && may_be_settings(path) && !has_written_keys(path)) had_no_keys.insert(path);
-  }
-  record["had_no_keys"] = had_no_keys;
-  return write_record(record_path(), record.dump(2));
+  Consent agreed;
+  for (const auto& mount : mounts) agreed[shown_as_utf8(real_path(mount.source))] |= mount.writable;
+  if (auto added = own_record().add(agreed, file_.folder); !added) return added;
+  std::erase_if(agreed, [](const auto& each) { return has_keys(each.first); });
+  return users_record().add(agreed, file_.folder);
 }
 
-Status write_record(const std::string& path, const std::string& text) {
-  if (auto made = staging::make_folder(staging::parent_of(path)); !made) return made.error();
-  if (replace_file(path, text + "\n", {.draft = Draft::unique})) return success();
-  return refusal(tr("{} can't be written: {}", staging::in_quotes(path), staging::errno_text(errno)));
-}
-
-void Project::forget_consent() const {
-  ::unlink(record_path().c_str());
+bool Project::forget_consent() const {
+  own_record().remove();
+  return users_record().remove();
 }
 
 // XDG_CONFIG_HOME is ignored if it lies inside the project, which could otherwise bring its own record of consent.
@@ -230,23 +206,25 @@ std::string Project::record_path() const {
   return folder + "/hansa/consent/" + to_hex(staging::chunk_hash(file_.folder));
 }
 
-// A damaged record counts as no consent.
+ConsentRecord Project::users_record() const {
+  return ConsentRecord(staging::parent_of(record_path()) + "/all-projects");
+}
+
 Consent Project::recorded() const {
-  Consent consent;
-  const auto paths = object_of(nlohmann::json::parse(small_text_file(record_path()), nullptr, false), "is_writable");
-  for (const auto& entry : paths.items()) {
-    if (entry.value().is_boolean()) consent[entry.key()] = entry.value().get<bool>();
-  }
-  for (const auto& path : settings_with_new_keys()) consent.erase(path);
+  auto consent = own_record().in_force();
+  for (const auto& [path, is_written] : users_record().in_force()) consent[path] |= is_written;
+  return consent;
+}
+
+Consent Project::agreed_elsewhere() const {
+  auto consent = users_record().as_given();
+  for (const auto& own : own_record().as_given()) consent.erase(own.first);
   return consent;
 }
 
 std::set<std::string> Project::settings_with_new_keys() const {
-  std::set<std::string> paths;
-  const auto record = nlohmann::json::parse(small_text_file(record_path()), nullptr, false);
-  for (const auto& path : list_of(record, "had_no_keys")) {
-    if (path.is_string() && has_written_keys(path.get<std::string>())) paths.insert(path.get<std::string>());
-  }
+  auto paths = own_record().settings_with_new_keys();
+  paths.merge(users_record().settings_with_new_keys());
   return paths;
 }
 

@@ -2,20 +2,19 @@
 //
 // That file and a script may have come from anybody, so the consent is kept in ~/.config/hansa/consent. It names real
 // paths, so a link that is redirected to other files needs new consent.
+//
+// Consent belongs to those paths, and holds for all of the user's projects. It is also recorded for the project in
+// which it was given. Only that record has files with keys, and what the user agreed to under release 0.5.0.
 #pragma once
 
-#include <map>
 #include <set>
 
 #include "src/api/job_options/work.hpp"
 #include "src/clients/command/http/daemon.hpp"
+#include "src/clients/command/submit/consent_record.hpp"
 #include "src/clients/command/submit/project_file.hpp"
 
 namespace hansa::client {
-
-using Consent = std::map<std::string, bool>;  // by real path: whether results may be written there
-
-bool covers(const Consent& consent, const std::string& real, bool is_written);
 
 // Whether the folder is a home folder, holds one, is shared by all users, or holds keys.
 bool is_private_folder(const std::string& folder);
@@ -39,21 +38,24 @@ class Project {
   std::string own_folder(const Work& work) const;
 
   Consent recorded() const;
-  // The files of settings that have gained a password or key since the user agreed. That ends the consent for them.
+  // What the user has agreed to only in other projects. Unlike recorded(), it searches no file for new keys.
+  Consent agreed_elsewhere() const;
   std::set<std::string> settings_with_new_keys() const;
   Status record_consent(const std::vector<MountForm>& mounts) const;
-  void forget_consent() const;
+  // Other projects keep only the consent that was given in them. Returns false if there was no consent for all
+  // projects.
+  bool forget_consent() const;
   std::string evidence_path() const { return record_path() + ".evidence"; }
 
  private:
   std::string record_path() const;
+  ConsentRecord own_record() const { return ConsentRecord(record_path()); }
+  ConsentRecord users_record() const;
   bool travels_anyway(const std::string& path) const;
 
   std::string current_;
   ProjectFile file_;
 };
-
-Status write_record(const std::string& path, const std::string& text);
 
 std::string as_shell_word(const std::string& word);
 

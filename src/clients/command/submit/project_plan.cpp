@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 
 #include "hansa/types/job_home.hpp"
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "hansa/types/translation.hpp"
+#include "hansa/types/utf8.hpp"
 #include "src/api/job_options/submit_json.hpp"
 #include "src/api/json/job_remarks.hpp"
 #include "src/api/json/secret_variables.hpp"
@@ -39,7 +41,6 @@ class ProjectPlanner {
         sites_(known_sites(context.daemon)) {}
 
   Result<ProjectPlan> plan(const Project& project) && {
-    constexpr int rounds_max = 24;
     const auto declared = form_.mounts;
     evidence_ = Evidence::of(project);
     evidence_.is_prepared = true;
@@ -64,7 +65,37 @@ class ProjectPlanner {
     return std::move(plan_);
   }
 
+  std::vector<MountForm> mounts_within(Consent consent, const Project& project) && {
+    limit_ = std::move(consent);
+    evidence_ = Evidence::of(project);
+    project.check_consent(form_);
+    for (const auto& mount : form_.mounts) declared_paths_.insert(mount.path);
+    for (int round = 0; round < rounds_max && lasting_.empty(); ++round) {
+      const auto before = form_.mounts.size();
+      if (!look()) return {};
+      if (form_.mounts.size() == before) break;
+    }
+    if (plan_.mounts.empty() || !lasting_.empty() || are_mounts_declared_elsewhere()) return {};
+    check_limits();
+    std::vector<MountForm> mounts;
+    for (const auto& each : plan_.mounts) mounts.push_back(each.mount);
+    return plan_.obstacles.empty() ? mounts : std::vector<MountForm>();
+  }
+
  private:
+  static constexpr int rounds_max = 24;
+
+  // The job can go to a site that announces the same paths, and needs no copy there.
+  bool are_mounts_declared_elsewhere() const {
+    std::vector<Finding> paths;
+    paths.reserve(plan_.mounts.size());
+    for (const auto& each : plan_.mounts) paths.push_back({.path = each.mount.path});
+    const auto sites = list_of(sites_, "sites");
+    return std::any_of(sites.begin(), sites.end(), [&](const nlohmann::json& site) {
+      return !flag_of(site, "self") && is_allowed_site(form_, text_of(site, "site")) && declares_all(site, paths);
+    });
+  }
+
   Status look() {
     const SubmitFolder folder(form_);
     nlohmann::ordered_json unused;
@@ -226,6 +257,8 @@ class ProjectPlanner {
   void propose(MountForm mount, const std::string& why) {
     if (plan_.mounts.size() > 8 * mounts_per_job_max) return;  // far too many: the plan will be refused anyway
     if (std::ranges::any_of(form_.mounts, [&](const auto& old) { return includes_mount(old, mount); })) return;
+    if (is_within_any(mount.path, declared_paths_)) return;
+    if (limit_ && !covers(*limit_, real_path(mount.source), mount.writable)) return void(lasting_.insert(why));
     std::erase_if(plan_.mounts, [&](const auto& old) {
       return !old.mount.has_consent && old.is_new && includes_mount(mount, old.mount);
     });
@@ -258,6 +291,8 @@ class ProjectPlanner {
   Evidence evidence_;
   std::set<std::string> seen_read_, seen_written_;  // the paths that watched runs read and wrote
   std::set<std::string> lasting_;                   // obstacles that a later round does not find again
+  std::optional<Consent> limit_;          // set at a submission, where nobody is asked: any other mount is an obstacle
+  std::set<std::string> declared_paths_;  // at a submission: the job's own mounts, which stay as they are
   ProjectPlan plan_;
 };
 
@@ -270,6 +305,16 @@ Result<ProjectPlan> plan_project(Context& context, const Project& project, const
     if (const auto reply = context.daemon.ask({.target = "/v1/sites"}); !reply) return reply.error();
   }
   return ProjectPlanner(context, work, std::move(form), sends_modules).plan(project);
+}
+
+std::vector<MountForm> mounts_agreed_elsewhere(Context& context, const Project& project, const Work& work,
+                                               const SubmitForm& form) {
+  if (!form.in_folder || is_asked_to_stay(form) || form.travel == "always" || !form.workspace.empty() ||
+      !from_environment("HANSA_FOLDER_COPY").empty())
+    return {};
+  auto consent = project.agreed_elsewhere();
+  if (const auto folder = real_path("."); consent.empty() || is_private_folder(folder) || !is_utf8(folder)) return {};
+  return ProjectPlanner(context, work, form, false).mounts_within(std::move(consent), project);
 }
 
 }  // namespace hansa::client

@@ -29,4 +29,9 @@ struct ProjectPlan {
 Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
                                  bool sends_modules);
 
+// The mounts that hansa prepare would propose, if they let the job leave and the user has agreed to all of them in
+// other projects. Otherwise there are none.
+std::vector<MountForm> mounts_agreed_elsewhere(Context& context, const Project& project, const Work& work,
+                                               const SubmitForm& form);
+
 }  // namespace hansa::client

@@ -22,6 +22,7 @@
 #include "src/clients/command/jobs/job_wait.hpp"
 #include "src/clients/command/submit/consent_check.hpp"
 #include "src/clients/command/submit/mount_at_home.hpp"
+#include "src/clients/command/submit/project_plan.hpp"
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/submit/service_text.hpp"
 #include "src/clients/command/submit/submit_folder.hpp"
@@ -275,6 +276,8 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
   if (auto completed = complete_form(context.daemon, *project, work, form); !completed) return completed.error();
+  const auto added_mounts = mounts_agreed_elsewhere(context, *project, work, form);
+  form.mounts.insert(form.mounts.begin(), added_mounts.begin(), added_mounts.end());
   if (auto agreed = project->enforce_consent(context.daemon, work, form); !agreed) return agreed.error();
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
@@ -291,7 +294,7 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   wait_for_files_of_submitit(work, evidence, form);
   auto job = job_json(work, form, *shape);
   project->pass_on(job);
-  open_at_home(caches_among(project->file().mounts), form, job);
+  open_at_home(project->file().mounts, added_mounts, form, job);
   if (!bundle->manifest.empty()) {
     if (auto fits = fit_into_message(*bundle, text_bytes(work, form)); !fits) return fits.error();
     job["inputs"] = bundle->json();

@@ -113,7 +113,7 @@ void print_needs_as_json(const ProjectPlan& plan) {
 
 bool agrees_at_terminal() {
   if (::isatty(STDIN_FILENO) == 0) return false;
-  print(tr("let this project's jobs send these files to other sites? [y/N] "));
+  print(tr("let your jobs, in any project, send these files to other sites? [y/N] "));
   flush_output();
   return reads_yes();
 }
@@ -163,9 +163,10 @@ void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, co
 }
 
 Outcome forget_project(const Project& project) {
-  project.forget_consent();
+  const bool was_for_all = project.forget_consent();
   ::unlink(project.evidence_path().c_str());
   print(tr("your consent for {} is withdrawn\n", staging::shown_path(project.file().folder)));
+  if (was_for_all) print(tr("each of your other projects keeps only the consent that you gave in it\n"));
   Evidence none;
   none.stands_alone = true;
   if (const auto recorded = none.record(project); !recorded) remark(recorded.error().text);
