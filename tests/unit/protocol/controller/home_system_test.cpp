@@ -21,6 +21,14 @@ struct SystemPorts final : SystemGuard, VolumeEstimator {
   bool is_published = true;
 };
 
+struct BareProvider final : Provider {
+  std::string first_lacking(const std::vector<std::string>& provisions) const override {
+    return provisions.empty() ? "" : provisions.front();
+  }
+  std::string time_zone() const override { return "UTC"; }
+  std::string mpi_default() const override { return {}; }
+};
+
 struct HomeSystemTest : testing::Test, Bench {
   HomeSystemTest() {
     options.systems = &ports;
@@ -117,6 +125,15 @@ TEST_F(HomeSystemTest, AHostCountsTheSystemInItsBidAndNeedsNoneOfTheJobsPrograms
   job.wishes.host_labels = {"module:solver", lists_programs_label};
   EXPECT_EQ(std::get<Bid>(answer(job)).missing_bytes, 1'024U);
   EXPECT_EQ(accepted(job).volumes, job.system->volumes);
+}
+
+TEST_F(HomeSystemTest, AHostNeedsNeitherTheZoneNorTheLocaleOfAJobThatBringsItsSystem) {
+  const BareProvider bare;
+  options.provider = &bare;
+  job.wishes.provisions = {"zone:Asia/Shanghai", "locale:zh_CN.utf8"};
+  EXPECT_TRUE(std::holds_alternative<Bid>(answer(job)));
+  job.system = {};
+  EXPECT_TRUE(std::holds_alternative<Decline>(answer(job)));
 }
 
 TEST_F(HomeSystemTest, AHostThatWasCalledWithoutTheSystemRunsTheJobWithoutIt) {
