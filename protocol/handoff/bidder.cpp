@@ -18,12 +18,14 @@ void Bidder::choose_variant(const BidId& bid, const Shared<JobRequest>& called, 
 
 Shared<JobRequest> Bidder::with_variant(const BidId& bid, const Shared<JobRequest>& awarded) const {
   const auto found = live_.find(bid);
-  auto variant = found == live_.end() ? std::nullopt : found->second.variant;
-  // The origin left the job's system out of its call, so the job runs in this site's software.
-  if (!variant && awarded->system->exists()) variant.emplace(awarded).edit().system = {};
-  if (!variant) return awarded;
-  variant->edit().home = awarded->home;
-  return *variant;
+  auto request = awarded;
+  if (found != live_.end() && found->second.variant) {
+    request = *found->second.variant;
+    request.edit().home = awarded->home;
+  } else if (awarded->system->exists()) {
+    request.edit().system = {};  // the origin left it out of its call, so the job runs in this site's software
+  }
+  return request;
 }
 
 bool Bidder::is_live(const BidId& bid, const SiteName& caller) const {

@@ -132,8 +132,8 @@ void JobSelection::offer(const JobFacts& facts, const Source& source) {
 
 void JobSelection::offer(JobView view) {
   if (!matches(selector_, view)) return;
-  auto kept = std::make_shared<const JobView>(std::move(view));
-  rows_.push_back({urgency_of(kept->state), kept->submitted, kept});
+  const auto& kept = built_.emplace_back(std::move(view));
+  rows_.push_back({urgency_of(kept.state), kept.submitted, &kept});
 }
 
 bool JobSelection::is_in_phase(bool has_ended) const {
@@ -148,7 +148,7 @@ bool JobSelection::has_enough() const {
 JobView JobSelection::view_of(const Source& source) const {
   if (const auto* job = std::get_if<const Origin::Job*>(&source)) return in_.views.view(now_, **job);
   if (const auto* run = std::get_if<const Host::Run*>(&source)) return in_.views.guest_view(now_, **run);
-  return *std::get<std::shared_ptr<const JobView>>(source);
+  return *std::get<const JobView*>(source);
 }
 
 JobList JobSelection::page() {
@@ -173,7 +173,7 @@ std::vector<JobName> JobSelection::names() const {
     if (const auto* job = std::get_if<const Origin::Job*>(&row.source)) add(in_.self, (*job)->record.id);
     if (const auto* run = std::get_if<const Host::Run*>(&row.source))
       add((*run)->record.origin, (*run)->record.key.job);
-    if (const auto* view = std::get_if<std::shared_ptr<const JobView>>(&row.source)) add((*view)->origin, (*view)->id);
+    if (const auto* view = std::get_if<const JobView*>(&row.source)) add((*view)->origin, (*view)->id);
   }
   return names;
 }

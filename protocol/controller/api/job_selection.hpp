@@ -4,7 +4,7 @@
 // A JobView is built only for the jobs on the requested page, unless the selector asks where a job is.
 #pragma once
 
-#include <memory>
+#include <list>
 #include <set>
 #include <string_view>
 #include <variant>
@@ -40,7 +40,7 @@ class JobSelection {
   std::vector<JobName> names() const;
 
  private:
-  using Source = std::variant<const Origin::Job*, const Host::Run*, std::shared_ptr<const JobView>>;
+  using Source = std::variant<const Origin::Job*, const Host::Run*, const JobView*>;
   struct Row {
     int urgency;
     WallTime submitted;
@@ -66,6 +66,7 @@ class JobSelection {
   const Caller& caller_;
   const ListJobs& call_;
   const JobSelector& selector_;
+  std::list<JobView> built_;  // the views that rows point to
   std::vector<Row> rows_;
 };
 
