@@ -70,7 +70,7 @@ std::size_t bytes_of_lists(const std::vector<Item>&... lists) {
 
 std::size_t bytes_of_job(const Submission& job) {
   const auto& request = *job.request;
-  auto bytes = 2 * sizeof job + sizeof request + job.payload->capacity() + 4 * block_overhead_bytes;
+  auto bytes = sizeof job + sizeof request + job.payload->capacity() + 4 * block_overhead_bytes;
   if (!request.home.same_object({})) bytes += sizeof(JobHome) + block_overhead_bytes;
   if (const auto& kept = request.home->options; !kept.same_object({}))
     bytes += sizeof(HomeOptions) + block_overhead_bytes + bytes_of_lists(kept->repeated, kept->remarks);
@@ -81,7 +81,7 @@ std::size_t bytes_of_job(const Submission& job) {
                                 request.dependencies, request.resources.models, request.resources.labels,
                                 request.resources.pools, request.wishes.sites, request.wishes.excluded,
                                 request.wishes.datasets, request.wishes.programs, job.needs.programs, request.volumes,
-                                request.wishes.provisions, job.needs.provisions);
+                                request.wishes.provisions, job.needs.provisions, job.needs.published_paths);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ class ReadingBudget {
   Status admit_json(std::string_view text);
   // Fails if parsing this TOML text, a policy, would exceed the budget.
   Status admit_toml(std::string_view text);
-  // Counts a job that stays in memory until the request is answered.
+  // Counts a job that stays in memory until the request is answered, in a list that has room for it.
   Status keep(const Submission& job);
 
  private:

@@ -231,6 +231,8 @@ Error too_many(const Reading& reading) {
 Result<Parsed> parse_lines(const Reading& reading) {
   Parsed parsed{.many = true};
   std::string_view rest = reading.request.body;
+  const std::size_t lines = std::ranges::count(rest, '\n') + 1;
+  parsed.jobs.reserve(std::min<std::size_t>(lines, reading.limits.submissions_per_request_max));
   while (!rest.empty()) {
     const auto end = rest.find('\n');
     const auto line = rest.substr(0, end);
@@ -250,6 +252,7 @@ Result<Parsed> parse_list(json& list, const Reading& reading) {
   Parsed parsed{.many = true};
   if (!list.is_array() || list.empty()) return usage_error(in_field("jobs", ReasonCode::must_list_jobs));
   if (list.size() > reading.limits.submissions_per_request_max) return too_many(reading);
+  parsed.jobs.reserve(list.size());
   for (auto& value : list) {
     if (auto added = add_job(value, reading, parsed); !added) return at_job(parsed.jobs.size() + 1, added.error());
   }
