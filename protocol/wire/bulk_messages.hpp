@@ -54,7 +54,7 @@ struct ChunkMissing {
   bool operator==(const ChunkMissing&) const = default;
 };
 
-enum class LogStream : std::uint8_t { out, err };
+enum class LogStream : std::uint8_t { out, err, misses };
 
 // Answered by LogData; with nothing new yet, after at most `wait_ms`.
 struct LogGet {

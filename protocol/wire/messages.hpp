@@ -327,9 +327,10 @@ struct Progress {
   std::string batch_reason = {};     // why it waits in the host's batch system, or what is wrong since its start
   QueueFacts queue = {};             // while queued
   Duration notice_left{0};           // of a run that was told to leave
+  bool has_miss_list = false;        // the origin may ask for the stream `misses`, which older releases lack
 
   HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue, appended_group,
-               notice_left)
+               notice_left, appended_group, has_miss_list)
   bool operator==(const Progress&) const = default;
 };
 

@@ -59,6 +59,8 @@ struct PullOutputs {
   bool saves_workspace = false;
   bool writes_back = true;   // false if the run worked in its user's own files
   bool ended_early = false;  // the run left work for another
+  Reason remark_on_misses{};
+  bool discards = false;  // the run was stopped for its misses: it leaves only a log with that remark
 
   bool operator==(const PullOutputs&) const = default;
 };
@@ -128,8 +130,21 @@ struct OpenWorkspace {
   bool operator==(const OpenWorkspace&) const = default;
 };
 
+// Origin: read the run's list of misses at its host, and look for those files with the rights of the job's user.
+// Answered by MissesChecked.
+struct CheckMisses {
+  RunKey run;
+  SiteName host;
+  Shared<JobHome> home;
+  WallTime submitted{};
+  std::uint64_t from = 0;   // the list is checked up to this byte
+  std::uint64_t until = 0;  // its size, once the run has ended; 0: as far as it goes
+
+  bool operator==(const CheckMisses&) const = default;
+};
+
 using StagingCommand = std::variant<FetchInputs, CollectOutputs, PullOutputs, BringCheckpoint, DropRunFiles,
-                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder, OpenWorkspace>;
+                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder, OpenWorkspace, CheckMisses>;
 
 struct InputsReady {
   RunKey run;
@@ -207,8 +222,19 @@ struct WorkspaceOpened {
   bool operator==(const WorkspaceOpened&) const = default;
 };
 
+struct MissesChecked {
+  RunKey run;
+  std::uint64_t until = 0;              // as commanded
+  std::uint64_t reached = 0;            // the list is now checked up to this byte
+  std::vector<std::string> files{};     // that exist at home: absolute paths
+  std::vector<std::string> settings{};  // likewise, but personal settings and libraries
+  Reason problem{};                     // not empty: why the check is incomplete
+  bool is_lost = false;                 // that problem will last
+  bool operator==(const MissesChecked&) const = default;
+};
+
 using StagingEvent = std::variant<InputsReady, InputsFailed, InputsProgress, OutputsCollected, OutputsHome,
-                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead, WorkspaceOpened>;
+                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead, WorkspaceOpened, MissesChecked>;
 
 class StagingHandler {
  public:

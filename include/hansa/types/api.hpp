@@ -89,6 +89,7 @@ struct ScriptNeeds {
   bool host_software = false;                   // it must not run in this site's published system
   std::vector<std::string> published_paths = {};  // those of `paths` that the job's system holds
   std::vector<std::string> provisions = {};       // become those of its wishes if it fits here
+  MissRules misses = {};                          // as its user has agreed
 };
 
 struct Submission {
@@ -346,6 +347,7 @@ struct JobView {
   bool host_cannot_merge = false;  // its folder is at a host of an older release
   WallTime results_kept_until{};   // at least; of an array, those of its first task
   std::string blocked_by{};  // the job whose dependency can never be met: itself, a task, or one that it waits for
+  Rare<MissedFiles> missed{};
 };
 struct JobList {
   std::vector<JobView> jobs;

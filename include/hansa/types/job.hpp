@@ -266,10 +266,11 @@ struct Outcome {
   Rare<std::vector<Volume>> datasets{};  // that the host has made of the output folders
   WallTime noticed{};                    // when the run was told to leave
   Rare<UseSummary> use{};
+  std::uint64_t miss_list_bytes = 0;  // the final size of the run's list of misses (misses.hpp)
 
   HANSA_FIELDS(state, exit, usage, reason.sentence, outputs, output_bytes, started, ended, where, missing, checkpoint,
                appended_group, reason.coded, appended_group, conflicts, appended_group, steps, appended_group, datasets,
-               appended_group, noticed, appended_group, use)
+               appended_group, noticed, appended_group, use, appended_group, miss_list_bytes)
   bool operator==(const Outcome&) const = default;
 };
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hansa/types/fields.hpp"
+#include "hansa/types/misses.hpp"
 #include "hansa/types/money.hpp"
 
 namespace hansa {
@@ -111,6 +112,7 @@ struct JobHome {
   // Folder and mounts lie where this site can't reach them. The user's command sent them, and merges the results.
   bool is_remote = false;
   std::string rental{};  // the rental that --reservation names
+  Rare<MissRules> misses{};
 
   bool limits_each_run() const { return run_cost_max != amount_max; }
   bool has_cost_limit() const { return limits_each_run() || !cost_caps.empty(); }
@@ -136,7 +138,7 @@ struct JobHome {
                appended_group, withheld, appended_group, parent, family_only, by_token, by_namesake, appended_group,
                umask, group, appended_group, folder_id, appended_group, budget, family, appended_group, cost_caps,
                appended_group, run_cost_max, appended_group, payload_bytes, appended_group, mounts, users_home,
-               is_remote, appended_group, rental)
+               is_remote, appended_group, rental, appended_group, misses)
   bool operator==(const JobHome&) const = default;
 };
 

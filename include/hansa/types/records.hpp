@@ -100,11 +100,12 @@ struct EarlierRuns {
   std::uint64_t conflicts = 0;
   Rare<Reason> remark;
   bool save_given_up = false;  // later jobs do not wait for the workspace of its last run
+  Rare<MissedFiles> missed{};  // by the last run that missed any, which may be the current one
 
   bool awaited() const { return !outputs.is_zero(); }
 
   HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, missing, conflicts, remark, appended_group,
-               save_given_up)
+               save_given_up, appended_group, missed)
   bool operator==(const EarlierRuns&) const = default;
 };
 

@@ -94,6 +94,9 @@ class FileTransfers {
   void on(const OpenWorkspace& command) {
     collect(WorkspaceOpened{command.run.job, *workspace_in(command.request->volumes)});
   }
+  void on(const CheckMisses& command) {
+    collect(MissesChecked{.run = command.run, .until = command.until, .reached = command.until});
+  }
   void on(const ReadFolder& command) { collect(FolderRead{.job = command.run.job, .payload = command.payload}); }
   void on(const DropCheckpoint& command) {
     if (copies_.erase(command.run) > 0) under_way_.erase({command.run, Way::home});

@@ -54,6 +54,7 @@ class Engine {
   void start(const WatchCheckpoint& command) { checkpoint_watcher_.start(command); }
   void start(const CollectOutputs& command) { result_collector_.start(command); }
   void start(const OpenWorkspace& command);
+  void start(const CheckMisses&) {}
   void start(const PullOutputs& command);
   void start(const BringCheckpoint& command);
   void start(const DropCheckpoint& command) { checkpoint_puller_.drop(command); }

@@ -1,0 +1,25 @@
+// The list of a run's misses (hansa/types/misses.hpp), which its wrapper appends to and its origin reads.
+//
+// A record is one letter for its kind, a path, and a zero byte. The path is absolute, or begins with "./" for the job's
+// folder or with "~/" for its home folder. It names the first part of the sought path that the job did not find.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace hansa {
+
+enum class MissKind : char {
+  sought = 's',  // the job looked this name up
+  listed = 'l',  // the job read the names in this folder, which the host shows without the files of home
+  broken = 'b',  // the list lacks misses, because it is full or its writer died; the path is empty
+};
+
+inline constexpr std::uint64_t miss_list_bytes_max = 64U << 20U;
+
+inline std::string miss_record(MissKind kind, std::string_view path) {
+  return static_cast<char>(kind) + std::string(path) + '\0';
+}
+
+}  // namespace hansa
