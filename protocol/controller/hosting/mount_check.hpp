@@ -10,7 +10,8 @@
 
 namespace hansa {
 
-// The folders of a system may lie anywhere, also in /usr, because they cover only the system's own root.
+// Why the published system of a job's origin can't be mounted here. Its modules may be mounted anywhere, also in /usr,
+// because they hide only files of that system, and none of the host's.
 inline std::optional<Reason> why_system_is_not_mounted(const JobRequest& request, const BackendAbilities& abilities) {
   const auto& volumes = request.system->volumes;
   const bool has_image = std::ranges::count(request.volumes, VolumeKind::image, &Volume::kind) > 0;

@@ -17,7 +17,9 @@ enum class Rank : std::uint8_t {
   brief,
   turn,  // fair shares have chosen the run to go next (easy_turns.cpp)
   at_bound,
-  turn_first,  // like `turn`, when going first makes no `at_bound` run miss its latest start
+  // Like `turn`, but ahead of `at_bound` runs. Either none of those then misses its latest start, or the first is late
+  // already and the budget for overtaking pays.
+  turn_first,
 };
 
 inline constexpr Duration rank_step = std::chrono::hours(24 * 3'650);

@@ -18,12 +18,13 @@ enum class FilesNeed : std::uint8_t {
 };
 
 struct DiskRules {
-  std::uint64_t free_bytes_min = 0;                  // below this much free space, the site accepts nothing new
-  std::uint32_t run_files_free_percent = 10;         // below this much free space, files that nobody needs are deleted
-  std::uint64_t run_bytes_max = 0;                   // the most that one run may use; 0: no limit
-  std::uint64_t guest_bytes_max = 0;                 // the limit of a sandboxed guest; 0: run_bytes_max or disk_share()
-  Duration full_patience = std::chrono::minutes(1);  // how long the disk stays full before results are deleted
-  std::function<FilesNeed(const RunKey&)> need;      // any thread; empty: no run is on record
+  std::uint64_t free_bytes_min = 0;           // below this much free space, the site accepts nothing new
+  std::uint32_t run_files_free_percent = 10;  // below this much free space, files that nobody needs are deleted
+  std::uint64_t run_bytes_max = 0;            // the most that one run may use; 0: no limit
+  std::uint64_t guest_bytes_max = 0;          // the limit of a sandboxed guest; 0: run_bytes_max or disk_share()
+  // How long the disk must stay full before an ended run loses results that its origin has not collected yet.
+  Duration full_patience = std::chrono::minutes(1);
+  std::function<FilesNeed(const RunKey&)> need;  // any thread; empty: no run is on record
   // Returns the size of the cached volumes on this disk that no run needs. Any thread.
   std::function<std::uint64_t()> idle_cache_bytes = [] { return std::uint64_t{0}; };
   // Starts to delete cached volumes that no run needs, until the disk has room for `bytes`. Any thread.

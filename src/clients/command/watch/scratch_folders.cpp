@@ -31,8 +31,8 @@ bool is_made_at_host(const std::string& folder, const FileUses& uses, const JobS
   const auto named = std::ranges::find_if(findings, [&](const Finding& f) { return path_is_within(f.path, folder); });
   if (!is_in_temporary_folder(folder) || !(path_is_within(folder, "/tmp") || path_is_within(folder, "/var/tmp")))
     return is_made && named != findings.end() && named->kind == NeedKind::home;
-  // A program that chooses its own folder, as Open MPI does, also makes it. It expects one that the user names to
-  // exist.
+  // Programs such as Open MPI make the folders that they choose themselves. If the script or a variable names the
+  // folder, the program may expect it to exist already.
   const auto names_it = [&](const auto& variable) { return plain_path(variable.second) == folder; };
   return is_made || (named == findings.end() && std::ranges::none_of(survey.around.variables, names_it));
 }
