@@ -4,7 +4,8 @@ import { createRequire } from "node:module";
 
 export const world = JSON.parse(process.env.WORLD);
 const require = createRequire(`${world.build}/web/`);
-const browser = await require("playwright-core").chromium.launch({ executablePath: world.chromium });
+// Without a GPU, Chromium would draw through an emulated one, which only costs time.
+const browser = await require("playwright-core").chromium.launch({ executablePath: world.chromium, args: ["--disable-gpu"] });
 const faults = [];
 const sizes = { phone: { width: 360, height: 740 }, desk: { width: 1280, height: 800 } };
 export let page;
