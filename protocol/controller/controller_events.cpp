@@ -342,6 +342,9 @@ void Controller::hear_staging(Now now, const StagingEvent& event, Effects& out) 
     origin_.step(now, *folder, out);
   } else if (const auto* workspace = std::get_if<WorkspaceOpened>(&event)) {
     origin_.step(now, *workspace, out);
+  } else if (const auto* checked = std::get_if<MissesChecked>(&event)) {
+    const auto id = origin_.resolve(checked->run.job.number, checked->run.job.task);
+    origin_.step(now, *checked, id && !placement_.eligibility.why_not_here(*origin_.find(*id)->record.request), out);
   } else if (const auto* progress = std::get_if<CheckpointProgress>(&event)) {
     origin_.step(now, *progress, out);
   } else {

@@ -333,7 +333,8 @@ void Host::say_progress(Now now, const Run& run, Effects& out) const {
                                .staged_bytes = run.staged_bytes,
                                .checkpoint = checkpoint == checkpoints_.end() ? CheckpointState{} : checkpoint->second,
                                .batch_reason = backend_remark(run),
-                               .notice_left = notice_left(now, run).value_or(Duration{0})}});
+                               .notice_left = notice_left(now, run).value_or(Duration{0}),
+                               .has_miss_list = record.request->home->misses->are_checked}});
 }
 
 }  // namespace hansa

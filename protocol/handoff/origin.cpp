@@ -110,6 +110,7 @@ void Origin::tick(Now now, Effects& out) {
   for (const auto& id : folders_.end_pauses(now, jobs_)) touch(id);
   for (const auto& array : arrays_.take_due()) split(now, array, out);
   announce_blocked(now, out);
+  read_miss_lists(now, out);
   choose_versions(now, out);
   open_workspaces(out);
 }
@@ -117,7 +118,7 @@ void Origin::tick(Now now, Effects& out) {
 std::optional<Instant> Origin::deadline() const {
   if (arrays_.has_due() || dependencies_.has_watched() || datasets_.has_due() || workspaces_.has_due())
     return Instant{};
-  return earlier_of(timers_.next(), folders_.deadline());
+  return earlier_of(earlier_of(timers_.next(), folders_.deadline()), miss_checks_.deadline());
 }
 
 // When this job must be looked at again.

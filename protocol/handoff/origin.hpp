@@ -32,6 +32,7 @@
 #include "protocol/handoff/jobs/folder_reads.hpp"
 #include "protocol/handoff/jobs/job_index.hpp"
 #include "protocol/handoff/jobs/job_table.hpp"
+#include "protocol/handoff/jobs/miss_checks.hpp"
 #include "protocol/handoff/jobs/workspace_turns.hpp"
 #include "protocol/handoff/timers.hpp"
 #include "protocol/handoff/uptime.hpp"
@@ -55,6 +56,8 @@ struct OriginOptions {
   Duration history = std::chrono::hours(24 * 7);
   // How long a job waits only for its own site after its folder could not be copied. Each new try may read all files.
   Backoff folder_retry{.first = std::chrono::seconds(2), .last = std::chrono::minutes(10)};
+  // How often the misses of a run are read while it goes on. Shorter stops a run in vain sooner, and costs requests.
+  Backoff miss_checks{.first = std::chrono::seconds(2), .last = std::chrono::minutes(2)};
   // Jobs are numbered from behind this one.
   std::uint64_t numbers_from = 0;
 };
@@ -174,6 +177,8 @@ class Origin {
   // A state of a run's checkpoint folder is among the job's inputs by now, or never will be.
   void step(Now now, const CheckpointHome& event, Effects& out);
   void step(Now now, const CheckpointProgress& event, Effects& out);
+  // Which of a run's misses exist here. `fits_at_home` says whether this site could run the job.
+  void step(Now now, const MissesChecked& event, bool fits_at_home, Effects& out);
 
   void tick(Now now, Effects& out);
   std::optional<Instant> deadline() const;
@@ -203,6 +208,11 @@ class Origin {
   }
   // How much of the checkpoint that a job waits for has come.
   std::uint64_t checkpoint_bytes_here(const JobId& id) const { return arrivals_.bytes(id); }
+  // Whether the job's run is over or is being stopped, and only its misses keep it from ending.
+  bool ends_after_misses(const JobRecord& record) const {
+    const auto* check = miss_checks_.find(record.id);
+    return is_stopped_for_misses(record) || (check != nullptr && check->end);
+  }
   // From when on a job under a lease may be placed again though its host says nothing.
   std::optional<Instant> lease_over_at(const JobId& id) const { return find(id) ? lease_end(*find(id)) : std::nullopt; }
   // A restart only prolongs it. Unknown for a job without results.
@@ -246,6 +256,7 @@ class Origin {
   WorkspaceTurns workspaces_;
   DatasetVersions datasets_;
   Arrivals arrivals_;
+  MissChecks miss_checks_{options_.miss_checks};
 
   // origin.cpp
   Job* find_own(const JobId& id);
@@ -279,6 +290,8 @@ class Origin {
   void add_duty(Job& job, Effects& out, bool by_word = false);
   void end_duty(Now now, Job& job, const RunKey& run, const SiteName& from, Effects& out);
   // origin_hear.cpp, origin_silence.cpp
+  void take_end(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
+  void end_with_outputs(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out);
   void run_again(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
   std::optional<Instant> lease_end(const Job& job) const;
   void give_up_by_word(Now now, Job& job, const Reason& why, Effects& out);
@@ -297,7 +310,16 @@ class Origin {
   static void note_lost_files(Job& job, const SiteName& host);
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
+  // origin_misses.cpp
+  bool checks_misses(const JobRecord& record) const;
+  Reason remark_on_misses_of(const JobRecord& record) const;
+  void read_miss_lists(Now now, Effects& out);
+  bool holds_end_for_check(const Job& job, const Finished& message, Effects& out);
+  void stop_for_misses(Now now, Job& job, const MissedFiles& missed, bool fits_at_home, Effects& out);
+  void hold_back_tasks(Now now, Job& array, const MissedFiles& missed, bool fits_at_home, Effects& out);
+  void end_stopped_run(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
   // origin_checkpoint.cpp
+  void hear_of_state(Now now, const Job& job, const CheckpointState& state, Effects& out);
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
   bool await_checkpoint(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);
   void resume_waiting(Now now, const Job& job, Effects& out);
@@ -344,6 +366,8 @@ void drop_waiting_tasks(JobRecord& record);
 JobRequest changed(JobRequest request, const JobChange& change);
 // Whether the job ended with work left for another run, as any that hands its files on does unless it completes.
 bool ended_between_runs(const JobRecord& record);
+// What the user of the job with this name is told about its misses. Empty if there were none.
+Reason remark_on_misses(const MissedFiles& missed, const std::string& job);
 // Whether this host must keep what the run left.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from);
 

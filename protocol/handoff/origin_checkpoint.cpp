@@ -20,10 +20,21 @@ static bool runs_at(const JobRecord& record, const RunKey& run, const SiteName& 
   return delegated && delegated->host == host && record.epoch == run.epoch;
 }
 
+static bool is_worth_copying(const JobRecord& record, const CheckpointState& state) {
+  if (record.former->is_lost) return false;  // it has no next run
+  return !record.request->checkpoint.empty() && state.exists() && state.list != record.checkpoint->copied &&
+         !is_stopped_for_misses(record);
+}
+
+// If the run's misses are checked, the state is copied after the next check: a miss may have spoilt it (H65).
+void Origin::hear_of_state(Now now, const Job& job, const CheckpointState& state, Effects& out) {
+  if (miss_checks_.find(job.record.id) == nullptr) return copy_state(job, *host_of(job.record.state), state, out);
+  if (is_worth_copying(job.record, state)) miss_checks_.hurry(now.instant, job.record.id);
+}
+
 void Origin::copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out) {
   const auto& record = job.record;
-  if (record.former->is_lost) return;  // it has no next run
-  if (record.request->checkpoint.empty() || !state.exists() || state.list == record.checkpoint->copied) return;
+  if (!is_worth_copying(record, state)) return;
   out.staging.emplace_back(BringCheckpoint{.run = run_key(record),
                                            .host = host,
                                            .outputs = {},
@@ -131,7 +142,7 @@ void Origin::step(Now now, const CheckpointHome& event, Effects& out) {
   touch(job->record.id);
   if (!running || !job->dealings->progress) return;
   const auto& newest = *(*job->dealings->progress)->checkpoint;
-  if (newest.list != event.state.list) copy_state(*job, event.host, newest, out);
+  if (newest.list != event.state.list) hear_of_state(now, *job, newest, out);
 }
 
 // --- When it can't be had -------------------------------------------------------------------------------------------

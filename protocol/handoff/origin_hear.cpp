@@ -179,7 +179,8 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
     announce(now, *job, "job_started", message.where, out);
     start_changes_others(now, *job);
   }
-  copy_state(*job, from, *message.checkpoint, out);
+  if (alive && message.has_miss_list && checks_misses(job->record)) miss_checks_.watch(now.instant, job->record.id);
+  hear_of_state(now, *job, *message.checkpoint, out);
   touch(job->record.id);
 }
 
@@ -201,19 +202,27 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     }
     return;
   }
-  if (is_placed_again(job->record, message.outcome)) {
-    run_again(now, *job, message, from, out);
+  if (!holds_end_for_check(*job, message, out)) take_end(now, *job, message, from, out);
+}
+
+void Origin::take_end(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out) {
+  if (is_stopped_for_misses(job.record)) {
+    end_stopped_run(now, job, message, host, out);
+  } else if (is_placed_again(job.record, message.outcome)) {
+    run_again(now, job, message, host, out);
   } else {
-    to_ended(now, *job, message.outcome, from, out);
-    if (message.outcome.outputs.is_zero()) {
-      out.send_durable.push_back({from, OutputsAck{.run = message.run}});
-      // What earlier runs handed on still has to be sorted into results and other files.
-      if (job->record.request->hands_files_on() && !job->record.earlier->host.empty()) pull_outputs(*job, out);
-    } else {
-      pull_outputs(*job, out);
-    }
+    end_with_outputs(now, job, message.outcome, host, out);
   }
-  after_disk(Rule::finished_ack_waits_for_disk, out).push_back({from, FinishedAck{.run = message.run}});
+  after_disk(Rule::finished_ack_waits_for_disk, out).push_back({host, FinishedAck{.run = message.run}});
+}
+
+void Origin::end_with_outputs(Now now, Job& job, Outcome outcome, const SiteName& host, Effects& out) {
+  const bool has_outputs = !outcome.outputs.is_zero();
+  to_ended(now, job, std::move(outcome), host, out);
+  if (!has_outputs) out.send_durable.push_back({host, OutputsAck{.run = run_key(job.record)}});
+  // What earlier runs handed on still has to be sorted into results and other files.
+  if (has_outputs || (job.record.request->hands_files_on() && !job.record.earlier->host.empty()))
+    pull_outputs(job, out);
 }
 
 void Origin::run_again(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out) {

@@ -88,6 +88,7 @@ void Origin::to_pending(Now now, Job& job, const Reason& reason, Effects& out) {
   job.record.state = Pending{};
   if (auto* earlier = job.record.earlier.if_set()) earlier->requeue_wished = false;
   job.record.reason = reason;
+  miss_checks_.forget(job.record.id);
   job.forget_progress();
   job.since = now.instant;
   commit(now, job, out);
@@ -108,6 +109,7 @@ void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, 
   const bool outputs_home = outcome.outputs.is_zero();
   outcome.conflicts = 0;  // not for a host to say
   add_operators_reason(*job.record.reason.coded, outcome);
+  append_reason(outcome, remark_on_misses_of(job.record));
   Ended ended{.host = host, .outcome = std::move(outcome), .outputs_home = outputs_home};
   add_earlier_runs(job, ended, out);
   job.record.reason = ended.outcome->reason;
@@ -116,6 +118,7 @@ void Origin::to_ended(Now now, Job& job, Outcome outcome, const SiteName& host, 
   job.since = now.instant;
   end_checkpoint(job, out);
   arrivals_.erase(job.record.id);
+  miss_checks_.forget(job.record.id);
   withheld_.erase(job.record.id);
   begins_.erase(job.record.id);
   commit(now, job, out);

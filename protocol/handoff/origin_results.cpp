@@ -10,6 +10,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 #include "protocol/handoff/origin.hpp"
+#include "protocol/handoff/rules.hpp"
 
 namespace hansa {
 
@@ -55,12 +56,14 @@ void Origin::pull_outputs(const Job& job, Effects& out) {
   if (ended != nullptr && ended->outcome->state == FinalState::completed) pull.datasets = *ended->outcome->datasets;
   pull.saves_workspace = had_workspace(record);
   pull.ended_early = ended == nullptr || ended_between_runs(record);
+  if (earlier.missed->epoch == pull.run.epoch) pull.remark_on_misses = remark_on_misses_of(record);
+  pull.discards = ended != nullptr && is_stopped_for_misses(record) && rule(Rule::stopped_run_is_discarded);
   if (const bool merges = writes_back(*record.request->home, pull.host == self_);
       merges || hands_files_on(*record.request, pull.host == self_)) {
     pull.writes_back = merges;
     pull.request = record.request;
     pull.submitted = record.submitted;
-    pull.failed = ended != nullptr && ended->outcome->state == FinalState::failed;
+    pull.failed = ended != nullptr && ended->outcome->state == FinalState::failed && !pull.discards;
     pull.missing = ended ? ended->outcome->missing : earlier.missing;
     pull.earlier_remark = *earlier.remark;
   }

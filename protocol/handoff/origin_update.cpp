@@ -86,7 +86,8 @@ Status Origin::requeue(Now now, const JobId& id, Effects& out) {
   auto* job = find_own(id);
   if (job == nullptr) return not_found(ReasonCode::job_forgotten);
   auto* delegated = std::get_if<Delegated>(&job->record.state);
-  if (delegated == nullptr) return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
+  if (delegated == nullptr || is_stopped_for_misses(job->record))
+    return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
   if (job->record.former->is_lost) return refusal({ReasonCode::script_gone, {{"job", format_job(self_, id)}}});
   if (delegated->wish == Wish::revoke && !only_doubts_host(job->record)) return success();
   ++job->record.request.edit().home.edit().restarts;

@@ -67,6 +67,10 @@ enum class Rule : std::uint8_t {
   notice_is_repeated,
   notice_ends_as_preempted,
   last_checkpoint_is_awaited,  // taken out by tests/model/whole
+  // Files that a run misses.
+  misses_are_checked_first,
+  stopped_run_is_discarded,
+  second_run_needs_consent,
 };
 
 bool rule(Rule which);

@@ -68,6 +68,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .withholds = options_.withholds,
                .travel_on_request = options_.travel_on_request,
                .travel_needs_evidence = options_.travel_needs_evidence,
+               .travel_checks_misses = options_.travel_checks_misses,
                .provider = options_.provider,
                .images = options_.images,
                .page = options_.page,

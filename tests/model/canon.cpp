@@ -93,6 +93,7 @@ void put(Bytes& to, const JobRecord& record) {
   to.add(record.cancel_wished, record.held, record.duties.size());
   const auto& checkpoint = *record.checkpoint;
   to.add(record.earlier->awaited(), record.earlier->epoch, record.earlier->host);
+  to.add(record.earlier->missed->epoch, record.request->wishes.sites.size());
   to.add(checkpoint.awaited(), checkpoint.epoch, checkpoint.host, record.request->bundle_bytes);
   for (const auto& duty : record.duties) to.add(duty.epoch, duty.host, duty.host_store, duty.bid);
 }
@@ -138,6 +139,12 @@ void put(Bytes& to, const Origin& origin, const Clock& clock) {
     if (clock.leased) to.add(clock.distance(job.dealings->last_grant));
   }
   put(to, InsideView::timers(origin), clock);
+  put(to, InsideView::miss_timers(origin), clock);
+  to.add(InsideView::miss_checks(origin).size());
+  for (const auto& [id, check] : InsideView::miss_checks(origin)) {
+    to.add(job_index(id), check.is_reading, check.end.has_value());
+    if (check.end) put(to, *check.end);
+  }
 }
 
 void put(Bytes& to, const Host& host, const Clock& clock) {
@@ -178,6 +185,7 @@ void put(Bytes& to, const StagingCommand& command) {
   std::visit(
       [&](const auto& content) {
         if constexpr (requires { content.run; }) to.add(content.run);
+        if constexpr (requires { content.until; }) to.add(content.until);
       },
       command);
 }
@@ -230,6 +238,7 @@ void put(Bytes& to, const Machine& machine, const Clock& clock) {
     if constexpr (requires { event.run; }) to.add(event.run);
     if constexpr (requires { event.outcome; }) to.add(event.outcome.state);
     if constexpr (requires { to.add(event.state); }) to.add(event.state);
+    if constexpr (requires { event.until; }) to.add(event.until);
     if constexpr (requires { event.won; }) to.add(event.won);
     if constexpr (requires { event.by_lease; }) to.add(event.by_lease);
     if constexpr (requires { event.claim_lost; }) to.add(event.claim_lost);
@@ -268,7 +277,7 @@ std::optional<Message> normal(const Message& message, bool leased) {
   auto plain = message;
   if (auto* progress = std::get_if<Progress>(&plain)) {
     if (progress->phase < RunPhase::running) return std::nullopt;
-    *progress = Progress{.run = progress->run, .phase = RunPhase::running};
+    *progress = Progress{.run = progress->run, .phase = RunPhase::running, .has_miss_list = progress->has_miss_list};
   }
   if (auto* revoke = std::get_if<Revoke>(&plain)) revoke->by_word = false;
   if (auto* accepted = std::get_if<Accepted>(&plain); accepted && !leased) accepted->number.count = 0;

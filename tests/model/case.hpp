@@ -65,6 +65,14 @@ struct LeaseTimes {
   double drift_bound = 0;
 };
 
+// What each run at a host looks for in vain.
+enum class Misses : std::uint8_t {
+  unchecked,
+  harmless,  // nothing that exists at home
+  fatal,     // a file of home
+  repeated,  // a file of home, and its user allows a second run
+};
+
 struct Case {
   std::string name;
   std::string about;
@@ -79,7 +87,9 @@ struct Case {
   std::vector<Budget> faults;
   LeaseTimes times;
   Loan loan{};  // of each run at a host
+  Misses misses = Misses::unchecked;
 
+  bool misses_files() const { return misses >= Misses::fatal; }
   bool leased() const { return times.steps > 0; }
   // An origin that lost its disk is given a new job, under the number of the first.
   std::size_t job_count() const { return jobs + (may_strike(Fault::origin_disk_loss) ? 1 : 0); }

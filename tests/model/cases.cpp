@@ -92,6 +92,20 @@ std::vector<Case> make_cases() {
        .epochs = 1,
        .faults = {{reclaim}, {host_crash}},
        .loan = young_loan});
+  add({.name = "miss",
+       .about = "a run misses a file of home, while the origin crashes and its user cancels",
+       .epochs = 1,
+       .outputs = true,
+       .folder = true,
+       .faults = {{origin_crash}, {cancel}},
+       .misses = Misses::fatal});
+  add({.name = "miss-harmless",
+       .about = "a run's end waits for the check of its misses, while the origin crashes",
+       .epochs = 1,
+       .outputs = true,
+       .folder = true,
+       .faults = {{origin_crash}, {loss}},
+       .misses = Misses::harmless});
   add({.name = "two-hosts", .about = "two hosts, a better place is found", .sites = 3, .faults = {{move}}});
   add({.name = "two-jobs", .about = "two jobs at one host", .jobs = 2, .epochs = 1});
   add({.name = "lease",
@@ -109,6 +123,11 @@ std::vector<Case> make_cases() {
   };
   add_long(
       {.name = "move-again", .about = "a moved job is placed again", .faults = {{move}, {origin_crash}, {give_up}}});
+  add_long({.name = "miss-again",
+            .about = "a run misses a file of home, and the job runs again there",
+            .own_queue = true,
+            .folder = true,
+            .misses = Misses::repeated});
   add_long({.name = "rerun", .about = "a human gives a run up that may be alive", .faults = {{rerun}}});
   add_long({.name = "forget-again",
             .about = "an operator holds a host for dead, the job is placed there again",

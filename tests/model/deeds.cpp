@@ -76,8 +76,8 @@ void add_origin(const Site& site, Offers& to) {
     const auto which = static_cast<std::uint32_t>(job_index(id));
     const auto* delegated = std::get_if<Delegated>(&job.record.state);
     const bool may_go_home = site.world->own_queue && site.ready && job.record.epoch.value < site.world->epochs;
-    // With leases the first place is the host's, since nothing at home has one.
-    const bool host_first = site.world->leased() && job.record.epoch.value == 0;
+    // With leases the first place is the host's, since nothing at home has one. So it is with misses.
+    const bool host_first = (site.world->leased() || site.world->misses_files()) && job.record.epoch.value == 0;
     if (may_go_home && !host_first && site.origin.is_placeable(id) && !site.host.has_business_with(id)) {
       to.push_back({Deed::go_home, which});
     }

@@ -9,6 +9,8 @@ namespace hansa {
 
 struct InsideView {
   static const auto& timers(const Origin& origin) { return origin.timers_; }
+  static const auto& miss_checks(const Origin& origin) { return origin.miss_checks_.checks_; }
+  static const auto& miss_timers(const Origin& origin) { return origin.miss_checks_.due_; }
   static const auto& timers(const Host& host) { return host.timers_; }
   static const auto& renewals(const Host& host) { return host.renewals_; }
   static const auto& grants(const Host& host) { return host.grants_; }

@@ -48,6 +48,9 @@ std::vector<PlantedFault> plant() {
   HANSA_PLANT(notice_is_recorded, .epochs = 1, .faults = {{reclaim}, {host_crash}}, .loan = usual_loan);
   HANSA_PLANT(notice_is_repeated, .epochs = 1, .faults = {{reclaim}, {host_crash}}, .loan = usual_loan);
   HANSA_PLANT(notice_ends_as_preempted, .epochs = 1, .faults = {{reclaim}}, .loan = usual_loan);
+  HANSA_PLANT(misses_are_checked_first, .epochs = 1, .folder = true, .misses = Misses::fatal);
+  HANSA_PLANT(stopped_run_is_discarded, .epochs = 1, .outputs = true, .folder = true, .misses = Misses::fatal);
+  HANSA_PLANT(second_run_needs_consent, .own_queue = true, .folder = true, .misses = Misses::fatal);
   // Steps of a second; a lease of four, and a second of margin at the origin.
   const auto times = [](unsigned steps, Duration origin_rate = std::chrono::seconds(1), double drift_bound = 0) {
     return LeaseTimes{.steps = steps,

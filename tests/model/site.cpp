@@ -12,6 +12,7 @@ OriginOptions origin_options(const Case& world) {
   OriginOptions options;
   if (!world.leased()) {
     options.resend = {.first = repeat_wait, .last = repeat_wait};
+    options.miss_checks = options.resend;
     options.award_patience = patience;
     options.checkpoint_patience = patience;
     options.history = memory;
@@ -83,7 +84,13 @@ struct Site::Performer {
       collected.outputs.bytes[0] = site.world->outputs ? 1 : 0;
       event = collected;
     } else if (const auto* pull = std::get_if<PullOutputs>(&command)) {
+      if (site.world->misses_files() && pull->host != site_name(0) && !pull->discards)
+        out.broken = "the results of a run that missed a file were brought home";
       event = OutputsHome{.run = pull->run};
+    } else if (const auto* check = std::get_if<CheckMisses>(&command)) {
+      MissesChecked checked{.run = check->run, .until = check->until};
+      if (site.world->misses_files()) checked.files = {"/data"};
+      event = checked;
     } else if (const auto* bring = std::get_if<BringCheckpoint>(&command)) {
       event = CheckpointHome{.run = bring->run, .host = bring->host, .payload = EncodedPayload{}};
     } else {
@@ -237,6 +244,10 @@ void Site::hear(SiteIndex from, const Message& message, bool refuses, Outcomes& 
           }
         } else if constexpr (std::is_same_v<M, Confirm>) {
           host.step(host_now(), sender, world->leased() ? content : with_live_number(content, from), effects);
+        } else if constexpr (std::is_same_v<M, Finished>) {
+          auto finished = content;  // every run has some misses
+          finished.outcome.miss_list_bytes = 1;
+          origin.step(origin_now(), sender, finished, effects);
         } else if constexpr (requires { host.step(host_now(), sender, content, effects); }) {
           host.step(host_now(), sender, content, effects);
         } else if constexpr (requires { origin.step(origin_now(), sender, content, effects); }) {
@@ -276,6 +287,8 @@ void Site::take_event(Outcomes& out) {
       // The explorer's machine has no queue of its own, and no trial job.
     } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, OutputsHome>) {
       origin.step(origin_now(), content, effects);
+    } else if constexpr (std::is_same_v<std::decay_t<decltype(content)>, MissesChecked>) {
+      origin.step(origin_now(), content, /*fits_at_home=*/true, effects);
     } else if constexpr (requires { origin.step(origin_now(), content, effects); }) {
       origin.step(origin_now(), content, effects);
     } else {

@@ -8,6 +8,8 @@ Shared<JobRequest> request_of(const Case& world, std::size_t job) {
   JobRequest request{.name = "job" + std::to_string(job), .user = "mei"};
   request.requeue = world.requeue;
   if (world.folder) request.home = JobHome{.folder = "/work"};
+  if (world.misses != Misses::unchecked)
+    request.home.edit().misses = MissRules{.are_checked = true, .allows_second_run = world.misses == Misses::repeated};
   if (world.requeue && !world.folder) request.checkpoint = "ckpt";
   if (world.leased()) {
     request.on_partition = OnPartition::rerun;

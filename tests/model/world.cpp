@@ -260,7 +260,11 @@ const char* World::broken(const State& state) const {
     const auto mine = runs_of(job);
     const auto& final = origin.final[job];
     if (std::popcount(static_cast<unsigned>(alive & mine)) > 1) return "a job runs twice at once";
-    const bool may_again = case_.leased();
+    // After a miss, the second run is at home. The origin is site 0.
+    const bool is_repeated_at_home =
+        case_.misses == Misses::repeated &&
+        std::popcount(static_cast<unsigned>(started & mine & ~origin.witness.started)) <= 1;
+    const bool may_again = case_.leased() || is_repeated_at_home;
     if (!may_again && std::popcount(static_cast<unsigned>(started & mine & ~given & ~lost & ~failed)) > 1) {
       return "a job that has started was placed again";
     }
@@ -272,6 +276,8 @@ const char* World::broken(const State& state) const {
     if (final.state == FinalState::completed && !(host.witness.ended_alone & final.run)) {
       return "a final state is not that of the job's own run";
     }
+    if (final.state == FinalState::completed && final.host != 0 && case_.misses_files())
+      return "a run that missed a file is COMPLETED";
     if (final.state == FinalState::cancelled && !(origin.witness.cancel_asked >> job & 1)) {
       return "a job ended as cancelled that nobody cancelled";
     }

@@ -202,6 +202,7 @@ void World::expand_market(const State& state, Visit& visit) {
     const auto& origin = summaries_[state.site[0]];
     if (origin.frozen) return;
     if (!(origin.placeable & (1u << job)) || origin.epoch[job] >= case_.epochs) continue;
+    if (case_.misses_files() && origin.epoch[job] > 0) continue;  // the second place is at home
     for (SiteIndex host = 1; host < case_.sites; ++host) {
       if (!summaries_[state.site[host]].ready || summaries_[state.site[host]].frozen) continue;
       const auto mint = done(state.site[host], Deed::mint, job << 8 | (summaries_[state.site[0]].epoch[job] + 1u));

@@ -105,10 +105,7 @@ class Filler {
   void fill(PassedOptions& value) { value = passed_options_in(make<OptionTexts>()); }
   void fill(HomeOptions& value) { value = home_options_in(source_.text()); }
   // Counted values lack what came after release 0.3.0, so that its recordings hold byte for byte.
-  void fill(JobHome& value) {
-    const void* later = std::is_same_v<Source, CountingSource> ? &value.run_cost_max : nullptr;
-    value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });
-  }
+  void fill(JobHome& value) { fill_without(value, &value.run_cost_max); }
   // Likewise, they lack the limits on a single job that came after release 0.5.0.
   void fill(Pool& value) {
     const auto is_later = [&](const void* field) {
@@ -119,6 +116,18 @@ class Filler {
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();
+  }
+  // Likewise, they lack everything about misses.
+  template <class T>
+  requires std::is_same_v<T, MissRules> || std::is_same_v<T, MissedFiles>
+  void fill(Rare<T>& value) {
+    if (!std::is_same_v<Source, CountingSource>) value = make<T>();
+  }
+  void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }
+  void fill(Progress& value) { fill_without(value, &value.has_miss_list); }
+  void fill_without(auto& value, const void* later) {
+    if (!std::is_same_v<Source, CountingSource>) later = nullptr;
+    value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });
   }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));

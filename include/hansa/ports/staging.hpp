@@ -136,15 +136,15 @@ struct CheckMisses {
   RunKey run;
   SiteName host;
   Shared<JobHome> home;
-  WallTime submitted{};
   std::uint64_t from = 0;   // the list is checked up to this byte
   std::uint64_t until = 0;  // its size, once the run has ended; 0: as far as it goes
 
   bool operator==(const CheckMisses&) const = default;
 };
 
-using StagingCommand = std::variant<FetchInputs, CollectOutputs, PullOutputs, BringCheckpoint, DropRunFiles,
-                                    DropJobFiles, WatchCheckpoint, DropCheckpoint, ReadFolder, OpenWorkspace, CheckMisses>;
+using StagingCommand =
+    std::variant<FetchInputs, CollectOutputs, PullOutputs, BringCheckpoint, DropRunFiles, DropJobFiles, WatchCheckpoint,
+                 DropCheckpoint, ReadFolder, OpenWorkspace, CheckMisses>;
 
 struct InputsReady {
   RunKey run;
@@ -228,13 +228,14 @@ struct MissesChecked {
   std::uint64_t reached = 0;            // the list is now checked up to this byte
   std::vector<std::string> files{};     // that exist at home: absolute paths
   std::vector<std::string> settings{};  // likewise, but personal settings and libraries
-  Reason problem{};                     // not empty: why the check is incomplete
-  bool is_lost = false;                 // that problem will last
+  bool is_complete = true;              // false: a part of the list is not checked yet
+  bool is_lost = false;                 // a part can never be checked
   bool operator==(const MissesChecked&) const = default;
 };
 
-using StagingEvent = std::variant<InputsReady, InputsFailed, InputsProgress, OutputsCollected, OutputsHome,
-                                  CheckpointHome, CheckpointProgress, CheckpointMade, FolderRead, WorkspaceOpened, MissesChecked>;
+using StagingEvent =
+    std::variant<InputsReady, InputsFailed, InputsProgress, OutputsCollected, OutputsHome, CheckpointHome,
+                 CheckpointProgress, CheckpointMade, FolderRead, WorkspaceOpened, MissesChecked>;
 
 class StagingHandler {
  public:

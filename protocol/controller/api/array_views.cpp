@@ -121,6 +121,7 @@ JobView ArrayViews::view(Now now, const Origin::Job& job) const {
     }
   }
   sum.describe(view);
+  view.reason.add(remark_on_misses(*job.record.earlier->missed, view.id_text));
   return view;
 }
 

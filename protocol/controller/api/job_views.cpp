@@ -114,7 +114,7 @@ std::string_view JobViews::state_of(const Origin::Job& job) const {
 }
 
 std::string_view JobViews::state_of(const Origin::Job& job, const Delegated& delegated) const {
-  if (job.record.cancel_wished) return "COMPLETING";
+  if (job.record.cancel_wished || origin_.ends_after_misses(job.record)) return "COMPLETING";
   if (delegated.host == self_) {
     const auto* run = host_.find(run_key(job.record));
     return run ? state_of(*run) : "PENDING";
@@ -130,6 +130,11 @@ std::string_view JobViews::state_of(const Host::Run& run) const {
 
 Reason JobViews::waiting_reason(const JobRecord& record) const {
   Reason reason = origin_.waiting_reason(record.id);
+  if (const auto* array = reason.code == ReasonCode::held ? origin_.find(array_of(record.id)) : nullptr;
+      array != nullptr && !array->record.earlier->missed->host.empty() && array->record.epoch == Epoch{}) {
+    reason.add(ReasonCode::held_for_misses);
+    reason.add(remark_on_misses(*array->record.earlier->missed, format_job(self_, array->record.id)));
+  }
   if (reason.code != ReasonCode::checkpoint) return reason;
   const auto& checkpoint = *record.checkpoint;
   reason.values = {{"site", checkpoint.host.value},
@@ -155,6 +160,9 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
                .array_waiting = format_array(*record.array),
                .checkpoint = record.checkpoint,
                .request = record.request};
+  // A run may call the API, and its host must not learn this way which files exist here.
+  if (host_of(record.state) == nullptr || record.earlier->missed->epoch != record.epoch)
+    view.missed = record.earlier->missed;
   if (std::holds_alternative<Pending>(record.state)) {
     view.reason = waiting_reason(record);
     if (view.reason.empty() && !record.array->empty()) view.reason = ReasonCode::array_task_limit;

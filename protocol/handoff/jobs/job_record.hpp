@@ -31,11 +31,17 @@ inline bool has_wish(const JobRecord& record) {
   return delegated != nullptr && delegated->wish != Wish::none;
 }
 
+// Whether the job's last run does not count, because it missed files of its home (H63).
+inline bool is_stopped_for_misses(const JobRecord& record) {
+  const auto& missed = *record.earlier->missed;
+  return missed.stops && missed.epoch == record.epoch && record.epoch != Epoch{};
+}
+
 // Whether the job's run is being revoked only because its host was restored or reset, and not at its user's request.
 inline bool only_doubts_host(const JobRecord& record) {
   const auto* delegated = std::get_if<Delegated>(&record.state);
   return delegated != nullptr && delegated->wish == Wish::revoke && !record.cancel_wished &&
-         !record.earlier->requeue_wished;
+         !record.earlier->requeue_wished && !is_stopped_for_misses(record);
 }
 
 // Whether the job runs or has ended.

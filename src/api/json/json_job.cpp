@@ -281,7 +281,20 @@ Complaint read_travel(const json& value, ScriptNeeds& needs) {
   return {ReasonCode::must_be_one_of, {{"words", "always, never, auto"}}};
 }
 
+Complaint read_shown_folders(const json& value, MissRules& rules) {
+  if (auto complaint = read_texts(value, rules.shown_folders, 4'096); !complaint.empty()) return complaint;
+  rules.shown_folders.resize(std::min(rules.shown_folders.size(), MissRules::shown_folders_max));
+  return {};
+}
+
+const FormField<MissRules> miss_fields[] = {
+    {"second_run", [](const json& v, MissRules& r) { return read_flag(v, r.allows_second_run); }},
+    {"settings_agreed", [](const json& v, MissRules& r) { return read_flag(v, r.stops_for_settings); }},
+    {"shown_folders", read_shown_folders},
+};
+
 const FormField<ScriptNeeds> need_fields[] = {
+    {"misses", [](const json& v, ScriptNeeds& n) { return read_form(v, n.misses, miss_fields); }},
     {"paths", [](const json& v, ScriptNeeds& n) { return read_texts(v, n.paths); }},
     {"home", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.home); }},
     {"pmi", [](const json& v, ScriptNeeds& n) { return read_flag(v, n.pmi); }},

@@ -7,6 +7,7 @@
 #include "hansa/types/service.hpp"
 #include "hansa/types/sessions/dev_machine.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "hansa/types/utf8.hpp"
 #include "messages/notes.hpp"
 #include "src/api/json/job_lines.hpp"
 #include "src/api/json/job_remarks.hpp"
@@ -212,6 +213,12 @@ Json array_counts_json(const JobView& job) {
   return counts;
 }
 
+Json missed_files_json(const JobView& job) {
+  Json paths;
+  for (const auto& path : job.missed->paths) paths.push_back(shown_as_utf8(path));
+  return paths;
+}
+
 using Viewed = const JobView&;
 
 constexpr JsonField<JobView> fields_of_job[] = {
@@ -253,6 +260,7 @@ constexpr JsonField<JobView> fields_of_job[] = {
      [](Viewed job) -> Json { return job.array_tasks_held > 0 ? Json(job.array_tasks_held) : Json(); }, true},
     {"results_kept_until", [](Viewed job) -> Json { return time_json(job.results_kept_until); }, true},
     {"blocked_by", [](Viewed job) -> Json { return job.blocked_by.empty() ? Json() : Json(job.blocked_by); }, true},
+    {"missed_files", missed_files_json, true},
     {"cost", cost_json},
     {"queue_code", [](Viewed job) -> Json { return to_word(job.queue.code); }},
     {"machines", [](Viewed job) -> Json { return job.machines; }},

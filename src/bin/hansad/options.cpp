@@ -141,6 +141,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
   if (config.withhold_secrets)
     options.withholds = config.withhold_credentials ? Withholding::credentials : Withholding::secret_names;
   options.travel_needs_evidence = config.travel_needs_evidence;
+  options.travel_checks_misses = config.travel_checks_misses;
   options.travel_on_request = config.travel == "on_request";
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;

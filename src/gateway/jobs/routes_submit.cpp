@@ -25,6 +25,7 @@
 #include "src/files/stream_path.hpp"
 #include "src/gateway/http/reading_budget.hpp"
 #include "src/gateway/jobs/home_provisions.hpp"
+#include "src/gateway/jobs/miss_rules.hpp"
 #include "src/gateway/jobs/mount_rules.hpp"
 #include "src/gateway/jobs/submission_size.hpp"
 #include "src/gateway/jobs/workspace_copies.hpp"
@@ -196,6 +197,7 @@ Status add_job(json& value, const Reading& reading, Parsed& parsed) {
   // What a job at another site passes on has left home already.
   if (!reading.request.caller.family_only)
     settle_secrets(reading.limits.withholds, form->payload, form->request, form->needs);
+  settle_misses(reading.limits.travel_checks_misses, *form);
   settle_programs(reading.limits.travel_needs_evidence, *form);
   if (const auto* home = reading.limits.provider)
     settle_provisions(reading.context.site, *home, reading.limits.travel_needs_evidence, *form);

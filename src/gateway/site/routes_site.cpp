@@ -181,6 +181,7 @@ void get_version(const RouteContext& context, HttpRequest request, const PathArg
                             {"api", 1},
                             {"files", way_of_files(context, request.caller)},
                             {"travel_needs_evidence", context.travel_needs_evidence},
+                            {"travel_checks_misses", context.travel_checks_misses},
                             {"withholds",
                              {{"variables", context.withholds != Withholding::nothing},
                               {"credentials", context.withholds == Withholding::credentials}}},

@@ -117,6 +117,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.withhold_credentials = true;
   config.billing.require_prices = true;
   config.travel_needs_evidence = true;
+  config.travel_checks_misses = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.platform.passwords = true;

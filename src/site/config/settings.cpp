@@ -213,6 +213,10 @@ std::vector<Setting> file_settings() {
                       "Keep a job that calls a program such as Blender or R at this site, until hansa prepare has "
                       "watched that program or its user has vouched for it. hansa init turns it on."},
                      HANSA_AT(travel_needs_evidence)),
+      switch_setting({"", "travel_checks_misses",
+                      "Stop a job at another site when it looks for a file that exists here but was not sent, and "
+                      "discard the results of that run. hansa init turns it on."},
+                     HANSA_AT(travel_checks_misses)),
       switch_setting(
           {"", "keep_guest_environments",
            "Keep the variables of a guest's run in the journal after its end. A site that adopts the jobs of "

@@ -192,6 +192,7 @@ struct SiteConfig {
   bool withhold_secrets = false;
   bool withhold_credentials = false;
   bool travel_needs_evidence = false;
+  bool travel_checks_misses = false;
   std::string travel = "auto";  // or "on_request"
   bool keep_guest_environments = false;
   bool write_back_start_files = false;

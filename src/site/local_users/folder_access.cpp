@@ -69,7 +69,10 @@ Result<FieldText> FolderAccess::ask_helper(const JobHome& home, FieldText order,
   order.add("account", home.account);
   order.add("folder", home.folder);
   order.add("folder_id", home.folder_id);
-  order.add("layout", encode(JobHome{.folder = home.folder, .folder_stays = home.folder_stays, .mounts = home.mounts}));
+  order.add(
+      "layout",
+      encode(JobHome{
+          .folder = home.folder, .folder_stays = home.folder_stays, .mounts = home.mounts, .misses = home.misses}));
   channel.send(order);
   while (auto message = channel.receive()) {
     if (const auto error = reason_in(*message, "error"); !error.empty()) return refusal(error.why());
@@ -134,6 +137,14 @@ Result<ContentHash> FolderAccess::read_mount(const JobHome& home, const std::str
   order.add("reads_all", reading.reads_all);
   const auto result = ask_helper(home, order, store_chunks_in(reading.sink));
   return result ? parse_hash(result->find("volume")) : result.error();
+}
+
+Result<staging::FilesAtHome> FolderAccess::find_missed(const JobHome& home, const std::string& records) {
+  FieldText order;
+  order.add("misses", records);
+  const auto result = ask_helper(home, order, serve_nothing);
+  if (!result) return result.error();
+  return staging::FilesAtHome{result->all("file"), result->all("setting"), result->number("broken") != 0};
 }
 
 Result<staging::WrittenBack> FolderAccess::write(const JobHome& home, const staging::WriteBack& plan,

@@ -32,6 +32,7 @@ class FolderAccess final : public staging::UserFolders {
                            staging::ChunkSink& sink) override;
   Result<ContentHash> read_mount(const JobHome& home, const std::string& path,
                                  const staging::VolumeReading& reading) override;
+  Result<staging::FilesAtHome> find_missed(const JobHome& home, const std::string& records) override;
   void stop() override { stopping_ = true; }
   bool is_gone(const JobHome& home) override;
   // Returns the value for JobHome::folder_id. Fails if the folder is gone, or its file system hangs for 5 s.

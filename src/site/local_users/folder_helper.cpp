@@ -9,6 +9,7 @@
 #include "src/backends/shared/account.hpp"
 #include "src/base/os/file_identity.hpp"
 #include "src/files/inputs/ignored_output.hpp"
+#include "src/files/inputs/missed_files.hpp"
 #include "src/files/inputs/submission_folder.hpp"
 #include "src/files/merge/open_files.hpp"
 #include "src/files/mounts/mount_files.hpp"
@@ -132,6 +133,18 @@ Result<FieldText> read_or_write(const FieldText& order, const std::string& users
   return read_files(order, *layout);
 }
 
+Result<FieldText> look_for_misses(const FieldText& order, const std::string& users_home) {
+  auto layout = decode<JobHome>(order.find("layout"));
+  if (!layout) return layout.error();
+  layout->users_home = users_home;
+  const auto found = staging::find_missed_files(order.find("misses"), *layout);
+  FieldText result;
+  for (const auto& path : found.files) result.add("file", path);
+  for (const auto& path : found.settings) result.add("setting", path);
+  result.add("broken", found.is_list_broken ? 1 : 0);
+  return result;
+}
+
 FieldText identify_folder(const std::string& folder) {
   FieldText result;
   result.add("folder_id", lasting_folder_identity(folder));
@@ -153,6 +166,7 @@ Result<FieldText> carry_out(const FieldText& order) {
   if (order.number("list_open_files") != 0) return open_files_text(staging::list_open_files());
   const auto account = find_account(name);
   if (!account || !become(*account)) return refusal({ReasonCode::helper_not_user, {{"user", name}}});
+  if (!order.find("misses").empty()) return look_for_misses(order, account->home);
   if (!folder.empty() && folder_is_gone(folder, order.find("folder_id")))
     return refusal({ReasonCode::folder_gone, {{"path", staging::in_quotes(folder)}}});
   if (order.number("identify") != 0) return identify_folder(folder);

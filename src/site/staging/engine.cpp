@@ -8,7 +8,7 @@
 
 namespace hansa::staging {
 
-Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores stores)
+Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores stores, LogReader& logs)
     : workers_(options.chunk_workers, [this](Workers::Event event) { loop_.post(std::move(event)); }),
       context_{stores, options, seams, workers_},
       downloads_(options.downloads),
@@ -16,6 +16,7 @@ Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores 
       receiver_(context_, downloads_, std::bind_front(&Engine::listener_of, this)),
       server_(context_, recollector_),
       submission_reader_(context_),
+      miss_checker_(context_, logs),
       input_fetcher_(context_, downloads_),
       checkpoint_watcher_(context_),
       result_collector_(context_, checkpoint_watcher_, recollector_),
@@ -28,6 +29,7 @@ Engine::Engine(const StagingOptions& options, const StagingSeams& seams, Stores 
 // The loop first: then nothing refers to the operations but the workers, who are told to be quick.
 void Engine::stop() {
   loop_.stop();
+  miss_checker_.stop();
   input_fetcher_.cancel_all();
   result_collector_.cancel_all();
   result_puller_.cancel_all();

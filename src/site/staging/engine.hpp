@@ -1,6 +1,7 @@
 // Engine: hands each command and each frame about chunks to the part of staging that deals with it.
 //
-//   inputs/       at the origin SubmissionReader packs a submission folder; at the host InputFetcher lays inputs out
+//   inputs/       at the origin SubmissionReader packs a submission folder, and MissChecker finds what a run lacked;
+//                 at the host InputFetcher lays inputs out
 //   results/      at the host ResultCollector lists what a run left; at the origin ResultPuller brings that home
 //   checkpoints/  at the host CheckpointWatcher keeps whole states; at the origin CheckpointPuller brings one home
 //   transfer/     ChunkServer gives chunks to peers; ChunkReceiver stores those that come
@@ -21,6 +22,7 @@
 #include "src/site/staging/checkpoints/checkpoint_watcher.hpp"
 #include "src/site/staging/context.hpp"
 #include "src/site/staging/inputs/input_fetcher.hpp"
+#include "src/site/staging/inputs/miss_checker.hpp"
 #include "src/site/staging/inputs/submission_reader.hpp"
 #include "src/site/staging/results/result_collector.hpp"
 #include "src/site/staging/results/result_puller.hpp"
@@ -32,7 +34,7 @@ namespace hansa::staging {
 
 class Engine {
  public:
-  Engine(const StagingOptions& options, const StagingSeams& seams, Stores stores);
+  Engine(const StagingOptions& options, const StagingSeams& seams, Stores stores, LogReader& logs);
   ~Engine() { stop(); }
 
   void perform(const StagingCommand& command);
@@ -54,7 +56,7 @@ class Engine {
   void start(const WatchCheckpoint& command) { checkpoint_watcher_.start(command); }
   void start(const CollectOutputs& command) { result_collector_.start(command); }
   void start(const OpenWorkspace& command);
-  void start(const CheckMisses&) {}
+  void start(const CheckMisses& command) { miss_checker_.start(command); }
   void start(const PullOutputs& command);
   void start(const BringCheckpoint& command);
   void start(const DropCheckpoint& command) { checkpoint_puller_.drop(command); }
@@ -74,6 +76,7 @@ class Engine {
   ChunkReceiver receiver_;
   ChunkServer server_;
   SubmissionReader submission_reader_;
+  MissChecker miss_checker_;
   InputFetcher input_fetcher_;
   CheckpointWatcher checkpoint_watcher_;
   ResultCollector result_collector_;

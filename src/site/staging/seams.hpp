@@ -15,6 +15,7 @@
 #include "messages/run_files.hpp"
 #include "protocol/wire/bulk_messages.hpp"
 #include "src/base/os/share_holder.hpp"
+#include "src/files/inputs/missed_files.hpp"
 #include "src/files/merge/write_back.hpp"
 #include "src/files/pack.hpp"
 #include "src/files/volumes/volume_list.hpp"
@@ -109,6 +110,10 @@ class UserFolders {
   }
   // The volume of the read-only mount at this path.
   virtual Result<ContentHash> read_mount(const JobHome&, const std::string& /*path*/, const VolumeReading&) {
+    return refusal(ReasonCode::nothing_runs_here);
+  }
+  // Which of these whole records of a list of misses name files that exist here.
+  virtual Result<FilesAtHome> find_missed(const JobHome&, const std::string& /*records*/) {
     return refusal(ReasonCode::nothing_runs_here);
   }
   // Whether its path leads to no folder any more, or to another.

@@ -75,7 +75,8 @@ StagingService::StagingService(StagingOptions options, StagingSeams seams, Opene
                  seams.adapters),
       uploads_(options_, *chunks_, *owners_, *bundles_),
       upload_memory_(upload_memory_limits(options_)),
-      engine_(options_, seams, {*chunks_, *bundles_, *outputs_, rights_, sync_, *checkpoints_, *owners_, uploads_}) {}
+      engine_(options_, seams, {*chunks_, *bundles_, *outputs_, rights_, sync_, *checkpoints_, *owners_, uploads_},
+              logs_) {}
 
 // Threads first, all of them: each posts to others.
 StagingService::~StagingService() {

@@ -34,6 +34,7 @@ std::string log_lines_of(const SiteName& self, const PullOutputs& command, const
                          const MissingResults& lost) {
   // If this run appends to the log, the remarks on earlier runs are already in it.
   auto lines = plan.appends_streams ? std::string() : as_log_line(to_text(command.earlier_remark));
+  lines += as_log_line(to_text(command.remark_on_misses));
   lines += as_log_line(to_text(remark_on_home(command.host, plan)));
   auto missing = command.missing;
   missing.add_all(lost);

@@ -82,7 +82,8 @@ void ResultPuller::start(const PullOutputs& command) {
   op->command = command;
   if (command.request->home->merges_results() && MergeJournal(context_.options, command.run).is_interrupted())
     interrupted_.insert(command.run);
-  ask_for_missing(op);
+  op->has_manifest = command.discards;
+  command.discards ? bring_home(op) : ask_for_missing(op);
 }
 
 void ResultPuller::drop(const JobId& job) {

@@ -77,6 +77,11 @@ void LogReader::read(const LogQuery& asked, const SiteName& host, LogAnswer answ
                          std::move(answer));
 }
 
+void LogReader::read_at_host(const LogQuery& query, const SiteName& host, LogAnswer answer) {
+  const auto question = [this, query, host](Followers*, LogAnswer reply) { ask(query, host, std::move(reply)); };
+  adapter_.ask<LogPiece>({3 * options_.answer_slack, host_is_silent(host)}, question, std::move(answer));
+}
+
 void LogReader::read_job(Followers& followers, LogQuery query, const SiteName& host, LogAnswer answer) {
   const EarlierLogs earlier(sources_.outputs, query.run.job);
   const auto* stored = earlier.of_run(query.run.epoch, query.stream);

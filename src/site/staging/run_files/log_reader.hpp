@@ -52,6 +52,9 @@ class LogReader {
   // At the origin or the host, for somebody who may read it. `host` runs it; empty when it is nowhere yet.
   void read(const LogQuery& query, const SiteName& host, LogAnswer answer);
 
+  // At the origin: a piece of a stream that only the host has. It does not wait for more.
+  void read_at_host(const LogQuery& query, const SiteName& host, LogAnswer answer);
+
   // From peers. Only the origin of a run is answered about it.
   void on_get(const SiteName& from, const LogGet& get);
 

@@ -101,6 +101,14 @@ TEST(Golden, AJobsPublishedSystemIsWrittenAsRecorded) {
   expect_golden(1, "JobRecord.system", encode(record));
 }
 
+TEST(Golden, AJobsMissesAreWrittenAsRecorded) {
+  auto record = test::counted<JobRecord>();
+  record.request.edit().home.edit().misses = test::counted<MissRules>();
+  record.earlier.edit().missed = test::counted<MissedFiles>();
+  record.state = Ended{.outcome = Outcome{.miss_list_bytes = 1}};
+  expect_golden(1, "JobRecord.misses", encode(record));
+}
+
 // Read and written again, the bytes say the same. A reader skips a field that it has no longer, so that reading alone
 // would not show the loss.
 template <class T>

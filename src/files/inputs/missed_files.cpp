@@ -1,0 +1,181 @@
+#include "src/files/inputs/missed_files.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include "hansa/types/mount_path.hpp"
+#include "src/base/os/miss_list.hpp"
+#include "src/files/home_caches.hpp"
+#include "src/files/inputs/ignore_files.hpp"
+#include "src/files/inputs/submission_folder.hpp"
+
+namespace hansa::staging {
+namespace {
+
+// What belongs to one machine, so that the nodes of a site differ in it too.
+constexpr auto files_of_machine = std::to_array<std::string_view>({"/.dockerenv",
+                                                                   "/boot",
+                                                                   "/dev",
+                                                                   "/proc",
+                                                                   "/run",
+                                                                   "/sys",
+                                                                   "/usr/lib/firmware",
+                                                                   "/usr/lib/modules",
+                                                                   "/var/cache",
+                                                                   "/var/lib/dbus",
+                                                                   "/var/lib/sss",
+                                                                   "/var/lib/systemd",
+                                                                   "/var/lock",
+                                                                   "/var/log",
+                                                                   "/var/mail",
+                                                                   "/var/run",
+                                                                   "/var/spool",
+                                                                   "/etc/fstab",
+                                                                   "/etc/gai.conf",
+                                                                   "/etc/host.conf",
+                                                                   "/etc/hostid",
+                                                                   "/etc/hostname",
+                                                                   "/etc/krb5.conf",
+                                                                   "/etc/ld.so.preload",
+                                                                   "/etc/libibverbs.d",
+                                                                   "/etc/login.defs",
+                                                                   "/etc/machine-id",
+                                                                   "/etc/mtab",
+                                                                   "/etc/munge",
+                                                                   "/etc/netconfig",
+                                                                   "/etc/networks",
+                                                                   "/etc/nsswitch.conf",
+                                                                   "/etc/pam.d",
+                                                                   "/etc/rdma",
+                                                                   "/etc/security",
+                                                                   "/etc/selinux",
+                                                                   "/etc/slurm",
+                                                                   "/etc/ssh",
+                                                                   "/etc/sssd"});
+// Personal libraries and programs in a home folder whose names do not begin with a dot.
+constexpr auto personal_libraries =
+    std::to_array<std::string_view>({"R", "bin", "go", "matlab", "octave", "perl5", "texmf"});
+// These caches hold models and data sets. Without them a job downloads its own, or gives another result.
+constexpr auto caches_of_data = std::to_array<std::string_view>({".cache/huggingface", ".cache/torch/hub"});
+// A record of what a person typed is no input.
+constexpr auto histories = std::to_array<std::string_view>(
+    {".Rhistory", ".bash_history", ".lesshst", ".octave_hist", ".python_history", ".sqlite_history", ".viminfo"});
+
+bool is_within_any(std::string_view path, const auto& folders) {
+  return std::ranges::any_of(folders, [&](std::string_view folder) { return path_is_within(path, folder); });
+}
+
+bool is_plain_path(const std::string& path) {
+  return path.starts_with('/') && !path.ends_with('/') &&
+         std::filesystem::path(path).lexically_normal().native() == path;
+}
+
+// Below an empty folder a job finds nothing at home either.
+bool user_would_find(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(path, error)) return ::access(path.c_str(), R_OK) == 0;
+  return ::access(path.c_str(), X_OK) == 0 && !std::filesystem::is_empty(path, error);
+}
+
+void add_path(const std::string& path, std::vector<std::string>& paths) {
+  if (paths.size() < MissedFiles::paths_max && std::ranges::count(paths, path) == 0) paths.push_back(path);
+}
+
+class MissReader {
+ public:
+  explicit MissReader(const JobHome& job) : job_(job), ignored_(job.folder) {
+    shown_.push_back(job.folder);
+    for (const auto& mount : job.mounts) shown_.push_back(mount.path);
+    for (const auto& folder : job.misses->shown_folders) shown_.push_back(at_home(folder));
+  }
+
+  void read(std::string_view record) {
+    if (record.empty() || record.front() == static_cast<char>(MissKind::broken)) {
+      found_.is_list_broken = true;
+    } else if (const auto path = at_home(record.substr(1)); is_plain_path(path)) {
+      record.front() == static_cast<char>(MissKind::listed) ? check_listing(path) : check(path);
+    }
+  }
+
+  const FilesAtHome& found() const { return found_; }
+
+ private:
+  std::string at_home(std::string_view path) const {
+    if (path.ends_with('/')) path.remove_suffix(1);
+    if (path_is_within(path, ".")) return job_.folder + std::string(path.substr(1));
+    return path_is_within(path, "~") ? job_.users_home + std::string(path.substr(1)) : std::string(path);
+  }
+
+  std::string below_home(const std::string& path) const {
+    return path.starts_with(job_.users_home + "/") ? path.substr(job_.users_home.size() + 1) : "";
+  }
+
+  // Any other file of the folder has appeared since it was copied, such as the result of another task.
+  bool was_left_out(const std::string& path) {
+    std::error_code error;
+    const auto stays = travel_options(job_.folder, {}).stays;
+    return job_.folder_stays || ignored_.keeps_back(path) || std::filesystem::is_symlink(path, error) ||
+           stays(path.substr(job_.folder.size() + 1), std::filesystem::is_directory(path, error));
+  }
+
+  bool is_needless(const std::string& path) const {
+    const auto personal = below_home(path);
+    if (is_within_any(personal, caches_of_data)) return false;
+    std::error_code error;
+    return is_within_any(path, files_of_machine) || is_within_any(personal, caches_in_home) ||
+           is_within_any(personal, histories) || path.ends_with("/__pycache__") ||
+           std::filesystem::exists(path + "/CACHEDIR.TAG", error);
+  }
+
+  bool is_setting(const std::string& path) const {
+    const auto personal = below_home(path);
+    if (is_within_any(personal, caches_of_data)) return false;
+    return personal.starts_with('.') || is_within_any(personal, personal_libraries) || path_is_within(path, "/etc");
+  }
+
+  void check(const std::string& path) {
+    if (!user_would_find(path) || is_needless(path)) return;
+    const bool is_in_folder = path.starts_with(job_.folder + "/");
+    if (is_in_folder && !was_left_out(path)) return;
+    add_path(path, !is_in_folder && is_setting(path) ? found_.settings : found_.files);
+  }
+
+  // The job saw only the folders on the way to its files. A shell's pattern would have matched the other names too.
+  void check_listing(const std::string& folder) {
+    constexpr int entries_max = 1'000;
+    std::error_code error;
+    std::filesystem::directory_iterator entry(folder, error);
+    for (int count = 0; count < entries_max && entry != decltype(entry)(); ++count, entry.increment(error)) {
+      const std::string path = entry->path();
+      if (std::ranges::none_of(shown_, [&](const std::string& each) { return path_is_within(each, path); }))
+        check(path);
+    }
+  }
+
+  const JobHome& job_;
+  IgnoreFiles ignored_;
+  std::vector<std::string> shown_;  // the paths that the job had at the host
+  FilesAtHome found_;
+};
+
+}  // namespace
+
+void FilesAtHome::add(const FilesAtHome& further) {
+  for (const auto& path : further.files) add_path(path, files);
+  for (const auto& path : further.settings) add_path(path, settings);
+  is_list_broken = is_list_broken || further.is_list_broken;
+}
+
+FilesAtHome find_missed_files(std::string_view records, const JobHome& job) {
+  MissReader reader(job);
+  for (auto end = records.find('\0'); end != std::string_view::npos; end = records.find('\0')) {
+    reader.read(records.substr(0, end));
+    records.remove_prefix(end + 1);
+  }
+  return reader.found();
+}
+
+}  // namespace hansa::staging

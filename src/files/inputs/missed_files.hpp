@@ -1,0 +1,26 @@
+// Decides which of a run's misses (src/base/os/miss_list.hpp) are files that the job would have found at home.
+//
+// Call it with the rights of the job's user. It reads no file's content, and takes every path as untrusted.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hansa/types/job_home.hpp"
+
+namespace hansa::staging {
+
+// Absolute paths at home. Each list has at most MissedFiles::paths_max.
+struct FilesAtHome {
+  std::vector<std::string> files;
+  std::vector<std::string> settings;  // of the user or the machine, without which a program often does the same
+  bool is_list_broken = false;
+
+  void add(const FilesAtHome& further);
+};
+
+// `records` are whole. Of `job` it uses the folder, the mounts, the user's home and the shown folders.
+FilesAtHome find_missed_files(std::string_view records, const JobHome& job);
+
+}  // namespace hansa::staging
