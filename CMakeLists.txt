@@ -83,7 +83,7 @@ endforeach()
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq)
 # Targets name these by their short names, not by their files: a static program then takes the archives.
-pkg_check_modules(ALSO_STATIC REQUIRED libseccomp libsodium libutf8proc libzstd yaml-0.1)
+pkg_check_modules(ALSO_STATIC REQUIRED fuse3 libseccomp libsodium libutf8proc libzstd yaml-0.1)
 if(HANSA_TESTS)
   enable_testing()
   find_package(GTest REQUIRED)

@@ -51,9 +51,11 @@ install(DIRECTORY ${CMAKE_SOURCE_DIR}/deploy/monitoring DESTINATION share/doc/ha
 foreach(component IN ITEMS hansa hansad)
   install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION share/doc/${component} RENAME copyright COMPONENT ${component})
 endforeach()
-# The static wrapper has this library inside.
+# The static wrapper has these libraries inside.
 install(FILES ${CMAKE_SYSROOT}/usr/share/doc/libseccomp2/copyright DESTINATION share/doc/hansad
   RENAME copyright.libseccomp COMPONENT hansad OPTIONAL)
+install(FILES ${CMAKE_SYSROOT}/usr/share/doc/libfuse3-dev/copyright DESTINATION share/doc/hansad
+  RENAME copyright.libfuse COMPONENT hansad OPTIONAL)
 
 add_subdirectory(downloads)
 

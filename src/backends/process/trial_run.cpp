@@ -4,6 +4,7 @@
 #include "hansa/types/utf8.hpp"
 #include "messages/guests.hpp"
 #include "src/backends/process/run_supervisor.hpp"
+#include "src/backends/shared/run_miss_list.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
 #include "src/base/text/split.hpp"
@@ -39,13 +40,15 @@ void RunSupervisor::try_job() {
 }
 
 GuestTrial RunSupervisor::look_around_as_guest() {
-  auto seen = looking_.emplace().get_future();
-  loop_.post([this] {
-    auto command = trial_command(settings_, look_around_script(), abilities_.usual_network);
-    if (!layout_.account_of(command)) command.account = layout_.account().name;  // don't wait for a free guest uid
-    start_untouched(command);
+  return try_with_miss_layers(settings_, [this] {
+    auto seen = looking_.emplace().get_future();
+    loop_.post([this] {
+      auto command = look_around_command(settings_, abilities_.usual_network);
+      if (!layout_.account_of(command)) command.account = layout_.account().name;  // don't wait for a free guest uid
+      start_untouched(command);
+    });
+    return seen.get();
   });
-  return seen.get();
 }
 
 void RunSupervisor::earn_labels() {
@@ -82,8 +85,10 @@ void RunSupervisor::tell(BackendEvent event) {
 // Root squash on the runs' folder fails even a trial that passed: it may work for `nobody`, but not for real users.
 void RunSupervisor::end_trial(const RunKey& run, const Reason& why_failed) {
   const auto read = [&](const char* name) { return read_file_at(control_of(run).get(), name, 1u << 20).value_or(""); };
-  GuestTrial seen{
-      .inside = read("stdout"), .spec = RunSpec::from_text(read("spec")).value_or(RunSpec{}), .failure = why_failed};
+  GuestTrial seen{.inside = read("stdout"),
+                  .spec = RunSpec::from_text(read("spec")).value_or(RunSpec{}),
+                  .failure = why_failed,
+                  .has_misses = has_misses_of_trial(control_of(run).get())};
   drop_folder(run);
   if (auto asked = std::exchange(looking_, std::nullopt)) return asked->set_value(std::move(seen));
   const auto powerless = why_root_is_squashed(folders_.root(), layout_.account());

@@ -20,6 +20,7 @@
 #include "src/backends/shared/environment/job_mounts.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run_miss_list.hpp"
 #include "src/base/os/helper_path.hpp"
 #include "src/base/os/machine_name.hpp"
 #include "src/files/mounts/mount_layout.hpp"
@@ -250,6 +251,7 @@ Result<RunSpec> RunLayout::specify(const StartRun& command, const JobPayload& pa
   if (auto chosen = choose_mounts(settings_, command, payload, spec, place); !chosen) return chosen.error();
   set_environment(command, payload, place, spec);
   if (spec.variable("HOME") == home) spec.home_folder = home;
+  ask_for_miss_list(settings_, command, payload, spec);
   spec.join_stderr = payload.stderr_path.empty();
   spec.time_limit_us = limit_us(command.request->resources.time_limit);
   spec.grace_us = settings_.grace.count();

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "src/backends/shared/guests/sandboxed_command.hpp"
+#include "src/backends/shared/run_miss_list.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/base/os/step_log.hpp"
 #include "src/node/run/run_signs.hpp"
@@ -177,6 +178,7 @@ RunEnded ShimBackend::end_of(const RunKey& run, RunStatus status) {
   sweeper_.look_soon();
   const auto spec = forget_environment(run);
   auto outcome = outcome_of(status, spec);
+  if (spec.misses.are_listed) outcome.miss_list_bytes = close_miss_list(control_of(run).get(), status);
   note_software(spec.where, WallTime{status.software_changed_ms});
   if (const auto pulse = read_pulse(control_of(run).get())) {
     outcome.usage.batch_job = static_cast<std::uint32_t>(pulse->batch_job);

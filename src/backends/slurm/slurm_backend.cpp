@@ -16,6 +16,7 @@
 #include "src/backends/shared/guests/guest_shares.hpp"
 #include "src/backends/shared/guests/guest_trial.hpp"
 #include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run_miss_list.hpp"
 #include "src/backends/shared/run_sight.hpp"
 #include "src/backends/shared/sandbox.hpp"
 #include "src/backends/slurm/known_cluster.hpp"
@@ -137,7 +138,7 @@ GuestTrial look_around_at_cluster(const BackendSettings& settings, const Account
                                   const SlurmCommands& commands, GuestNetwork network) {
   const RunFolders folders(settings.state_folder);
   RunLayout layout(settings, account, folders);
-  const auto command = trial_command(settings, look_around_script(), network);
+  const auto command = look_around_command(settings, network);
   const auto payload = payload_of(command).value();
   auto spec = layout.specify(command, payload, false);
   if (!spec) return {.failure = reason_of(spec.error())};
@@ -153,7 +154,8 @@ GuestTrial look_around_at_cluster(const BackendSettings& settings, const Account
                    .spec = *spec,
                    .failure = ran.ok() ? see_run(control.get()).status.reason.why() : said(ran.problem()),
                    .shared_uid = account.uid,
-                   .no_disk = ReasonCode::remedy_quota};
+                   .no_disk = ReasonCode::remedy_quota,
+                   .has_misses = has_misses_of_trial(control.get())};
   delete_folder(folders.of(command.run));
   return trial;
 }
@@ -215,8 +217,8 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   offer_sandbox(printed, resolved, abilities);
   abilities.runs_guest_commands = abilities.runs_guest_commands && own.ssh.empty();
   if (abilities.bounds_guests) {
-    auto seen = is_in_reach ? look_around_at_cluster(resolved, *account, commands, abilities.usual_network)
-                            : GuestTrial{.failure = said(problem)};
+    const auto look = [&] { return look_around_at_cluster(resolved, *account, commands, abilities.usual_network); };
+    auto seen = is_in_reach ? try_with_miss_layers(resolved, look) : GuestTrial{.failure = said(problem)};
     if (!limits_memory(configuration)) seen.no_memory_limit = ReasonCode::remedy_slurm_memory;
     announce_denials(seen, abilities);
   } else {

@@ -18,6 +18,14 @@ enum class MissKind : char {
 
 inline constexpr std::uint64_t miss_list_bytes_max = 64U << 20U;
 
+// The list's name in a run's control folder.
+inline constexpr const char* miss_list_file = "misses";
+
+// The path of the list, from the path of the run's work folder or of its kept home folder.
+inline std::string miss_list_beside(const std::string& folder) {
+  return folder.substr(0, folder.rfind('/')) + "/control/" + miss_list_file;
+}
+
 inline std::string miss_record(MissKind kind, std::string_view path) {
   return static_cast<char>(kind) + std::string(path) + '\0';
 }

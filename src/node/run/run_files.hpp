@@ -12,6 +12,7 @@
 //            reserved before the run starts, as the run may fill the disk
 //   steps    what srun started (src/base/os/step_log.hpp); written by the daemon when the run has ended
 //   use      what the run uses (use_file.hpp); rewritten by the wrapper for each sample
+//   misses   the files that a guest looked for in vain (src/base/os/miss_list.hpp); records are only appended
 //   stdout, stderr
 //
 // A wrapper is asked to end its run by SIGUSR1 (stop_request.hpp), which needs no room on a full disk.

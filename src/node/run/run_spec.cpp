@@ -105,6 +105,7 @@ std::string RunSpec::to_text() const {
   cards.add_to(out);
   mounts.add_to(out);
   limits.add_to(out);
+  misses.add_to(out);
   return out.text();
 }
 
@@ -189,6 +190,7 @@ std::optional<RunSpec> RunSpec::from_text(std::string text) {
   spec.cards = RunCards::from(*in);
   spec.mounts = RunMounts::from(*in);
   spec.limits = RunLimits::from(*in);
+  spec.misses = RunMisses::from(*in);
   return spec;
 }
 
@@ -228,6 +230,7 @@ std::string RunStatus::to_text() const {
   out.add("killed_ms", killed_ms);
   out.add("suspended_us", suspended_us);
   out.add("software_changed_ms", software_changed_ms);
+  out.add("has_all_misses", has_all_misses);
   out.add("unsettled", unsettled);
   return out.text();
 }
@@ -251,6 +254,7 @@ std::optional<RunStatus> RunStatus::from_text(std::string text) {
   status.noticed_ms = in->number("noticed_ms");
   status.suspended_us = in->number("suspended_us");
   status.software_changed_ms = in->number("software_changed_ms");
+  status.has_all_misses = in->number("has_all_misses") != 0;
   status.unsettled = in->number("unsettled") != 0;
   return status;
 }

@@ -12,6 +12,7 @@
 #include "hansa/types/passed_options.hpp"
 #include "hansa/types/stated_reason.hpp"
 #include "src/node/run/run_files.hpp"
+#include "src/node/run/run_misses.hpp"
 #include "src/node/run/run_view.hpp"
 #include "src/node/run/stop_request.hpp"
 
@@ -48,6 +49,7 @@ struct RunSpec : RunView {
   std::vector<std::string> arguments;
   std::vector<std::string> environment;   // "NAME=value"
   std::vector<std::string> search_paths;  // variables of it whose missing folders are dropped
+  RunMisses misses;
   bool join_stderr = false;
   int nice = 0;
   std::int64_t open_files = 0;     // the soft limit; with it go the usual ones of core files and the stack. 0: as it is
@@ -129,6 +131,7 @@ struct RunStatus {
   std::int64_t killed_ms = 0;            // wall time; 0: its programs ended by themselves
   std::int64_t suspended_us = 0;         // by the batch system; not part of `elapsed_us`
   std::int64_t software_changed_ms = 0;  // of the node (node_software.hpp)
+  bool has_all_misses = false;           // the run's list of misses is whole, if it has one
 
   std::string to_text() const;
   static std::optional<RunStatus> from_text(std::string text);

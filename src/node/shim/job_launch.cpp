@@ -66,6 +66,7 @@ struct Child {
   TextPairs system_files;
   pid_t wrapper;  // as the job sees it
   const GuestInit& init;
+  const MissLayer& misses;
   ChildReport& report;
   std::vector<std::string> variables = {};  // of a job with mounts
   bool has_layer = false;
@@ -136,7 +137,7 @@ bool goes_well(const std::string& complaint, ChildReport& report) {
 
 std::optional<ReasonId> mount_system(Child& child) {
   if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
-  child.is_in_system = goes_well(enter_system(child.spec), child.report);
+  child.is_in_system = goes_well(enter_system(child.spec, &child.misses), child.report);
   return child.is_in_system ? std::nullopt : std::optional<ReasonId>(ReasonCode::own_files_not_mounted);
 }
 
@@ -145,7 +146,7 @@ std::optional<ReasonId> mount_on_host(Child& child) {
   if (child.spec.mounts.is_system && ::geteuid() == 0) return mount_system(child);
   if (child.spec.mounts.empty() || !child.spec.mounts.image.empty()) return std::nullopt;
   if (const auto step = child.view.empty() ? enter_user_namespace() : std::nullopt) return step;
-  if (!goes_well(enter_host_root(child.spec), child.report)) return ReasonCode::own_files_not_mounted;
+  if (!goes_well(enter_host_root(child.spec, &child.misses), child.report)) return ReasonCode::own_files_not_mounted;
   return std::nullopt;
 }
 
@@ -253,6 +254,7 @@ void go_on_beside_init(const Child& child) {
   if (const auto step = set_up(child)) fail_setup(*step, child.report);
   if (!filter_calls(child.spec.isolation.call_filter)) fail_setup(ReasonCode::isolation_failed, child.report);
   tell_missing_system_files(child.system_files);
+  child.misses.count_from_now();
   enter_users_folder(child);
   enter_image_workdir(child);
   choose_setup_shell(child.arguments);
@@ -294,7 +296,8 @@ bool become_user_of_job(const RunSpec& spec) {
   return become_user(spec);
 }
 
-Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init) {
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init,
+                  const MissLayer& misses) {
   std::vector<std::string> arguments = spec.arguments;
   if (!spec.script.empty()) arguments.insert(arguments.begin(), spec.script);
   if (arguments.empty()) return {.failed = ReasonCode::nothing_to_start};
@@ -316,6 +319,7 @@ Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& str
       .system_files = pairs_in(spec.variable(system_files_variable)),
       .wrapper = spec.isolation.own_processes ? 0 : ::getpid(),
       .init = init,
+      .misses = misses,
       .report = *report};
   char** const own_environment = ::environ;
   const pid_t pid = spawn(child);

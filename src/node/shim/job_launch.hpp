@@ -10,6 +10,7 @@
 #include "src/node/run/run_spec.hpp"
 #include "src/node/shim/folder_streams.hpp"
 #include "src/node/shim/guest_init.hpp"
+#include "src/node/shim/misses/miss_layer.hpp"
 
 namespace hansa {
 
@@ -36,6 +37,7 @@ struct Launch {
   Reason failed;       // not empty: what the machine refused
 };
 // The job dies with the caller, which also reaps a failed one. It is never root: a spec that says so is refused.
-Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init);
+Launch launch_job(const RunSpec& spec, const JobFiles& files, FolderStreams& streams, const GuestInit& init,
+                  const MissLayer& misses);
 
 }  // namespace hansa

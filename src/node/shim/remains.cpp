@@ -35,28 +35,30 @@ static std::string children_of_this_process() {
 }
 
 // A child's number can't be reused before it is reaped, and only this process reaps.
-static void kill_children() {
+static void kill_children(pid_t spared) {
   const auto text = children_of_this_process();
   if (text.empty()) {
-    for (const auto child : search_for_children()) ::kill(child, SIGKILL);
+    for (const auto child : search_for_children()) {
+      if (child != spared) ::kill(child, SIGKILL);
+    }
   }
   const char* at = text.data();
   const char* const end = at + text.size();
   while (at < end) {
     pid_t child = 0;
     const auto [next, error] = std::from_chars(at, end, child);
-    if (error == std::errc() && child > 0) ::kill(child, SIGKILL);
+    if (error == std::errc() && child > 0 && child != spared) ::kill(child, SIGKILL);
     at = next + 1;
   }
 }
 
-void kill_and_reap_all(const std::vector<CgroupPlan>& cgroups) {
+void kill_and_reap_all(const std::vector<CgroupPlan>& cgroups, pid_t spared) {
   while (true) {
     const pid_t reaped = ::waitpid(-1, nullptr, WNOHANG);
     if (reaped > 0) continue;
     if (reaped < 0 && errno == ECHILD) return;
     kill_cgroups(cgroups);
-    kill_children();
+    kill_children(spared);
     ::waitpid(-1, nullptr, 0);
   }
 }

@@ -14,7 +14,7 @@ namespace hansa {
 
 // Called once the leader has ended and before it is reaped, so that its number still names its group.
 void kill_group(pid_t leader);
-// Returns when the wrapper has no child left.
-void kill_and_reap_all(const std::vector<CgroupPlan>& cgroups);
+// Returns when the wrapper has no child left but `spared`, which must be one that wait() does not report.
+void kill_and_reap_all(const std::vector<CgroupPlan>& cgroups, pid_t spared = 0);
 
 }  // namespace hansa

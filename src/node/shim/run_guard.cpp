@@ -187,6 +187,14 @@ void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
   ::kill(-leader_, SIGCONT);  // a stopped process can't hear TERM
 }
 
+// The job gets no grace, because its look-ups now fail with errors and its results will be discarded.
+void RunGuard::end_for_lost_misses(RunStatus& status) {
+  kill_at_ = boottime_us();
+  if (ending_) return;
+  status.reason = ReasonCode::miss_list_incomplete;
+  begin_ending(RunEnding::wrapper_killed, status);
+}
+
 void RunGuard::on_signals(RunStatus& status) {
   std::array<signalfd_siginfo, 8> batch;
   while (true) {
@@ -234,18 +242,20 @@ void RunGuard::on_time(std::int64_t now, RunStatus& status) {
 }
 
 void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams,
-                     LimitWatch& limits, IdleWatch& idle, UseWatch& use, RunStatus& status) {
+                     LimitWatch& limits, IdleWatch& idle, UseWatch& use, const MissLayer& misses, RunStatus& status) {
   leader_ = leader;
   if (spec_.time_limit_us > 0) limit_at_ = started_us + spec_.time_limit_us;
   if (spec_.time_limit_us > 0 && spec_.warn_signal > 0) warn_at_ = limit_at_ - spec_.warn_before_us;
   awake_at_ = boottime_us();
+  int miss_server = misses.death_notice();
   pass_signals_on();
   while (!job_has_ended()) {
     arm(next_deadline());
-    std::array<pollfd, 4> waits{{{.fd = signals_.get(), .events = POLLIN},
+    std::array<pollfd, 5> waits{{{.fd = signals_.get(), .events = POLLIN},
                                  {.fd = timer_.get(), .events = POLLIN},
                                  {.fd = socket.listener(), .events = POLLIN},
-                                 {.fd = execs_.listener(), .events = POLLIN}}};
+                                 {.fd = execs_.listener(), .events = POLLIN},
+                                 {.fd = miss_server, .events = POLLIN}}};
     constexpr int copy_every_ms = 250;
     ::poll(waits.data(), waits.size(),
            streams.empty()       ? sign_of_life_every_ms
@@ -258,6 +268,10 @@ void RunGuard::watch(pid_t leader, std::int64_t started_us, RunSocket& socket, F
     use.tick();
     if (waits[2].revents != 0) socket.accept();
     if (waits[3].revents != 0) execs_.accept(leader_);
+    if (waits[4].revents != 0) {
+      miss_server = -1;
+      end_for_lost_misses(status);
+    }
     on_signals(status);
     if (!ending_ && idle.is_over()) begin_ending(RunEnding::exited, status);
     if (!ending_ && limits.must_end(leader_)) {

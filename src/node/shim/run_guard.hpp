@@ -27,6 +27,7 @@
 #include "src/node/shim/idle/idle_watch.hpp"
 #include "src/node/shim/job_notice.hpp"
 #include "src/node/shim/limits/limit_watch.hpp"
+#include "src/node/shim/misses/miss_layer.hpp"
 #include "src/node/shim/run_socket.hpp"
 #include "src/node/shim/use/use_watch.hpp"
 
@@ -46,7 +47,7 @@ class RunGuard {
   // Returns when the leader, started at this boottime, has ended; it is not reaped yet. Fills ending, reason,
   // elapsed_us. Serves the socket and copies the streams meanwhile.
   void watch(pid_t leader, std::int64_t started_us, RunSocket& socket, FolderStreams& streams, LimitWatch& limits,
-             IdleWatch& idle, UseWatch& use, RunStatus& status);
+             IdleWatch& idle, UseWatch& use, const MissLayer& misses, RunStatus& status);
 
  private:
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
@@ -67,6 +68,7 @@ class RunGuard {
   void warn();
   void pass_signals_on();
   void begin_ending(RunEnding why, RunStatus& status);
+  void end_for_lost_misses(RunStatus& status);
   bool leader_has_ended() const;
   bool leader_died_of(int signal) const;
   bool job_has_ended() const;

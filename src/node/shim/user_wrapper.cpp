@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "src/base/os/miss_list.hpp"
 #include "src/node/accelerators/use_file.hpp"
 
 namespace hansa {
@@ -44,8 +45,8 @@ bool share_control_folder(int control_folder, RunSpec spec) {
   // Writing a space reserves each file's disk block while there is room. The spec comes last: it says that all exist.
   return ::fchmod(control_folder, 0755) == 0 && make(user_claim_file, " ") && make(user_status_file, " ") &&
          write_file_at(control_folder, "pulse", " ", 0600) && give("pulse") && make("batch", "") &&
-         make(use_file, " ") && write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) &&
-         give(user_spec_file);
+         make(use_file, " ") && (!spec.misses.are_listed || make(miss_list_file, "")) &&
+         write_file_at(control_folder, user_spec_file, spec.to_text(), 0600) && give(user_spec_file);
 }
 
 bool grant_claim(int control_folder) {

@@ -27,6 +27,7 @@
 #include "src/node/shim/image/setup_step.hpp"
 #include "src/node/shim/job_launch.hpp"
 #include "src/node/shim/memory_kills.hpp"
+#include "src/node/shim/misses/miss_overlays.hpp"
 #include "src/node/shim/remains.hpp"
 #include "src/node/shim/run_cgroups.hpp"
 #include "src/node/shim/run_guard.hpp"
@@ -169,9 +170,18 @@ void cannot_execute(const RunSpec& spec, int error, RunStatus& status) {
   status.reason = image_lacks_it ? Reason(ReasonCode::image_lacks_program, {{"program", first_program(spec)}}) : reason;
 }
 
+// Call it as soon as the job is dead, so that the wrapper's own look-ups in the job's folder don't count.
+void finish_misses(const RunSpec& spec, const MissLayer& misses, RunStatus& status) {
+  status.has_all_misses = misses.finish();
+  remove_whiteouts_from_home(spec);
+  if (status.has_all_misses || status.ending != RunEnding::exited) return;
+  status.ending = RunEnding::wrapper_killed;
+  status.reason = ReasonCode::miss_list_incomplete;
+}
+
 // From here on the claim is ours: whatever happens ends in a status.
 void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& notify, GuestDisk& disk,
-             MemoryKills& kills, RunStatus& status) {
+             MissLayer& misses, MemoryKills& kills, RunStatus& status) {
   RunGuard guard(control_folder, spec, kills);
   Pulse pulse{.batch_job = number_in_environment("SLURM_JOB_ID"), .where = status.where};
   if (spec.pulse_us > 0) guard.beat(pulse);
@@ -182,7 +192,8 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   UseWatch use(control_folder, spec, cards.known());
   if (problem.empty()) problem = use.check_before_start();
   if (!spec.cards.vendor.empty()) status.started_ms = wall_ms();
-  if (problem.empty()) problem = disk.enter();
+  if (problem.empty()) problem = misses.start(control_folder);
+  if (problem.empty()) problem = disk.enter(misses);
   // Large inputs take a while, and so may cards.
   if ((disk.logs_folder() >= 0 || !spec.cards.vendor.empty()) && guard.must_not_start(status)) return;
   JobFiles files;
@@ -201,10 +212,10 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   const auto started_us = boottime_us();
   if (problem.empty()) {
     keep_tmp_link(spec);
-    launch = launch_job(spec, files, streams, init);
+    launch = launch_job(spec, files, streams, init, misses);
     problem = launch.failed;
   }
-  if (launch.pid < 0) kill_and_reap_all(spec.cgroups);
+  if (launch.pid < 0) kill_and_reap_all(spec.cgroups, misses.server());
   if (!problem.empty()) {
     status.ending = RunEnding::never_ran;
     status.reason = problem;
@@ -214,16 +225,20 @@ void run_job(int control_folder, RunSpec& spec, const std::string& refused, Fd& 
   if (disk.logs_folder() < 0) notify.reset();
   pulse.started_ms = status.started_ms;
   if (spec.pulse_us > 0) guard.beat(pulse);
-  if (launch.exec_error != 0) return cannot_execute(spec, launch.exec_error, status);
+  if (launch.exec_error != 0) {
+    cannot_execute(spec, launch.exec_error, status);
+    return finish_misses(spec, misses, status);
+  }
   LimitWatch limits(spec, disk);
   use.job_started(started_us);
   IdleWatch idle(control_folder, spec, files.output.get());
-  guard.watch(launch.pid, started_us, socket, streams, limits, idle, use, status);
+  guard.watch(launch.pid, started_us, socket, streams, limits, idle, use, misses, status);
   kill_group(launch.pid);
   read_exit(launch.pid, status);
   idle.settle(status);
   init.end();
-  kill_and_reap_all(spec.cgroups);
+  kill_and_reap_all(spec.cgroups, misses.server());
+  finish_misses(spec, misses, status);
   while (streams.copy_some()) continue;
   folder.reset();
   remove_named_ports(spec);
@@ -273,6 +288,7 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits, const std::
   if (attempt != ClaimAttempt::won) return attempt == ClaimAttempt::taken ? wrapper_claim_lost : wrapper_unusable;
 
   RunStatus status;
+  status.has_all_misses = true;  // a job that never starts has missed nothing
   status.started_ms = is_users ? wall_ms() : claim.made_at_ms;
   if (spec->pulse_us > 0) {
     spec->environment = batch_environment(*spec, own_environment());
@@ -284,8 +300,10 @@ int run_wrapper(const char* control_path, int notify_fd, bool waits, const std::
   if (spec->mounts.empty()) drop_missing_folders(spec->search_paths, spec->environment);
   MemoryKills kills(spec->scope, of_container.empty() ? spec->cgroups : of_container);
   std::optional<GuestDisk> disk(std::in_place, *spec);
-  run_job(control.get(), *spec, *refused, notify, *disk, kills, status);
+  MissLayer misses(*spec);
+  run_job(control.get(), *spec, *refused, notify, *disk, misses, kills, status);
   leave_disk(disk, status);
+  misses.end();  // only now, because the daemon reads the job's folder through its overlay until the disk is left
   if (spec->pulse_us > 0) {
     kill_steps(*spec, claim.wrapper);
     status.unsettled = is_unsettled(*spec, status);

@@ -7,6 +7,8 @@
 #include "messages/guests.hpp"
 #include "protocol/wire/codec.hpp"
 #include "src/backends/shared/disk/run_folders.hpp"
+#include "src/backends/shared/mount_settings.hpp"
+#include "src/backends/shared/run_miss_list.hpp"
 
 namespace hansa {
 namespace {
@@ -128,8 +130,18 @@ StartRun trial_command(const BackendSettings& settings, const std::string& scrip
           .network = network};
 }
 
-std::string look_around_script() {
-  return std::string(look_around) + list_programs;
+StartRun look_around_command(const BackendSettings& settings, GuestNetwork network) {
+  auto command = trial_command(settings, std::string(look_around).append(lines_that_miss) + list_programs, network);
+  command.request.edit().home.edit().misses = MissRules{.are_checked = true};
+  return command;
+}
+
+GuestTrial try_with_miss_layers(BackendSettings& settings, const std::function<GuestTrial()>& look) {
+  auto& lists_misses = settings.own.of<MountSettings>().lists_misses;
+  lists_misses = true;
+  auto trial = look();
+  lists_misses = trial.has_misses = trial.has_misses && trial.failure.empty();
+  return lists_misses || !trial.spec.misses.are_listed ? trial : look();
 }
 
 std::vector<std::string> look_around_words(const std::string& folder) {
@@ -151,6 +163,7 @@ void announce_denials(const GuestTrial& trial, BackendAbilities& abilities) {
     abilities.denials.push_back(std::move(denial));
   }
   abilities.programs = programs_in(trial.inside);
+  if (trial.has_misses) abilities.labels.emplace_back(misses_label);
   if (is_sandbox) abilities.labels.emplace_back(sandbox_label);
 }
 

@@ -1,6 +1,7 @@
 // The guest trial tests which isolation a site may announce: one script prints what it sees, outside and as a guest.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,8 @@ namespace hansa {
 StartRun trial_command(const BackendSettings& settings, const std::string& script,
                        GuestNetwork network = GuestNetwork::host);
 
-// The trial's script. It only reads, and opens no network connection.
-std::string look_around_script();
+// The trial's command. Its script only reads, and opens no network connection.
+StartRun look_around_command(const BackendSettings& settings, GuestNetwork network);
 std::vector<std::string> look_around_words(const std::string& folder);
 
 struct GuestTrial {
@@ -26,7 +27,11 @@ struct GuestTrial {
   uid_t shared_uid = 0;
   Reason no_memory_limit = {};  // the remedy if memory is not limited; empty: a batch system limits it
   Reason no_disk = {};          // the remedy if guests get no disk of their own
+  bool has_misses = false;      // the guest's list of misses has those of the script
 };
+
+// Calls `look` with miss layers, and again without them if they did not work. `settings` then says which it was.
+GuestTrial try_with_miss_layers(BackendSettings& settings, const std::function<GuestTrial()>& look);
 
 // Adds to `abilities` a label for each isolation that held, the guest's programs, and the table for `hansa status`.
 void announce_denials(const GuestTrial& trial, BackendAbilities& abilities);

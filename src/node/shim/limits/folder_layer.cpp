@@ -14,7 +14,7 @@ namespace {
 
 // Names on the guest's disk.
 constexpr const char* upper_layer = "/changes";
-constexpr const char* overlay_parts = "/overlay";  // the layer's mount point, and the kernel's own work folder
+constexpr const char* overlay_parts = "/overlay";  // the lower layers' mount points, and the kernel's own work folder
 constexpr const char* copy_stamp = "/copied";      // exists only if the layer was copied
 
 bool rename_folder(const std::string& from, const std::string& to) {
@@ -55,27 +55,41 @@ bool copy_moved(FolderCopy& copy, const std::string& from, const std::string& to
 }  // namespace
 
 // The job must never start with a part of its inputs, so a record that can't be read is an error.
-bool FolderLayer::lay_beneath(const std::string& own, const std::string& work, int root) {
+bool FolderLayer::lay_beneath(const std::string& own, const std::string& work, int root, const MissLayer& misses) {
   if (!record_ && LayerRecord::exists_beside(spec_.work_folder)) return errno = EIO, false;
-  if (!record_) return rename_folder(own, work);
-  if (::access(record_->layer.c_str(), F_OK) != 0 || !rename_folder(own, disk_ + upper_layer)) return false;
-  if (mount_overlay(work, root)) return true;
-  ::rmdir(work.c_str());
-  return rename_folder(disk_ + upper_layer, own) && copy_layer(own) && rename_folder(own, work);
+  const auto upper = disk_ + upper_layer;
+  if (record_) {
+    if (::access(record_->layer.c_str(), F_OK) != 0 || !rename_folder(own, upper)) return false;
+    shares_files_ = mount_overlay(work, root, record_->layer, misses);
+    if (shares_files_) return true;
+    ::rmdir(work.c_str());
+    if (!rename_folder(upper, own) || !copy_layer(own)) return false;
+  }
+  return misses.exists() ? rename_folder(own, upper) && mount_overlay(work, root, "", misses)
+                         : rename_folder(own, work);
 }
 
 // The paths go through /proc, since a comma or a colon in them would end an option. redirect_dir lets the job rename
 // the layer's folders, and xino gives all its files one device number. Without `volatile`, the job's fsync() still
 // counts.
-bool FolderLayer::mount_overlay(const std::string& work, int root) {
+bool FolderLayer::mount_overlay(const std::string& work, int root, const std::string& layer, const MissLayer& misses) {
   const auto parts = disk_ + overlay_parts;
-  for (const auto& folder : {work, parts, parts + "/layer", parts + "/work"}) ::mkdir(folder.c_str(), 0700);
+  for (const auto& folder : {work, parts, parts + "/layer", parts + "/misses", parts + "/work"})
+    ::mkdir(folder.c_str(), 0700);
   const auto top = "/proc/self/fd/" + std::to_string(root);
-  const auto options = "lowerdir=" + top + overlay_parts + "/layer,upperdir=" + top + upper_layer + ",workdir=" + top +
-                       overlay_parts + "/work,redirect_dir=on,xino=on,index=off,metacopy=off";
-  if (!mount_as_owned_by_job(spec_, record_->layer, parts + "/layer") ||
-      ::mount("overlay", work.c_str(), "overlay", MS_NOSUID | MS_NODEV, options.c_str()) != 0)
-    return false;
+  std::string lower;
+  if (!layer.empty()) {
+    if (!mount_as_owned_by_job(spec_, layer, parts + "/layer")) return false;
+    lower = top + overlay_parts + "/layer";
+  }
+  if (misses.exists()) {
+    const HigherLayers higher{HigherLayers::folder, ".", open_folder(layer), open_folder(disk_ + upper_layer)};
+    if (!misses.mount(higher, parts + "/misses")) return false;
+    lower += (lower.empty() ? "" : ":") + top + overlay_parts + "/misses";
+  }
+  const auto options = "lowerdir=" + lower + ",upperdir=" + top + upper_layer + ",workdir=" + top + overlay_parts +
+                       "/work,redirect_dir=on,xino=on,index=off,metacopy=off";
+  if (::mount("overlay", work.c_str(), "overlay", MS_NOSUID | MS_NODEV, options.c_str()) != 0) return false;
   overlay_ = open_folder(work);
   look_up_own_folders(disk_ + upper_layer, work);
   return true;

@@ -82,11 +82,11 @@ bool GuestDisk::leave() {
   return !is_hosts_fault;
 }
 
-Reason GuestDisk::enter() {
+Reason GuestDisk::enter(const MissLayer& misses) {
   if (spec_.limits.disk_formatter.empty()) return {};
   auto problem = make();
   if (problem.empty()) problem = mount();
-  if (problem.empty() && !fill()) problem = std::strerror(errno);
+  if (problem.empty() && !fill(misses)) problem = std::strerror(errno);
   if (!problem.empty()) return {ReasonCode::guest_disk_not_made, {{"error", problem}}};
   has_results_ = true;
   const auto free_bytes = space_at(mounted_).free_bytes;
@@ -107,7 +107,7 @@ std::string GuestDisk::mount() {
   return mount_loop_file(run_ + disk_file, mounted_);
 }
 
-bool GuestDisk::fill() {
+bool GuestDisk::fill(const MissLayer& misses) {
   const auto work = mounted_ + "/work", temporary = mounted_ + "/tmp", control = mounted_ + "/control";
   const auto cover = [](const std::string& folder, const std::string& with) {
     return ::mount(with.c_str(), folder.c_str(), nullptr, MS_BIND, nullptr) == 0;
@@ -116,7 +116,7 @@ bool GuestDisk::fill() {
   root_ = open_folder(mounted_);
   logs_ = open_folder(control);
   return copy_.copy_in(spec_.work_folder, mounted_ + arriving_work, {spec_.uid, spec_.gid}) &&
-         layer_.lay_beneath(mounted_ + arriving_work, work, root_.get()) && cover(spec_.work_folder, work) &&
+         layer_.lay_beneath(mounted_ + arriving_work, work, root_.get(), misses) && cover(spec_.work_folder, work) &&
          cover(spec_.tmp_folder, temporary) &&
          point_link(run_ + live_link, "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(root_.get()));
 }

@@ -20,7 +20,7 @@ class GuestDisk {
   ~GuestDisk() { leave(); }
 
   // Does nothing for a run that has no such disk.
-  Reason enter();
+  Reason enter(const MissLayer& misses);
   // Copies the results to the run's folder, once the job is dead. Returns false if the host's full disk lost them.
   bool leave();
   // Whether leave() may take noticeable time.
@@ -37,7 +37,7 @@ class GuestDisk {
  private:
   std::string make();
   std::string mount();
-  bool fill();
+  bool fill(const MissLayer& misses);
   bool bring_back();
 
   const RunSpec& spec_;

@@ -63,14 +63,15 @@ class LayerComparison {
     return visit_upper(path, lower, stays);
   }
 
-  // A renamed folder's `redirect` is its old name, or its old path if it has left its parent.
+  // A renamed folder's `redirect` is its old name, or its old path if it has left its parent. It may lead to a
+  // folder that only the miss layer has.
   std::optional<std::string> lower_folder(const std::string& path, const std::optional<std::string>& lower_parent,
                                           const std::string& redirect) const {
-    if (redirect.starts_with('/')) return redirect;
-    if (!lower_parent) return std::nullopt;
-    if (!redirect.empty()) return *lower_parent + "/" + redirect;
-    const auto namesake = *lower_parent + path.substr(path.rfind('/'));
-    return is_real_folder(layer_ + namesake) ? std::optional(namesake) : std::nullopt;
+    const bool is_path = redirect.starts_with('/');
+    if (!is_path && !lower_parent) return std::nullopt;
+    const auto name = redirect.empty() ? path.substr(path.rfind('/')) : "/" + redirect;
+    const auto lower = is_path ? redirect : *lower_parent + name;
+    return is_real_folder(layer_ + lower) ? std::optional(lower) : std::nullopt;
   }
 
   bool note_moved(const std::string& from, const std::string& to, const std::set<std::string>& hidden) {

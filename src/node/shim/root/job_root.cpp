@@ -16,6 +16,7 @@
 #include "src/base/os/node_software.hpp"
 #include "src/node/shim/image/library_cache.hpp"
 #include "src/node/shim/image/root_inside.hpp"
+#include "src/node/shim/misses/miss_overlays.hpp"
 #include "src/node/shim/root/mount_tree.hpp"
 #include "src/node/shim/root/new_root.hpp"
 
@@ -73,7 +74,7 @@ class JobRoot {
     if (has_layer) tree_.write_to_root(std::filesystem::path(spec.variable("HANSA_FOLDER")).parent_path());
   }
 
-  std::string enter() {
+  std::string enter(const MissLayer* misses = nullptr) {
     const auto& mounts = spec_.mounts;
     const bool has_image = !mounts.image.empty();
     if (has_image && real_source(mounts.image).empty()) return mounts.image + ": " + std::strerror(errno);
@@ -89,7 +90,9 @@ class JobRoot {
       if (!tree_.add(each)) return path + ": " + std::strerror(EEXIST);
     }
     if (!missing_.empty()) return missing_;
-    const auto built = tree_.build(scratch_);
+    auto built = tree_.build(scratch_);
+    if (built && misses != nullptr && misses->exists() && !lay_over_miss_layers(spec_, *misses, scratch_, *built))
+      return std::string("FUSE beneath an overlay: ") + std::strerror(errno);
     if (built && mounts.is_system) return enter_mounts_alone(*built) ? libraries.rebuild() : std::strerror(errno);
     if (built && has_image) {
       const auto problem = enter_container(mounts.runtime, *built, scratch_);
@@ -218,15 +221,15 @@ bool use_files_as_user(const RunSpec& spec) {
 
 }  // namespace
 
-std::string enter_host_root(const RunSpec& spec) {
+std::string enter_host_root(const RunSpec& spec, const MissLayer* misses) {
   if (::geteuid() == 0 && !use_files_as_user(spec)) return std::strerror(EPERM);
-  return JobRoot(spec).enter();
+  return JobRoot(spec).enter(misses);
 }
 
 // Under a batch system, the daemon announces the processor of its own machine, and a node may have an older one.
-std::string enter_system(const RunSpec& spec) {
+std::string enter_system(const RunSpec& spec, const MissLayer* misses) {
   if (cpu_level() < spec.mounts.cpu_level) return "this node's processor is older than the job's modules may need";
-  return enter_host_root(spec);
+  return enter_host_root(spec, misses);
 }
 
 std::string enter_image(const RunSpec& spec, bool has_layer) {

@@ -5,14 +5,15 @@
 #include <string>
 
 #include "src/node/run/run_spec.hpp"
+#include "src/node/shim/misses/miss_layer.hpp"
 
 namespace hansa {
 
 // For a job without an image: the host's files or a guest's subset, plus its mounts. Needs root or a user namespace.
-std::string enter_host_root(const RunSpec& spec);
+std::string enter_host_root(const RunSpec& spec, const MissLayer* misses = nullptr);
 
 // For a job in the published system of its own site. Needs root or a user namespace.
-std::string enter_system(const RunSpec& spec);
+std::string enter_system(const RunSpec& spec, const MissLayer* misses = nullptr);
 
 // Call this as the job's user. Pass `has_layer` if mount_image_layer() has succeeded.
 std::string enter_image(const RunSpec& spec, bool has_layer = false);

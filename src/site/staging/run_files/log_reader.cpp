@@ -150,6 +150,7 @@ Result<std::optional<LogPiece>> LogReader::try_read(const LogQuery& query) {
   const auto file = open_stream(sources_.folders, query.run, query.stream);
   if (file.ok()) return read_file_stream(file->get(), query, ended);
   if (!ended) return std::optional<LogPiece>();
+  if (query.stream == LogStream::misses) return file.error();  // no stored result holds that list
   const auto kept = sources_.collected.get(collected_holder(query.run));
   auto piece = read_stored(kept.ok() ? *kept : Manifest{}, query);
   if (!piece.ok()) return piece.error();

@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "messages/run_files.hpp"
+#include "src/base/os/miss_list.hpp"
 #include "src/files/beneath.hpp"
 
 namespace hansa::staging {
@@ -21,9 +22,19 @@ Fd open_stream_file(const std::string& folder, const std::string& file) {
   return Fd(::open(file.c_str(), stream_flags | O_CLOEXEC | O_NOFOLLOW));
 }
 
+// The list lies in the run's control folder, where the job can plant no link. A run without a list has an empty one.
+Result<Fd> open_miss_list(const RunFolders& folders, const RunKey& run) {
+  const auto home = folders.home_of(run);
+  Fd list = home.empty() ? Fd() : open_stream_file({}, miss_list_beside(home));
+  if (!list.valid() && (home.empty() || errno == ENOENT)) list = open_stream_file({}, "/dev/null");
+  if (!list.valid()) return refusal({ReasonCode::file_unreadable, {{"error", errno_text(errno)}}});
+  return list;
+}
+
 }  // namespace
 
 Result<Fd> open_stream(RunFolders& folders, const RunKey& run, LogStream stream) {
+  if (stream == LogStream::misses) return open_miss_list(folders, run);
   const auto out = folders.stdout_file(run);
   const auto file = stream == LogStream::out ? out : folders.stderr_file(run);
   struct stat facts {};

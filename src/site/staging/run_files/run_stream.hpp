@@ -1,4 +1,4 @@
-// A run's standard output and error, while they are files at the host.
+// A run's standard output, its standard error and its list of misses, while they are files at the host.
 //
 // The job may own the folder they lie in and plant links there, and this process may read more than the job: a stream
 // that lies in the run's folder is opened beneath it, any other without following its last part.
