@@ -191,7 +191,7 @@ void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
 void RunGuard::end_for_lost_misses(RunStatus& status) {
   kill_at_ = boottime_us();
   if (ending_) return;
-  status.reason = ReasonCode::miss_list_incomplete;
+  status.reason = why_misses_are_lost(spec_);
   begin_ending(RunEnding::wrapper_killed, status);
 }
 

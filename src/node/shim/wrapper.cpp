@@ -176,7 +176,7 @@ void finish_misses(const RunSpec& spec, const MissLayer& misses, RunStatus& stat
   remove_whiteouts_from_home(spec);
   if (status.has_all_misses || status.ending != RunEnding::exited) return;
   status.ending = RunEnding::wrapper_killed;
-  status.reason = ReasonCode::miss_list_incomplete;
+  status.reason = why_misses_are_lost(spec);
 }
 
 // From here on the claim is ours: whatever happens ends in a status.

@@ -183,7 +183,7 @@ TEST_F(ProcessMissesTest, AMissIsListedWhileTheJobRunsAndAKilledServerEndsTheRun
   const auto ended = site->await<RunEnded>(run);
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->outcome.state, FinalState::failed);
-  EXPECT_EQ(ended->outcome.reason.why().code, ReasonCode::miss_list_incomplete);
+  EXPECT_EQ(ended->outcome.reason.why().code, ReasonCode::misses_not_checked);
   site->restart();
   EXPECT_EQ(look()->outcome.miss_list_bytes, list().size());
   EXPECT_THAT(records(), ElementsAre("s/data", "b"));

@@ -50,4 +50,9 @@ class MissLayer {
   std::shared_ptr<std::atomic<bool>> job_runs_;
 };
 
+// The reason for the end of a run whose list can't be whole.
+inline Reason why_misses_are_lost(const RunSpec& spec) {
+  return {ReasonCode::misses_not_checked, {{"site", spec.variable("HANSA_SITE")}}};
+}
+
 }  // namespace hansa
