@@ -141,7 +141,7 @@ void Origin::end_stopped_run(Now now, Job& job, const Finished& message, const S
   auto& record = job.record;
   if (record.earlier->missed->runs_at_home && !record.cancel_wished) {
     if (!record.earlier->requeue_wished) ++record.request.edit().home.edit().restarts;
-    to_pending(now, job, remark_on_misses_of(record), out);
+    to_pending(now, job, {ReasonCode::taken_back, {{"site", host.value}}}, out);
     out.send_durable.push_back({host, OutputsAck{.run = message.run}});
     return;
   }

@@ -131,7 +131,7 @@ std::string_view JobViews::state_of(const Host::Run& run) const {
 Reason JobViews::waiting_reason(const JobRecord& record) const {
   Reason reason = origin_.waiting_reason(record.id);
   if (const auto* array = reason.code == ReasonCode::held ? origin_.find(array_of(record.id)) : nullptr;
-      array != nullptr && !array->record.earlier->missed->host.empty() && array->record.epoch == Epoch{}) {
+      array != nullptr && array->record.id != record.id && !array->record.earlier->missed->host.empty()) {
     reason.add(ReasonCode::held_for_misses);
     reason.add(remark_on_misses(*array->record.earlier->missed, format_job(self_, array->record.id)));
   }
@@ -168,6 +168,7 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
     if (view.reason.empty() && !record.array->empty()) view.reason = ReasonCode::array_task_limit;
     if (view.reason.empty()) view.reason = record.reason.why();
     if (view.reason.empty()) view.reason = ReasonCode::bidding;
+    view.reason.add(remark_on_misses(*view.missed, view.id_text));
   } else if (const auto* awarding = std::get_if<Awarding>(&record.state)) {
     view.reason = ReasonCode::bidding;
     view.host = awarding->host;

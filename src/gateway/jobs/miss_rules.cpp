@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/mount_path.hpp"
 #include "hansa/types/service.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 
@@ -23,7 +24,11 @@ void settle_misses(bool checks_misses, JobForm& form) {
   if (!checks_misses || form.request.resources.nodes > 1 || !could_find_files_at_home(form.request)) return;
   auto rules = form.needs.misses;
   rules.are_checked = true;
-  form.request.home.edit().misses = std::move(rules);
+  auto& home = form.request.home.edit();
+  home.misses = std::move(rules);
+  const auto variable = form.payload.environment.find("HOME");
+  if (home.users_home.empty() && variable != form.payload.environment.end() && !is_system_path(variable->second))
+    home.users_home = variable->second;
 }
 
 }  // namespace hansa::gateway

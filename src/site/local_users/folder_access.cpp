@@ -142,6 +142,7 @@ Result<ContentHash> FolderAccess::read_mount(const JobHome& home, const std::str
 Result<staging::FilesAtHome> FolderAccess::find_missed(const JobHome& home, const std::string& records) {
   FieldText order;
   order.add("misses", records);
+  order.add("users_home", home.users_home);
   const auto result = ask_helper(home, order, serve_nothing);
   if (!result) return result.error();
   return staging::FilesAtHome{result->all("file"), result->all("setting"), result->number("broken") != 0};

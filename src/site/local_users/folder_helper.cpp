@@ -133,10 +133,11 @@ Result<FieldText> read_or_write(const FieldText& order, const std::string& users
   return read_files(order, *layout);
 }
 
-Result<FieldText> look_for_misses(const FieldText& order, const std::string& users_home) {
+// The job's $HOME may differ from its account's home folder.
+Result<FieldText> look_for_misses(const FieldText& order, const std::string& account_home) {
   auto layout = decode<JobHome>(order.find("layout"));
   if (!layout) return layout.error();
-  layout->users_home = users_home;
+  layout->users_home = order.find("users_home").empty() ? account_home : order.find("users_home");
   const auto found = staging::find_missed_files(order.find("misses"), *layout);
   FieldText result;
   for (const auto& path : found.files) result.add("file", path);

@@ -1,5 +1,6 @@
 """A job that looks, at another site, for a file that exists only at home does not succeed in silence."""
 import json
+import os
 import unittest
 
 import support  # noqa: F401
@@ -16,11 +17,10 @@ def look(path):
 
 
 @needs_root
+@unittest.skipUnless(os.access("/dev/fuse", os.W_OK), "needs /dev/fuse")
 class Misses(Leaving):
     def setUp(self):
         super().setUp()
-        if "hansa:misses" not in self.me.shell("hansa sites --json"):
-            self.skipTest("this machine can't mount FUSE beneath an overlay")
         self.put("~/table", "7")
         self.table = self.me.home / "table"
 
