@@ -10,7 +10,7 @@ namespace {
 
 bool names_host_software(const std::string& label) {
   return label == lists_programs_label || label.starts_with(glibc_label) || label.starts_with(interpreter_prefix) ||
-         label.starts_with("module:") || label.starts_with("path:");
+         label.starts_with("module:") || label.starts_with("path:") || label == in_system_label;
 }
 
 // A pool lacks the label if its accelerators' driver can't be brought into another root.

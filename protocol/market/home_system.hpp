@@ -11,6 +11,9 @@
 
 namespace hansa {
 
+// No site announces this label, so a job that requires it goes only to hosts that run it in its system.
+inline constexpr const char* in_system_label = "hansa:runs-published-system";
+
 // Whether the site may have the job's system, and can run the job in it on one node. Its architecture does not count:
 // a site with other processors must not run the job in its own software instead.
 bool gets_system(const MarketView& view, const JobRequest& request, const SiteRecord& site);

@@ -47,6 +47,7 @@ class Eligibility {
  private:
   bool fits_elsewhere(const JobRequest& request) const;
   void rely_on_system(JobRequest& request, ScriptNeeds& needs) const;
+  void rely_on_misses(JobRequest& request, ScriptNeeds& needs) const;
   void keep_to_architectures(JobRequest& request, const ScriptNeeds& needs) const;
   bool keep_to_able_hosts(JobRequest& request, const ScriptNeeds& needs) const;
   void prefer_shared_environment(JobRequest& request, ScriptNeeds& needs) const;

@@ -151,10 +151,11 @@ Shared<JobRequest> Eligibility::narrowed(Shared<JobRequest> request, const Scrip
   const bool has_modules = keep_near_modules(narrower, left, overrules_needs(*request, needs, options_.site));
   for (const auto& choice : needs.features) add_one_label_of(narrower, choice);
   if (needs.pmi) add_label(narrower, "pmi");
+  rely_on_misses(narrower, left);
   const bool fits_here = !why_not_here(narrower);
   if (!needs.provisions.empty() && fits_here) narrower.wishes.provisions = needs.provisions;
-  if (needs.lacks_evidence && fits_here) narrower.wishes.sites = {options_.site};
-  if (has_files && has_modules && (fits_here || !needs.lacks_evidence))
+  if (left.lacks_evidence && fits_here) narrower.wishes.sites = {options_.site};
+  if (has_files && has_modules && (fits_here || !left.lacks_evidence))
     narrower.home.edit().options.edit().needs_met = true;
   if (narrower.home->in_place && !fits_here) narrower.home.edit().in_place = false;
   return narrower == *request ? request : Shared<JobRequest>(std::move(narrower));

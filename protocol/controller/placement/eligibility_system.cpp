@@ -48,4 +48,16 @@ void Eligibility::rely_on_system(JobRequest& request, ScriptNeeds& needs) const 
   std::erase_if(needs.paths, [&](const auto& path) { return std::ranges::count(needs.published_paths, path) > 0; });
 }
 
+// A job whose programs were never watched may leave if its misses are checked and its user's settings go along. That
+// holds only in the system: in a host's own software, the job would find other versions of its files, and miss none.
+void Eligibility::rely_on_misses(JobRequest& request, ScriptNeeds& needs) const {
+  const auto& rules = *request.home->misses;
+  if (!needs.lacks_evidence || !rules.are_checked || !rules.stops_for_settings) return;
+  auto kept = request;
+  kept.wishes.host_labels.insert(kept.wishes.host_labels.end(), {misses_label, in_system_label});
+  if (!fits_elsewhere(kept)) return;
+  request = std::move(kept);
+  needs.lacks_evidence = false;
+}
+
 }  // namespace hansa

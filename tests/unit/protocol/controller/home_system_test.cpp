@@ -102,6 +102,28 @@ TEST_F(HomeSystemTest, TheSystemFreesNoJobThatNeedsOtherFilesOrAWatchedRun) {
   EXPECT_THAT(narrowed({.lacks_evidence = true}).wishes.sites, ElementsAre(taihu));
 }
 
+TEST_F(HomeSystemTest, WithItsUsersConsentAnUnwatchedJobGoesOnlyToHostsThatRunTheSystemAndListMisses) {
+  job.home.edit().misses = MissRules{.are_checked = true, .stops_for_settings = true};
+  EXPECT_THAT(narrowed({.lacks_evidence = true}).wishes.sites, ElementsAre(taihu));
+  site("listing", {systems_label, misses_label});
+  site("rival", {systems_label, misses_label});
+  site("bare", {misses_label});
+  const auto request = narrowed({.lacks_evidence = true});
+  EXPECT_THAT(request.wishes.sites, ElementsAre());
+  EXPECT_THAT(hosts_of(request), ElementsAre("listing"));
+  ports.is_published = false;
+  EXPECT_THAT(hosts_of(request), ElementsAre());
+  EXPECT_FALSE(origin_side().eligibility.why_not_here(request));
+}
+
+TEST_F(HomeSystemTest, AnUnwatchedJobStaysIfAMissedSettingWouldNotStopItOrIfItNeedsOtherFiles) {
+  site("listing", {systems_label, misses_label});
+  job.home.edit().misses = MissRules{.are_checked = true};
+  EXPECT_THAT(narrowed({.lacks_evidence = true}).wishes.sites, ElementsAre(taihu));
+  job.home.edit().misses = MissRules{.are_checked = true, .stops_for_settings = true};
+  EXPECT_THAT(narrowed({.paths = {"/scratch/mei"}, .lacks_evidence = true}).wishes.sites, ElementsAre(taihu));
+}
+
 TEST_F(HomeSystemTest, HostsWithOtherOrOlderProcessorsAreNotAsked) {
   site("arm", able, "aarch64");
   site("aged", {systems_label, std::string(cpu_level_label) + "=2"});
