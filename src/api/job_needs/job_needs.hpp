@@ -1,5 +1,5 @@
 // What a job needs beside its folder: read from its script, its arguments, the files that it starts and its variables.
-// Nothing is run. docs/users/travel.md lists what counts.
+// Nothing is run. docs/users/travel-rules.md lists what counts.
 #pragma once
 
 #include <cstdint>

@@ -51,6 +51,7 @@ Status sbatch_tres_per_task(const std::string& value, SubmitForm& form) {
 
 Status sbatch_no_requeue(const std::string&, SubmitForm& form) {
   form.requeue = false;
+  form.forbids_requeue = true;
   return success();
 }
 

@@ -114,6 +114,7 @@ Json submission_json(const JobView& job) {
     if (!text.empty()) facts[name] = text;
   };
   add("folder", home.start_folder);
+  if (home.folder != home.start_folder) add("submitted_from", home.folder);
   add("command", home.command);
   add("stdout_path", home.stdout_path);
   add("stderr_path", home.stderr_path);

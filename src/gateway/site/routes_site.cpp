@@ -175,11 +175,18 @@ static const char* way_of_files(const RouteContext& context, const Caller& calle
   return context.settle_home(caller, probe, needs) ? "read" : "sent";
 }
 
+bool runs_jobs_as_caller(const RouteContext& context, const Caller& caller) {
+  JobRequest probe{.user = caller.user};
+  ScriptNeeds needs;
+  return context.settle_home && context.settle_home(caller, probe, needs) && probe.home->runs_as_account;
+}
+
 void get_version(const RouteContext& context, HttpRequest request, const PathArguments&, Respond respond) {
   respond({.body = to_text({{"version", context.version},
                             {"site", context.site.value},
                             {"api", 1},
                             {"files", way_of_files(context, request.caller)},
+                            {"runs_as_caller", runs_jobs_as_caller(context, request.caller)},
                             {"travel_needs_evidence", context.travel_needs_evidence},
                             {"travel_checks_misses", context.travel_checks_misses},
                             {"withholds",

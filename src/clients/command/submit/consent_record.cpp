@@ -36,6 +36,10 @@ bool covers(const Consent& consent, const std::string& real, bool is_written) {
       consent, [&](const auto& given) { return path_is_within(real, given.first) && (given.second || !is_written); });
 }
 
+bool ConsentRecord::exists() const {
+  return content_of_record(path_).is_object();
+}
+
 Consent ConsentRecord::as_given() const {
   Consent consent;
   const auto paths = object_of(content_of_record(path_), "is_writable");

@@ -18,6 +18,7 @@ class ConsentRecord {
  public:
   explicit ConsentRecord(std::string path) : path_(std::move(path)) {}
 
+  bool exists() const;
   Consent as_given() const;
   // The files of settings that have gained a password or key since the user agreed. That ends the consent for them.
   std::set<std::string> settings_with_new_keys() const;

@@ -210,6 +210,10 @@ ConsentRecord Project::users_record() const {
   return ConsentRecord(staging::parent_of(record_path()) + "/all-projects");
 }
 
+ConsentRecord Project::standing_record() const {
+  return ConsentRecord(staging::parent_of(record_path()) + "/settings-and-second-runs");
+}
+
 Consent Project::recorded() const {
   auto consent = own_record().in_force();
   for (const auto& [path, is_written] : users_record().in_force()) consent[path] |= is_written;

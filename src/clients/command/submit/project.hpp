@@ -45,6 +45,9 @@ class Project {
   // Other projects keep only the consent that was given in them. Returns false if there was no consent for all
   // projects.
   bool forget_consent() const;
+  // Exists if the user has agreed, for all projects, to second runs and to sending personal settings. It lists the
+  // settings that the user has added because a run missed them.
+  ConsentRecord standing_record() const;
   std::string evidence_path() const { return record_path() + ".evidence"; }
 
  private:

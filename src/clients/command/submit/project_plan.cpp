@@ -40,12 +40,13 @@ class ProjectPlanner {
         sends_modules_(sends_modules),
         sites_(known_sites(context.daemon)) {}
 
-  Result<ProjectPlan> plan(const Project& project) && {
+  Result<ProjectPlan> plan(const Project& project, const std::vector<MountForm>& personal) && {
     const auto declared = form_.mounts;
     evidence_ = Evidence::of(project);
     evidence_.is_prepared = true;
     auto lacking = project.check_consent(form_);
     refuse_new_keys(project.settings_with_new_keys(), lacking);
+    form_.mounts.insert(form_.mounts.begin(), personal.begin(), personal.end());
     const bool stays = is_asked_to_stay(form_);
     form_.travel.clear();
     for (int round = 0; round < rounds_max; ++round) {
@@ -300,11 +301,11 @@ class ProjectPlanner {
 
 // Fails if modules are in use and the daemon does not answer, since only the site knows which modules must stay.
 Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
-                                 bool sends_modules) {
+                                 bool sends_modules, const std::vector<MountForm>& personal) {
   if (!from_environment("MODULEPATH").empty() || !modules_loaded_by(work.script).empty()) {
     if (const auto reply = context.daemon.ask({.target = "/v1/sites"}); !reply) return reply.error();
   }
-  return ProjectPlanner(context, work, std::move(form), sends_modules).plan(project);
+  return ProjectPlanner(context, work, std::move(form), sends_modules).plan(project, personal);
 }
 
 std::vector<MountForm> mounts_agreed_elsewhere(Context& context, const Project& project, const Work& work,

@@ -26,8 +26,9 @@ struct ProjectPlan {
 };
 
 // Scripts in a proposed mount are read too. Modules go along where no other site announces them, or if `sends_modules`.
+// The `personal` mounts go along anyway, so they are not proposed.
 Result<ProjectPlan> plan_project(Context& context, const Project& project, const Work& work, SubmitForm form,
-                                 bool sends_modules);
+                                 bool sends_modules, const std::vector<MountForm>& personal);
 
 // The mounts that hansa prepare would propose, if they let the job leave and the user has agreed to all of them in
 // other projects. Otherwise there are none.

@@ -26,6 +26,7 @@
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/submit/service_text.hpp"
 #include "src/clients/command/submit/submit_folder.hpp"
+#include "src/clients/command/submit/submit_misses.hpp"
 #include "src/clients/command/submit/submit_mounts.hpp"
 #include "src/clients/command/submit/submit_needs.hpp"
 #include "src/clients/command/submit/withheld_variables.hpp"
@@ -215,6 +216,20 @@ void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& 
     remark(tr("when the job has ended, hansa fetch --merge {} brings its results here", id));
 }
 
+// Adds the mounts that the job does not declare, but to which its user has agreed. Returns them.
+std::vector<MountForm> add_agreed_mounts(Context& context, const Project& project, const Work& work,
+                                         const SubmitMisses& misses, SubmitForm& form) {
+  auto added = misses.personal_mounts(work, form);
+  auto with_settings = form;
+  with_settings.mounts.insert(with_settings.mounts.begin(), added.begin(), added.end());
+  for (const auto& mount : mounts_agreed_elsewhere(context, project, work, with_settings)) {
+    std::erase_if(added, [&](const MountForm& own) { return own.has_consent && path_is_within(own.path, mount.path); });
+    added.push_back(mount);
+  }
+  form.mounts.insert(form.mounts.begin(), added.begin(), added.end());
+  return added;
+}
+
 }  // namespace
 
 Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& reply) {
@@ -276,8 +291,8 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
   if (auto completed = complete_form(context.daemon, *project, work, form); !completed) return completed.error();
-  const auto added_mounts = mounts_agreed_elsewhere(context, *project, work, form);
-  form.mounts.insert(form.mounts.begin(), added_mounts.begin(), added_mounts.end());
+  const SubmitMisses misses(context, *project, form);
+  const auto added_mounts = add_agreed_mounts(context, *project, work, misses, form);
   if (auto agreed = project->enforce_consent(context.daemon, work, form); !agreed) return agreed.error();
   if (!form.image.empty()) adopt_flags_of_steps(context.daemon, work.script, form.passed_through);
   tell_what_stays(form);
@@ -302,10 +317,11 @@ Result<Reply> send_job(Context& context, const Work& work, SubmitForm form) {
   if (form.chdir.empty() && !bundle->workdir.empty()) job["workdir"] = bundle->workdir;
   copy.add_image(job);
   // In a copy, the job finds all that it names in its home.
-  auto ties =
-      form.workspace_copy.empty() ? add_needs(context, {work, form, folder, *bundle, evidence}, job) : JobTies{};
+  auto ties = form.workspace_copy.empty() ? add_needs(context, {work, form, folder, *bundle, evidence}, misses, job)
+                                          : JobTies{};
   if (!ties) return ties.error();
   if (auto withheld = withhold_variables(context.daemon, work, form, job); !withheld) return withheld.error();
+  misses.add_to(work, form, job);
   mounts.add_to(job, ties->need);
   folder.add_to(job, ties->need);
   if (!ties->advice.empty()) job["remarks"]["lines"].push_back(ties->advice);

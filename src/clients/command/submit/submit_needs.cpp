@@ -24,18 +24,16 @@ namespace {
 
 class NeedsOfSubmission {
  public:
-  NeedsOfSubmission(Context& context, const SubmitParts& parts, JobSurvey& survey, nlohmann::ordered_json& job)
-      : context_(context), parts_(parts), form_(parts.form), survey_(survey), job_(job) {}
+  NeedsOfSubmission(Context& context, const SubmitParts& parts, const SubmitMisses& misses, JobSurvey& survey,
+                    nlohmann::ordered_json& job)
+      : context_(context), parts_(parts), form_(parts.form), misses_(misses), survey_(survey), job_(job) {}
 
   JobTies add() {
     auto advice = can_be_prepared() ? advice_to_prepare() : "";
     if (!survey_.environment.parts.empty()) bring_environment();
     for (const auto& [name, value] : needs_.variables) job_["environment"].emplace(name, shown_as_utf8(value));
     write_findings();
-    if (write_programs()) {
-      need_ = (needs_.findings.empty() ? "" : need_ + ", ") + calls_unknown_programs(survey_);
-      advice = tr("to let Hansa watch what the job uses, and send that along, run: {}", command_to_watch());
-    }
+    if (write_programs()) explain_lack_of_evidence(advice);
     if (advice.empty()) advice = warning_of_unwatched_parts();
     keep_out_of_differing_system();
     write_system_files();
@@ -51,7 +49,33 @@ class NeedsOfSubmission {
                                    : advised_command(parts_.work, options_to_watch(form_));
   }
 
+  // With the user's standing consent, the site lets such a job go to hosts that run it in the published system.
+  void explain_lack_of_evidence(std::string& advice) {
+    const bool needs_no_watch = published_.differing_path().empty() && misses_.can_replace_evidence();
+    need_ = needs_.findings.empty() ? "" : need_ + ", ";
+    if (needs_no_watch && misses_.has_consent()) {
+      need_ += tr("calls installed programs, so a host must run it in the site's published system");
+      return;
+    }
+    need_ += calls_unknown_programs(survey_);
+    advice = needs_no_watch
+                 ? advice_of_standing_consent()
+                 : tr("to let Hansa watch what the job uses, and send that along, run: {}", command_to_watch());
+  }
+
+  // Whether only personal settings keep the job here, as ~/.profile does for a login shell.
+  bool lacks_only_standing_consent() const {
+    if (misses_.has_consent() || needs_.findings.empty()) return false;
+    const auto settings = personal_settings_in(plain_path(around_.home));
+    const auto is_setting = [&](const Finding& finding) {
+      const auto setting = std::ranges::find(settings, finding.path, &PersonalSetting::path);
+      return setting != settings.end() && why_setting_stays(*setting).empty();
+    };
+    return std::ranges::all_of(needs_.findings, is_setting) && misses_.can_replace_evidence();
+  }
+
   std::string advice_to_prepare() const {
+    if (lacks_only_standing_consent()) return advice_of_standing_consent();
     const auto command = !needs_.is_workflow_step ? advised_command(parts_.work)
                          : around_.is_prepared    ? command_to_watch()
                                                   : "hansa prepare";
@@ -216,6 +240,7 @@ class NeedsOfSubmission {
   Context& context_;
   const SubmitParts& parts_;
   const SubmitForm& form_;
+  const SubmitMisses& misses_;
   JobSurvey& survey_;
   nlohmann::ordered_json& job_;
   const Surroundings& around_ = survey_.around;
@@ -234,10 +259,11 @@ bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const Sub
          form.sites != std::vector{text_of(version, "site")};
 }
 
-Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job) {
+Result<JobTies> add_needs(Context& context, const SubmitParts& parts, const SubmitMisses& misses,
+                          nlohmann::ordered_json& job) {
   auto survey = survey_job(context, parts, job);
   if (!survey) return survey.error();
-  return NeedsOfSubmission(context, parts, *survey, job).add();
+  return NeedsOfSubmission(context, parts, misses, *survey, job).add();
 }
 
 }  // namespace hansa::client

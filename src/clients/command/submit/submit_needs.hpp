@@ -8,6 +8,7 @@
 #include "src/clients/command/shared/verb.hpp"
 #include "src/clients/command/submit/evidence.hpp"
 #include "src/clients/command/submit/submit_folder.hpp"
+#include "src/clients/command/submit/submit_misses.hpp"
 
 namespace hansa::client {
 
@@ -28,6 +29,7 @@ struct JobTies {
 bool waits_for_evidence(Daemon& daemon, const nlohmann::json& version, const SubmitForm& form);
 
 // Adds the job's needs and the scripts of its variants to `job`. Also uploads the environment, and adds its volumes.
-Result<JobTies> add_needs(Context& context, const SubmitParts& parts, nlohmann::ordered_json& job);
+Result<JobTies> add_needs(Context& context, const SubmitParts& parts, const SubmitMisses& misses,
+                          nlohmann::ordered_json& job);
 
 }  // namespace hansa::client

@@ -14,6 +14,7 @@
 #include "src/clients/command/jobs/checkpoint_text.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/jobs/job_use.hpp"
+#include "src/clients/command/jobs/missed_files.hpp"
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/text/amounts.hpp"
@@ -23,6 +24,7 @@
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/times.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
+#include "src/files/files.hpp"
 
 namespace hansa::client {
 namespace {
@@ -153,6 +155,14 @@ void add_missing(Table& table, const nlohmann::json& job, const MissingFiles& mi
   if (missing.host_may_have_some) add_line(table, N_("to get them"), "hansa fetch --from-host " + text_of(job, "id"));
 }
 
+void add_missed(Table& table, const nlohmann::json& job) {
+  const auto missed = list_of(job, "missed_files");
+  const char* label = N_("missed");
+  for (const auto& path : missed)
+    add_line(table, std::exchange(label, ""), staging::in_quotes(path.get<std::string>()));
+  if (!missed.empty()) add_line(table, N_("to send them"), command_to_send_missed(job));
+}
+
 void add_outcome(Table& table, const nlohmann::json& job) {
   if (!job.contains("outcome") || !job["outcome"].is_object()) return;
   const auto& outcome = job["outcome"];
@@ -252,6 +262,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   if (number_of(job, "array_tasks_waiting") > 0)
     add_line(table, N_("tasks waiting"), text_of(job, "array_tasks_waiting"));
   add_outcome(table, job);
+  add_missed(table, job);
   for (const auto& [label, text] : use_lines(object_of(job, "use")))
     table.rows.push_back({Cell(label, Colour::faint), Cell(text)});
   add_line(table, N_("kept until"), show_time(text_of(job, "results_kept_until"), ""));
@@ -329,6 +340,7 @@ Outcome run_job(Context& context, const Args& args) {
     return print((use.empty() ? reply->body : whole.dump()) + "\n"), 0;
   }
   (*job)["use"] = use;
+  (*job)["missed_files"] = files_missed_by(context.daemon, *job);
   const auto tasks = has_run(*job) ? Result<std::map<int, nlohmann::json>>(std::map<int, nlohmann::json>{})
                                    : tasks_of(context.daemon, *job, "state,reason,reason_code");
   if (!tasks) return tasks.error();

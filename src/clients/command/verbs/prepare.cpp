@@ -8,12 +8,11 @@
 #include "src/api/job_options/sbatch_options.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
-#include "src/clients/command/shared/terminal.hpp"
-#include "src/clients/command/submit/project_plan.hpp"
+#include "src/clients/command/submit/plan_offer.hpp"
 #include "src/clients/command/submit/submit_job.hpp"
-#include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/submit/submit_misses.hpp"
 #include "src/clients/command/text/json_read.hpp"
-#include "src/clients/command/text/table.hpp"
+#include "src/clients/command/verbs/prepare_misses.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
 #include "src/clients/command/watch/new_evidence.hpp"
 #include "src/files/files.hpp"
@@ -75,32 +74,6 @@ Result<Work> work_to_prepare(const std::vector<std::string>& words) {
   return read_script(rest.front(), {rest.begin() + 1, rest.end()});
 }
 
-std::vector<Cell> plan_row(const std::string& path, const FilesBelow& size, const std::string& how,
-                           const std::string& why) {
-  const std::string more = size.is_whole ? "" : "> ";
-  const auto real = real_path(path);
-  return {staging::shown_path(real == path ? path : path + " -> " + real, 8'192),
-          Cell::number(more + format_bytes(static_cast<double>(size.bytes))),
-          Cell::number(more + std::to_string(size.files)), how, why};
-}
-
-void print_plan(const ProjectPlan& plan, const std::string& folder, bool coloured) {
-  Table table{.header = {N_("PATH"), N_("SIZE"), N_("FILES"), N_("GOES ALONG"), N_("BECAUSE THE JOB")}, .rows = {}};
-  for (const auto& each : plan.mounts)
-    table.rows.push_back(plan_row(each.mount.source + each.mount.dataset, each.size,
-                                  each.mount.writable ? tr("writable") : tr("read-only"), each.why));
-  for (const auto& part : plan.environment)
-    table.rows.push_back(plan_row(part.folder, files_below(part.folder, filter_of(part, folder)), tr("unasked"),
-                                  tr("uses it for Python")));
-  if (!table.rows.empty()) print(table.text(coloured) + "\n");
-  for (const auto& text : plan.obstacles) print(tr("the job still stays at home: it {}\n", text));
-  if (plan.needs_apptainer) print(tr("the job goes only to hosts where Apptainer works\n"));
-  std::string programs;
-  for (const auto& name : plan.host_programs)
-    programs.append(programs.empty() ? "" : ", ").append(staging::shown_path(name));
-  if (!programs.empty()) print(tr("a host must have these programs: {}\n", programs));
-}
-
 // For the Python client. Its jobs get no mounts and no environment, so those are listed as unmet needs too.
 void print_needs_as_json(const ProjectPlan& plan) {
   std::vector needs(plan.obstacles.begin(), plan.obstacles.end());
@@ -111,46 +84,30 @@ void print_needs_as_json(const ProjectPlan& plan) {
   print(nlohmann::json{{"needs", needs}}.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
 }
 
-bool agrees_at_terminal() {
-  if (::isatty(STDIN_FILENO) == 0) return false;
-  print(tr("let your jobs, in any project, send these files to other sites? [y/N] "));
-  flush_output();
-  return reads_yes();
-}
-
-Status write_plan(const Project& project, const ProjectPlan& plan) {
-  std::vector<MountForm> added, agreed;
-  for (auto each : plan.mounts) {
-    each.mount.has_consent = false;
-    if (each.is_new && std::ranges::count(project.file().mounts, each.mount) == 0) added.push_back(each.mount);
-    if (each.mount.dataset.empty()) agreed.push_back(each.mount);
-  }
-  const auto written = add_to_project_file(project.file(), added);
-  return written ? project.record_consent(agreed) : written;
-}
-
 // Returns false if the user does not agree to the plan.
 Result<bool> offer_plan(const Project& project, const ProjectPlan& plan, bool agrees) {
-  if (!plan.mounts.empty()) {
-    if (!agrees && !agrees_at_terminal()) return false;
-    if (auto written = write_plan(project, plan); !written) return written.error();
-    print(tr("{} is ready, and your consent is recorded\n", staging::shown_path(project.file().path())));
-  }
+  if (auto agreed = offer_mounts(project, plan.mounts, agrees); !agreed || !*agreed) return agreed;
   auto evidence = Evidence::of(project);
   if (std::exchange(evidence.is_prepared, true)) return true;
   if (const auto recorded = evidence.record(project); !recorded) remark(recorded.error().text);
   return true;
 }
 
-void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form) {
+void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, const SubmitForm& form,
+                   const SubmitMisses& misses) {
   const auto watch = prepare_command(work, options_to_watch(form));
   if (!plan.unwatched_parts.empty())
     print(tr("warning: the job {}; to see them, run: {}", plan.unwatched_parts, watch) + "\n");
-  if (!plan.unknown_programs.empty()) {
+  const bool needs_no_watch = !plan.unknown_programs.empty() && misses.can_replace_evidence();
+  if (needs_no_watch && misses.has_consent()) {
+    if (plan.obstacles.empty())
+      print(tr("the job can leave in the site's published system; a run that misses a file is stopped\n"));
+  } else if (!plan.unknown_programs.empty()) {
     const auto version = read_json(daemon, "/v1/version");
     const bool stays = version && !daemon.address().socket_path.empty() && waits_for_evidence(daemon, *version, form);
     print(stays ? tr("the job still stays at home: it {}\n", plan.unknown_programs)
                 : tr("warning: the job {}\n", plan.unknown_programs));
+    if (needs_no_watch) print(advice_of_standing_consent() + "\n");
     if (plan.was_watched)
       print(tr("the last watched run of this job has not shown that: watch it with other inputs, or another task\n"));
     print(tr("to let Hansa watch what the job uses, and send that along, run: {}", watch) + "\n");
@@ -164,6 +121,7 @@ void print_verdict(Daemon& daemon, const ProjectPlan& plan, const Work& work, co
 
 Outcome forget_project(const Project& project) {
   const bool was_for_all = project.forget_consent();
+  if (project.standing_record().remove()) print(standing_consent_withdrawn());
   ::unlink(project.evidence_path().c_str());
   print(tr("your consent for {} is withdrawn\n", staging::shown_path(project.file().folder)));
   if (was_for_all) print(tr("each of your other projects keeps only the consent that you gave in it\n"));
@@ -179,9 +137,15 @@ Outcome run_prepare(Context& context, const Args& args) {
   auto words = args.words;
   const auto options = take_prepare_options(words);
   if (!options) return options.error();
+  const bool is_plain = !options->watch && !options->vouches;
+  if (is_plain && !words.empty() && (words.front() == "--missed" || words.front().starts_with("--missed=")))
+    return prepare_missed(context, words, options->agrees);
   const auto project = Project::of_current_folder();
   if (!project) return project.error();
   if (words == std::vector<std::string>{"--forget"}) return forget_project(*project);
+  if (is_plain && !words.empty() && is_among(words.front(), " --all-projects --forget ") &&
+      take_own_flag(" --all-projects ", words))
+    return prepare_all_projects(context, *project, words, options->agrees);
   const auto work = work_to_prepare(words);
   if (!work) return work.error();
   auto form = gather_form(*work, [&](SubmitForm& into) {
@@ -197,14 +161,16 @@ Outcome run_prepare(Context& context, const Args& args) {
                        : options->vouches ? vouch_for_programs(job)
                                           : success();
   if (!learned) return learned.error();
-  const auto plan = plan_project(context, *project, *work, *form, options->sends_modules);
+  const SubmitMisses misses(context, *project, *form);
+  const auto plan =
+      plan_project(context, *project, *work, *form, options->sends_modules, misses.personal_mounts(*work, *form));
   if (!plan) return plan.error();
   if (form->manner.json && !options->agrees) return print_needs_as_json(*plan), 0;
   print_plan(*plan, project->file().folder, context.coloured);
   const auto agreed = offer_plan(*project, *plan, options->agrees);
   if (!agreed) return agreed.error();
   if (*agreed) {
-    print_verdict(context.daemon, *plan, *work, *form);
+    print_verdict(context.daemon, *plan, *work, *form, misses);
   } else if (options->watch) {
     print(
         tr("these files stay here until you agree, which needs no second run: {}\n", prepare_command(*work, "--yes")));

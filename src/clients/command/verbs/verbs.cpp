@@ -353,6 +353,8 @@ Outcome with_json_report(Context& context, const Args& args) {
 }
 
 constexpr Option prepare_options[] = {
+    {"all-projects", 0, "", N_("agree once to send your personal settings, and to second runs; --forget withdraws it")},
+    {"missed", 0, "JOB", N_("send the files that this job missed at another site from now on")},
     {"run", 0, "", N_("really run the job at this site, and watch which files it uses")},
     {"here", 0, "", N_("with --run: run it on this machine instead of as a job")},
     {"for", 0, "TIME", N_("with --run: stop it after this time, such as 90s or 5m")},
@@ -377,6 +379,7 @@ constexpr Verb job_verbs[] = {
      submit_further},
     {"prepare", N_("list what keeps a job at home, and let it go along: writes hansa.toml"),
      "[options] [SCRIPT [arguments]]",
+     "  hansa prepare --all-projects\n  hansa prepare --missed 1042\n"
      "  hansa prepare --run render.sh\n  hansa prepare --run --here --for 2m render.sh\n  hansa prepare train.sh\n  "
      "hansa prepare --yes --mount ~/extra train.sh\n",
      prepare_options, run_prepare, Words::raw,

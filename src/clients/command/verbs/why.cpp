@@ -5,6 +5,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/clients/command/jobs/checkpoint_text.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/jobs/missed_files.hpp"
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -13,7 +14,9 @@
 #include "src/clients/command/text/table.hpp"
 #include "src/clients/command/text/text_width.hpp"
 #include "src/clients/command/text/times.hpp"
+#include "src/clients/command/verbs/prepare_misses.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
+#include "src/files/files.hpp"
 
 namespace hansa::client {
 namespace {
@@ -129,6 +132,17 @@ std::string unasked_text(const nlohmann::json& job, const std::string& named) {
                      : tr("no site has been chosen for it yet\n");
 }
 
+// The job's reason may hold the advice already.
+void print_missed(Daemon& daemon, const nlohmann::json& job) {
+  const auto missed = files_missed_by(daemon, job);
+  if (missed.empty()) return;
+  for (const auto& path : missed) print(tr("missed") + ": " + staging::in_quotes(path) + "\n");
+  const auto command = command_to_send_missed(job);
+  if (text_of(job, "reason").find(command) == std::string::npos)
+    print(tr("to send such files from now on, run: {}", command) + "\n");
+  if (would_standing_consent_cover(missed)) print(advice_of_standing_consent() + "\n");
+}
+
 }  // namespace
 
 Outcome run_why(Context& context, const Args& args) {
@@ -153,6 +167,7 @@ Outcome run_why(Context& context, const Args& args) {
     print(tr("may start") + ": " + show_time(text_of(job, "expected_start")) + "; " + queue + "\n");
   if (const auto checkpoint = checkpoint_text(job); !checkpoint.empty()) print(tr("checkpoint: ") + checkpoint + "\n");
   for (const auto& line : MissingFiles(job).lines()) print(tr("missing: ") + line + "\n");
+  print_missed(context.daemon, job);
   for (const auto& line : list_of(object_of(job, "submission"), "remarks")) {
     if (line.is_string()) print(tr("remark") + ": " + harmless(line.get<std::string>()) + "\n");
   }
