@@ -97,7 +97,7 @@ SubmitMisses::SubmitMisses(Context& context, const Project& project, const Submi
 bool SubmitMisses::has_host_with(const std::vector<std::string>& labels) const {
   if (!sites_) sites_ = list_of(known_sites(context_.daemon), "sites");
   return std::any_of(sites_->begin(), sites_->end(), [&](const nlohmann::json& site) {
-    const auto announced = list_of(site, "labels");
+    const auto announced = list_of(site, "abilities");
     const auto is_announced = [&](const auto& label) { return std::count(announced.begin(), announced.end(), label); };
     return !flag_of(site, "self") && is_allowed_site(form_, text_of(site, "site")) &&
            std::ranges::all_of(labels, is_announced);
