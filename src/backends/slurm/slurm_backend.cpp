@@ -218,7 +218,10 @@ static Result<std::unique_ptr<Backend>> make_slurm_backend(const BackendSettings
   abilities.runs_guest_commands = abilities.runs_guest_commands && own.ssh.empty();
   if (abilities.bounds_guests) {
     const auto look = [&] { return look_around_at_cluster(resolved, *account, commands, abilities.usual_network); };
-    auto seen = is_in_reach ? try_with_miss_layers(resolved, look) : GuestTrial{.failure = said(problem)};
+    // Root runs this trial's wrapper, but a job's wrapper runs as the job's user, who may lack access to /dev/fuse.
+    const bool users_have_fuse = FieldText::parse(printed).value_or(FieldText()).number("miss_layers") != 0;
+    GuestTrial seen{.failure = said(problem)};
+    if (is_in_reach) seen = users_have_fuse ? try_with_miss_layers(resolved, look) : look();
     if (!limits_memory(configuration)) seen.no_memory_limit = ReasonCode::remedy_slurm_memory;
     announce_denials(seen, abilities);
   } else {

@@ -1,6 +1,8 @@
 // The miss layer: a guest's wrapper lists the files that the job looks for in vain, and the job notices nothing.
 #include <gmock/gmock.h>
+#include <sched.h>
 #include <signal.h>
+#include <sys/mount.h>
 
 #include "src/backends/shared/sandbox.hpp"
 #include "src/base/os/layer_record.hpp"
@@ -160,6 +162,30 @@ TEST_F(ProcessMissesTest, InTheFolderOnlyNamesThatWereNeitherSentNorMadeAreMisse
   EXPECT_FALSE(std::filesystem::exists(work() + "/own"));
 }
 
+// An overlay stands in for NFS, since neither can be the upper layer of another overlay.
+TEST_F(ProcessMissesTest, AHomeOnAFileSystemThatCannotBeAnUpperLayerIsWatchedAndKeptToo) {
+  if (::unshare(CLONE_NEWNS) != 0) GTEST_SKIP() << "needs root";
+  const test::TemporaryFolder parts;
+  for (const auto* name : {"/upper", "/work"}) std::filesystem::create_directory(parts.path() + name);
+  const auto state = site->folder.path();
+  const auto options = "lowerdir=" + state + ",upperdir=" + parts.path() + "/upper,workdir=" + parts.path() + "/work";
+  site->down();
+  ASSERT_EQ(::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr), 0);
+  ASSERT_EQ(::mount("overlay", state.c_str(), "overlay", 0, options.c_str()), 0);
+  site->settings.own.of<ProcessSettings>().guest_disks = false;
+  site->up();
+  EXPECT_EQ(finish(checked("cd; cat .ncbirc 2>/dev/null; echo 1 >.config/rc; chmod 400 .config/rc; rmdir .local\n"
+                           "echo 2 >.cache/model; ls -A",
+                           {"~/.config", "~/.local"})),
+            ".cache\n.config\nwork\n");
+  EXPECT_THAT(records({"s~"}), UnorderedElementsAre("s~/.ncbirc", "s~/.config/rc"));
+  const auto home = site->backend->home_of(run);
+  EXPECT_EQ(BackendSite::read(home + "/.config/rc") + BackendSite::read(home + "/.cache/model"), "1\n2\n");
+  EXPECT_FALSE(std::filesystem::exists(home + "/.local"));
+  site->down();
+  EXPECT_EQ(::umount2(state.c_str(), MNT_DETACH), 0);
+}
+
 // A look-up that a signal could interrupt would make dash take an existing folder for missing.
 TEST_F(ProcessMissesTest, SignalsMakeNoFolderLookMissing) {
   std::vector<std::string> shown;
@@ -187,6 +213,16 @@ TEST_F(ProcessMissesTest, AMissIsListedWhileTheJobRunsAndAKilledServerEndsTheRun
   site->restart();
   EXPECT_EQ(look()->outcome.miss_list_bytes, list().size());
   EXPECT_THAT(records(), ElementsAre("s/data", "b"));
+}
+
+TEST_F(ProcessMissesTest, AFullListEndsTheRunAndIsBroken) {
+  std::string deep;
+  while (deep.size() < 1'700) deep += "/" + std::string(250, 'x');
+  finish(
+      checked("cd " + deep + "; i=0; while :; do i=$((i + 1)); test -e " + std::string(240, 'y') + "$i; done", {deep}));
+  EXPECT_EQ(outcome.reason.why().code, ReasonCode::misses_not_checked);
+  EXPECT_LE(outcome.miss_list_bytes, miss_list_bytes_max + 2);
+  EXPECT_TRUE(list().ends_with(miss_record(MissKind::broken, "")));
 }
 
 TEST_F(ProcessMissesTest, AKilledWrapperLeavesABrokenList) {

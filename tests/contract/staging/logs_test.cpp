@@ -75,6 +75,19 @@ TEST_F(Logs, AreCompleteOnlyWithTheirLastByte) {
   EXPECT_TRUE(last->complete);
 }
 
+TEST_F(Logs, TheListOfMissesIsAStreamOfItsOwnAndEmptyForARunWithoutOne) {
+  const LogQuery misses{.run = run, .stream = LogStream::misses};
+  write_in_run("stderr", "trouble");
+  EXPECT_FALSE(origin.log(misses, host.self)->complete);
+  JobPayload payload;
+  payload.stderr_path = "err";
+  collect(EncodedPayload(encode(payload)));
+  EXPECT_EQ(origin.log(misses, host.self)->bytes, "");
+  EXPECT_TRUE(origin.log(misses, host.self)->complete);
+  write_in_run("control/misses", "s/data");
+  EXPECT_EQ(origin.log(misses, host.self)->bytes, "s/data");
+}
+
 TEST_F(Logs, OfAFinishedJobAreReadAtHomeWithTheHostGone) {
   const auto text = noise(chunk_bytes_max + 100);
   write_in_run("stdout", text);

@@ -166,6 +166,7 @@ class TestSite final : public BulkSender, public StagingDirectory, public RunFol
     runs.folder(file_name(run) + "/work");
     return runs.path(file_name(run) + "/work");
   }
+  std::string home_of(const RunKey& run) const override { return runs.path(file_name(run) + "/home"); }
   std::string stdout_file(const RunKey& run) const override { return runs.path(file_name(run) + "/stdout"); }
   std::string stderr_file(const RunKey& run) const override { return runs.path(file_name(run) + "/stderr"); }
   Status signal(const RunKey&, const RunSignal&) override { return ++signals_heard, success(); }

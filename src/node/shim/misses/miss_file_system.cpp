@@ -24,6 +24,9 @@ struct MissFileSystem::Requests {
     return facts;
   }
 
+  // The kernel sizes its buffer for each listing by this limit. The usual 1 MiB makes a `find` much slower.
+  static void agree(void* /*self*/, fuse_conn_info* connection) { connection->max_write = 4096; }
+
   // An entry with inode 0 means ENOENT, and the kernel caches it. The wrapper's own probes before the job get EACCES
   // instead. That is not cached, so the job's look-up of the same name still arrives here.
   static void look_up(fuse_req_t request, fuse_ino_t parent, const char* name) {
@@ -68,8 +71,12 @@ struct MissFileSystem::Requests {
     ::fuse_reply_err(request, ENOTTY);
   }
 
-  static constexpr fuse_lowlevel_ops all{
-      .lookup = look_up, .getattr = get_attributes, .opendir = open_listing, .readdir = list, .ioctl = control};
+  static constexpr fuse_lowlevel_ops all{.init = agree,
+                                         .lookup = look_up,
+                                         .getattr = get_attributes,
+                                         .opendir = open_listing,
+                                         .readdir = list,
+                                         .ioctl = control};
 };
 
 // libfuse takes the path /dev/fd/N for a device that is mounted already. The session then owns that descriptor.

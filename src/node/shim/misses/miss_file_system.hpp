@@ -27,6 +27,7 @@ class MissFileSystem {
   MissFileSystem& operator=(const MissFileSystem&) = delete;
   ~MissFileSystem();
 
+  const WatchedTree& tree() const { return tree_; }
   // The descriptor to poll, or -1 once the layer is unmounted.
   int device() const;
   // Answers one request, if there is one. Returns false if the device has failed.

@@ -40,6 +40,13 @@ pid_t fork_hidden_child() {
 
 }  // namespace
 
+bool mount_fuse(const Fd& device, const std::string& point) {
+  const auto options = "fd=" + std::to_string(device.get()) +
+                       ",rootmode=40000,allow_other,user_id=" + std::to_string(::geteuid()) +
+                       ",group_id=" + std::to_string(::getegid());
+  return ::mount("hansa-misses", point.c_str(), "fuse", MS_RDONLY | MS_NOSUID | MS_NODEV, options.c_str()) == 0;
+}
+
 Reason MissLayer::start(int control_folder) {
   if (!spec_.misses.are_listed) return {};
   device_ = Fd(::open("/dev/fuse", O_PATH | O_CLOEXEC));
@@ -61,12 +68,7 @@ Reason MissLayer::start(int control_folder) {
 // server keeps it open. If the server dies, look-ups therefore fail at once instead of hanging.
 bool MissLayer::mount(const HigherLayers& layers, const std::string& point) const {
   const Fd device(::open(("/proc/self/fd/" + std::to_string(device_.get())).c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
-  if (!device.valid()) return false;
-  const auto options = "fd=" + std::to_string(device.get()) +
-                       ",rootmode=40000,allow_other,user_id=" + std::to_string(::geteuid()) +
-                       ",group_id=" + std::to_string(::getegid());
-  return ::mount("hansa-misses", point.c_str(), "fuse", MS_RDONLY | MS_NOSUID | MS_NODEV, options.c_str()) == 0 &&
-         send_miss_layer(line_.get(), layers, device.get());
+  return device.valid() && mount_fuse(device, point) && send_miss_layer(line_.get(), layers, device.get());
 }
 
 void MissLayer::count_from_now() const {

@@ -50,6 +50,9 @@ class MissLayer {
   std::shared_ptr<std::atomic<bool>> job_runs_;
 };
 
+// `device` is an open /dev/fuse. Returns false with errno set.
+bool mount_fuse(const Fd& device, const std::string& point);
+
 // The reason for the end of a run whose list can't be whole.
 inline Reason why_misses_are_lost(const RunSpec& spec) {
   return {ReasonCode::misses_not_checked, {{"site", spec.variable("HANSA_SITE")}}};

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/node/shim/namespaces.hpp"
 
 namespace hansa {
 namespace {
@@ -17,7 +18,7 @@ std::string as_option(const Fd& folder) {
   return "/proc/self/fd/" + std::to_string(folder.get());
 }
 
-bool mount_small_tmpfs(const std::string& folder) {
+bool mount_plain_tmpfs(const std::string& folder) {
   return ::mount("none", folder.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0;
 }
 
@@ -30,17 +31,15 @@ class MissOverlays {
   bool prepare() {
     if (::mkdir(own_.c_str(), 0755) != 0 || ::mkdir((own_ + "/work").c_str(), 0700) != 0) return false;
     work_ = open_folder(own_ + "/work");
-    return mount_small_tmpfs(own_) && ::mkdir(points_.c_str(), 0755) == 0 && mount_small_tmpfs(points_) &&
+    return mount_plain_tmpfs(own_) && ::mkdir(points_.c_str(), 0755) == 0 && mount_plain_tmpfs(points_) &&
            ::mount(nullptr, points_.c_str(), nullptr, MS_UNBINDABLE, nullptr) == 0;
   }
 
-  // Without `volatile`, the job's end would sync the host's whole disk. `redirect_dir` needs root.
+  // NFS, Lustre and a container's overlay can't be an upper layer. A cluster's nodes may see the run's folder on one of
+  // them although the daemon's machine does not, so only trying tells.
   bool cover_home() {
-    if (spec_.home_folder.empty()) return true;
-    const HigherLayers layers{.kind = HigherLayers::home, .top = "~", .upper = open_folder(spec_.home_folder)};
-    const auto options = ",upperdir=" + as_option(layers.upper) + ",workdir=" + as_option(work_) + ",volatile," +
-                         (::geteuid() == 0 ? "redirect_dir=on,index=off,metacopy=off" : "userxattr");
-    return mount_overlay_at(spec_.home_folder, layers, options);
+    return spec_.home_folder.empty() || mount_home(HigherLayers::home, spec_.home_folder, work_) ||
+           cover_home_in_memory();
   }
 
   // With the host's software, misses in the host's system folders don't count, even where MountTree has rebuilt one.
@@ -56,6 +55,31 @@ class MissOverlays {
   }
 
  private:
+  // Without `volatile`, the job's end would sync the host's whole disk. `redirect_dir` needs root.
+  bool mount_home(HigherLayers::Kind kind, const std::string& upper, const Fd& work) {
+    const HigherLayers layers{.kind = kind, .top = "~", .upper = open_folder(upper)};
+    const auto options = ",upperdir=" + as_option(layers.upper) + ",workdir=" + as_option(work) + ",volatile," +
+                         (::geteuid() == 0 ? "redirect_dir=on,index=off,metacopy=off" : "userxattr");
+    return mount_overlay_at(spec_.home_folder, layers, options);
+  }
+
+  // The layers need a tmpfs of their own, because an overlay refuses an unbindable one.
+  bool cover_home_in_memory() {
+    const auto memory = new_point();
+    const auto upper = memory + "/home";
+    const auto cache = spec_.home_folder + cache_in_home;
+    if (!mount_plain_tmpfs(memory) || ::mkdir((memory + "/work").c_str(), 0700) != 0) return false;
+    if (!make_jobs_folder(upper) || !make_jobs_folder(upper + cache_in_home) || !make_jobs_folder(cache)) return false;
+    const Fd cache_on_disk = open_folder(cache);
+    return mount_home(HigherLayers::home_in_memory, upper, open_folder(memory + "/work")) &&
+           ::mount(as_option(cache_on_disk).c_str(), cache.c_str(), nullptr, MS_BIND, nullptr) == 0;
+  }
+
+  bool make_jobs_folder(const std::string& path) const {
+    return ::mkdir(path.c_str(), 0700) == 0 &&
+           (!spec_.switch_user || ::lchown(path.c_str(), spec_.uid, spec_.gid) == 0);
+  }
+
   // One overlay serves all the mounts that show a part of the system.
   bool cover_part_of_system(Bind& mount) {
     if (system_overlay_.empty()) {
@@ -113,6 +137,20 @@ bool lay_over_miss_layers(const RunSpec& spec, const MissLayer& misses, const st
     is_done = is_done && overlays.cover(mount, path_is_within(mount.source, scratch) ? scratch : real_scratch);
   ::setfsuid(user);
   return is_done;
+}
+
+bool user_can_mount_miss_layers() {
+  const auto steps = [] {
+    const Fd device(::open("/dev/fuse", O_RDWR | O_CLOEXEC));
+    if (!device.valid() || ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0 ||
+        !mount_plain_tmpfs("/proc/sys") || ::chdir("/proc/sys") != 0)
+      return false;
+    for (const auto* name : {"lower", "upper", "work"}) ::mkdir(name, 0700);
+    return ::mount("overlay", "lower", "overlay", 0, "lowerdir=lower,upperdir=upper,workdir=work,userxattr") == 0 &&
+           mount_fuse(device, "work");
+  };
+  const auto step_that_failed = [&] { return steps() ? std::nullopt : std::optional(ReasonCode::isolation_failed); };
+  return try_in_namespaces(CLONE_NEWNS, step_that_failed).empty();
 }
 
 void remove_whiteouts_from_home(const RunSpec& spec) {

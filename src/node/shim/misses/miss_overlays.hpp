@@ -13,6 +13,9 @@ namespace hansa {
 bool lay_over_miss_layers(const RunSpec& spec, const MissLayer& misses, const std::string& scratch,
                           std::vector<Bind>& mounts);
 
+// Whether an ordinary user may mount FUSE and overlays in a user namespace. It tries both in a child process.
+bool user_can_mount_miss_layers();
+
 // Call it when the job is dead. An overlay marks a shown folder that the job has deleted with a device file.
 void remove_whiteouts_from_home(const RunSpec& spec);
 

@@ -38,11 +38,17 @@ class MissServer {
   }
 
  private:
+  bool finish() {
+    if (!recorder_.finish()) return false;
+    for (const auto& layer : layers_) layer.tree().keep_home();
+    return send_text(line_, {finish_letter});
+  }
+
   bool read_message() {
     std::array<char, PATH_MAX + 1> text{};
     const auto bytes = ::recv(line_, text.data(), text.size(), 0);
     if (bytes <= 0) return false;
-    if (text[0] == finish_letter) return recorder_.finish() && send_text(line_, {finish_letter});
+    if (text[0] == finish_letter) return finish();
     HigherLayers higher{.kind = static_cast<HigherLayers::Kind>(text[0]),
                         .top = std::string(text.begin() + 1, text.begin() + bytes)};
     higher.fixed = receive_descriptor(line_);

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "hansa/types/mount_path.hpp"
+#include "src/node/shim/limits/folder_copy.hpp"
 
 namespace hansa {
 namespace {
@@ -34,7 +35,7 @@ mode_t type_beneath(const Fd& top, const std::string& path) {
 WatchedTree::WatchedTree(const RunSpec& spec, HigherLayers layers) : spec_(spec), layers_(std::move(layers)) {
   for (const auto& name : spec.misses.shown) show_with_parents(name);
   if (is_writable()) note_first_entries();
-  if (layers_.kind != HigherLayers::home) return;
+  if (layers_.top != "~") return;
   shown_.insert("");
   for (const auto& link : spec.mounts.home_links) first_entries_.try_emplace(link.path, Entry::file);
 }
@@ -58,8 +59,10 @@ void WatchedTree::note_first_entries() {
 
 WatchedTree::Entry WatchedTree::entry_at(const std::string& path) const {
   if (const auto first = first_entries_.find(path); first != first_entries_.end()) return first->second;
-  if (const mode_t type = layers_.fixed.valid() ? type_beneath(layers_.fixed, path) : 0; type != 0)
-    return type == S_IFDIR ? Entry::folder : Entry::file;
+  // The overlay stops at a link in a higher layer, so the parents of this path are no links.
+  if (struct stat facts{};
+      layers_.fixed.valid() && ::fstatat(layers_.fixed.get(), &path[1], &facts, AT_SYMLINK_NOFOLLOW) == 0)
+    return S_ISDIR(facts.st_mode) ? Entry::folder : Entry::file;
   return shown_.contains(path) ? Entry::folder : Entry::missing;
 }
 
@@ -85,6 +88,13 @@ std::string WatchedTree::name_in_list(const std::string& path) const {
     if (path_is_within(name, mount.source)) return mount.path + name.substr(mount.source.size());
   }
   return name == "~" ? "~/" : name;
+}
+
+void WatchedTree::keep_home() const {
+  struct stat top {};
+  if (layers_.kind != HigherLayers::home_in_memory || ::fstat(layers_.upper.get(), &top) != 0) return;
+  FolderCopy({}, 0).add(path_through_proc(layers_.upper) + "/.", spec_.home_folder, {top.st_uid, top.st_gid});
+  ::rmdir((spec_.home_folder + cache_in_home).c_str());  // it stays if the job has used it
 }
 
 // A shown folder in the home gets the mode that it would have if the job had made it.

@@ -15,12 +15,16 @@
 
 namespace hansa {
 
+// This folder of a home in memory stays on disk, because programs download gigabytes into it.
+inline constexpr const char* cache_in_home = "/.cache";
+
 // The layers above one miss layer.
 struct HigherLayers {
   enum Kind : std::uint8_t {
     invented,  // a read-only folder that the wrapper made for mount points
     system,    // the published system of the job's site
     home,
+    home_in_memory,  // its upper layer is a tmpfs, because the run's folder can't be one
     folder,
   };
   Kind kind = invented;
@@ -44,6 +48,8 @@ class WatchedTree {
   std::string name_in_list(const std::string& path) const;
   bool is_writable() const { return layers_.upper.valid(); }
   mode_t folder_mode() const;
+  // Call it when the job is dead. It copies a home in memory to the run's folder, where the daemon collects it.
+  void keep_home() const;
 
  private:
   void note_first_entries();

@@ -12,6 +12,7 @@
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/shared_with_children.hpp"
 #include "src/node/run/search_paths.hpp"
+#include "src/node/shim/misses/miss_overlays.hpp"
 #include "src/node/shim/namespaces.hpp"
 #include "src/node/shim/root/job_root.hpp"
 #include "src/node/shim/root/new_root.hpp"
@@ -77,6 +78,7 @@ int try_mounts(char** words) {
   FieldText out;
   out.add("folders", can_enter_mounts());
   try_sandbox(out);
+  out.add("miss_layers", user_can_mount_miss_layers());
   const auto apptainer = find_program("apptainer", std::string(default_path));  // where any job finds it
   if (std::error_code gone; !apptainer.empty() && try_runtime(apptainer).empty())
     out.add("apptainer", std::filesystem::canonical(apptainer, gone).string());
