@@ -24,6 +24,12 @@ struct MissFileSystem::Requests {
     return facts;
   }
 
+  static void note(fuse_req_t request, MissKind kind, std::string path) {
+    auto& self = of(request);
+    if (!self.processes_.has_entered_later(::fuse_req_ctx(request)->pid))
+      self.recorder_.note(kind, self.tree_, std::move(path));
+  }
+
   // The kernel sizes its buffer for each listing by this limit. The usual 1 MiB makes a `find` much slower.
   static void agree(void* /*self*/, fuse_conn_info* connection) { connection->max_write = 4096; }
 
@@ -40,8 +46,8 @@ struct MissFileSystem::Requests {
       entry.ino = known->second;
       entry.attr = facts_of(self, entry.ino);
     } else if (found == WatchedTree::Entry::missing) {
-      if (!self.job_runs_ && !self.tree_.is_writable()) return void(::fuse_reply_err(request, EACCES));
-      self.recorder_.note(MissKind::sought, self.tree_, std::move(path));
+      if (!self.processes_.has_started() && !self.tree_.is_writable()) return void(::fuse_reply_err(request, EACCES));
+      note(request, MissKind::sought, std::move(path));
     }
     ::fuse_reply_entry(request, &entry);
   }
@@ -60,7 +66,7 @@ struct MissFileSystem::Requests {
                    fuse_file_info* /*file*/) {
     auto& self = of(request);
     const auto& path = self.paths_.at(inode);
-    if (self.tree_.lacks_entries(path)) self.recorder_.note(MissKind::listed, self.tree_, path);
+    if (self.tree_.lacks_entries(path)) note(request, MissKind::listed, path);
     ::fuse_reply_buf(request, nullptr, 0);
   }
 
@@ -81,11 +87,11 @@ struct MissFileSystem::Requests {
 
 // libfuse takes the path /dev/fd/N for a device that is mounted already. The session then owns that descriptor.
 MissFileSystem::MissFileSystem(const RunSpec& spec, HigherLayers layers, Fd device, MissRecorder& recorder,
-                               const std::atomic<bool>& job_runs)
+                               JobProcesses processes)
     : spec_(spec),
       tree_(spec, std::move(layers)),
       recorder_(recorder),
-      job_runs_(job_runs),
+      processes_(std::move(processes)),
       buffer_(std::make_unique<fuse_buf>()) {
   std::string program = "hansa-shim";
   std::array<char*, 2> words{program.data(), nullptr};

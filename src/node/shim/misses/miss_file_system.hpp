@@ -5,12 +5,13 @@
 // EINTR, so a signal can't make a file look missing.
 #pragma once
 
-#include <atomic>
+#include <ctime>
 #include <memory>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "src/node/shim/misses/job_processes.hpp"
 #include "src/node/shim/misses/miss_recorder.hpp"
 
 struct fuse_session;
@@ -20,9 +21,8 @@ namespace hansa {
 
 class MissFileSystem {
  public:
-  // `device` is the open /dev/fuse of a mount. Look-ups in read-only layers count only while `job_runs`.
-  MissFileSystem(const RunSpec& spec, HigherLayers layers, Fd device, MissRecorder& recorder,
-                 const std::atomic<bool>& job_runs);
+  // `device` is the open /dev/fuse of a mount.
+  MissFileSystem(const RunSpec& spec, HigherLayers layers, Fd device, MissRecorder& recorder, JobProcesses processes);
   MissFileSystem(const MissFileSystem&) = delete;
   MissFileSystem& operator=(const MissFileSystem&) = delete;
   ~MissFileSystem();
@@ -39,7 +39,7 @@ class MissFileSystem {
   const RunSpec& spec_;
   const WatchedTree tree_;
   MissRecorder& recorder_;
-  const std::atomic<bool>& job_runs_;
+  JobProcesses processes_;
   const std::time_t started_ = std::time(nullptr);
   // The folders that the kernel has asked for, by inode number. A job can't add folders to the tree, so none is freed.
   std::vector<std::string> paths_{"", ""};

@@ -29,11 +29,11 @@ pid_t fork_hidden_child() {
 }
 
 // Its own session keeps the signals for the job away from it.
-[[noreturn]] void become_miss_server(const RunSpec& spec, int line, int list, const std::atomic<bool>& job_runs) {
+[[noreturn]] void become_miss_server(const RunSpec& spec, int line, int list, const std::atomic<pid_t>& leader) {
   ::prctl(PR_SET_NAME, "hansa-misses");
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && ::setsid() > 0 && ::dup2(line, 0) == 0 && ::dup2(list, 1) == 1) {
     ::closefrom(3);
-    serve_miss_layers(spec, 0, 1, job_runs);
+    serve_miss_layers(spec, 0, 1, leader);
   }
   ::_exit(0);
 }
@@ -53,14 +53,14 @@ Reason MissLayer::start(int control_folder) {
   if (!device_.valid()) return miss_layer_failed("/dev/fuse");
   const Fd list(::openat(control_folder, miss_list_file, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!list.valid()) return miss_layer_failed(miss_list_file);
-  job_runs_ = share_with_children<std::atomic<bool>>();
+  leader_ = share_with_children<std::atomic<pid_t>>();
   std::array<int, 2> ends{};
-  if (!job_runs_ || ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
+  if (!leader_ || ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return miss_layer_failed("socketpair");
   line_ = Fd(ends[0]);
   const Fd servers_end(ends[1]);
   server_ = fork_hidden_child();
-  if (server_ == 0) become_miss_server(spec_, servers_end.get(), list.get(), *job_runs_);
+  if (server_ == 0) become_miss_server(spec_, servers_end.get(), list.get(), *leader_);
   return exists() ? Reason() : miss_layer_failed("clone");
 }
 
@@ -72,7 +72,7 @@ bool MissLayer::mount(const HigherLayers& layers, const std::string& point) cons
 }
 
 void MissLayer::count_from_now() const {
-  if (exists()) *job_runs_ = true;
+  if (exists()) *leader_ = ::getpid();
 }
 
 bool MissLayer::finish() const {

@@ -46,8 +46,8 @@ class MissLayer {
   const RunSpec& spec_;
   pid_t server_ = 0;
   Fd line_;
-  Fd device_;  // /dev/fuse as a path, because the job's view hides it
-  std::shared_ptr<std::atomic<bool>> job_runs_;
+  Fd device_;                                   // /dev/fuse as a path, because the job's view hides it
+  std::shared_ptr<std::atomic<pid_t>> leader_;  // its number in the job's PID namespace; 0 until the job starts
 };
 
 // `device` is an open /dev/fuse. Returns false with errno set.

@@ -21,8 +21,8 @@ bool send_text(int line, const std::string& text) {
 
 class MissServer {
  public:
-  MissServer(const RunSpec& spec, int line, int list, const std::atomic<bool>& job_runs)
-      : spec_(spec), line_(line), job_runs_(job_runs), recorder_(list) {}
+  MissServer(const RunSpec& spec, int line, int list, const std::atomic<pid_t>& leader)
+      : spec_(spec), line_(line), leader_(leader), recorder_(list) {}
 
   // Waits for work and does it. Returns false when the process must end.
   bool step() {
@@ -53,13 +53,15 @@ class MissServer {
                         .top = std::string(text.begin() + 1, text.begin() + bytes)};
     higher.fixed = receive_descriptor(line_);
     higher.upper = receive_descriptor(line_);
-    return layers_.emplace_back(spec_, std::move(higher), receive_descriptor(line_), recorder_, job_runs_).device() >=
-           0;
+    // The wrapper mounts the folder's layer. The job's process mounts the others, and can't see the wrapper.
+    JobProcesses processes(receive_descriptor(line_), higher.kind == HigherLayers::folder ? ::getppid() : 0, leader_);
+    layers_.emplace_back(spec_, std::move(higher), receive_descriptor(line_), recorder_, std::move(processes));
+    return layers_.back().device() >= 0;
   }
 
   const RunSpec& spec_;
   const int line_;
-  const std::atomic<bool>& job_runs_;
+  const std::atomic<pid_t>& leader_;
   MissRecorder recorder_;
   std::list<MissFileSystem> layers_;
   std::vector<pollfd> waits_;
@@ -67,14 +69,15 @@ class MissServer {
 
 }  // namespace
 
-void serve_miss_layers(const RunSpec& spec, int line, int list, const std::atomic<bool>& job_runs) {
-  MissServer server(spec, line, list, job_runs);
+void serve_miss_layers(const RunSpec& spec, int line, int list, const std::atomic<pid_t>& leader) {
+  MissServer server(spec, line, list, leader);
   while (server.step()) continue;
 }
 
 bool send_miss_layer(int line, const HigherLayers& layers, int device) {
   return send_text(line, static_cast<char>(layers.kind) + layers.top) && send_descriptor(line, layers.fixed.get()) &&
-         send_descriptor(line, layers.upper.get()) && send_descriptor(line, device);
+         send_descriptor(line, layers.upper.get()) && send_descriptor(line, open_folder("/proc").get()) &&
+         send_descriptor(line, device);
 }
 
 bool finish_miss_list(int line) {

@@ -11,7 +11,7 @@
 namespace hansa {
 
 // `line` is a SOCK_SEQPACKET socket. Returns when the wrapper closes it, or when the list can't be whole.
-void serve_miss_layers(const RunSpec& spec, int line, int list, const std::atomic<bool>& job_runs);
+void serve_miss_layers(const RunSpec& spec, int line, int list, const std::atomic<pid_t>& leader);
 
 // Hands the server a mounted /dev/fuse. Returns false with errno set.
 bool send_miss_layer(int line, const HigherLayers& layers, int device);

@@ -134,9 +134,10 @@ void copy_closed_devices(const RunSpec& spec, ViewChoice& choice) {
 }
 
 // Hides private parts of system folders. CallFilter::lifted keeps /proc whole, so nested containers can mount it.
+// Through /sys/fs/fuse, a guest with the wrapper's uid could cut the miss layers of every run.
 void hide_within_system(const RunSpec& spec, ViewLayers& layers) {
   for (const auto* path : {"/usr/home", "/usr/local/home", "/usr/local/run", "/usr/local/var", "/usr/scratch",
-                           "/usr/var", "/etc/munge", "/sys/firmware"})
+                           "/usr/var", "/etc/munge", "/sys/firmware", "/sys/fs/fuse/connections"})
     add_unless_declared(spec, {ViewLayer::hidden, path}, layers);
   if (spec.isolation.call_filter == CallFilter::lifted) return;
   for (const auto* path : {"/proc/keys", "/proc/sched_debug", "/proc/timer_list"})
