@@ -141,7 +141,7 @@ class Published(SystemRuns, unittest.TestCase):
         self.publish_again()
         self.at_host("true")
         self.assertNotIn("older than", self.status())
-        waiting = self.me.sbatch("ls /usr/local/bin/new 2>/dev/null || echo old", "-H --sites away")
+        waiting = self.me.sbatch("ls /usr/local | grep -x bin || echo old", "-H --sites away")
         self.software.write("/usr/local/bin/new", "#!/bin/sh\n", 0o755)
         self.addCleanup(self.publish_again)
         self.addCleanup(self.software.path("/usr/local/bin").rmdir)

@@ -68,12 +68,16 @@ def counter_of(pid, name):
     return int(re.search(rf"{name}: (\d+)", Path(f"/proc/{pid}/io").read_text(encoding="utf-8"))[1])
 
 
-class SharedFolders(unittest.TestCase):
+class FourHosts(unittest.TestCase):
+    checks_misses = "false"
+
     @classmethod
     def setUpClass(cls):
         cls.sites = Federation(home=POOL, **dict.fromkeys(HOSTS, POOL))
         cls.addClassCleanup(cls.sites.close)
         cls.home, cls.host = cls.sites.home, cls.sites.overlay
+        cls.home.drop_keys("travel_checks_misses")
+        cls.home.set("", f"travel_checks_misses = {cls.checks_misses}")
         cls.host.set("limits", "checkpoint_every_s = 1")
         cls.sites.nodisk.set("backend", "guest_disks = false")
         older = Path(cls.sites.older.folder, "hansa-shim")
@@ -117,7 +121,7 @@ class SharedFolders(unittest.TestCase):
         helpers = subprocess.run(["pgrep", "-P", str(daemon)], text=True, capture_output=True, check=False).stdout.split()
         return sum(counter_of(pid, "rchar") for pid in (daemon, *helpers))
 
-    def test_results_and_conflicts_are_the_same_in_each_way(self):
+    def compare_results_and_conflicts(self, hosts_with_overlay):
         started, seen = {}, {}
         for host in HOSTS:
             me = self.person()
@@ -129,7 +133,7 @@ class SharedFolders(unittest.TestCase):
         for host, (me, job, before) in started.items():
             code = me.run(f"hansa wait {job}").returncode
             kind, log = me.read("log").split("\n", 1)
-            self.assertEqual(kind == "overlayfs", host == "overlay")
+            self.assertEqual(kind == "overlayfs", host in hosts_with_overlay)
             self.assertEqual(bool(self.layers_at(self.sites.sites[host])), host != "older")
             old_times = me.shell("find . ! -newermt 2022-01-01 -printf '%p %TY\n' | sort")
             were = "\n".join(f"{now} was {before.get(inode)}" for inode, now in self.paths_by_inode(me.folder).items())
@@ -140,6 +144,20 @@ class SharedFolders(unittest.TestCase):
             self.assertEqual(seen[host], seen["older"], host)
         self.assertEqual(me.shell("cat arrived/within/a new/down/c kept/twin; test ! -e removed").split(),
                          ["moved/inner/a", "left/up/c", "twin", "more"])
+
+
+@unittest.skipUnless(os.access("/dev/fuse", os.W_OK), "needs /dev/fuse")
+class OverMissLayers(FourHosts):
+    """Each guest with a disk gets an overlay, so that its misses in the folder are seen."""
+    checks_misses = "true"
+
+    def test_results_and_conflicts_are_the_same_in_each_way(self):
+        self.compare_results_and_conflicts({"overlay", "refused", "older"})
+
+
+class SharedFolders(FourHosts):
+    def test_results_and_conflicts_are_the_same_in_each_way(self):
+        self.compare_results_and_conflicts({"overlay"})
 
     def test_a_task_that_only_reads_writes_under_a_megabyte_and_leaves_no_copy(self):
         me = self.person()
