@@ -17,8 +17,11 @@ namespace hansa {
 void ask_for_miss_list(const BackendSettings& settings, const StartRun& command, const JobPayload& payload,
                        RunSpec& spec);
 
-// Lines for a trial job's script, and whether that job's list has the misses of those lines.
-inline constexpr std::string_view lines_that_miss = "test -e /.hansa-trial; test -e \"$HOME/.hansa-trial\"\n";
+// For a trial job: a folder to show, lines for its script, and whether its list has the misses of those lines. The
+// lines first write into that folder, because an early Linux 5.15 can't copy a folder up from FUSE.
+inline constexpr const char* folder_shown_to_trial = "~/.hansa-shown";
+inline constexpr std::string_view lines_that_miss =
+    "touch ~/.hansa-shown/file 2>/dev/null && test -e /.hansa-trial; test -e ~/.hansa-trial\n";
 bool has_misses_of_trial(int control_folder);
 
 // Returns the final size of an ended run's list. Unless the wrapper has said that the list is whole, it first appends a

@@ -132,7 +132,9 @@ StartRun trial_command(const BackendSettings& settings, const std::string& scrip
 
 StartRun look_around_command(const BackendSettings& settings, GuestNetwork network) {
   auto command = trial_command(settings, std::string(look_around).append(lines_that_miss) + list_programs, network);
-  command.request.edit().home.edit().misses = MissRules{.are_checked = true};
+  auto& home = command.request.edit().home.edit();
+  home.users_home = "/hansa-trial";
+  home.misses = MissRules{.are_checked = true, .shown_folders = {folder_shown_to_trial}};
   return command;
 }
 

@@ -15,7 +15,7 @@ namespace hansa {
 StartRun trial_command(const BackendSettings& settings, const std::string& script,
                        GuestNetwork network = GuestNetwork::host);
 
-// The trial's command. Its script only reads, and opens no network connection.
+// The trial's command. Its script writes only in its own home folder, and opens no network connection.
 StartRun look_around_command(const BackendSettings& settings, GuestNetwork network);
 std::vector<std::string> look_around_words(const std::string& folder);
 
