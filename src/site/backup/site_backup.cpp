@@ -32,6 +32,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* config_name = "hansad.toml";
+constexpr const char* slurm_pools_name = "slurm-pools";  // with slurm.runs, that file outlives the state folder
 
 struct SiteFile {
   const char* name;
@@ -44,6 +45,10 @@ std::vector<SiteFile> files_of(const SiteConfig& config) {
   return {{config_name, config.folder + "/" + config_name, false, true},
           {"policy.toml", config.policy},
           {"prices.toml", config.state + "/prices.toml"},
+          // What a cluster's pools are called and which pools they came from: prices and rules go by these names.
+          {"kubernetes-pool-names.json", config.state + "/kubernetes-pool-names.json"},
+          {"kubernetes-pool-origins.json", config.state + "/kubernetes-pool-origins.json"},
+          {slurm_pools_name, config.state + "/runs/.pools"},
           {"identity.key", config.keys.identity, true, true},
           {"transport.key", config.keys.transport, true, true},
           {"sign_outs", config.state + "/sign_outs", true},
@@ -136,6 +141,9 @@ Status write_site(const std::string& backup, const std::vector<BackupEntry>& ent
     const auto entry =
         std::find_if(entries.begin(), entries.end(), [&](const BackupEntry& each) { return each.name == file.name; });
     if (entry == entries.end()) continue;
+    if (entry->name == slurm_pools_name) {
+      if (auto made = restore.make_state_folder(config.state + "/runs"); !made) return made;
+    }
     if (auto written = restore.write(file, entry->bytes); !written) return written;
   }
   restore.add(config.state + "/journal.db");

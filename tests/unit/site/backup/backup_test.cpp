@@ -118,6 +118,17 @@ TEST_F(SiteBackup, OfARunningSiteHoldsItsJobsConfigurationAndKeys) {
   EXPECT_EQ(**copy->job_payload(sample_job_id(1)), "script");
 }
 
+TEST_F(SiteBackup, HoldsTheNamesAndOriginsOfAClustersPoolsByWhichPricesAndRulesGo) {
+  const auto names = {"/state/kubernetes-pool-names.json", "/state/kubernetes-pool-origins.json", "/state/runs/.pools"};
+  fs::create_directory(site + "/state/runs");
+  for (const auto* name : names) std::ofstream(site + name) << name;
+  back_up();
+  ASSERT_TRUE(restore_site(file, other).ok());
+  for (const auto* name : names) EXPECT_EQ(content(other + name), name);
+  EXPECT_EQ(fs::status(other + "/state/runs").permissions(), fs::status(other + "/state").permissions());
+  EXPECT_TRUE(verify_backup(file).ok());
+}
+
 TEST_F(SiteBackup, IsKnownAsACopyWhereverItIsRestored) {
   back_up();
   ASSERT_TRUE(restore_site(file, other).ok());
