@@ -15,10 +15,11 @@ MODULE_HOME = "/usr/share/modules"
 needs_own_software = unittest.skipUnless(
     IS_ROOT and may_mount() and os.path.islink("/lib") and shutil.which("busybox") and os.path.exists(MODULE_HOME),
     "needs root, a merged /usr, busybox and Environment Modules")
-# The daemon keeps this machine's libraries, in a folder that is no part of the system.
+# The daemon keeps this machine's libraries, in a folder that is no part of the system. Those of the system come first,
+# because the C library must be of the same release as the loader.
 ENTER = """cd "$0"; mkdir -p machine; mount -n --bind -o ro /usr machine
 for folder in etc opt var/lib var/cache usr; do mount -n --bind $folder /$folder; done
-export LD_LIBRARY_PATH="$(echo "$0"/machine/lib/*-linux-gnu)"; cd /; exec "$@"
+export LD_LIBRARY_PATH="$(echo /usr/lib/*-linux-gnu):$(echo "$0"/machine/lib/*-linux-gnu)"; cd /; exec "$@"
 """
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
 
