@@ -1,9 +1,11 @@
 """Folders, environments, data sets and images at a real Slurm. HANSA_IMAGE_RUNTIME names another one than bubblewrap."""
+import os
 import subprocess
 import unittest
 from pathlib import Path
 
 from cluster import ClusterTest
+import own_machine
 from home_systems import PersonAtHome, Software, SystemRuns, needs_own_software
 from images import Image, needs_image_tools
 from mounted_runs import RUNTIME, FolderRuns, ImageRuns, give_driver, hand_to_ordinary_user
@@ -38,6 +40,13 @@ class UnderRoot(FolderRuns, ImageRuns, MountRuns, PreparedRuns, ClusterTest):
         sbatch = f"sbatch --parsable --container-writable --container-image {Image().archive(me.home / 'image.tar')}"
         self.assertEqual(me.log(me.shell(f"{sbatch} --wrap 'touch /bin/new && echo $HANSA_SITE'")), "beta")
         self.assertIn("its images are read-only", me.run(f"{sbatch} --sites alpha --wrap true").stderr)
+
+    @unittest.skipUnless(os.path.exists("/dev/fuse"), "needs /dev/fuse")
+    def test_a_guest_whose_step_misses_a_file_of_home_fails(self):
+        self.me.shell("echo 7 > ~/table")
+        log = self.me.output('srun cat "$(printenv HOME)/table" > result || :', f"{self.away} -p cpu")
+        self.assertRegex(log, f"was stopped.*'{self.me.home}/table'")
+        self.assertFalse((self.me.folder / "result").exists())
 
     def test_each_program_of_a_step_runs_in_the_image(self):
         self.me.shell("printf '# ranks\\n0 greet\\n1 echo rank%%t\\n' > tasks")
@@ -82,4 +91,5 @@ class InPublishedSystem(SystemRuns, ClusterTest):
 
 
 if __name__ == "__main__":
+    own_machine.open_fuse_to_all()
     unittest.main(verbosity=2)

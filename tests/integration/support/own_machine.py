@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+from homes import may_mount
+
 UID = 61234  # of the account ada
 HOME = Path("/run/home/ada")
 RUNTIME = Path(f"/run/user/{UID}")
@@ -30,6 +32,15 @@ def enter():
         """], check=True, umask=0o022)
     os.mknod("/dev/net/tun", stat.S_IFCHR, os.makedev(10, 200))
     os.chmod("/dev/net/tun", 0o666)  # as udev has it
+
+
+def open_fuse_to_all():
+    """Starts this program again with a /dev/fuse of its own that every account may open, as udev has it."""
+    if not os.path.exists("/dev/fuse") or os.stat("/dev/fuse").st_mode & stat.S_IWOTH or not may_mount():
+        return
+    own_device = """mount -nt tmpfs none /mnt; mknod -m 666 /mnt/fuse c 10 229; mount -n --bind /mnt/fuse /dev/fuse; umount -n /mnt
+        exec "$@" """
+    os.execvp("unshare", ["unshare", "--mount", "sh", "-ec", own_device, "sh", sys.executable, *sys.argv])
 
 
 def serve(test, address):
