@@ -86,7 +86,8 @@ class CalculationFolders(Leaving):
         self.calculation("scan/a2")
         self.assertEqual(self.result("--wrap 'cat ~/tables/a > ~/runs/a2; echo $HANSA_SITE'"), "away")
         self.assertEqual(self.me.read("../../runs/a2"), "7")
-        self.assertEqual(self.result("--wrap 'ls $(echo __/__/tables | tr _ .) 2> /dev/null || echo none'"), "none")
+        self.assertRegex(self.result("--wrap 'ls $(echo __/__/tables | tr _ .) 2> /dev/null || echo none'"),
+                         f"^none$|were not sent: '{self.me.home}/tables'")  # the second at a host that lists misses
         for line in ("cat ~/tables/a ~/private/a", "echo 8 > ~/tables/a"):
             self.why_it_stays(f"--wrap '{line}'")
         self.home.hansa("resume")
