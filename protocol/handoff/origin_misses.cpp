@@ -68,16 +68,17 @@ bool Origin::holds_end_for_check(const Job& job, const Finished& message, Effect
   return true;
 }
 
-static MissedFiles missed_by(const JobRecord& record, const MissesChecked& event, bool fits_at_home) {
+// A list is also incomplete after a killed wrapper or a failed node. Such a run has not succeeded, and ends as it is.
+static MissedFiles missed_by(const JobRecord& record, const MissesChecked& event, bool has_succeeded,
+                             bool fits_at_home) {
   const auto& request = *record.request;
-  const auto& rules = *request.home->misses;
   MissedFiles missed{.host = *host_of(record.state), .epoch = record.epoch, .paths = event.files};
-  missed.stops = !event.files.empty() || (rules.stops_for_settings && !event.settings.empty()) || event.is_lost;
-  if (!event.is_lost || !event.files.empty() || rules.stops_for_settings)
+  missed.stops = !event.files.empty() || (event.is_lost && has_succeeded);
+  if (!missed.stops || !event.files.empty())
     missed.paths.insert(missed.paths.end(), event.settings.begin(), event.settings.end());
   missed.paths.resize(std::min(missed.paths.size(), MissedFiles::paths_max));
-  const bool may_run_again = request.requeue || rules.allows_second_run || record.earlier->requeue_wished ||
-                             !rule(Rule::second_run_needs_consent);
+  const bool may_run_again = request.requeue || request.home->misses->allows_second_run ||
+                             record.earlier->requeue_wished || !rule(Rule::second_run_needs_consent);
   missed.runs_at_home = missed.stops && may_run_again && fits_at_home;
   return missed;
 }
@@ -88,18 +89,19 @@ void Origin::step(Now now, const MissesChecked& event, bool fits_at_home, Effect
   const auto* check = job != nullptr ? miss_checks_.find(job->record.id) : nullptr;
   if (check == nullptr || job->record.epoch != event.run.epoch) return;
   const auto id = job->record.id;
-  const auto missed = missed_by(job->record, event, fits_at_home);
+  const bool has_succeeded = check->end && check->end->outcome.state == FinalState::completed;
+  const auto missed = missed_by(job->record, event, has_succeeded, fits_at_home);
   if (missed.stops) {
     const auto end = miss_checks_.take_end(id);
     stop_for_misses(now, *job, missed, fits_at_home, out);
     return end ? take_end(now, *job, *end, missed.host, out) : ask_back(now, *job, Wish::revoke, out);
   }
   if (event.until == 0) {
-    if (event.is_complete) copy_state(*job, missed.host, check->checkpoint, out);
+    if (event.is_complete && !event.is_lost) copy_state(*job, missed.host, check->checkpoint, out);
     return miss_checks_.end_reading(now.instant, id, event.reached);
   }
   const auto end = miss_checks_.take_end(id);
-  if (!end || !event.is_complete) return;
+  if (!end || (!event.is_complete && !event.is_lost)) return;
   if (!missed.paths.empty()) job->record.earlier.edit().missed = missed;
   take_end(now, *job, *end, missed.host, out);
 }

@@ -44,19 +44,24 @@ class ShownFolders {
   std::set<std::string> folders_;
 };
 
-// The parents of published modules are left out: `module load` lists them, and needs only the modules that were sent.
+// The parents of environments and modules are left out. Tools such as `module` and pyenv list them to see all versions,
+// but the job needs only those that were sent.
 std::vector<std::string> folders_to_show(const BackendSettings& settings, const StartRun& command,
                                          const std::string& users_home, const RunSpec& spec) {
+  const auto holds_software = [&](const std::string& name) {
+    const auto folder = name.starts_with("~/") ? users_home + name.substr(1) : name;
+    return std::ranges::any_of(command.volumes, [&](const StagedVolume& staged) {
+      return staged.volume.kind == VolumeKind::environment && path_is_within(staged.volume.mount, folder);
+    });
+  };
   ShownFolders shown(settings.own.of<MountSettings>(), users_home);
   shown.add_wanted(users_home);
   const auto& wanted = command.request->home->misses->shown_folders;
-  for (std::size_t at = 0; at < std::min(wanted.size(), MissRules::shown_folders_max); ++at)
-    shown.add_wanted(wanted[at]);
+  for (std::size_t at = 0; at < std::min(wanted.size(), MissRules::shown_folders_max); ++at) {
+    if (!holds_software(wanted[at])) shown.add_wanted(wanted[at]);
+  }
   for (const auto& mount : spec.mounts.brought) {
-    const auto is_this_module = [&](const StagedVolume& staged) {
-      return staged.folder == mount.source && command.request->system->has(staged.volume);
-    };
-    if (std::ranges::none_of(command.volumes, is_this_module)) shown.add_parent_of(mount.path);
+    if (!holds_software(mount.path)) shown.add_parent_of(mount.path);
   }
   return shown.all();
 }

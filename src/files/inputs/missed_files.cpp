@@ -9,6 +9,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "src/base/os/miss_list.hpp"
 #include "src/files/home_caches.hpp"
+#include "src/files/inputs/credentials.hpp"
 #include "src/files/inputs/ignore_files.hpp"
 #include "src/files/inputs/submission_folder.hpp"
 
@@ -63,6 +64,10 @@ constexpr auto caches_of_data = std::to_array<std::string_view>({".cache/hugging
 // A record of what a person typed is no input.
 constexpr auto histories = std::to_array<std::string_view>(
     {".Rhistory", ".bash_history", ".lesshst", ".octave_hist", ".python_history", ".sqlite_history", ".viminfo"});
+
+// A job that submits another job has their settings already, and its `hansa` command only finds none.
+constexpr auto files_of_hansa =
+    std::to_array<std::string_view>({"/hansa.toml", "/.hansa-travel", "/.hansaignore", "/.config/hansa"});
 
 bool is_within_any(std::string_view path, const auto& folders) {
   return std::ranges::any_of(folders, [&](std::string_view folder) { return path_is_within(path, folder); });
@@ -127,6 +132,7 @@ class MissReader {
     std::error_code error;
     return is_within_any(path, files_of_machine) || is_within_any(personal, caches_in_home) ||
            is_within_any(personal, histories) || path.ends_with("/__pycache__") ||
+           std::ranges::any_of(files_of_hansa, [&](std::string_view name) { return path.ends_with(name); }) ||
            std::filesystem::exists(path + "/CACHEDIR.TAG", error);
   }
 
@@ -136,11 +142,16 @@ class MissReader {
     return personal.starts_with('.') || is_within_any(personal, personal_libraries) || path_is_within(path, "/etc");
   }
 
+  // Many programs look for credentials that they don't need. No consent sends those, so a stop would come every time.
+  bool only_warns(const std::string& path) const {
+    return holds_secrets(path) || (is_setting(path) && !job_.misses->stops_for_settings);
+  }
+
   void check(const std::string& path) {
     if (!user_would_find(path) || is_needless(path)) return;
     const bool is_in_folder = path.starts_with(job_.folder + "/");
     if (is_in_folder && !was_left_out(path)) return;
-    add_path(path, !is_in_folder && is_setting(path) ? found_.settings : found_.files);
+    add_path(path, !is_in_folder && only_warns(path) ? found_.settings : found_.files);
   }
 
   // The job saw only the folders on the way to its files. A shell's pattern would have matched the other names too.

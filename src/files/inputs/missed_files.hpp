@@ -13,14 +13,14 @@ namespace hansa::staging {
 
 // Absolute paths at home. Each list has at most MissedFiles::paths_max.
 struct FilesAtHome {
-  std::vector<std::string> files;
-  std::vector<std::string> settings;  // of the user or the machine, without which a program often does the same
+  std::vector<std::string> files;     // that stop the run
+  std::vector<std::string> settings;  // that only give a warning: credentials, and settings until the user sends them
   bool is_list_broken = false;
 
   void add(const FilesAtHome& further);
 };
 
-// `records` are whole. Of `job` it uses the folder, the mounts, the user's home and the shown folders.
+// `records` are whole. Of `job` it uses the folder, the mounts, the user's home and its rules for misses.
 FilesAtHome find_missed_files(std::string_view records, const JobHome& job);
 
 }  // namespace hansa::staging

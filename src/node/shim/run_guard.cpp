@@ -187,7 +187,7 @@ void RunGuard::begin_ending(RunEnding why, RunStatus& status) {
   ::kill(-leader_, SIGCONT);  // a stopped process can't hear TERM
 }
 
-// The job gets no grace, because its look-ups now fail with errors and its results will be discarded.
+// The job gets no grace, because its look-ups now fail with errors, and it must not go on without its files.
 void RunGuard::end_for_lost_misses(RunStatus& status) {
   kill_at_ = boottime_us();
   if (ending_) return;

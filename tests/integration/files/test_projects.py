@@ -105,7 +105,7 @@ class Projects(Leaving):
             self.me.shell(f"mkdir -p ~/{top}/hub/snapshots; cd ~/{top}; echo {top} | tee token hub/blob;"
                           "ln -s ../blob hub/snapshots/w")
             self.follow_advice()
-            self.assertEqual(self.result(), f"{top} False away")
+            self.assertRegex(self.result(), f"^{top} False away(\nhansa: warning: .*/token'.*)?$")
 
     def test_keys_and_a_whole_home_are_never_proposed(self):
         self.put("~/.ssh/id_rsa", "key")

@@ -12,7 +12,8 @@ class GuestRuns:
 
     def test_the_host_sees_nothing_of_the_home(self):
         self.me.shell("chmod 755 ~; touch ~/tool")
-        self.assertEqual(self.me.output(f"test -e {self.me.home}/tool; echo $?", self.away), "1")
+        self.assertRegex(self.me.output(f"test -e {self.me.home}/tool; echo $?", self.away),
+                         f"^1$|were not sent: '{self.me.home}/tool'")  # the second at a host that lists misses
 
     def test_sockets_fit_into_the_temporary_folder_and_go_with_the_run(self):
         script = ("#!/usr/bin/python3\nimport os, socket\npath = os.environ['TMPDIR'] + '/' + 's' * 66\n"

@@ -43,6 +43,14 @@ TEST_F(MissedFileSearch, SettingsAreToldFromDataAndCachesDoNotCount) {
   EXPECT_THAT(found.files, ElementsAre(at("home/.cache/huggingface")));
 }
 
+TEST_F(MissedFileSearch, AfterTheConsentASettingStopsTheRunButCredentialsStillOnlyWarn) {
+  job_.misses = MissRules{.stops_for_settings = true};
+  const auto found =
+      check({"home/.gitconfig", "home/.netrc", "home/hansa.toml"}, {"~/.gitconfig", "~/.netrc", "~/hansa.toml"});
+  EXPECT_THAT(found.files, ElementsAre(at("home/.gitconfig")));
+  EXPECT_THAT(found.settings, ElementsAre(at("home/.netrc")));
+}
+
 TEST_F(MissedFileSearch, InTheFolderOnlyFilesCountThatItsCopyLeftOut) {
   top_.write("home/work/.hansaignore", "large\n__pycache__\n");
   const auto found = check({"home/work/large", "home/work/.netrc", "home/work/later", "home/work/__pycache__/x"},

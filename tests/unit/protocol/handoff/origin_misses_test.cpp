@@ -129,22 +129,23 @@ TEST_F(OriginMisses, AJobThatDoesNotFitAtHomeOrIsCancelledGetsNoSecondRun) {
   EXPECT_TRUE(all_of_type<PullOutputs>(out.staging).at(0).discards);
 }
 
-TEST_F(OriginMisses, AMissedSettingOnlyWarnsUntilItsUserHasAgreedToSendSettings) {
-  for (const bool has_agreed : {false, true}) {
-    rules().stops_for_settings = has_agreed;
-    const auto id = running(submit());
-    end(id);
-    find({.settings = {"/home/mei/.gitconfig"}});
-    EXPECT_EQ(final_state(id), has_agreed ? FinalState::failed : FinalState::completed);
-    EXPECT_THAT(to_text(all_of_type<PullOutputs>(out.staging).at(0).remark_on_misses), HasSubstr(".gitconfig"));
-  }
+TEST_F(OriginMisses, AMissedSettingOnlyWarns) {
+  const auto id = running(submit());
+  end(id);
+  find({.settings = {"/home/mei/.gitconfig"}});
+  EXPECT_EQ(final_state(id), FinalState::completed);
+  EXPECT_THAT(to_text(all_of_type<PullOutputs>(out.staging).at(0).remark_on_misses), HasSubstr(".gitconfig"));
 }
 
-TEST_F(OriginMisses, AListThatIsIncompleteForGoodFailsTheJob) {
+TEST_F(OriginMisses, AListThatIsIncompleteForGoodFailsASuccessButChangesNoOtherEnd) {
   const auto id = running(submit());
   end(id);
   find({.is_complete = false, .is_lost = true});
   EXPECT_EQ(record(id).reason.coded->code, ReasonCode::misses_not_checked);
+  const auto killed = running(submit());
+  end(killed, FinalState::node_fail);
+  find({.is_complete = false, .is_lost = true});
+  EXPECT_EQ(final_state(killed), FinalState::node_fail);
 }
 
 TEST_F(OriginMisses, ACheckpointIsCopiedOnlyAfterACheckThatBeganWhenItWasWhole) {
