@@ -17,7 +17,7 @@ START_THREADS = """
     src/clients/command/files/volume src/clients/command/verbs/web src/site/enrolment/enrolment_server src/gateway/server
     src/site/local_users/helper_process src/base/os/event_loop src/base/os/fair_workers src/simulator/replay/command
     src/site/staging/store/disk_sync src/site/store/state_loader src/site/transport/names
-    src/site/transport/zmq_transport
+    src/site/transport/zmq_transport src/clients/command/submit/shown_folders
 """
 # Beside the runner: a job's wrapper, its pod and srun, whose children go on with their code or get a job's state.
 START_PROCESSES = """
@@ -30,7 +30,7 @@ START_PROCESSES = """
     src/clients/command/slurm/steps/pod_step src/clients/command/slurm/steps/slurm_step src/clients/command/slurm/steps/step_server
     src/clients/command/slurm/steps/task_group src/base/os/subprocess
     src/node/shim/idle/idle_watch src/clients/command/slurm/streamed_allocation
-    src/node/shim/shared_container src/node/shim/use/use_watch
+    src/node/shim/shared_container src/node/shim/use/use_watch src/node/shim/misses/miss_layer
 """
 
 
