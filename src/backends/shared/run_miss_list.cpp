@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
 #include "hansa/types/mount_path.hpp"
@@ -47,9 +48,15 @@ class ShownFolders {
 // The parents of environments and modules are left out. Tools such as `module` and pyenv list them to see all versions,
 // but the job needs only those that were sent.
 std::vector<std::string> folders_to_show(const BackendSettings& settings, const StartRun& command,
-                                         const std::string& users_home, const RunSpec& spec) {
+                                         const JobPayload& payload, const RunSpec& spec) {
+  const auto users_home = users_home_of(command, payload);
+  const auto& variables = payload.environment;
+  const auto module_path = ":" + (variables.contains("MODULEPATH") ? variables.at("MODULEPATH") : "") + ":";
   const auto holds_software = [&](const std::string& name) {
     const auto folder = name.starts_with("~/") ? users_home + name.substr(1) : name;
+    for (std::filesystem::path above = folder; above.has_relative_path(); above = above.parent_path()) {
+      if (module_path.find(":" + above.native() + ":") != std::string::npos) return true;
+    }
     return std::ranges::any_of(command.volumes, [&](const StagedVolume& staged) {
       return staged.volume.kind == VolumeKind::environment && path_is_within(staged.volume.mount, folder);
     });
@@ -75,8 +82,7 @@ void ask_for_miss_list(const BackendSettings& settings, const StartRun& command,
   if (!home.misses->are_checked || !settings.own.of<MountSettings>().lists_misses || has_image ||
       !is_sandboxed(settings, command))
     return;
-  spec.misses = {.are_listed = true,
-                 .shown = folders_to_show(settings, command, users_home_of(command, payload), spec)};
+  spec.misses = {.are_listed = true, .shown = folders_to_show(settings, command, payload, spec)};
   for (const auto& root : staging::roots_of(home)) {
     if (root.mount.is_copied && !root.place.empty())
       spec.misses.copied.push_back({.source = "./" + root.place, .path = root.folder()});

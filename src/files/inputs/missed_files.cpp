@@ -144,7 +144,8 @@ class MissReader {
 
   // Many programs look for credentials that they don't need. No consent sends those, so a stop would come every time.
   bool only_warns(const std::string& path) const {
-    return holds_secrets(path) || (is_setting(path) && !job_.misses->stops_for_settings);
+    const bool is_token = path.ends_with("/token");  // Hugging Face keeps it wherever HF_HOME points
+    return is_token || holds_secrets(path) || (is_setting(path) && !job_.misses->stops_for_settings);
   }
 
   void check(const std::string& path) {

@@ -103,7 +103,7 @@ class AtAnotherSite(MountRuns, AtHome):
             options = f"{self.away} --mount ~/huggingface:{mode}"
             self.assertEqual(self.me.output("cat ~/huggingface/[!l]* 2>/dev/null; true", options), "model")
             self.assertRegex(self.me.output("cat ~/huggingface/link 2>/dev/null; true", options),
-                             f"^$|were not sent: '{self.me.home}/out'")  # the second at a host that lists misses
+                             f"^$|were not sent: '{self.me.home}/(out|huggingface/link)'")
 
     def test_a_directive_does_not_send_what_the_folder_ignores(self):
         self.me.shell("mkdir data; touch data/{open,private}; echo data/private > .hansaignore")
