@@ -37,10 +37,11 @@ class IdleSessions(AtHome):
         self.assertEqual({name: self.home.state(job) for name, job in kept.items()}, dict.fromkeys(kept, "RUNNING"))
 
     def test_a_session_is_warned_of_its_time_limit_and_told_when_it_is_in_use_again(self):
-        wakes = self.start("until grep -q 'is idle' slurm-*.out; do sleep 1; done; until grep -q 'in use again' slurm-*.out; do :; done", "--idle 9s")
+        script = 'until grep -q "is idle" /proc/$$/fd/1; do sleep 1; done; until grep -q "in use again" /proc/$$/fd/1; do :; done'
+        wakes = self.me.shell(f"hansa submit --parsable --sites away --pool cpu --time 5m --idle 9s --wrap '{script}'")
         ending = [self.me.shell(f"hansa submit --parsable --sites away --pool cpu --time 12s {options} --wrap 'sleep 600'")
                   for options in ("--idle never", "")]
-        self.assertRegex(self.me.log(wakes), "(?s)this session is idle.*in use again")
+        self.assertRegex(self.me.shell(f"hansa wait {wakes}; hansa logs {wakes}"), "(?s)this session is idle.*in use again")
         logs = [self.me.run(f"hansa wait {job}; hansa logs {job}").stdout for job in ending]
         self.assertEqual(["reaches its time limit" in log for log in logs], [True, False])
 
