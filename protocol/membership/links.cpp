@@ -14,6 +14,13 @@ void Membership::link_lost(const SiteName& site, Instant now) {
   if (auto* member = view_.find(site)) member->link_lost_at = now;
 }
 
+Reach Membership::reach(const SiteName& site) const {
+  const auto* member = find(site);
+  if (member != nullptr && !member->reachable()) return Reach::none;
+  if (links_.contains(site)) return Reach::own_link;
+  return member == nullptr || isolated() ? Reach::none : Reach::through_others;
+}
+
 bool Membership::anybody_listens() const {
   return std::any_of(members().begin(), members().end(), [](const auto& each) { return !each.second.only_dials(); });
 }

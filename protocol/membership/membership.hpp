@@ -28,6 +28,7 @@
 #include "protocol/membership/options.hpp"
 #include "protocol/membership/own_entry.hpp"
 #include "protocol/membership/probing.hpp"
+#include "protocol/membership/reach.hpp"
 #include "protocol/membership/suspicion.hpp"
 #include "protocol/membership/view.hpp"
 
@@ -92,6 +93,7 @@ class Membership {
   bool isolated() const { return isolation_.isolated(); }
   // Whether what is known of the site is what it says now.
   bool hears_of(const SiteName& site) const;
+  Reach reach(const SiteName& site) const;
   // While there is no link at all, everybody is tried.
   bool has_link(const SiteName& site) const { return links_.empty() || links_.contains(site); }
   // What to tell people of a member that is alive, but lastingly has no link to this site.

@@ -43,9 +43,11 @@ struct SiteRecord {
   std::vector<Pool> pools;            // as declared: what could ever fit here
   std::string certificate;            // of admission; empty when known by configuration
   std::vector<std::string> datasets;  // what data lies there, by name
+  // The members to which the site lastingly has no link, in order (G33). Unknown at an older site.
+  std::optional<std::vector<SiteName>> unlinked{};
 
   HANSA_FIELDS(site, incarnation, version, store, region, identity, transport, endpoints, bulk_endpoints, protocol,
-               labels, pools, certificate, datasets)
+               labels, pools, certificate, datasets, appended_group, unlinked)
   bool operator==(const SiteRecord&) const = default;
 };
 
