@@ -437,8 +437,7 @@ void Controller::publish_digest(Now now, Effects& out) {
   auto digest = site_queries_.own_pools(now);
   if (!publisher_.offer(now.instant, is_closed, digest)) return;
   membership_.publish(
-      {.site = options_.site, .draining = is_closed, .pools = std::move(digest), .waiting = waiting_.units()}, links_,
-      out);
+      {.site = options_.site, .draining = is_closed, .pools = std::move(digest), .waiting = waiting_.units()}, out);
 }
 
 // Awards to one host that leave in the same step travel as one message.

@@ -273,6 +273,7 @@ class Controller final {
   void heard(Now now, const MemberChanged& event, Effects& out);
   void heard(Now now, const RecordLearned& event, Effects& out);
   void heard(Now now, const DigestLearned& event, Effects& out);
+  void heard(Now now, const LinkChanged& event, Effects& out);
   void heard(Now now, const IsolationChanged& event, Effects& out);
   void heard(Now now, const PeerMisbehaved& event, Effects& out);
 

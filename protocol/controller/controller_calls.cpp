@@ -20,7 +20,7 @@ namespace {
 void add_unheard_since_restore(Now now, const std::vector<SiteName>& awaited, const Membership& membership,
                                std::vector<SiteProblem>& problems) {
   for (const auto& site : awaited) {
-    if (const auto* member = membership.find(site); member != nullptr && membership.missing_link(now.instant, *member))
+    if (membership.missing_link(site))
       problems.push_back(
           {.what = {ReasonCode::restore_lacks_link, {{"site", site.value}}}, .since = now.wall, .is_warning = true});
   }
@@ -48,7 +48,7 @@ billing::Separation separation_of(Now now, const SiteName& site, const Trust& tr
   if (member == nullptr)
     return now.instant - trust.peers.last_added() < std::chrono::minutes(1) ? Separation::none : Separation::silent;
   if (membership.isolated() || !member->reachable()) return Separation::silent;
-  return membership.missing_link(now.instant, *member) ? Separation::unlinked : Separation::none;
+  return membership.missing_link(site) ? Separation::unlinked : Separation::none;
 }
 
 bool changes_jobs(const ApiCall& call) {

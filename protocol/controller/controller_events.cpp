@@ -409,6 +409,12 @@ void Controller::heard(Now now, const DigestLearned& event, Effects&) {
   }
 }
 
+// An award can't reach a host that only others reach, so its job is placed anew.
+void Controller::heard(Now now, const LinkChanged& event, Effects& out) {
+  if (!event.is_missing) return placement_.market.picture_improved(now.instant);
+  when_sure(now, out, [this, event](Now then, Effects& effects) { origin_.host_suspect(then, event.site, effects); });
+}
+
 // An isolated site suspects nobody: nothing else tells that its only peer died.
 void Controller::heard(Now now, const IsolationChanged& event, Effects& out) {
   out.events.push_back({.kind = event.isolated ? "isolation_began" : "isolation_ended",

@@ -30,9 +30,11 @@ bool Membership::hear_record(const Now& now, const SiteName& from, const Shared<
   // Whoever learns a member from a whole view is the last to know: its own telling would only repeat the others'.
   const bool old_news = heard.is_new && source == Source::summary;
   if (!old_news) queue_.tell({GossipKind::record, site, {}}, wire_bytes(*record), from);
+  if (!old_news) pass_across_gaps({GossipKind::record, site, {}}, from, source, out);
   events_.emplace_back(RecordLearned{site, heard.store_changed, heard.previous_store});
   if (!heard.raised) return true;
   suspicions_.erase(site);
+  rumours_.forget(site);
   // The probe may have left while its daemon was down, so its silence says nothing of this incarnation.
   if (probe_ && probe_->target == site) probe_->answered = true;
   queue_.forget_claims(site);
@@ -81,12 +83,13 @@ bool Membership::hear_digest(const Now& now, const SiteName& from, const SignedD
     return true;
   }
   const auto* member = view_.find(site);
-  const bool old_news =
-      (member && !member->digest && source == Source::summary) || (source == Source::told_to_all && site == from);
+  const bool old_news = member && !member->digest && source == Source::summary;
   const auto heard = view_.learn(now.instant, digest);
   if (heard == Heard::forged) note_forgery(from);
   if (heard == Heard::news) {
-    if (!old_news) queue_.tell({GossipKind::digest, site, {}}, wire_bytes(digest), from);
+    const GossipKey key{GossipKind::digest, site, {}};
+    if (!old_news && source != Source::told_to_all) queue_.tell(key, wire_bytes(digest), from);
+    if (!old_news) pass_across_gaps(key, from, source, out);
     events_.emplace_back(DigestLearned{site});
   }
   return heard != Heard::forged;
@@ -103,17 +106,20 @@ void Membership::hear_claim(const Now& now, const SiteName& from, const MemberUp
   // An older incarnation was refuted; a newer one isn't proven before its record comes.
   if (!member || claim.incarnation != member->incarnation()) return;
   const bool names_witness = claim.reporter == self_ || view_.knows(claim.reporter);
-  const auto& accuser = names_witness && claim.reporter != claim.site ? claim.reporter : from;
+  const auto& accuser =
+      names_witness && claim.reporter != claim.site && source != Source::summary ? claim.reporter : from;
   switch (claim.state) {
     case MemberState::alive:
       return;  // only a record proves that
     case MemberState::left:
-      if (from == claim.site) return see_off(now.instant, *member, from);
+      if (from == claim.site) return see_off(now.instant, *member, out);
       [[fallthrough]];
     case MemberState::suspect:
     case MemberState::failed:
       // Nobody is dead or gone by hearsay: it may be slander, or an old view. Each judges for itself.
-      return suspect(now.instant, *member, source == Source::summary ? from : accuser, from);
+      if (member->state == MemberState::alive && has_link(claim.site))
+        return check_rumour(now.instant, *member, accuser, from, out);
+      return suspect(now.instant, *member, accuser, from, out);
   }
 }
 

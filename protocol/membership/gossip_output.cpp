@@ -44,8 +44,10 @@ MemberUpdate Membership::claim_against(const Member& member, const SiteName& rep
   return {member.site(), member.incarnation(), member.state, reporter};
 }
 
-void Membership::tell_claim(const Member& member, const SiteName& reporter, const SiteName& heard_from) {
-  queue_.tell({GossipKind::claim, member.site(), reporter}, wire_bytes(claim_against(member, reporter)), heard_from);
+void Membership::tell_claim(const Member& member, const SiteName& reporter, const SiteName& heard_from, Effects& out) {
+  const GossipKey key{GossipKind::claim, member.site(), reporter};
+  queue_.tell(key, wire_bytes(claim_against(member, reporter)), heard_from);
+  pass_across_gaps(key, heard_from, Source::news, out);
 }
 
 void Membership::tell_own_record() {

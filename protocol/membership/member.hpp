@@ -57,11 +57,12 @@ struct Member {
   Instant since;     // in this state
   Instant heard_at;  // anything, from the member itself
   RoundTrip rtt;
-  std::optional<Instant> link_lost_at{};
+  Instant appeared_at{};                  // first heard of, or back after it had failed or left
+  std::optional<Instant> link_lost_at{};  // since it appeared
 
   const SiteName& site() const { return record->value.site; }
   Incarnation incarnation() const { return record->value.incarnation; }
-  bool only_dials() const { return record->value.endpoints.empty(); }
+  bool lacks_links() const { return record->value.unlinked && !record->value.unlinked->empty(); }
   // Worth talking to: failed and left members are not.
   bool reachable() const { return state == MemberState::alive || state == MemberState::suspect; }
 };
@@ -97,6 +98,13 @@ struct DigestLearned {
 
   bool operator==(const DigestLearned&) const = default;
 };
+// The link to a member that lives has been missing for longer than a redial takes, or is back.
+struct LinkChanged {
+  SiteName site;
+  bool is_missing = false;
+
+  bool operator==(const LinkChanged&) const = default;
+};
 struct IsolationChanged {
   bool isolated = false;
 
@@ -110,6 +118,7 @@ struct PeerMisbehaved {
   bool operator==(const PeerMisbehaved&) const = default;
 };
 
-using MembershipEvent = std::variant<MemberChanged, RecordLearned, DigestLearned, IsolationChanged, PeerMisbehaved>;
+using MembershipEvent =
+    std::variant<MemberChanged, RecordLearned, DigestLearned, LinkChanged, IsolationChanged, PeerMisbehaved>;
 
 }  // namespace hansa

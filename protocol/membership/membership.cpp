@@ -16,6 +16,7 @@ Membership::Membership(SiteName self, const MembershipOptions& options, const Si
       queue_(options),
       health_(options.local_health_max),
       isolation_(options.isolated_after),
+      rumours_(options.suspicion_confirmations + 1),
       relays_(options.relays_max),
       sequence_(rng_.next() >> 1),  // an answer to an earlier daemon's probe matches none of this one's
       search_every_(options.period) {}
@@ -24,6 +25,8 @@ void Membership::set_known(const Now& now, std::vector<KnownSite> sites, Effects
   std::erase_if(sites, [&](const KnownSite& known) { return known.site == self_; });
   for (const auto& site : view_.set_known(sites)) {
     suspicions_.erase(site);
+    rumours_.forget(site);
+    missing_links_.erase(site);
     queue_.forget_site(site);
     bad_signatures_.erase(site);
     push_pulls_asked_.erase(site);
@@ -38,6 +41,7 @@ void Membership::set_known(const Now& now, std::vector<KnownSite> sites, Effects
 }
 
 void Membership::set_own_record(SiteRecord record) {
+  record.unlinked = links_to_announce();
   own_.set_record(std::move(record));
   if (own_.spoken()) tell_own_record();
 }
@@ -47,17 +51,18 @@ void Membership::publish(CapacityDigest digest) {
   if (own_.spoken()) tell_own_digest();
 }
 
-// While other news spreads, views differ.
-void Membership::publish(CapacityDigest digest, const std::set<SiteName>& links, Effects& out) {
-  const bool is_settled = running_ && own_.spoken() && queue_.empty() && view_.reachable() > 0;
-  if (!is_settled || view_.reachable() > options_.direct_members_max) return publish(std::move(digest));
-  const auto members = reachable_members();
-  if (!std::includes(links.begin(), links.end(), members.begin(), members.end())) return publish(std::move(digest));
+void Membership::publish(CapacityDigest digest, Effects& out) {
+  if (!can_tell_all()) {
+    publish(std::move(digest));
+    if (own_.digest() != nullptr) tell_directly({GossipKind::digest, self_, {}}, out);
+    return;
+  }
   own_.set_digest(std::move(digest));
-  if (!own_.digest()) return;
-  out.send.reserve(out.send.size() + members.size());
-  for (const auto& site : members)
+  out.send.reserve(out.send.size() + view_.reachable());
+  for (const auto& [site, member] : members()) {
+    if (!member.reachable() || !has_link(site)) continue;
     out.send.push_back({site, GossipPush{.gossip = {.digests = {*own_.digest()}}, .to_all = true}});
+  }
 }
 
 void Membership::start(const Now& now, Effects& out) {
@@ -116,6 +121,7 @@ void Membership::notice_pause(Instant now) {
 void Membership::postpone_everything(Duration by) {
   if (probe_) probe_->postpone(by);
   for (auto& [site, suspicion] : suspicions_) suspicion.postpone(by);
+  rumours_.postpone(by);
   isolation_.postpone(by);
   relays_.postpone(by);
   for (auto* timer : {&next_probe_at_, &next_push_pull_at_, &next_reconnect_at_}) *timer += by;
@@ -128,7 +134,8 @@ void Membership::tick(const Now& now, Effects& out) {
   continue_probe(now.instant, out);
   nack_silent_relays(now.instant, out);
   check_isolation(now.instant);
-  expire_suspicions(now.instant);
+  judge_rumours(now.instant, out);
+  expire_suspicions(now.instant, out);
   if (now.instant >= next_gossip_at_) push_gossip(now.instant, out);
   if (now.instant >= next_push_pull_at_) exchange_views(now.instant, out);
   if (now.instant >= next_reconnect_at_) probe_a_failed_member(now.instant, out);
@@ -144,6 +151,7 @@ std::optional<Instant> Membership::deadline() const {
   if (accusation_) consider(raised_at_ + options_.refute_every);
   if (view_.has_peers()) consider(isolation_.deadline());
   consider(relays_.deadline());
+  consider(rumours_.deadline());
   for (const auto& [site, suspicion] : suspicions_) consider(suspicion.deadline());
   return earliest;
 }
@@ -151,7 +159,7 @@ std::optional<Instant> Membership::deadline() const {
 void Membership::push_gossip(Instant now, Effects& out) {
   next_gossip_at_ = now + options_.gossip_every;
   if (queue_.empty()) return;
-  const auto reachable = [&](const Member& member) { return member.reachable() && !missing_link(now, member); };
+  const auto reachable = [&](const Member& member) { return member.reachable() && has_link(member.site()); };
   std::size_t pushed = 0;
   for (const auto& peer : view_.pick(options_.gossip_fanout, rng_, reachable)) {
     auto gossip = gossip_for(peer, Oversize::alone);
@@ -175,7 +183,7 @@ void Membership::announce(const SiteName& site, MemberState state, bool is_new) 
 
 bool Membership::hears_of(const SiteName& site) const {
   const auto* member = find(site);
-  return member && member->state == MemberState::alive && !isolated();
+  return member && member->state == MemberState::alive && !isolated() && !missing_links_.contains(site);
 }
 
 bool Membership::is_absent(const SiteName& site) const {

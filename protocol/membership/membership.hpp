@@ -7,6 +7,9 @@
 // Alive is never claimed, it is proven: by a record that the member itself signed under a higher incarnation. A claim
 // against a member counts for exactly the incarnation that it names.
 //
+// Not every pair of members has a link. A site judges those to which it has one by its own probes, and the others by
+// the word of their neighbours (link_graph.hpp).
+//
 // Invariants: (1) nothing unsigned makes a member, revives it or changes what it says; (2) an own incarnation is on
 // disk before it is spoken; (3) an isolated site suspects no one; (4) time in which this site did not run counts
 // against nobody; (5) gossip in a message keeps within its byte budget; (6) same events and seed, same effects.
@@ -23,12 +26,14 @@
 #include "protocol/effects.hpp"
 #include "protocol/membership/dissemination.hpp"
 #include "protocol/membership/isolation.hpp"
+#include "protocol/membership/link_graph.hpp"
 #include "protocol/membership/local_health.hpp"
 #include "protocol/membership/member.hpp"
 #include "protocol/membership/options.hpp"
 #include "protocol/membership/own_entry.hpp"
 #include "protocol/membership/probing.hpp"
 #include "protocol/membership/reach.hpp"
+#include "protocol/membership/rumours.hpp"
 #include "protocol/membership/suspicion.hpp"
 #include "protocol/membership/view.hpp"
 
@@ -59,8 +64,8 @@ class Membership {
   void set_own_record(SiteRecord record);
   // A meaningful change of capacity, to be gossiped. Incarnation, version and signature are filled in here.
   void publish(CapacityDigest digest);
-  // The same, but straight to each member where `links` reach them all: that takes an eighth of the bytes.
-  void publish(CapacityDigest digest, const std::set<SiteName>& links, Effects& out);
+  // The same, but straight to each neighbour where that reaches all members: it takes an eighth of the bytes.
+  void publish(CapacityDigest digest, Effects& out);
   // Persists the first incarnation; nothing is said of this site until that is on disk.
   void start(const Now& now, Effects& out);
   // Goodbye: others see `left` at once. Nothing is answered afterwards.
@@ -91,13 +96,13 @@ class Membership {
   const Member* find(const SiteName& site) const { return view_.find(site); }
   bool knows(const SiteName& site) const { return view_.knows(site); }  // is configured, met or not
   bool isolated() const { return isolation_.isolated(); }
-  // Whether what is known of the site is what it says now.
-  bool hears_of(const SiteName& site) const;
   Reach reach(const SiteName& site) const;
-  // While there is no link at all, everybody is tried.
-  bool has_link(const SiteName& site) const { return links_.empty() || links_.contains(site); }
-  // What to tell people of a member that is alive, but lastingly has no link to this site.
-  std::optional<Reason> missing_link(Instant now, const Member& member) const;
+  // The sites to which there is a connection now, whatever is thought of their health.
+  const std::set<SiteName>& links() const { return links_; }
+  // Whether what the site last said of its runs still holds: it is alive, and its link is not lastingly missing.
+  bool hears_of(const SiteName& site) const;
+  // What to tell people of a member that is lastingly reached only through others. Nothing during a redial.
+  std::optional<Reason> missing_link(const SiteName& site) const;
   // Not met, suspect, failed or left.
   bool is_absent(const SiteName& site) const;
   // Suspects among them: they may well be there still.
@@ -130,19 +135,31 @@ class Membership {
   // membership_probe.cpp
   Instant probe_due() const;
   void continue_probe(Instant now, Effects& out);
+  const Member* next_in_round(Instant now);
   void start_probe(Instant now, Effects& out);
   Duration patience_with(const Member& target) const;
   void take_answer(Instant now, const SiteName& from);
   void ask_helpers(Effects& out);
-  void judge_probe(Instant now);
+  void judge_probe(Instant now, Effects& out);
   void nack_silent_relays(Instant now, Effects& out);
   void probe_a_failed_member(Instant now, Effects& out);
   std::uint64_t send_probe(const SiteName& to, Effects& out);
 
   // links.cpp
-  bool anybody_listens() const;
+  bool has_link(const SiteName& site) const { return options_.assumes_all_links || links_.contains(site); }
+  LinkGraph graph() const { return {self_, view_, links_}; }
   bool neither_listens(const Member& member) const;
-  std::vector<SiteName> pick_helpers(const SiteName& target);
+  void review_links(Instant now, Effects& out);
+  void note_missing_links(Instant now);
+  std::vector<SiteName> links_to_announce() const;
+  bool is_ours_to_probe(Instant now, const Member& member) const;
+  bool can_probe_for_us(const Member& helper, const Member& target) const;
+  std::vector<SiteName> pick_helpers(const SiteName& site);
+
+  // gossip_gaps.cpp
+  void pass_across_gaps(const GossipKey& key, const SiteName& heard_from, Source source, Effects& out);
+  void tell_directly(const GossipKey& key, Effects& out);
+  bool can_tell_all() const;
 
   // gossip_intake.cpp
   void hear(const Now& now, const SiteName& from, const Gossip& gossip, Source source, Effects& out);
@@ -158,15 +175,18 @@ class Membership {
   Gossip gossip_for(const SiteName& to, Oversize oversize = Oversize::left_out);
   Gossip materialize(const std::vector<GossipKey>& keys) const;
   MemberUpdate claim_against(const Member& member, const SiteName& reporter) const;
-  void tell_claim(const Member& member, const SiteName& reporter, const SiteName& heard_from);
+  void tell_claim(const Member& member, const SiteName& reporter, const SiteName& heard_from, Effects& out);
   void tell_own_record();
   void tell_own_digest();
 
   // judgement.cpp
-  void suspect(Instant now, Member& member, const SiteName& accuser, const SiteName& heard_from);
-  void fail(Instant now, Member& member, const SiteName& reporter, const SiteName& heard_from);
-  void see_off(Instant now, Member& member, const SiteName& heard_from);
-  void expire_suspicions(Instant now);
+  void check_rumour(Instant now, const Member& member, const SiteName& accuser, const SiteName& heard_from,
+                    Effects& out);
+  void judge_rumours(Instant now, Effects& out);
+  void suspect(Instant now, Member& member, const SiteName& accuser, const SiteName& heard_from, Effects& out);
+  void fail(Instant now, Member& member, Effects& out);
+  void see_off(Instant now, Member& member, Effects& out);
+  void expire_suspicions(Instant now, Effects& out);
   void clear(Instant now, Member& member);
   void drop_suspicions(Instant now);
 
@@ -198,10 +218,14 @@ class Membership {
   LocalHealth health_;
   Isolation isolation_;
   std::map<SiteName, Suspicion> suspicions_;
+  Rumours rumours_;
+
+  std::set<SiteName> links_;
+  std::set<SiteName> missing_links_;  // members that were alive without a link for longer than a redial takes
+  Instant had_no_link_at_;            // the last time that this site had no link at all
+  SiteName lost_link_;
 
   ProbeRound round_;
-  std::set<SiteName> links_;
-  SiteName lost_link_;
   std::optional<ProbeInFlight> probe_;
   LateAnswers late_answers_;
   Relays relays_;

@@ -10,32 +10,41 @@ Instant Membership::probe_due() const {
 void Membership::continue_probe(Instant now, Effects& out) {
   if (probe_ && !probe_->answered && !probe_->help_asked && now >= probe_->help_at) ask_helpers(out);
   if (probe_ && now >= probe_->ends_at) {
-    judge_probe(now);
+    judge_probe(now, out);
     probe_.reset();
     next_probe_at_ = now;
   }
   if (!probe_ && now >= next_probe_at_) start_probe(now, out);
 }
 
+const Member* Membership::next_in_round(Instant now) {
+  for (auto left = view_.reachable(); left > 0; --left) {
+    const auto site = round_.next(view_, rng_);
+    if (site && is_ours_to_probe(now, *find(*site))) return find(*site);
+  }
+  return nullptr;
+}
+
 void Membership::start_probe(Instant now, Effects& out) {
-  const auto* lost = view_.find(std::exchange(lost_link_, {}));
-  const bool is_urgent = lost != nullptr && lost->reachable();
-  const auto target = is_urgent ? std::optional(lost->site()) : round_.next(view_, rng_);
-  if (!target) {
+  review_links(now, out);
+  const auto* lost = find(std::exchange(lost_link_, {}));
+  const bool is_urgent = lost != nullptr && lost->reachable() && is_ours_to_probe(now, *lost);
+  const auto* target = is_urgent ? lost : next_in_round(now);
+  if (target == nullptr) {
     next_probe_at_ = now + options_.period;
     return;
   }
   // An isolated site accuses nobody, so it can afford to look for its peers at full pace.
   const auto stretch = [&](Duration duration) { return isolated() ? duration : health_.stretch(duration); };
-  const auto sequence = send_probe(*target, out);
-  const auto help_at = is_urgent ? now : now + stretch(patience_with(*view_.find(*target)));
-  probe_ = ProbeInFlight{.target = *target,
-                         .sequence = sequence,
+  const bool is_linked = has_link(target->site());
+  const auto help_at = is_urgent ? now : now + stretch(patience_with(*target));
+  probe_ = ProbeInFlight{.target = target->site(),
+                         .sequence = is_linked ? send_probe(target->site(), out) : ++sequence_,
                          .sent_at = now,
                          .help_at = help_at,
                          .ends_at = help_at + stretch(options_.period - options_.probe_timeout),
                          .next_at = now + stretch(options_.period)};
-  if (!is_urgent && missing_link(now, *view_.find(*target))) ask_helpers(out);
+  if (!is_linked) ask_helpers(out);
 }
 
 // A member that is always slow, or far away, is waited for longer, up to three periods; it would else be suspected, and
@@ -58,7 +67,7 @@ void Membership::ask_helpers(Effects& out) {
   }
 }
 
-void Membership::judge_probe(Instant now) {
+void Membership::judge_probe(Instant now, Effects& out) {
   if (probe_->answered) return;
   late_answers_.wait_for(*probe_);
   // If nobody at all was heard since it left, it says nothing of the target: perhaps it is us.
@@ -67,7 +76,7 @@ void Membership::judge_probe(Instant now) {
   const auto missed = probe_->helpers.size() - probe_->silent_too.size();
   health_.worse(probe_->helpers.empty() ? 1 : static_cast<std::uint32_t>(missed));
   auto* member = view_.find(probe_->target);
-  if (member && member->reachable()) suspect(now, *member, self_, {});
+  if (member && member->reachable()) suspect(now, *member, self_, {}, out);
 }
 
 void Membership::step(const Now& now, const SiteName& from, const Probe& probe, Effects& out) {
@@ -98,7 +107,7 @@ void Membership::take_answer(Instant now, const SiteName& from) {
 void Membership::step(const Now& now, const SiteName& from, const IndirectProbe& request, Effects& out) {
   if (!admit(now, from, out)) return;
   hear(now, from, request.gossip, Source::news, out);
-  const bool possible = view_.find(request.target) && request.target != from;
+  const bool possible = view_.find(request.target) && request.target != from && has_link(request.target);
   const Relay relay{.asker = from,
                     .asker_sequence = request.sequence,
                     .target = request.target,
@@ -127,7 +136,7 @@ void Membership::nack_silent_relays(Instant now, Effects& out) {
 // The probe carries the claim against its target; a target that lives refutes it, and is back.
 void Membership::probe_a_failed_member(Instant now, Effects& out) {
   next_reconnect_at_ = now + options_.reconnect_every;
-  const auto failed = [](const Member& member) { return member.state == MemberState::failed; };
+  const auto failed = [&](const Member& each) { return each.state == MemberState::failed && has_link(each.site()); };
   for (const auto& site : view_.pick(1, rng_, failed)) send_probe(site, out);
 }
 

@@ -63,6 +63,14 @@ struct MembershipOptions {
   // An accused site answers with a new incarnation, on disk, no more often than this. period/4 – 2 periods.
   Duration refute_every = period / 2;
 
+  // A link to a living member that has been down for this long is announced as missing. It follows the transport's
+  // redials, not the period. Raised: jobs at a cut host look well for longer. 5 – 60 s.
+  Duration link_missing_after = std::chrono::seconds(10);
+  // A record names at most so many missing links. The others are taken to exist.
+  std::size_t unlinked_announced_max = 256;
+  // For simulations that have no connections: every member counts as linked.
+  bool assumes_all_links = false;
+
   // So many bad signatures from one sender, and it is reported for cut-off. 1 – 10.
   std::uint32_t bad_signatures_max = 3;
   // Bounds of memory: members in the view, items waiting to be gossiped, probes made for others at once.

@@ -52,7 +52,7 @@ void Membership::exchange_views(Instant now, Effects& out) {
   if (!unmet.empty() && (view_.reachable() == 0 || rng_.below(2) == 0)) {
     return ask_push_pull(now, unmet[rng_.below(unmet.size())], out);
   }
-  const auto reachable = [&](const Member& member) { return member.reachable() && !missing_link(now, member); };
+  const auto reachable = [&](const Member& member) { return member.reachable() && has_link(member.site()); };
   for (const auto& peer : view_.pick(1, rng_, reachable)) ask_push_pull(now, peer, out);
 }
 

@@ -68,6 +68,8 @@ void Membership::step(const Now& now, const SiteName& from, const GossipPush& pu
       if (update.site != self_ || !own_.durable(update.incarnation)) continue;
       tell_own_digest();
       tell_own_record();  // last, so that it goes first
+      if (own_record() != nullptr) tell_directly({GossipKind::record, self_, {}}, out);
+      if (own_digest() != nullptr) tell_directly({GossipKind::digest, self_, {}}, out);
     }
     next_gossip_at_ = now.instant;
     return;

@@ -1,5 +1,6 @@
 #include "protocol/membership/view.hpp"
 
+#include <algorithm>
 #include <tuple>
 
 namespace hansa {
@@ -40,6 +41,10 @@ std::vector<SiteName> View::unmet() const {
   return sites;
 }
 
+bool View::anybody_listens() const {
+  return std::ranges::any_of(members_, [](const auto& each) { return !each.second.record->value.endpoints.empty(); });
+}
+
 const Member* View::find(const SiteName& site) const {
   const auto found = members_.find(site);
   return found == members_.end() ? nullptr : &found->second;
@@ -64,7 +69,7 @@ RecordHeard View::learn(Instant now, const Shared<SignedRecord>& record) {
   auto* member = find(value.site);
   if (!member) {
     if (members_.size() >= members_max_) return {.heard = Heard::stranger};
-    members_.emplace(value.site, Member{.record = record, .since = now, .heard_at = now});
+    members_.emplace(value.site, Member{.record = record, .since = now, .heard_at = now, .appeared_at = now});
     names_.push_back(value.site);
     ++reachable_;
     return {.heard = Heard::news, .is_new = true, .raised = true};
@@ -95,7 +100,10 @@ void View::set_state(Member& member, MemberState state, Instant now) {
   member.state = state;
   member.since = now;
   if (was_reachable && !member.reachable()) --reachable_;
-  if (!was_reachable && member.reachable()) ++reachable_;
+  if (was_reachable || !member.reachable()) return;
+  ++reachable_;
+  member.appeared_at = now;
+  member.link_lost_at.reset();
 }
 
 std::vector<SiteName> View::pick(std::size_t count, Rng& rng, const std::function<bool(const Member&)>& suits) const {

@@ -55,6 +55,8 @@ class View {
   void set_state(Member& member, MemberState state, Instant now);
   // Those alive or suspect, without this site.
   std::size_t reachable() const { return reachable_; }
+  // Whether any member announces an endpoint at which it can be dialled.
+  bool anybody_listens() const;
 
   // Up to `count` different random members that `suits` accepts.
   std::vector<SiteName> pick(std::size_t count, Rng& rng, const std::function<bool(const Member&)>& suits) const;

@@ -129,7 +129,7 @@ struct PushPullAnswer {
 struct GossipPush {
   static constexpr std::uint8_t tag = 8;
   Gossip gossip;
-  bool to_all = false;  // its sender tells every member its own digest: nobody passes that on
+  bool to_all = false;  // a digest that its site sent to all its neighbours: it is passed on only across missing links
 
   HANSA_FIELDS(gossip, to_all)
   bool operator==(const GossipPush&) const = default;

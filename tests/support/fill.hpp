@@ -123,6 +123,8 @@ class Filler {
   void fill(Rare<T>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<T>();
   }
+  // Likewise, they lack a site's missing links.
+  void fill(SiteRecord& value) { fill_without(value, &value.unlinked); }
   void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }
   void fill(Progress& value) { fill_without(value, &value.has_miss_list); }
   void fill_without(auto& value, const void* later) {

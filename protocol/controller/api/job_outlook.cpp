@@ -52,7 +52,7 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     view.next = of_delegated(now, job, *delegated);
   } else if (!ended) {
     view.next = of_pending(now, job);
-    explain_missing_link(now, view);
+    explain_missing_link(view);
   }
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
   explain_drained_sites(view);
@@ -101,16 +101,18 @@ void JobOutlook::explain_files(const SiteName& other, JobView& view) const {
   view.next = advice_on(port->second);
 }
 
-void JobOutlook::explain_missing_link(Now now, JobView& view) const {
+// A job that fits only sites without a link waits for that link. It does not wait for resources.
+void JobOutlook::explain_missing_link(JobView& view) const {
   const auto code = view.reason.code;
   if (code != ReasonCode::resources && code != ReasonCode::bidding && code != ReasonCode::no_site_fits) return;
   const auto fits = [&](const SiteRecord& at) { return could_run(at, *view.request, self_); };
   if (const auto* own = membership_.own_record(); own == nullptr || fits(own->value)) return;
   std::optional<Reason> missing;
   for (const auto& [site, member] : membership_.members()) {
-    if (!member.reachable() || !fits(member.record->value)) continue;
-    missing = membership_.missing_link(now.instant, member);
-    if (!missing) return;
+    const auto reach = membership_.reach(site);
+    if (reach == Reach::none || !fits(member.record->value)) continue;
+    if (reach == Reach::own_link) return;
+    if (!missing) missing = membership_.missing_link(site);
   }
   if (!missing) return;
   view.reason = {ReasonCode::no_link, missing->values};
@@ -218,6 +220,11 @@ Reason JobOutlook::of_pending(Now now, const Origin::Job& job) const {
 
 Reason JobOutlook::of_delegated(Now now, const Origin::Job& job, const Delegated& delegated) const {
   const bool silent = delegated.host != self_ && !membership_.hears_of(delegated.host);
+  if (membership_.missing_link(delegated.host)) {
+    Reason next(ReasonCode::host_is_cut, {{"site", delegated.host.value}});
+    next.add(of_silence(now, job, delegated.host));
+    return next;
+  }
   if (silent) return of_silence(now, job, delegated.host);
   const auto with_host = [&](ReasonId code) { return Reason(code, {{"site", delegated.host.value}}); };
   if (job.record.cancel_wished) return with_host(ReasonCode::next_cancelled);

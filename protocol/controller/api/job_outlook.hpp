@@ -26,7 +26,7 @@ class JobOutlook {
   // Explains a job that waits in its host's batch system, or because this site's batch system takes no jobs in `pools`.
   void explain_batch_system(const std::vector<Pool>& pools, JobView& view) const;
   // Explains a job that fits only sites to which this site has no link.
-  void explain_missing_link(Now now, JobView& view) const;
+  void explain_missing_link(JobView& view) const;
   // Returns all that keeps a job from being placed, as sentences that name the job. For an array, each kind of obstacle
   // is named once, with the first task that has it. A lack of free machines is not listed.
   std::vector<Reason> still_waits(const JobId& id) const;

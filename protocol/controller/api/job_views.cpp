@@ -3,6 +3,7 @@
 #include "hansa/types/missing_results.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "messages/lending.hpp"
+#include "messages/links.hpp"
 #include "messages/outlook.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 
@@ -210,7 +211,9 @@ void JobViews::view_delegated(Now now, const Origin::Job& job, const Delegated& 
     view.started = delegated.started_at;
     if (job.dealings->progress) fill_from_progress(now, job, view);
     if (!membership_.hears_of(delegated.host)) {
-      view.reason = {ReasonCode::awaiting_host, {{"site", delegated.host.value}}};
+      const auto code =
+          membership_.missing_link(delegated.host) ? ReasonId(ReasonCode::no_link) : ReasonCode::awaiting_host;
+      view.reason = {code, {{"site", delegated.host.value}}};
     }
   }
   if (job.record.cancel_wished) view.reason = ReasonCode::cancelling;

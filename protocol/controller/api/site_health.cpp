@@ -147,8 +147,7 @@ void SiteHealth::look_at_members(Now now, Problems& found) const {
     found.push_back({.what = without_files(peer, port), .since = port.since});
   }
   for (const auto& [site, member] : membership_.members()) {
-    if (auto why = membership_.missing_link(now.instant, member))
-      found.push_back({.what = std::move(*why), .is_warning = true});
+    if (auto why = membership_.missing_link(site)) found.push_back({.what = std::move(*why), .is_warning = true});
     if (member.state != MemberState::failed) continue;
     found.push_back(
         {.what = reason_of_lost(member.record->value), .since = wall_time_of(now, member.since), .is_warning = true});

@@ -43,7 +43,7 @@ SiteList SiteQueries::list(Now now) const {
                   .state = member.state,
                   .connected = of_.links.contains(site),
                   .rtt = member.rtt.smoothed()};
-    view.lacks_link = of_.membership.missing_link(now.instant, member).has_value();
+    view.lacks_link = of_.membership.missing_link(member.site()).has_value();
     const auto& closed = of_.condition.closed_ports;
     if (const auto port = closed.find(site); port != closed.end()) view.closed_port = port->second;
     if (member.digest) {

@@ -102,7 +102,9 @@ TEST(Membership, ASuspicionDoesNotRunOutWhileTheSiteIsFrozen) {
   Federation f(8, 4);
   ASSERT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(20)));
   f.run_for(seconds(10));
+  f.freeze(5, seconds(2));
   f.inject(1, 3, GossipPush{{.updates = {{site(5), {1}, MemberState::suspect, site(1)}}}});
+  f.run_for(seconds(1));
   ASSERT_EQ(f.seen(3, 5), MemberState::suspect);
   f.freeze(3, seconds(60));  // the refutation waits in its mail, behind the timer
   f.run_for(seconds(70));
@@ -156,6 +158,7 @@ TEST(Membership, ASiteThatBecomesIsolatedTakesItsSuspicionsBack) {
   ASSERT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(20)));
   f.inject(1, 2, GossipPush{{.updates = {{site(5), {1}, MemberState::suspect, site(1)}}}});
   f.isolate(2);
+  f.run_for(seconds(1));
   EXPECT_EQ(f.seen(2, 5), MemberState::suspect);
   f.run_for(seconds(60));
   EXPECT_TRUE(f.at(2).isolated());

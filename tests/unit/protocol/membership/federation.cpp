@@ -32,6 +32,7 @@ std::string bytes_of(const SiteRecord& record) {
               std::to_string(record.version) + '|' + to_hex(record.store) + '|' + record.region + '|';
   text.append(reinterpret_cast<const char*>(record.identity.bytes.data()), record.identity.bytes.size());
   text.resize(std::max<std::size_t>(text.size(), 360), '.');
+  for (const auto& site : record.unlinked.value_or(std::vector<SiteName>())) text += site.value + ',';
   return text;
 }
 
@@ -97,11 +98,15 @@ std::size_t message_bytes(const Message& message) {
 
 Federation::Federation(int sites, std::uint64_t seed, MembershipOptions options, NetworkOptions network)
     : options_(options), network_(network), rng_(seed) {
+  options_.assumes_all_links = !network_.has_connections;
   for (int i = 0; i < sites; ++i) {
     auto& host = hosts_[site(i)];
     host.name = site(i);
     host.signatures = std::make_unique<PaddedSignatures>(host.name);
     host.store = fill<StoreId>(rng_.next());
+    for (int other = 0; other < i && network_.lacks_link; ++other) {
+      if (network_.lacks_link(other, i)) cut_both(other, i);
+    }
   }
   for (int i = 0; i < sites; ++i) start(i);
 }
@@ -131,12 +136,39 @@ void Federation::start(int index) {
   host.machine->publish(digest(index, 1));
   host.machine->start(clock(), out);
   carry_out(host, std::move(out));
+  for (int other = 0; other < size() && network_.has_connections; ++other) connect(index, other);
+}
+
+// Each end greets the other, once its first incarnation is on disk.
+void Federation::connect(int a, int b) {
+  if (a == b || !up(a) || !up(b) || is_cut(a, b)) return;
+  for (const auto& [from, to] : {std::pair(a, b), std::pair(b, a)}) {
+    at(from).link_made(site(to));
+    schedule(now_ + 2 * network_.disk, {site(from), host(from).daemon, [this, to = site(to)](Host& greeter) {
+                                          transmit(greeter, {to, Hello{.record = *greeter.machine->own_record()}});
+                                        }});
+  }
+}
+
+void Federation::unplug(int a, int b) {
+  cut_both(a, b);
+  if (up(a)) at(a).link_lost(site(b), now_);
+  if (up(b)) at(b).link_lost(site(a), now_);
+}
+
+void Federation::plug(int a, int b) {
+  cuts_.erase({site(a), site(b)});
+  cuts_.erase({site(b), site(a)});
+  connect(a, b);
 }
 
 void Federation::kill(int index) {
   auto& host = hosts_.at(site(index));
   host.machine.reset();
   ++host.daemon;
+  for (int other = 0; other < size() && network_.has_connections; ++other) {
+    if (up(other) && !is_cut(index, other)) at(other).link_lost(host.name, now_);
+  }
 }
 
 void Federation::lose_store(int index) {

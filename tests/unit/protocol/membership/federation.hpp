@@ -40,6 +40,10 @@ struct NetworkOptions {
   Duration jitter = milliseconds(1);
   double loss = 0;
   Duration disk = milliseconds(2);
+  // Whether sites are told of their connections. If not, each takes all its links for granted.
+  bool has_connections = false;
+  // The pairs that have no link from the start. They need `has_connections`.
+  std::function<bool(int a, int b)> lacks_link{};
 };
 
 class Federation {
@@ -77,6 +81,9 @@ class Federation {
   void freeze(int index, Duration duration) { hosts_.at(site(index)).frozen_until = now_ + duration; }
   void cut(int from, int to) { cuts_.insert({site(from), site(to)}); }
   void cut_both(int a, int b) { cut(a, b), cut(b, a); }
+  // Unlike a cut, both ends notice these.
+  void unplug(int a, int b);
+  void plug(int a, int b);
   void isolate(int index);
   void partition(int first_of_second_half);
   void set_loss(double share) { network_.loss = share; }
@@ -86,6 +93,7 @@ class Federation {
   int size() const { return static_cast<int>(hosts_.size()); }
   Host& host(int index) { return hosts_.at(site(index)); }
   Membership& at(int index) { return *host(index).machine; }
+  bool is_cut(int from, int to) const { return cuts_.contains({site(from), site(to)}); }
   bool up(int index) { return host(index).machine != nullptr; }
   MemberState seen(int by, int whom);
   bool knows(int by, int whom) { return up(by) && at(by).find(site(whom)) != nullptr; }
@@ -117,6 +125,7 @@ class Federation {
     std::function<void(Host&)> act;
   };
   void handle_next();
+  void connect(int a, int b);
   void schedule(Instant at, Event event) { queue_.emplace(std::pair(at, ++order_), std::move(event)); }
   void arm(Host& host);
   void carry_out(Host& host, Effects effects);

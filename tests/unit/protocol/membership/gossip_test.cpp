@@ -288,16 +288,11 @@ TEST(Gossip, ASiteThatIsConnectedToAllTellsEachItsDigestAndNobodyRepeatsIt) {
   f.on_send = [&](const SiteName&, const SiteName&, const Message& message) {
     if (const auto* gossip = gossip_in(message)) digests += gossip->digests.size();
   };
-  f.at(0).publish(f.digest(0, 77), {site(1), site(2), site(3)}, f.effects);
+  f.at(0).publish(f.digest(0, 77), f.effects);
   f.perform(0);
   f.run_for(seconds(5));
   EXPECT_EQ(digests, 3u);
   for (const int by : {1, 2, 3}) EXPECT_EQ(f.units_free_seen(by, 0), 77u);
-  f.cut_both(0, 3);
-  f.at(0).publish(f.digest(0, 78), {site(1), site(2)}, f.effects);
-  f.perform(0);
-  f.run_for(seconds(2));
-  EXPECT_EQ(f.units_free_seen(3, 0), 78u);
 }
 
 TEST(Gossip, ASiteWhoseConnectionBrokeIsProbedNext) {

@@ -32,8 +32,9 @@ TEST(Refutation, NobodyIsDeadOrGoneByHearsay) {
   for (const auto said : {MemberState::failed, MemberState::left}) {
     Accusable f(6);
     f.claim(1, 2, 3, said);
-    EXPECT_EQ(f.seen(2, 3), MemberState::suspect);
-    EXPECT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(15)));
+    EXPECT_EQ(f.seen(2, 3), MemberState::alive);
+    f.run_for(seconds(15));
+    EXPECT_TRUE(f.all_see_all_alive());
     EXPECT_EQ(f.false_failures(), 0);
   }
 }
@@ -52,7 +53,9 @@ TEST(Refutation, WhoIsSlanderedUnderEachIncarnationIsNeverTakenForFailed) {
 
 TEST(Refutation, TheSuspectHearsOfItsSuspicionInTheNextMessageToIt) {
   Accusable f(6);
+  f.freeze(3, seconds(2));
   f.claim(1, 2, 3, MemberState::suspect);
+  f.run_for(seconds(1));
   f.at(2).step(f.clock(), site(3), Probe{5, {}}, f.effects);
   const auto& answer = std::get<ProbeAck>(f.effects.send.at(0).message);
   ASSERT_FALSE(answer.gossip.updates.empty());
