@@ -1,7 +1,7 @@
 # Simulated users and faults, and the invariants that must hold under both.
 hansa_library(sim_checks
   UNITS "chaos checked_federation clone coverage coverage_counting coverage_gaps coverage_table invariant_checker
-    invariant_checker_messages money_checker* owners rental_checker renters restores scenario workload"
+    invariant_checker_messages money_checker* owners rental_checker renters restores scenario topology workload"
   LINKS hansa_simulation)
 
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
@@ -36,6 +36,8 @@ else()
   seeds_test(money 300 --restores --money)
   seeds_test(rentals 100 --restores --money --rentals)
   seeds_test(lending 60 --restores --money --lending)
+  seeds_test(missing_links 150 --missing-links)
+  seeds_test(missing_links_and_money 75 --missing-links --restores --money)
   hansa_add_test(sim.fresh sim_seeds --seeds 60 --fresh)
   # Seeds that once broke a promise: a record of a site's earlier life outranked what it said of its store itself, or made
   # its true store pass for an old one.

@@ -6,6 +6,7 @@
 #include "tests/sim/owners.hpp"
 #include "tests/sim/renters.hpp"
 #include "tests/sim/restores.hpp"
+#include "tests/sim/topology.hpp"
 #include "tests/sim/workload.hpp"
 
 namespace hansa::sim {
@@ -99,11 +100,12 @@ class Run {
   ScenarioResult run() {
     // Small ones are soon run and strike everything; now and then a large one shows that size changes nothing.
     const bool large = rng_.below(options_.money ? 400 : 40) == 0;
-    const auto sites = large ? 10 + rng_.below(21) : 3 + rng_.below(4);
+    const auto sites = large ? 10 + rng_.below(21) : 3 + rng_.below(options_.missing_links ? 7 : 4);
     const auto jobs = large ? 100 + rng_.below(301) : 20 + rng_.below(41);
     for (std::size_t i = 0; i < sites; ++i) {
+      // A site that lacks links must be able to run every job of its own.
       SimSiteOptions site{.controller = draw_options(i, rng_),
-                          .pools = draw_pools(i, rng_),
+                          .pools = draw_pools(options_.missing_links ? 0 : i, rng_),
                           .seed = rng_.next(),
                           .backend_delay = draw_backend_delay(rng_),
                           .nameless_stores = (options_.seed + i) % 4 == 0};
@@ -113,6 +115,8 @@ class Run {
       if (options_.rentals) site.controller.labels.emplace_back(rentals_label);
       federation_.add(std::move(site));
     }
+    if (options_.missing_links)
+      remove_links(federation_, static_cast<Topology>(options_.seed % topology_count), Rng{options_.seed ^ 0x70b0});
     for (auto& site : federation_.sites()) federation_.start(*site);
     const auto trouble = seconds(90 + static_cast<std::int64_t>(rng_.below(150)));
     if (options_.lending) {
@@ -135,6 +139,13 @@ class Run {
     const auto healed = federation_.timeline().now();
     federation_.log().line("everything heals");
     chaos_.end();
+    if (options_.missing_links) {
+      problems_ = federation_.await_true_views();
+      if (problems_.empty()) problems_ = suspicions_at_rest(federation_);
+      if (!problems_.empty()) return;
+      // A site that lost its journal waits for the word of every member, or for its operator's.
+      if (options_.restores || options_.money) federation_.network().make_missing_links();
+    }
     const Instant patience = healed + std::chrono::hours(2);
     while (!federation_.checker().violation() && federation_.timeline().now() < patience) {
       if (options_.lending) lenders_.wind_up();

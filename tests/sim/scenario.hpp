@@ -20,10 +20,11 @@ namespace hansa::sim {
 struct ScenarioOptions {
   std::uint64_t seed = 0;
   bool faults = true;
-  bool restores = false;  // besides, sites lose their disks and are restored from backups of any earlier moment
-  bool money = false;     // besides, sites have budgets, credit limits and bills, and some hosts lie
-  bool lending = false;   // besides, sites lend to half of the jobs, and take their machines back
-  bool rentals = false;   // besides, sites rent nodes to each other, and days pass
+  bool restores = false;       // besides, sites lose their disks and are restored from backups of any earlier moment
+  bool money = false;          // besides, sites have budgets, credit limits and bills, and some hosts lie
+  bool lending = false;        // besides, sites lend to half of the jobs, and take their machines back
+  bool rentals = false;        // besides, sites rent nodes to each other, and days pass
+  bool missing_links = false;  // besides, some pairs of sites have no link, also once all faults have ended
   bool trace = false;
   std::function<std::unique_ptr<Signatures>(const SiteName& site)> signatures;
 };

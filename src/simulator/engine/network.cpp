@@ -72,7 +72,7 @@ void Network::carry(const SiteName& from, const SiteName& to, const Message& mes
 }
 
 void Network::cut(const SiteName& a, const SiteName& b) {
-  if (!cut_.insert(pair_of(a, b)).second) return;
+  if (missing_.contains(pair_of(a, b)) || !cut_.insert(pair_of(a, b)).second) return;
   log_.line("cut: " + a.value + " | " + b.value);
   tell_link(a, b, false);
 }
@@ -92,6 +92,11 @@ void Network::heal_all() {
     const auto [a, b] = *cut_.begin();
     heal(a, b);
   }
+}
+
+void Network::make_missing_links() {
+  cut_.merge(missing_);
+  heal_all();
 }
 
 // Each end notices in its own time, and only if it is still so.

@@ -64,6 +64,9 @@ class Network {
 
   // Both ways, and the connection goes down. Idempotent.
   void cut(const SiteName& a, const SiteName& b);
+  // A link that never existed: healing does not make it. Call this before the two sites start.
+  void remove_link(const SiteName& a, const SiteName& b) { missing_.insert(pair_of(a, b)); }
+  void make_missing_links();
   // One way, and nobody's connection notices.
   void deafen(const SiteName& from, const SiteName& to) { deaf_.insert({from, to}); }
   void set_way(const SiteName& from, const SiteName& to, const Way& way) { ways_[{from, to}] = way; }
@@ -81,7 +84,10 @@ class Network {
  private:
   using Pair = std::pair<SiteName, SiteName>;
   static Pair pair_of(const SiteName& a, const SiteName& b) { return a < b ? Pair{a, b} : Pair{b, a}; }
-  bool is_cut(const SiteName& a, const SiteName& b) const { return cut_.contains(pair_of(a, b)); }
+  bool is_cut(const SiteName& a, const SiteName& b) const {
+    const auto pair = pair_of(a, b);
+    return cut_.contains(pair) || missing_.contains(pair);
+  }
   Duration travel_time();
   Fate draw_fate(const SiteName& from, const SiteName& to, const Message& message, double loss);
   Way way(const SiteName& from, const SiteName& to) const;
@@ -99,6 +105,7 @@ class Network {
   Impaired impaired_;
   NetworkFaults faults_;
   std::set<Pair> cut_;
+  std::set<Pair> missing_;
   std::set<Pair> deaf_;
   std::map<Pair, Way> ways_;
   Decide decide_;
