@@ -15,6 +15,7 @@
 
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/ids.hpp"
+#include "hansa/types/reason.hpp"
 #include "hansa/types/result.hpp"
 
 namespace hansa {
@@ -57,6 +58,9 @@ class TransportHandler {
   virtual void on_frame(const SiteName& from, Lane lane, std::string_view frame) = 0;
   // A connection of this lane came up or went down. Up is told before its first frame.
   virtual void on_link(const SiteName& peer, Lane lane, bool up) = 0;
+  // Why the control lane to this peer is down: told after a loss, and after each round of dialling in vain. `peer` is
+  // empty when a connection was refused here because no peer has its key.
+  virtual void on_link_failure(const SiteName& /*peer*/, const Reason& /*why*/) {}
 };
 
 class Transport {
@@ -74,6 +78,9 @@ class Transport {
 
   // Cuts a peer's connections; it may come again after `for_how_long_ms`.
   virtual void cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) = 0;
+
+  // Dials the lanes of this peer that are down at once, without the pause that is due. It ends no cut_off().
+  virtual void redial(const SiteName& /*peer*/) {}
 
   virtual TransportCounters counters() const = 0;
 };

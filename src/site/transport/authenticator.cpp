@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "messages/link_causes.hpp"
 #include "src/site/transport/peers.hpp"
 
 namespace hansa::transport {
@@ -20,11 +21,8 @@ std::string key_in(const std::vector<std::string>& request) {
 
 }  // namespace
 
-Authenticator::Authenticator(Reactor& reactor, Question admits, Question is_stranger)
-    : reactor_(reactor),
-      admits_(std::move(admits)),
-      is_stranger_(std::move(is_stranger)),
-      socket_(reactor.context, zmq::socket_type::rep) {
+Authenticator::Authenticator(Reactor& reactor, Judge judge)
+    : reactor_(reactor), judge_(std::move(judge)), socket_(reactor.context, zmq::socket_type::rep) {
   socket_.set(zmq::sockopt::linger, 0);
   socket_.bind("inproc://zeromq.zap.01");
   fd_ = socket_.get(zmq::sockopt::fd);
@@ -53,15 +51,29 @@ bool Authenticator::read_request(std::vector<std::string>& parts) {
 
 void Authenticator::answer(const std::vector<std::string>& request) {
   const std::string key = key_in(request);
-  const bool welcome = !key.empty() && admits_(key);
+  const auto verdict = key.empty() ? Verdict::stranger : judge_(key);
+  const bool welcome = verdict == Verdict::admitted;
   const std::string id = request.size() > 1 ? request[1] : std::string();
-  if (!welcome && is_stranger_(key))
-    reactor_.notice("refused a connection from " + (request.size() > 3 ? request[3] : std::string("?")) +
-                    ": its transport key " + key + " is no known peer's");
+  if (verdict == Verdict::stranger) report_stranger(request.size() > 3 ? request[3] : std::string("?"), key);
+  const std::string refusal = verdict == Verdict::later ? std::to_string(zap_try_later) : "400";
   const std::array<std::string, 6> reply{
-      "1.0", id, welcome ? "200" : "400", welcome ? "OK" : "unknown key", welcome ? key : std::string(), ""};
+      "1.0", id, welcome ? "200" : refusal, welcome ? "OK" : "unknown key", welcome ? key : std::string(), ""};
   for (std::size_t i = 0; i < reply.size(); ++i)
     socket_.send(zmq::buffer(reply[i]), i + 1 < reply.size() ? zmq::send_flags::sndmore : zmq::send_flags::none);
+}
+
+// The log names a key once an hour. The handler hears of one stranger a second, so that they can't fill its mailbox.
+void Authenticator::report_stranger(const std::string& address, const std::string& key) {
+  constexpr std::size_t noticed_max = 1'024;
+  if (noticed_.size() >= noticed_max || reactor_.now - noticed_since_ >= std::chrono::hours(1)) {
+    noticed_.clear();
+    noticed_since_ = reactor_.now;
+  }
+  if (noticed_.insert(key).second)
+    reactor_.notice("refused a connection from " + address + ": its transport key " + key + " is no known peer's");
+  if (reactor_.now < next_report_) return;
+  next_report_ = reactor_.now + std::chrono::seconds(1);
+  reactor_.handler.on_link_failure({}, {ReasonCode::link_key_unknown, {{"address", address}}});
 }
 
 }  // namespace hansa::transport

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,9 +16,11 @@ namespace hansa::transport {
 
 class Authenticator : public Pollable {
  public:
-  // Both are asked with the key in Z85, which becomes the connection's User-Id. Refused strangers are noticed.
-  using Question = std::function<bool(std::string_view)>;
-  Authenticator(Reactor& reactor, Question admits, Question is_stranger);
+  // Only a refused stranger is reported. The dialling side learns whether its refusal is one for `later`.
+  enum class Verdict : std::uint8_t { admitted, later, former_peer, stranger };
+  // It is asked with the key in Z85, which becomes the connection's User-Id.
+  using Judge = std::function<Verdict(std::string_view)>;
+  Authenticator(Reactor& reactor, Judge judge);
   ~Authenticator() override;
 
   bool serve() override;
@@ -25,11 +28,15 @@ class Authenticator : public Pollable {
  private:
   bool read_request(std::vector<std::string>& parts);
   void answer(const std::vector<std::string>& request);
+  void report_stranger(const std::string& address, const std::string& key);
 
   Reactor& reactor_;
-  const Question admits_, is_stranger_;
+  const Judge judge_;
   zmq::socket_t socket_;
   int fd_;
+  Clock::time_point next_report_{};
+  std::set<std::string> noticed_;  // the strangers' keys that were noticed since `noticed_since_`
+  Clock::time_point noticed_since_{};
 };
 
 }  // namespace hansa::transport

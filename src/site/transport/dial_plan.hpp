@@ -3,6 +3,7 @@
 // Endpoints are tried in the order given, one after the other at once; when all have failed there is a pause, which
 // doubles from round to round up to a maximum. A connection that came up begins the order anew. Pauses are shortened by
 // up to a quarter at random, so that sites that lost one another together don't dial in step.
+// Where nobody has answered for long (DialHistory), every attempt waits, also within a round.
 #pragma once
 
 #include <chrono>
@@ -27,10 +28,11 @@ class DialPlan {
   Pause after_failure();
   Pause after_loss();
   void succeeded();
-
- private:
+  // Whether the next attempt is the first of a round.
+  bool begins_round() const { return next_ == 0; }
   Pause jittered(Pause pause);
 
+ private:
   std::vector<std::string> endpoints_;
   Pause first_, longest_, pause_;
   std::size_t next_ = 0;

@@ -32,6 +32,10 @@ class Dialler : public Pollable {
   // Our greeting has left, so the peer may already use this connection.
   bool awaits_welcome() const { return has_greeted_ && !up_; }
   Clock::time_point greeted_by() const { return greeted_by_; }
+  // Whether TCP still repeats its request, at pauses that grow. A new attempt would be answered sooner.
+  bool is_stale() const;
+  // Why it is not up, after it has ended or its time is over.
+  Reason failure() const;
 
   SendResult send(zmq::message_t& message);
   // Ends it without telling; it is then left to the reactor's graveyard.
@@ -42,6 +46,7 @@ class Dialler : public Pollable {
  private:
   bool read_message();
   bool serve_monitor();
+  ReasonId failure_code() const;
   void read_monitor();
   void take(std::string_view message);
   void greet();
@@ -55,7 +60,11 @@ class Dialler : public Pollable {
   Monitor monitor_;
   PollableCall monitor_watch_{[this] { return serve_monitor(); }};
   int fd_, monitor_fd_;
-  Clock::time_point greeted_by_;
+  std::string endpoint_;
+  Clock::time_point began_, greeted_by_;
+  unsigned events_seen_ = 0;  // ZMQ_EVENT_…
+  bool is_put_off_ = false;
+  bool is_answer_garbled_ = false;
   bool greeting_due_ = false;
   bool has_greeted_ = false;
   bool broken_ = false;  // what came in before still counts

@@ -8,9 +8,7 @@ Engine::Engine(Reactor& reactor, TransportQueue& queue)
     : reactor_(reactor),
       queue_(queue),
       peers_(reactor, queue, listeners_),
-      authenticator_(
-          reactor, [this](std::string_view key) { return admits(key); },
-          [this](std::string_view key) { return peers_.is_stranger(key); }) {
+      authenticator_(reactor, [this](std::string_view key) { return judge(key); }) {
   reactor_.lane_of = std::bind_front(&Peers::lane_of, &peers_);
   reactor_.poller.add(queue_.fd(), queue_, Lane::control);
 }
@@ -49,10 +47,13 @@ void Engine::say_goodbye() {
 }
 
 // A peer that was named since this turn began may be connecting already.
-bool Engine::admits(std::string_view key) {
+Authenticator::Verdict Engine::judge(std::string_view key) {
   take_commands();
   spare_keys_.offer(key);
-  return peers_.admits(key);
+  using Verdict = Authenticator::Verdict;
+  if (peers_.admits(key)) return Verdict::admitted;
+  if (peers_.may_come_later(key)) return Verdict::later;
+  return peers_.is_stranger(key) ? Verdict::stranger : Verdict::former_peer;
 }
 
 void Engine::take_commands() {
@@ -77,6 +78,7 @@ void Engine::carry_out(Command& command) {
   if (auto* set = std::get_if<SetPeers>(&command)) spare_keys_.set(std::move(set->peers));
   if (auto* cut = std::get_if<CutOff>(&command))
     peers_.cut_off(cut->peer, std::chrono::milliseconds(cut->for_how_long_ms));
+  if (auto* redial = std::get_if<Redial>(&command)) peers_.redial(redial->peer);
   if (auto* keep = std::get_if<KeepStreamLane>(&command)) peers_.keep_stream_lane(keep->peer, keep->time);
   if (auto* capped = std::get_if<SetBandwidth>(&command)) reactor_.bandwidth.set(std::move(capped->caps));
   if (std::holds_alternative<Stop>(command)) stopping_ = true;

@@ -38,7 +38,7 @@ class Engine : public ListenerEvents {
  private:
   void turn();
   void say_goodbye();
-  bool admits(std::string_view key);
+  Authenticator::Verdict judge(std::string_view key);
   void take_commands();
   void carry_out(Command& command);
   void collect_announced();

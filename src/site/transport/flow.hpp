@@ -43,6 +43,7 @@ class Flow {
   // Until this time a large transfer from the peer is under way, so unanswered requests for files may just be queued.
   Clock::time_point busy_until() const { return busy_until_; }
 
+  bool is_peer_silent() const { return watch_.is_ping_unanswered(); }
   SilenceWatch::Verdict tick(Clock::time_point now);
   Clock::time_point deadline() const;
 

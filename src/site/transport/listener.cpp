@@ -177,6 +177,8 @@ void Listener::read_monitor() {
 
 void Listener::refused_handshake() {
   ++reactor_.counters.handshakes_refused;
+  if (reactor_.now < next_remark_) return;
+  next_remark_ = reactor_.now + std::chrono::minutes(10);  // a peer that is refused dials again every few seconds
   reactor_.remark(to_word(lane_) + " connection closed during the handshake (duplicate, or not a Hansa site)");
 }
 

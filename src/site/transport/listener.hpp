@@ -70,6 +70,7 @@ class Listener : public Pollable {
   std::map<int, bool> open_;         // descriptors of open connections: whether they were greeted
   Connections connections_;          // the greeted ones
   std::vector<std::string> broken_;  // of those: what came in before still counts
+  Clock::time_point next_remark_{};
 };
 
 }  // namespace hansa::transport

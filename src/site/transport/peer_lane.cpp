@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <cstring>
 
+#include "messages/link_causes.hpp"
 #include "src/site/transport/envelope.hpp"
 
 namespace hansa::transport {
 namespace {
-
-constexpr DialPlan::Pause name_asked_again{20};
 
 Via preferred_between(const TransportKey& own, const TransportKey& peer) {
   return own < peer ? Via::dialled : Via::accepted;
@@ -34,8 +33,7 @@ PeerLane::PeerLane(Reactor& reactor, Lane lane, const SiteName& site, const Tran
       outbox_(std::make_shared<Outbox>(reactor.bounds[index_of(lane)], lane)),
       endpoints_(std::move(endpoints)),
       plan_(endpoints_, reactor.dialling.pause_first, reactor.dialling.pause_longest, seed_of(reactor.keys.own, key)) {
-  const bool waits = link_.preferred() == Via::accepted && listener_;
-  dial_in(waits ? reactor.dialling.yield : DialPlan::Pause{0});
+  dial_in(yield());
 }
 
 PeerLane::~PeerLane() {
@@ -46,6 +44,7 @@ PeerLane::~PeerLane() {
 void PeerLane::set_endpoints(std::vector<std::string> endpoints) {
   if (endpoints == endpoints_) return;
   endpoints_ = std::move(endpoints);
+  history_ = {};
   plan_ = DialPlan(endpoints_, reactor_.dialling.pause_first, reactor_.dialling.pause_longest,
                    seed_of(reactor_.keys.own, key_));
   if (dialler_ && dialler_->up()) return;
@@ -106,9 +105,9 @@ bool PeerLane::goes_on_greeting(Run run) {
 
 void PeerLane::on_dialled_lost() {
   if (link_.up(Via::dialled))
-    lose(Via::dialled);
+    broke(Via::dialled);
   else
-    dial_failed();
+    dial_failed(dialler_->failure());
 }
 
 void PeerLane::establish(Via via, Run run) {
@@ -117,6 +116,7 @@ void PeerLane::establish(Via via, Run run) {
   if (link_.in_use() != was_in_use) begin_flow();
   spare_until_ = link_.dialled_is_spare() ? reactor_.now + reactor_.dialling.spare : never;
   reactor_.timers_changed = true;
+  dialling_succeeded();
   if (!was_in_use) tell_up();
 }
 
@@ -137,6 +137,17 @@ void PeerLane::lose(Via via) {
   }
   if (via == Via::accepted && !up()) ask_peer_to_test();
   if (link_.dialled_is_retired()) close(Via::dialled);
+}
+
+// The connection has ended without this side's doing.
+void PeerLane::broke(Via via) {
+  const bool was_silent = flow_.is_peer_silent();
+  lose(via);
+  report(was_silent ? ReasonCode::link_fell_silent : ReasonCode::link_closed);
+}
+
+void PeerLane::report(const Reason& why) {
+  if (lane_ == Lane::control && !up() && !why.empty()) reactor_.handler.on_link_failure(site_, why);
 }
 
 void PeerLane::close(Via via) {
@@ -166,58 +177,11 @@ void PeerLane::tell_down() {
   reactor_.handler.on_link(site_, lane_, false);
 }
 
-// --- Dialling -------------------------------------------------------------------------------------------------------
-
-// A change of connections can lose frames, so a lane keeps the connection that it has.
-bool PeerLane::wants_to_dial() const {
-  return is_wanted_ && !plan_.empty() && !link_.up(Via::accepted);
-}
-
-void PeerLane::dial_in(DialPlan::Pause pause) {
-  dial_at_ = reactor_.now + pause;
-  reactor_.timers_changed = true;
-}
-
-void PeerLane::dial() {
-  const auto hop = first_hop(reactor_, plan_.endpoint());
-  const auto answer = reactor_.names.numeric(hop, reactor_.now);
-  switch (answer.state) {
-    case Names::State::known:
-      return dial(answer.endpoint);
-    case Names::State::asking:
-      return dial_in(name_asked_again);
-    case Names::State::unknown:
-      break;
-  }
-  reactor_.notice("cannot dial " + site_.value + " at " + hop + ": nobody knows an address of that name");
-  dial_failed();
-}
-
-void PeerLane::dial(const std::string& endpoint) {
-  try {
-    dialler_ = std::make_unique<Dialler>(reactor_, lane_, key_, plan_.endpoint(), endpoint, *this);
-    reactor_.timers_changed = true;
-  } catch (const zmq::error_t& error) {
-    reactor_.notice("cannot dial " + site_.value + " at " + endpoint + ": " + error.what());
-    dial_failed();
-  }
-}
-
-void PeerLane::drop_dialler() {
-  if (!dialler_) return;
-  dialler_->close();
-  reactor_.graveyard.push_back(std::move(dialler_));
-  reactor_.timers_changed = true;
-}
-
-void PeerLane::dial_failed() {
-  drop_dialler();
-  dial_in(plan_.after_failure());
-}
+// --- Time ------------------------------------------------------------------------------------------------------------
 
 void PeerLane::tick() {
   tick_flow();
-  if (dialler_ && !dialler_->up() && reactor_.now >= dialler_->greeted_by()) dial_failed();
+  if (dialler_ && !dialler_->up() && reactor_.now >= dialler_->greeted_by()) dial_failed(dialler_->failure());
   if (reactor_.now >= spare_until_ && link_.dialled_is_spare()) close(Via::dialled);
   if (!dialler_ && wants_to_dial() && reactor_.now >= dial_at_) dial();
 }

@@ -32,7 +32,10 @@ class PeerLane : public DiallerEvents {
   Lane lane() const { return lane_; }
   const std::shared_ptr<Outbox>& outbox() const { return outbox_; }
   bool up() const { return link_.in_use().has_value(); }
+  bool finds_nobody() const { return history_.finds_nobody(); }
 
+  // Dials a lane that is down after `pause`, however long it would have waited.
+  void redial(DialPlan::Pause pause);
   void set_endpoints(std::vector<std::string> endpoints);
   // The stream lane is closed at all other times.
   void keep_for(std::chrono::milliseconds time);
@@ -42,7 +45,7 @@ class PeerLane : public DiallerEvents {
   // False when the connection is of no use.
   bool on_accepted(const std::string& routing_id, Run run);
   void on_accepted_message(std::string_view message) { receive(Via::accepted, message); }
-  void on_accepted_lost() { lose(Via::accepted); }
+  void on_accepted_lost() { broke(Via::accepted); }
 
   void on_dialled_up(Run run) override;
   void on_dialled_message(std::string_view message) override { receive(Via::dialled, message); }
@@ -68,7 +71,9 @@ class PeerLane : public DiallerEvents {
   void establish(Via via, Run run);
   bool goes_on_greeting(Run run);
   void lose(Via via);
+  void broke(Via via);
   void close(Via via);
+  void report(const Reason& why);
   void tell_down();
   void tell_up();
 
@@ -84,12 +89,15 @@ class PeerLane : public DiallerEvents {
   void doubt(Lane which);
   void ask_peer_to_test();
 
+  // peer_lane_dialling.cpp
   bool wants_to_dial() const;
+  DialPlan::Pause yield() const;
+  void dialling_succeeded();
   void dial();
   void dial(const std::string& endpoint);
   void dial_in(DialPlan::Pause pause);
   void drop_dialler();
-  void dial_failed();
+  void dial_failed(Reason why);
 
   Reactor& reactor_;
   const Lane lane_;
@@ -105,7 +113,9 @@ class PeerLane : public DiallerEvents {
 
   std::vector<std::string> endpoints_;
   DialPlan plan_;
+  DialHistory& history_ = reactor_.dial_histories[{site_, lane_}];
   std::unique_ptr<Dialler> dialler_;
+  Clock::time_point dialled_at_;
   bool is_wanted_ = lane_ != Lane::stream;
   Clock::time_point wanted_until_ = never;
   Clock::time_point dial_at_;

@@ -1,4 +1,5 @@
 // PeerLane: moves messages between the Flow and the connection in use.
+#include "messages/link_causes.hpp"
 #include "src/site/transport/peer_lane.hpp"
 
 namespace hansa::transport {
@@ -16,6 +17,7 @@ FlushResult PeerLane::flush() {
         return FlushResult::blocked;
       case SendResult::gone:
         close(*via);
+        report(ReasonCode::link_closed);
         return FlushResult::idle;
       case SendResult::sent:
         count_sent();
@@ -69,6 +71,7 @@ void PeerLane::refuse(Via via) {
   ++reactor_.counters.frames_refused;
   reactor_.notice("cut the " + to_word(lane_) + " connection of " + site_.value + ": it sent a malformed message");
   close(via);
+  report({ReasonCode::link_bad_frames, {{"detail", "a malformed envelope"}}});
 }
 
 void PeerLane::begin_flow() {
@@ -87,6 +90,7 @@ void PeerLane::tick_flow() {
   if (verdict != SilenceWatch::Verdict::dead) return;
   reactor_.remark("closed the " + to_word(lane_) + " connection of " + site_.value + ": it does not answer");
   close(*via);
+  report(ReasonCode::link_fell_silent);
 }
 
 void PeerLane::wake() {

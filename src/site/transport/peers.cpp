@@ -94,6 +94,16 @@ void Peers::cut_off(const SiteName& site, std::chrono::milliseconds time) {
   for (auto& lane : it->second->lanes) lane->cut(it->second->cut_until);
 }
 
+bool Peers::has_cut_any_off() const {
+  return std::ranges::any_of(peers_, [this](const auto& entry) { return reactor_.now < entry.second->cut_until; });
+}
+
+void Peers::redial(const SiteName& site) {
+  const auto it = peers_.find(site);
+  if (it == peers_.end() || reactor_.now < it->second->cut_until) return;
+  for (auto& lane : it->second->lanes) lane->redial(DialPlan::Pause{0});
+}
+
 void Peers::keep_stream_lane(const SiteName& site, std::chrono::milliseconds time) {
   if (const auto it = peers_.find(site); it != peers_.end()) it->second->lanes[index_of(Lane::stream)]->keep_for(time);
 }

@@ -29,6 +29,8 @@ class Peers {
 
   void set(std::vector<PeerAddress> addresses);
   void cut_off(const SiteName& site, std::chrono::milliseconds time);
+  bool has_cut_any_off() const;
+  void redial(const SiteName& site);
   void keep_stream_lane(const SiteName& site, std::chrono::milliseconds time);
   void clear();
 
@@ -38,6 +40,8 @@ class Peers {
   // Whether an operator must hear that this key was refused. Not before it is known who is a peer, nor of a peer that
   // is cut off for a moment or has just changed its key.
   bool is_stranger(std::string_view user_id) const;
+  // Whether a key that is not admitted now may be soon: its peer is cut off, or it is not known yet who is a peer.
+  bool may_come_later(std::string_view user_id) const { return !are_set_ || by_user_id_.contains(user_id); }
   PeerLane* lane_of(const SiteName& site, Lane lane);
   PeerLane* owner_of(const Outbox& outbox);
 

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@
 
 #include "hansa/ports/transport.hpp"
 #include "src/base/os/proxy.hpp"
+#include "src/site/transport/dial_history.hpp"
 #include "src/site/transport/link.hpp"
 #include "src/site/transport/names.hpp"
 #include "src/site/transport/outbox.hpp"
@@ -34,7 +36,9 @@ struct DialTiming {
   std::chrono::milliseconds yield{300};  // how long the side whose connection isn't preferred waits to be dialled
   std::chrono::milliseconds pause_first{100};
   std::chrono::milliseconds pause_longest{3000};
-  std::chrono::milliseconds spare{1000};  // how long a connection that isn't needed any more is left open
+  std::chrono::milliseconds rare_after{60'000};  // for how long nobody answers before attempts become rare
+  std::chrono::milliseconds rare{10'000};        // from the start of one such attempt to the next
+  std::chrono::milliseconds spare{1000};         // how long a connection that isn't needed any more is left open
 };
 
 struct Reactor {
@@ -53,6 +57,8 @@ struct Reactor {
   Names names;
   Counters counters;
   std::map<TransportKey, CurveKeys> dials_as{};  // by the peer's key, in place of `keys`
+  std::set<SiteName> tries_spare_key{};          // the peers that are dialled with their spare key, or with ours
+  std::map<std::pair<SiteName, Lane>, DialHistory> dial_histories{};
   Proxies proxies{};
   Bandwidth bandwidth{};
   Traffic traffic{};

@@ -38,6 +38,7 @@ class SilenceWatch {
     due_ = now + 5 * before_ping_ + extra_;
     return Verdict::ping;
   }
+  bool is_ping_unanswered() const { return has_pinged_; }
   Clock::time_point deadline() const { return due_; }
 
  private:

@@ -48,6 +48,9 @@ zmq::socket_t make_dealer(zmq::context_t& context, Lane lane, const CurveKeys& k
 
 enum class SendResult : std::uint8_t { sent, full, gone };
 
+// The ZAP status that refuses a key only for now. With 300, the status for that, libzmq would not answer at all.
+inline constexpr std::uint32_t zap_try_later = 500;
+
 // What libzmq tells of a socket's connections.
 struct MonitorEvent {
   std::uint16_t what = 0;   // ZMQ_EVENT_…

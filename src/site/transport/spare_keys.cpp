@@ -49,9 +49,11 @@ void SpareKeys::pass_on() {
   std::vector<PeerAddress> addresses;
   addresses.reserve(sites_.size());
   reactor_.dials_as.clear();
+  reactor_.tries_spare_key.clear();
   for (const auto& [name, site] : sites_) {
     addresses.emplace_back(site.address).key = site.key(site.uses_spare);
     if (site.is_shown_spare) reactor_.dials_as[addresses.back().key] = own_spare_;
+    if (site.is_shown_spare || site.uses_spare) reactor_.tries_spare_key.insert(name);
   }
   peers_.set(std::move(addresses));
   reactor_.timers_changed = true;
@@ -100,6 +102,8 @@ void SpareKeys::tick() {
     has_link = has_link || is_up;
     if (!site.is_shown_spare && (is_up || (lane == nullptr && !site.uses_spare))) {
       begin_turn(site, site.uses_spare);
+    } else if (!reactor_.tries_spare_key.contains(name) && lane != nullptr && lane->finds_nobody()) {
+      site.turn_ends = std::max(site.turn_ends, reactor_.now + options_.patience / 2);  // no other key would help
     } else if (reactor_.now >= site.turn_ends && !site.spare.is_zero()) {
       next_turn(site);
       has_changed = true;
@@ -114,6 +118,7 @@ void SpareKeys::tick() {
 // usual key returns, because older peers know no spare key.
 void SpareKeys::look_at_own_key(bool has_link) {
   if (std::exchange(had_link_, has_link) != has_link) since_ = reactor_.now;
+  if (!has_link && peers_.has_cut_any_off()) since_ = reactor_.now;  // that peer has accepted the key in use
   const auto lasted = (reactor_.now - since_) / options_.patience;
   if (uses_spare_ ? lasted >= (has_link ? 6 : 3) : !has_link && lasted >= 1) return swap_own_keys();
   if (lasted < 12) return;

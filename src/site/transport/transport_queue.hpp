@@ -31,6 +31,9 @@ struct CutOff {
   SiteName peer;
   std::uint32_t for_how_long_ms = 0;
 };
+struct Redial {
+  SiteName peer;
+};
 struct KeepStreamLane {
   SiteName peer;
   std::chrono::milliseconds time{0};
@@ -39,7 +42,7 @@ struct SetBandwidth {
   BandwidthCaps caps;
 };
 struct Stop {};
-using Command = std::variant<SetPeers, SetBandwidth, CutOff, KeepStreamLane, Stop>;
+using Command = std::variant<SetPeers, SetBandwidth, CutOff, Redial, KeepStreamLane, Stop>;
 
 class TransportQueue : public Pollable {
  public:

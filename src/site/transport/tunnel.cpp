@@ -57,7 +57,7 @@ Tunnel::Tunnel(Reactor& reactor, Lane lane, const Proxy& proxy, const std::strin
     : reactor_(reactor),
       lane_(lane),
       handshake_(proxy, endpoint),
-      silent_(unreachable({ReasonCode::proxy_silent, {{"proxy", proxy.endpoint}, {"endpoint", endpoint}}})),
+      failure_(ReasonCode::proxy_silent, {{"proxy", proxy.endpoint}, {"endpoint", endpoint}}),
       entrance_(open_entrance()),
       outer_(begin_to_connect(address, heartbeat_of(reactor.timing, lane).timeout)) {
   reactor_.poller.add_stream(entrance_.get(), *this, lane_);
@@ -101,13 +101,14 @@ void Tunnel::let_in() {
 }
 
 void Tunnel::shake_hands() {
-  while (!handshake_.is_done()) {
+  while (!handshake_.is_done() && !has_ended_) {
     outwards_ += handshake_.take_output();
     char byte = 0;
     const auto got = write_some(outer_, outwards_) ? ::recv(outer_.get(), &byte, 1, 0) : 0;
     if (got < 0 && errno == EAGAIN) return;
-    if (got <= 0) return fail(silent_);
-    if (const auto heard = handshake_.hear(byte); !heard) return fail(heard.error());
+    const auto heard = got > 0 ? handshake_.hear(byte) : success();
+    if (!heard) failure_ = reason_of(heard.error());
+    has_ended_ = got <= 0 || !heard;
   }
 }
 
@@ -120,11 +121,6 @@ bool Tunnel::copy(const Fd& from, std::string& waiting, const Fd& to) {
   if (got == 0 || (got < 0 && errno != EAGAIN)) has_ended_ = true;
   if (got > 0) waiting.assign(buffer.data(), static_cast<std::size_t>(got));
   return got > 0;
-}
-
-void Tunnel::fail(const Error& why) {
-  reactor_.notice(why.text);
-  has_ended_ = true;
 }
 
 void Tunnel::close(Fd& fd) {

@@ -19,19 +19,20 @@ class Tunnel : public Pollable {
   ~Tunnel() override;
 
   std::string entrance() const;
+  // Why the proxy has not connected to the endpoint; empty once it has.
+  Reason failure() const { return handshake_.is_done() ? Reason() : failure_; }
   bool serve() override;
 
  private:
   void let_in();
   void shake_hands();
   bool copy(const Fd& from, std::string& waiting, const Fd& to);
-  void fail(const Error& why);
   void close(Fd& fd);
 
   Reactor& reactor_;
   const Lane lane_;
   ProxyHandshake handshake_;
-  const Error silent_;
+  Reason failure_;
   Fd entrance_, inner_, outer_;
   std::string outwards_, inwards_;  // read, and not written yet
   bool has_ended_ = false;

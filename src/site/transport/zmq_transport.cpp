@@ -29,7 +29,9 @@ transport::Reactor make_reactor(ZmqTransportOptions& options, TransportHandler& 
                      .silence = options.silence_max},
           .dialling = {.yield = options.yield,
                        .pause_first = options.redial_first,
-                       .pause_longest = options.redial_longest},
+                       .pause_longest = options.redial_longest,
+                       .rare_after = options.rare_after,
+                       .rare = options.redial_rare},
           .bounds = {{{options.queue.frames_max, options.queue.bytes_max},
                       {options.bulk_queue.frames_max, options.bulk_queue.bytes_max},
                       {options.stream_queue.frames_max, options.stream_queue.bytes_max}}},
@@ -125,6 +127,10 @@ void ZmqTransport::set_peers(std::vector<PeerAddress> peers) {
 
 void ZmqTransport::cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) {
   parts_->queue.post(transport::CutOff{peer, for_how_long_ms});
+}
+
+void ZmqTransport::redial(const SiteName& peer) {
+  parts_->queue.post(transport::Redial{peer});
 }
 
 void ZmqTransport::keep_stream_lane(const SiteName& peer, std::chrono::milliseconds time) {

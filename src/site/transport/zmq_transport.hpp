@@ -65,6 +65,9 @@ struct ZmqTransportOptions {
   // Pauses between rounds of dialling double from the first to the longest.
   std::chrono::milliseconds redial_first{100};
   std::chrono::milliseconds redial_longest{3000};
+  // Once no daemon has answered for `rare_after`, attempts begin `redial_rare` apart.
+  std::chrono::milliseconds rare_after{60'000};
+  std::chrono::milliseconds redial_rare{10'000};
 
   // How long, at an orderly end, what was sent before may take to leave.
   std::chrono::milliseconds goodbye{200};
@@ -89,6 +92,7 @@ class ZmqTransport : public Transport {
   bool send(const SiteName& to, Lane lane, std::string frame, Haste haste) override;
   void set_peers(std::vector<PeerAddress> peers) override;
   void cut_off(const SiteName& peer, std::uint32_t for_how_long_ms) override;
+  void redial(const SiteName& peer) override;
   TransportCounters counters() const override;
 
   // The stream lane is dialled and kept for at least so long. Both sites must ask, as either may be the one that dials.
