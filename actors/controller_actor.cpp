@@ -37,6 +37,12 @@ caf::behavior ControllerActor::make_behavior() {
         dispatch([&](Now now, Effects& out) { controller_->link(now, message.peer, message.up, out); });
         flush();
       },
+      [this](const LinkFailed& message) {
+        dispatch([&](Now now, Effects& out) {
+          controller_->link_failed(now, message.peer, message.why, message.cut_off_for, out);
+        });
+        flush();
+      },
       [this](const FilesLinkChanged& message) {
         dispatch([&](Now now, Effects& out) { controller_->files_link(now, message.peer, message.up, out); });
         flush();
@@ -174,10 +180,15 @@ void ControllerActor::write_later() {
 }
 
 void ControllerActor::greet_once_ready() {
+  if (greets_as_copy_ && !controller_->is_restoring()) {
+    greets_as_copy_ = false;
+    addresses_->tell(Role::link, RestoreEnded{});
+  }
   if (greeted_) return;
   auto hello = controller_->hello();
   if (!hello) return;
   greeted_ = true;
+  greets_as_copy_ = controller_->is_restoring();
   addresses_->tell(Role::link, GreetWith{std::move(*hello)});
 }
 

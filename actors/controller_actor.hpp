@@ -42,6 +42,7 @@ class ControllerActor : public Actor {
   Instant armed_ = end_of_time;
   std::uint64_t alarm_ = 0;  // the one that is set for then; earlier ones are not called off, but not heard either
   bool greeted_ = false;
+  bool greets_as_copy_ = false;
   bool is_disk_short_ = false;
   bool is_awaited_ = false;  // a user, a peer or a stop waits for what was decided since the last write()
   Instant delayed_commit_at_{};

@@ -22,9 +22,11 @@ caf::behavior LinkActor::make_behavior() {
       [this](const GreetWith& message) { greet(message); },
       [this](const RepeatHello&) { repeat_hello(); },
       [this](LetIn& message) { ports_.transport->set_peers(std::move(message.roster)); },
-      [this](const CutOffPeer& message) {
-        log_rarely("peer_cut_off", message.peer, "it broke the protocol, or another daemon has used its key");
-        cut_off(message.peer, cut_off_for_bad_frames);
+      [this](const CutOffPeer& message) { cut_off(message.peer, cut_off_for_bad_frames); },
+      [this](const RedialPeer& message) { ports_.transport->redial(message.peer); },
+      [this](const LinkFailed& message) { addresses_->tell_first(Role::controller, message); },
+      [this](const RestoreEnded&) {
+        if (hello_) hello_->copied_from = {};
       },
   };
 }
@@ -141,7 +143,8 @@ void LinkActor::heard(const FrameCame& frame, const Drop& dropped) {
 }
 
 void LinkActor::heard(const FrameCame& frame, const CutOff& verdict) {
-  log_rarely("peer_cut_off", frame.from, verdict.why);
+  addresses_->tell_first(Role::controller,
+                         LinkFailed{.peer = frame.from, .why = verdict.why, .cut_off_for = verdict.for_how_long});
   cut_off(frame.from, verdict.for_how_long);
 }
 

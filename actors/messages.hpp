@@ -31,6 +31,11 @@ struct LinkChanged {
   SiteName peer;
   bool up = false;
 };
+struct LinkFailed {
+  SiteName peer;
+  Reason why;
+  Duration cut_off_for{0};  // if this site has cut the peer off
+};
 // The connection for files.
 struct FilesLinkChanged {
   SiteName peer;
@@ -93,6 +98,9 @@ struct RepeatHello {};
 struct CutOffPeer {
   SiteName peer;
 };
+struct RedialPeer {
+  SiteName peer;
+};
 // Who may connect from now on, whole.
 struct LetIn {
   std::vector<PeerAddress> roster;
@@ -101,6 +109,8 @@ struct LetIn {
 struct GreetWith {
   Hello hello;
 };
+// This site's restore is complete, so its Hello no longer says that it is a copy.
+struct RestoreEnded {};
 
 // --- To the backend and to staging.
 struct DoBackend {
@@ -125,6 +135,7 @@ struct DoAdapterWork {
 HANSA_ACTOR_MESSAGE(BeginSite)
 HANSA_ACTOR_MESSAGE(FromPeer)
 HANSA_ACTOR_MESSAGE(LinkChanged)
+HANSA_ACTOR_MESSAGE(LinkFailed)
 HANSA_ACTOR_MESSAGE(FilesLinkChanged)
 HANSA_ACTOR_MESSAGE(BackendSaid)
 HANSA_ACTOR_MESSAGE(StagingSaid)
@@ -142,6 +153,8 @@ HANSA_ACTOR_MESSAGE(LookAtDisk)
 HANSA_ACTOR_MESSAGE(ToPeers)
 HANSA_ACTOR_MESSAGE(FrameCame)
 HANSA_ACTOR_MESSAGE(CutOffPeer)
+HANSA_ACTOR_MESSAGE(RedialPeer)
+HANSA_ACTOR_MESSAGE(RestoreEnded)
 HANSA_ACTOR_MESSAGE(RepeatHello)
 HANSA_ACTOR_MESSAGE(LetIn)
 HANSA_ACTOR_MESSAGE(GreetWith)

@@ -82,6 +82,10 @@ void Outbox::World::cut_off(const SiteName& peer) {
   box.addresses_->tell(Role::link, CutOffPeer{peer});
 }
 
+void Outbox::World::redial(const SiteName& peer) {
+  box.addresses_->tell(Role::link, RedialPeer{peer});
+}
+
 void Outbox::World::admit(std::vector<PeerAddress> roster) {
   box.addresses_->tell(Role::link, LetIn{std::move(roster)});
 }

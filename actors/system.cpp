@@ -85,6 +85,11 @@ void Inbox::on_link(const SiteName& peer, Lane lane, bool up) {
   if (auto* staging = staging_.load()) staging->on_link(peer, up);
 }
 
+// It goes by the link actor, so that it reaches the controller after the news that the link is down.
+void Inbox::on_link_failure(const SiteName& peer, const Reason& why) {
+  addresses_->tell_first(Role::link, LinkFailed{.peer = peer, .why = why});
+}
+
 void Inbox::on_event(BackendEvent event) {
   addresses_->tell(Role::controller, BackendSaid{std::move(event)});
 }

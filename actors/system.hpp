@@ -27,6 +27,7 @@ class Inbox : public TransportHandler, public BackendHandler, public StagingHand
 
   void on_frame(const SiteName& from, Lane lane, std::string_view frame) override;
   void on_link(const SiteName& peer, Lane lane, bool up) override;
+  void on_link_failure(const SiteName& peer, const Reason& why) override;
   void on_event(BackendEvent event) override;
   void on_event(StagingEvent event) override;
 

@@ -45,6 +45,8 @@ struct Effects {
   std::vector<Reply> replies;
   // Peers that break the protocol: no connection with them for a while.
   std::vector<SiteName> cut_off;
+  // Peers to be dialled at once, because somebody waits for the outcome.
+  std::vector<SiteName> redial;
   // Who may connect from now on, whole; the connections of everybody else are cut.
   std::optional<std::vector<PeerAddress>> roster;
   // For people who watch; never acted on.

@@ -66,6 +66,9 @@ void perform(Effects effects, DurableQueue& queue, World& world) {
     if (!effects.audit.empty()) world.audit(std::move(effects.audit));
   }
   for (const auto& peer : effects.cut_off) world.cut_off(peer);
+  if constexpr (requires { world.redial(SiteName{}); }) {
+    for (const auto& peer : effects.redial) world.redial(peer);
+  }
   if constexpr (requires { world.admit(std::move(*effects.roster)); }) {  // a world without a transport keeps no roster
     if (effects.roster) world.admit(std::move(*effects.roster));
   }

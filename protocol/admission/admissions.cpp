@@ -48,7 +48,12 @@ void Admissions::restore(const Now& now, const std::map<std::string, std::string
     before = waiting.size();
     std::erase_if(waiting, [&](const auto& one) { return book_.take(now.wall, one) == Taken::news; });
   }
+  for (auto& one : waiting) {
+    const auto id = book_.id_of(one);
+    postponed_[id] = {.statement = std::move(one), .since = now.instant};
+  }
   standings_ = reckon(book_, options_, now.wall);
+  find_early(now);
   for_each(stored, documents::expiries, [&](const std::string& name, const std::string& bytes) {
     witnessed_[std::string(documents::expiries) + name] = bytes;
   });
@@ -159,6 +164,7 @@ Status Admissions::ban(const Now& now, const SiteName& site, const std::optional
       PutDocument{std::string(documents::bans) + site.value, std::string(key.bytes.begin(), key.bytes.end())});
   changed_ = true;
   find_doubted(now);
+  find_early(now);
   return success();
 }
 
@@ -307,6 +313,7 @@ void Admissions::reckon_anew(const Now& now, Effects& out) {
   auto before = std::exchange(standings_, reckon(book_, options_, now.wall));
   note_changes(now, before, out);
   find_doubted(now);
+  find_early(now);
   changed_ = true;
   schedule(now);
 }
@@ -333,6 +340,9 @@ void Admissions::clear(Effects& out) {
   for (const auto& [id, held] : book_.statements()) {
     out.persist.emplace_back(PutDocument{documents::named(documents::statements, id), {}});
   }
+  for (const auto& [id, held] : std::exchange(postponed_, {})) {
+    out.persist.emplace_back(PutDocument{documents::named(documents::statements, id), {}});
+  }
   for (const auto& [id, invitation] : invitations_) {
     out.persist.emplace_back(PutDocument{documents::named(documents::invitations, id), {}});
   }
@@ -340,6 +350,7 @@ void Admissions::clear(Effects& out) {
   invitations_.clear();
   for (const auto& seen : std::exchange(witnessed_, {})) out.persist.emplace_back(PutDocument{seen.first, {}});
   doubted_.clear();
+  early_.clear();
   standings_.clear();
   parting_.clear();
   due_.reset();

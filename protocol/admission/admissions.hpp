@@ -43,6 +43,13 @@ struct AdmittedSite {
   bool operator==(const AdmittedSite&) const = default;
 };
 
+// A certificate that is dated in the future, by this site's clock.
+struct EarlyCertificate {
+  SiteName sponsor;
+  WallTime from;
+  bool is_own = false;
+};
+
 SignedEnrolment sign_enrolment(const Signatures& signatures, EnrolmentRequest request);
 
 class Admissions {
@@ -94,6 +101,9 @@ class Admissions {
   const Standings& standings() const { return standings_; }
   // This site's own; nothing when it is in no federation.
   const Standing* own() const;
+  // The sites that are no members here only because their certificates are not valid yet.
+  const std::map<SiteName, EarlyCertificate>& early_certificates() const { return early_; }
+  const EarlyCertificate* early_own_certificate() const;
   // Others with a certificate in force that are not banned here; those just put out for a moment longer.
   std::vector<AdmittedSite> admitted() const;
   bool is_banned(const SiteName& site, const IdentityKey& identity) const;
@@ -145,6 +155,18 @@ class Admissions {
   void witness_expiry(const Now& now, const Standing& expired, const Standings& before, Effects& out);
   void find_doubted(const Now& now);
 
+  // admissions_clock.cpp
+  bool is_early(const Now& now, WallTime signed_at) const { return signed_at > later(now.wall, options_.skew); }
+  void notice_clock_step(const Now& now);
+  void postpone(const Now& now, const SignedStatement& statement);
+  void take_postponed(const Now& now, Effects& out);
+  void find_early(const Now& now);
+
+  struct Postponed {
+    SignedStatement statement;
+    Instant since;
+  };
+
   OwnIdentity self_;
   AdmissionOptions options_;
   const Signatures& signatures_;
@@ -162,6 +184,9 @@ class Admissions {
   std::map<IdentityKey, Instant> parting_;  // put out, and until when they may still hear of it
   std::map<SiteName, std::size_t> bad_statements_;
   std::vector<SiteName> misbehaved_;
+  std::map<StatementId, Postponed> postponed_;
+  std::map<SiteName, EarlyCertificate> early_;
+  std::optional<std::int64_t> clock_base_ms_;  // the wall clock less the steady one, at the last tick
   bool changed_ = false;
   Instant next_summary_at_;
   Instant renewal_asked_at_{-forever};

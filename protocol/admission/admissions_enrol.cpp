@@ -3,12 +3,12 @@
 // Whoever has not shown the secret of a live invitation is told nothing that depends on what is known here. A request
 // is answered again in the same way when it comes again, because the answer may have been lost.
 #include <algorithm>
-#include <cstdlib>
 
 #include "hansa/types/old_sentences.hpp"
 #include "messages/federation.hpp"
 #include "messages/joining.hpp"
 #include "protocol/admission/admissions.hpp"
+#include "protocol/admission/clock_offset.hpp"
 #include "protocol/admission/documents.hpp"
 #include "protocol/wire/codec.hpp"
 
@@ -16,18 +16,6 @@ namespace hansa {
 namespace {
 
 constexpr std::string_view enrolment_kind = "hansa/enrolment/1:";
-
-Reason in_words(std::int64_t ms) {
-  const auto seconds = std::llabs(ms) / 1000;
-  if (seconds >= 2 * 86'400) return {ReasonCode::span_days, {{"count", seconds / 86'400}}};
-  if (seconds >= 2 * 3'600) return {ReasonCode::span_hours, {{"count", seconds / 3'600}}};
-  if (seconds >= 120) return {ReasonCode::span_minutes, {{"count", seconds / 60}}};
-  return {seconds == 1 ? ReasonCode::span_second : ReasonCode::span_seconds, {{"count", seconds}}};
-}
-
-Reason clock_offset(std::int64_t ahead_ms) {
-  return {ahead_ms > 0 ? ReasonCode::clock_ahead : ReasonCode::clock_behind, {{"span", in_words(ahead_ms)}}};
-}
 
 bool too_far_apart(WallTime a, WallTime b, Duration skew) {
   return later(a, skew) < b || later(b, skew) < a;
@@ -93,7 +81,7 @@ std::optional<Reason> Admissions::why_not(const Now& now, const SignedEnrolment&
     return Reason(ReasonCode::newcomer_clock_differs, {{"site", value.site.value},
                                                        {"offset", clock_offset(ahead)},
                                                        {"peer", self_.site.value},
-                                                       {"limit", in_words(options_.skew.count() / 1000)}});
+                                                       {"limit", span_in_words(options_.skew.count() / 1000)}});
   }
   if (book_.has_sponsor_votes() && !value.reads_sponsor_votes)
     return Reason(ReasonCode::newcomer_too_old, {{"site", value.site.value}});
@@ -109,7 +97,7 @@ std::optional<Reason> Admissions::why_not_invited(const Now& now, const Enrolmen
   const auto& invitation = found->second;
   if (invitation.used_by.is_zero() && invitation.expires < now.wall) {
     return Reason(ReasonCode::invitation_expired,
-                  {{"age", in_words(now.wall.unix_ms - invitation.expires.unix_ms)}, {"site", self_.site.value}});
+                  {{"age", span_in_words(now.wall.unix_ms - invitation.expires.unix_ms)}, {"site", self_.site.value}});
   }
   return std::nullopt;
 }

@@ -103,6 +103,7 @@ void Admissions::step(const Now& now, const SiteName& from, const TrustNews& new
     reckon_anew(now, out);
     spread(learned, from, out);
   }
+  for (const auto& statement : waiting) postpone(now, statement);
   if (news.wanted.empty()) return;
   std::vector<SignedStatement> asked;
   for (const auto& id : news.wanted) {
@@ -166,7 +167,9 @@ void Admissions::tick(const Now& now, Effects& out) {
   const auto parted = std::erase_if(parting_, [&](const auto& entry) { return now.instant >= entry.second; });
   changed_ = changed_ || parted > 0;
   if (!book_.is_open()) return;
+  notice_clock_step(now);
   if (due_ && now.instant >= *due_) {
+    take_postponed(now, out);
     reckon_anew(now, out);
     renew_if_due(now, out);
     schedule(now);
@@ -184,14 +187,16 @@ void Admissions::tick(const Now& now, Effects& out) {
 void Admissions::schedule(const Now& now) {
   auto wait = Duration(std::chrono::hours(1));
   const auto consider = [&](std::int64_t at_ms) {
-    const Duration until = std::chrono::milliseconds(at_ms - now.wall.unix_ms + 1);
-    if (until > Duration{0}) wait = std::min(wait, until);
+    if (at_ms < now.wall.unix_ms || at_ms > later(now.wall, wait).unix_ms) return;
+    wait = std::min<Duration>(wait, std::chrono::milliseconds(at_ms - now.wall.unix_ms + 1));
   };
   for (const auto& [key, standing] : standings_) {
     if (standing.kind == StandingKind::member) consider(later(standing.expires, options_.skew).unix_ms);
     // A voter's clock may be ahead.
     for (const auto& vote : book_.sponsor_votes_for(standing.admission)) consider(book_.signed_at(vote).unix_ms);
   }
+  for (const auto& [id, held] : postponed_) consider(later(held.statement.value.at, -options_.skew).unix_ms);
+  for (const auto& [site, certificate] : early_) consider(later(certificate.from, -options_.skew).unix_ms);
   if (const auto* standing = own()) {
     const auto begun = book_.renewed_at(standing->admission);
     const auto life = static_cast<double>(standing->expires.unix_ms - begun.unix_ms);

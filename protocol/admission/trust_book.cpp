@@ -44,6 +44,11 @@ StatementId TrustBook::id_of(const SignedStatement& statement) const {
   return StatementId{signatures_->hash(statement.bytes).bytes};
 }
 
+bool TrustBook::is_signed(const SignedStatement& statement) const {
+  return statement.value.federation == federation_ &&
+         signatures_->verify(statement_kind, statement.bytes, statement.signature, statement.value.signer);
+}
+
 Taken TrustBook::take(WallTime now, const SignedStatement& statement, std::optional<StatementId>* gone) {
   const auto& value = statement.value;
   if (!is_open() || value.federation != federation_) return Taken::foreign;
@@ -53,7 +58,7 @@ Taken TrustBook::take(WallTime now, const SignedStatement& statement, std::optio
   const auto verdict = std::visit([&](const auto& what) { return judge(value, what); }, value.what);
   if (verdict != Taken::news) return verdict;
   if (statements_.size() >= options_.statements_max) return Taken::unfit;
-  if (!signatures_->verify(statement_kind, statement.bytes, statement.signature, value.signer)) return Taken::forged;
+  if (!is_signed(statement)) return Taken::forged;
   auto replaced = put(id, statement);
   if (gone) *gone = replaced;
   return Taken::news;

@@ -60,6 +60,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
       tally_(options_.site) {
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
+  if (parts_.explains_links) trust_.checks.set_link_causes(trust_.causes);
   if (options_.fair_shares) planner_.follow_shares(policy_.shares());
   policy_.shares().set_enabled(options_.fair_shares);
   policy_.require_prices(options_.billing.prices_required);
@@ -141,6 +142,8 @@ std::optional<Hello> Controller::hello() const {
 
 void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (is_read_only()) return;
+  if (up && trust_.causes.is_set_aside(peer)) return;
+  trust_.causes.link(now, peer, up);
   if (up && trust_.peers.is_doubted(peer)) return trust_.admissions->greet_doubted(peer, out);
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   if (!up) {
@@ -161,6 +164,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
     origin_.host_reachable(then, peer);
     host_.origin_reachable(then, peer, effects);
   });
+  trust_.checks.follow_dialling(now, out);
   settle(now, out);
 }
 
@@ -257,6 +261,7 @@ void Controller::tick(Now now, Effects& out) {
   if (condition_.ready) membership_.tick(now, out);
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
   trust_.checks.tick(now, out);
+  if (parts_.explains_links) trust_.news.tick(now, out);
   follow_files_links(now, out);
   for (const auto& peer : marks_.take_unanswered(now, links_)) journal_.ask(peer, out);
   if (!marks_.is_in_doubt()) tick_work(now, out);
@@ -331,6 +336,9 @@ std::optional<Instant> Controller::deadline() const {
 void Controller::settle(Now now, Effects& out, bool is_gossip) {
   constexpr int rounds_max = 16;
   leave_once_settled(now, out);
+  if (trust_.admissions) {
+    for (const auto& peer : trust_.admissions->take_misbehaved()) heard(now, PeerMisbehaved{peer}, out);
+  }
   trust_.peers.follow_admissions(now, out);
   follow_reports_of_original();
   follow_maintenance(now);

@@ -72,6 +72,7 @@ struct ControllerParts {
   const Signatures* signatures = nullptr;
   bool admits_sites = false;         // false: configured peers only
   bool watches_files_links = false;  // whether files_link() will be called; else files are taken to travel
+  bool explains_links = false;       // whether link_failed() will be called, and Effects::redial is performed
   IdSource* ids = nullptr;
   DaemonId daemon;
   BootId boot;
@@ -101,6 +102,8 @@ class Controller final {
   void step(Now now, const StagingEvent& event, Effects& out);
   void call(Now now, Ticket ticket, const Caller& caller, const ApiCall& call, Effects& out);
   void link(Now now, const SiteName& peer, bool up, Effects& out);
+  // Why there is no link to `peer`; see LinkCauses::failed().
+  void link_failed(Now now, const SiteName& peer, const Reason& why, Duration cut_off_for, Effects& out);
   // The connection for files came up or went down.
   void files_link(Now now, const SiteName& peer, bool up, Effects& out);
   void set_peers(Now now, std::vector<KnownSite> peers, Effects& out);
@@ -121,6 +124,7 @@ class Controller final {
 
   // --- Views.
   bool is_ready() const { return condition_.ready; }
+  bool is_restoring() const { return !restored_.copied_from().is_zero(); }
   bool is_closed_to_guests() const { return condition_.closed_to_guests().has_value(); }
   const Origin& origin() const { return origin_; }
   const Host& host() const { return host_; }
@@ -246,6 +250,13 @@ class Controller final {
   void open_to_peers(Now now, Effects& out);
   KnownOfRuns known_of_runs();
   void connect_when_ready(Effects& out);
+
+  // controller_links.cpp
+  void note_cut(Now now, const SiteName& peer, const Reason& why, Effects& out);
+  bool screen(Now now, const SiteName& from, const Message& message, Effects& out);
+  void screen_greeting(Now now, const SiteName& from, const Hello& hello, Effects& out);
+  void meet_sponsor(const SiteName& from, const Message& message, Effects& out);
+  void refuse_second_daemon(Now now, const SiteName& from, const AskCustody& ask, Effects& out);
 
   bool postpone(const SiteName& from, const Message& message);
   void await_marks(Now now, Effects& out);

@@ -104,6 +104,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   status.problems = health_.look(now, nodes_.open_failures(now.wall));
   add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
+  if (parts_.explains_links) trust_.news.explain(now, status.problems, out);
   billing::add_problems(now, *billing_, status.problems);
   const auto separation_from = [&](const SiteName& site) {
     const bool is_reached = site == options_.site || (links_.contains(site) && trust_.peers.find(site) != nullptr);
@@ -118,6 +119,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   figures.status.problems = health_.look(now, figures.failures);
   add_never_heard(now, trust_.peers, membership_, figures.status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
+  if (parts_.explains_links) trust_.news.explain(now, figures.status.problems, out);
   billing::add_problems(now, *billing_, figures.status.problems);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }

@@ -1,5 +1,6 @@
 // Controller: whom each event concerns.
 #include "messages/health.hpp"
+#include "messages/link_causes.hpp"
 #include "protocol/billing/billing.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
@@ -23,10 +24,12 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (!condition_.ready) return;  // it will be sent again
   const Tally::Watch watch(tally_, out);
   tally_.heard(from, message);
-  if (trust_.peers.is_doubted(from)) {
-    trust_.admissions->hear_doubted(now, from, message, out);
+  if (screen(now, from, message, out)) return settle(now, out, true);
+  if (trust_.peers.is_doubted(from) || trust_.causes.is_set_aside(from)) {
+    if (trust_.admissions) trust_.admissions->hear_doubted(now, from, message, out);
     return settle(now, out);
   }
+  meet_sponsor(from, message, out);
   if (const auto greeting = daemons_.take_greeting(now, from)) on(now, from, *greeting, out);
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
@@ -35,7 +38,7 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
       confirms_store(from, message, *store, out) ? store_believed(now, from, *store, out) : stores_.await_word(from);
     }
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
-    journal_.refuse(from, *ask, daemons_.original_lives(from), out);
+    refuse_second_daemon(now, from, *ask, out);
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
     marks_.hear(now, from, report->mark, out);  // this site's own signature, whoever shows it
   }
@@ -128,6 +131,7 @@ void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyRe
   if (m.agreed && !m.more) marks_.renew(now, from, out);
   const auto last = origin_.last_number();
   journal_.step(now, from, m, out);
+  if (m.other_daemon && !m.agreed) note_cut(now, from, ReasonCode::link_awaits_original, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);
   if (is_copy) restored_.suspect(out);
   if (!restored_.copied_from().is_zero()) takeover_.hear(now, from, m, out);
@@ -417,8 +421,9 @@ void Controller::heard(Now now, const IsolationChanged& event, Effects& out) {
                         .text = event.isolated ? "no other site answers: they are down, or this site is cut off" : ""});
 }
 
-void Controller::heard(Now, const PeerMisbehaved& event, Effects& out) {
+void Controller::heard(Now now, const PeerMisbehaved& event, Effects& out) {
   out.cut_off.push_back(event.site);
+  note_cut(now, event.site, ReasonCode::link_false_signatures, out);
 }
 
 }  // namespace hansa

@@ -43,6 +43,10 @@ bool StoreBook::has_had(const SiteName& site, const StoreId& store) const {
   return known != known_.end() && known->second.site == site;
 }
 
+bool StoreBook::has_met(const SiteName& site) const {
+  return std::ranges::any_of(known_, [&](const auto& entry) { return entry.second.site == site; });
+}
+
 bool StoreBook::said(const SiteName& site, const StoreId& store, Effects& out) {
   if (!may_have(site, store)) return false;
   const auto [belief, is_new] = beliefs_.try_emplace(site, Belief{store});

@@ -40,6 +40,8 @@ class StoreBook {
   // Whether the site was believed to have this store, and has not come back with another since.
   bool knows(const SiteName& site, const StoreId& store) const;
   bool has_had(const SiteName& site, const StoreId& store) const;
+  // Whether any store of the site was ever known here.
+  bool has_met(const SiteName& site) const;
   // The site names its store itself, on the link that is up. Whether it is believed.
   bool said(const SiteName& site, const StoreId& store, Effects& out);
   // Its record names it, whoever told that.

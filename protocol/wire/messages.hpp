@@ -182,10 +182,12 @@ struct InquiryAnswer {
   std::uint64_t number = 0;
   WallTime clock;
   ProtocolRange protocol;
-  FederationId federation;  // zero: of none
-  bool admitted = false;    // whether the asker's certificate is in force there
+  FederationId federation;    // zero: of none
+  bool admitted = false;      // whether the asker's certificate is in force there
+  SiteName known_as = {};     // the asker's name there
+  WallTime other_clock = {};  // the time at its peers whose clocks differ from `clock` by more than the skew, if any
 
-  HANSA_FIELDS(number, clock, protocol, federation, admitted)
+  HANSA_FIELDS(number, clock, protocol, federation, admitted, appended_group, known_as, other_clock)
   bool operator==(const InquiryAnswer&) const = default;
 };
 

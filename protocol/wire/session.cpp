@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "messages/link_causes.hpp"
 #include "protocol/wire/limits.hpp"
 
 namespace hansa {
@@ -71,10 +72,16 @@ SessionVerdict Session::receive(Instant now, std::string_view bytes) {
 }
 
 SessionVerdict Session::greet(DecodedFrame frame) {
-  const auto agreed = negotiate(ours_, std::get<Hello>(frame.messages.front()).protocol);
+  const auto theirs = std::get<Hello>(frame.messages.front()).protocol;
+  const auto agreed = negotiate(ours_, theirs);
   if (!agreed) {
     version_.reset();
-    return CutOff{agreed.error().text, cut_off_for_version};
+    return CutOff{{ReasonCode::link_no_common_version,
+                   {{"oldest", theirs.oldest},
+                    {"newest", theirs.newest},
+                    {"own_oldest", ours_.oldest},
+                    {"own_newest", ours_.newest}}},
+                  cut_off_for_version};
   }
   version_ = *agreed;
   return Deliver{std::move(frame.messages)};
@@ -90,9 +97,7 @@ SessionVerdict Session::bad_frame(Instant now, std::string why) {
   if (!full || now - bad_at_[bad_frames_ % bad_frames_max] > bad_frames_window) return Drop{std::move(why)};
   bad_frames_ = 0;
   version_.reset();
-  return CutOff{std::to_string(bad_frames_max) + " bad frames came within " +
-                    std::to_string(bad_frames_window / std::chrono::seconds(1)) + " s, the last one because " + why,
-                cut_off_for_bad_frames};
+  return CutOff{{ReasonCode::link_bad_frames, {{"detail", why}}}, cut_off_for_bad_frames};
 }
 
 std::vector<std::string> Session::seal(std::vector<Message> messages) {

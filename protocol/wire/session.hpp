@@ -19,6 +19,7 @@
 #include <variant>
 #include <vector>
 
+#include "hansa/types/reason.hpp"
 #include "hansa/types/time.hpp"
 #include "protocol/wire/codec.hpp"
 
@@ -43,7 +44,7 @@ struct Drop {
   std::string why;  // one sentence, for a log with a limited rate
 };
 struct CutOff {
-  std::string why;
+  Reason why;  // lacks the value "site", since a session does not know its peer's name
   Duration for_how_long{0};
 };
 using SessionVerdict = std::variant<Deliver, Drop, CutOff>;

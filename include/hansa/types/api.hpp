@@ -502,6 +502,7 @@ struct SiteCheck {
   std::vector<std::string> endpoints;  // that were tried in vain
   Duration rtt{0};
   Duration clock_ahead{0};  // theirs before ours
+  Reason cause = {};        // why the step `failed` did, where that has a code
 };
 
 // Of one pool here, for a guest; of one other site, for a job of the own user.

@@ -121,7 +121,7 @@ void SiteHealth::look_at_memory(Now now, Problems& found) const {
 
 void SiteHealth::look_at_federation(Now now, Problems& found) const {
   if (const auto lost = trust_.lost_standing(); !lost.empty()) {
-    found.push_back({.what = said(lost)});
+    found.push_back({.what = lost});
   } else if (const auto expires = trust_.membership_expires(); is_renewal_late(now.wall, expires, options_.admission)) {
     found.push_back({.what = {ReasonCode::membership_expires, {{"at", format_utc_seconds(expires)}}}});
   }

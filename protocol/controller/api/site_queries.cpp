@@ -81,7 +81,7 @@ SiteStatus SiteQueries::status(Now now) const {
                     .windows = closed_times(of_.condition.maintenance)};
   if (const auto lost = of_.trust.lost_standing(); !lost.empty() && !status.degraded) {
     status.degraded = true;
-    status.problem = lost;
+    status.problem = to_text(lost);
   }
   status.jobs_running = of_.origin.running_count();
   status.jobs_pending = of_.origin.active_count() - of_.origin.running_count();

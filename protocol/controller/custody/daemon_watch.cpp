@@ -96,7 +96,8 @@ std::optional<Hello> DaemonWatch::take_greeting(Now now, const SiteName& from) {
   const auto found = sites_.find(from);
   if (found == sites_.end() || !found->second.waiting) return std::nullopt;
   auto& site = found->second;
-  if (now.instant - site.heard < silence) return std::nullopt;
+  const bool others_listen = site.daemon.is_zero() && stores_.knows(from, site.waiting->record.value.store);
+  if (!others_listen && now.instant - site.heard < silence) return std::nullopt;
   auto hello = std::exchange(site.waiting, std::nullopt);
   if (site.has_hung_up) return std::nullopt;
   site.said_goodbye = false;

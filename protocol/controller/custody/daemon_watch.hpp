@@ -29,6 +29,7 @@ class DaemonWatch {
   // Call it for each message of a site. Returns false if the sender is a second daemon of that site, to be ignored.
   bool hears(Now now, const SiteName& from, const Message& message, Effects& out);
   // Returns an ignored daemon's Hello once the original has been silent long enough, and accepts that daemon from then.
+  // If this daemon has never heard the original, it is enough that gossip shows the new store.
   std::optional<Hello> take_greeting(Now now, const SiteName& from);
   // Voids the Hello that is kept for an ignored daemon: the site's next connection may come from another daemon.
   void link_down(const SiteName& site);

@@ -135,9 +135,7 @@ void PeerDirectory::refresh(Now now, Effects& out) {
 }
 
 void PeerDirectory::follow_admissions(Now now, Effects& out) {
-  if (!admissions_) return;
-  for (const auto& peer : admissions_->take_misbehaved()) out.cut_off.push_back(peer);
-  if (admissions_->take_changed()) refresh(now, out);
+  if (admissions_ && admissions_->take_changed()) refresh(now, out);
 }
 
 void PeerDirectory::record_learned(Now now, const SiteName& site, Effects& out) {

@@ -31,7 +31,7 @@ class PeerDirectory {
   // --- Changes. Each one updates Membership, and adds the new roster of allowed peers to `out`.
   void set_configured(Now now, std::vector<KnownSite> peers, Effects& out);
   void set_own_key(const TransportKey& key) { own_key_ = key; }
-  // Applies what the federation has decided since the last call, and cuts off peers that sent false signatures.
+  // Applies what the federation has decided since the last call.
   void follow_admissions(Now now, Effects& out);
   // Call it when a newer record of `site` has been verified.
   void record_learned(Now now, const SiteName& site, Effects& out);

@@ -45,13 +45,17 @@ std::optional<SiteCheck> SiteChecks::check_here(const SiteName& site) const {
 }
 
 void SiteChecks::begin(Now now, Ticket ticket, const CheckSite& call, Effects& out) {
-  if (auto failed = check_here(call.site)) {
-    out.replies.push_back({ticket, ApiAnswer{std::move(*failed)}});
+  if (!dial(now, ticket, call.site, out)) inquire(now, ticket, call.site, out);
+}
+
+void SiteChecks::inquire(Now now, Ticket ticket, const SiteName& site, Effects& out) {
+  if (auto failed = check_here(site)) {
+    out.replies.push_back({ticket, ApiAnswer{with_cause(now, std::move(*failed))}});
     return;
   }
   const auto number = ++last_number_;
-  pending_[number] = {.ticket = ticket, .site = call.site, .sent_at = now.instant};
-  out.send.push_back({call.site, Inquiry{.number = number}});
+  pending_[number] = {.ticket = ticket, .site = site, .sent_at = now.instant};
+  out.send.push_back({site, Inquiry{.number = number}});
 }
 
 void SiteChecks::step(Now now, const SiteName& from, const Inquiry& m, Effects& out) const {
@@ -61,6 +65,10 @@ void SiteChecks::step(Now now, const SiteName& from, const Inquiry& m, Effects& 
     answer.federation = admissions_->book().federation();
     const auto* asker = admissions_->find(from);
     answer.admitted = asker && asker->second.kind == StandingKind::member;
+  }
+  if (causes_ != nullptr) {
+    answer.known_as = from;
+    if (const auto ahead = causes_->reports().others_ahead_ms(now)) answer.other_clock = {now.wall.unix_ms + *ahead};
   }
   out.send.push_back({from, answer});
 }
@@ -76,7 +84,7 @@ void SiteChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, Eff
 void SiteChecks::answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out) {
   auto result = told ? compare(now, check, *told)
                      : broken(check.site, "protocol", {ReasonCode::check_unanswered, {{"site", check.site.value}}});
-  out.replies.push_back({check.ticket, ApiAnswer{std::move(result)}});
+  out.replies.push_back({check.ticket, ApiAnswer{with_cause(now, std::move(result))}});
 }
 
 SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer& answer) const {
@@ -130,6 +138,7 @@ SiteCheck SiteChecks::without_files(const SiteName& site) const {
 }
 
 void SiteChecks::tick(Now now, Effects& out) {
+  follow_dialling(now, out);
   while (!pending_.empty() && pending_.begin()->second.sent_at + answer_within <= now.instant) {
     const auto check = pending_.begin()->second;
     pending_.erase(pending_.begin());
@@ -138,8 +147,10 @@ void SiteChecks::tick(Now now, Effects& out) {
 }
 
 std::optional<Instant> SiteChecks::deadline() const {
-  if (pending_.empty()) return std::nullopt;
-  return pending_.begin()->second.sent_at + answer_within;
+  std::optional<Instant> first;
+  if (!pending_.empty()) first = pending_.begin()->second.sent_at + answer_within;
+  for (const auto& each : dialling_) first = std::min(first.value_or(each.until), each.until);
+  return first;
 }
 
 }  // namespace hansa

@@ -7,6 +7,7 @@
 #include "hansa/ports/ids.hpp"
 #include "hansa/ports/signatures.hpp"
 #include "protocol/controller/options.hpp"
+#include "protocol/controller/trust/link_news.hpp"
 #include "protocol/controller/trust/peer_directory.hpp"
 #include "protocol/controller/trust/site_checks.hpp"
 #include "protocol/controller/trust/trust_service.hpp"
@@ -23,6 +24,8 @@ struct Trust {
                        : nullptr),
         peers(options.site, options.transport_key, admissions.get(), membership),
         service(options.site, signatures.identity(), admissions.get(), peers, ids, reputation, std::move(site)),
+        causes(options.site, options.admission.skew, admissions.get(), peers, service, links),
+        news(options.site, causes, links),
         checks(options.site, admissions.get(), peers, links) {}
   Trust(const Trust&) = delete;
   Trust& operator=(const Trust&) = delete;
@@ -30,6 +33,8 @@ struct Trust {
   std::unique_ptr<Admissions> admissions;  // null unless `admits_sites`
   PeerDirectory peers;
   TrustService service;
+  LinkCauses causes;
+  LinkNews news;
   SiteChecks checks;
 
  private:

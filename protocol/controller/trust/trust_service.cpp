@@ -6,6 +6,7 @@
 #include "messages/access.hpp"
 #include "messages/federation.hpp"
 #include "messages/health.hpp"
+#include "messages/link_causes.hpp"
 #include "messages/requests.hpp"
 
 namespace hansa {
@@ -113,15 +114,24 @@ ApiReply TrustService::act(Now now, const LeaveFederation&, Effects& out) {
   return ApiAnswer{view(now)};
 }
 
-std::string TrustService::lost_standing() const {
-  const auto* own = admissions_ ? admissions_->own() : nullptr;
-  if (!own || own->kind == StandingKind::member) return {};
-  if (own->kind == StandingKind::name_taken) {
-    return "another site was admitted under the name " + self_.value +
-           " at the same time and keeps it: leave (hansa leave), choose another name, and join again";
+Reason TrustService::lost_standing() const {
+  if (admissions_ == nullptr) return {};
+  if (const auto* early = admissions_->early_own_certificate())
+    return {ReasonCode::own_certificate_early, {{"from", format_utc_seconds(early->from)}}};
+  const auto* own = admissions_->own();
+  if (own == nullptr) return {};
+  const ReasonValue federation("federation", admissions_->book().charter().name);
+  switch (own->kind) {
+    case StandingKind::member:
+      if (own->certificate.site == self_) return {};
+      return {ReasonCode::own_name_differs, {{"site", self_.value}, {"name", own->certificate.site.value}}};
+    case StandingKind::name_taken:
+      return {ReasonCode::own_name_taken, {{"site", self_.value}}};
+    case StandingKind::expired:
+      return {ReasonCode::own_certificate_expired, {federation, {"until", format_utc_seconds(own->expires)}}};
+    default:
+      return {ReasonCode::own_membership_ended, {federation, {"state", to_word(own->kind)}}};
   }
-  return "this site is no longer a member of " + admissions_->book().charter().name + " (" +
-         std::string(to_word(own->kind)) + "): leave (hansa leave), and ask for a new invitation";
 }
 
 WallTime TrustService::membership_expires() const {
@@ -150,6 +160,7 @@ std::optional<SiteProblem> TrustService::problem_of_members() const {
 TrustView TrustService::view(const Now& now) const {
   TrustView view;
   view.standing = admissions_->own() ? std::string(to_word(admissions_->own()->kind)) : "in no federation";
+  if (admissions_->early_own_certificate() != nullptr) view.standing = "not valid yet";
   if (admissions_->in_federation()) {
     view.federation_name = admissions_->book().charter().name;
     view.federation = admissions_->book().federation();

@@ -38,8 +38,8 @@ class TrustService {
   std::optional<Error> refuse(const Caller& caller, const TrustCall& call) const;
   ApiReply call(Now now, const TrustCall& call, Effects& out);
 
-  // Why this site is no longer a member, and what to do about it; empty if it has not lost its membership.
-  std::string lost_standing() const;
+  // Why this site does not count as a member of its federation, and what to do about it; empty if it counts.
+  Reason lost_standing() const;
   // Returns the time at which this site's certificate expires; unknown if the site is in no federation.
   WallTime membership_expires() const;
   // A problem if the federation has too few sponsors, or all other members look expired.

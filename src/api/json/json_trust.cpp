@@ -103,11 +103,14 @@ Json invitation_json(const InvitationMade& made) {
 }
 
 Json check_json(const SiteCheck& check) {
-  return {{"site", check.site.value},
-          {"failed", check.failed.empty() ? Json() : Json(check.failed)},
-          {"text", check.text},
-          {"rtt_s", seconds(check.rtt)},
-          {"clock_ahead_s", seconds(check.clock_ahead)}};
+  Json shown{{"site", check.site.value},
+             {"failed", check.failed.empty() ? Json() : Json(check.failed)},
+             {"text", check.text},
+             {"rtt_s", seconds(check.rtt)},
+             {"clock_ahead_s", seconds(check.clock_ahead)}};
+  if (const auto& cause = check.cause; !cause.empty())
+    shown["cause"] = {{"text", to_text(cause)}, {"code", to_word(cause.code)}, {"values", reason_values_json(cause)}};
+  return shown;
 }
 
 Result<CreateFederation> read_creation(std::string_view body) {

@@ -34,6 +34,7 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     return;
   }
   log_if_notable(event);
+  if (event.kind.starts_with("link_") || event.kind == "peer_cut_off") return;  // the API has them in the status
   gateway->publish(event);
   if (mail) mail->hear(event);
   if (event.kind == "journal_is_outdated") restart();
@@ -78,6 +79,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                         .signatures = signatures.get(),
                         .admits_sites = true,
                         .watches_files_links = true,
+                        .explains_links = true,
                         .ids = &ids,
                         .daemon = random_key<DaemonId>(),
                         .boot = clock.boot(),

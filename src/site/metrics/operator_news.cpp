@@ -30,6 +30,8 @@ constexpr LoggedEvent logged_events[] = {
     {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
     {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
     {"job_taken_up", LogSeverity::info},       {"rental_changed", LogSeverity::info},
+    {"link_failed", LogSeverity::warn},        {"link_restored", LogSeverity::info},
+    {"peer_cut_off", LogSeverity::warn},
 };
 
 std::string holder_text(const ShareHolder& holder) {

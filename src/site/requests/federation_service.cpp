@@ -31,28 +31,19 @@ Error busy() {
   return overloaded(ReasonCode::federation_busy);
 }
 
-std::string why_no_handshake(const SiteCheck& check, const std::string& endpoint) {
-  if (check.failed == "files") {
-    return to_text(Reason(ReasonCode::check_wrong_files_port, {{"endpoint", endpoint}, {"site", check.site.value}}));
-  }
-  return to_text(Reason(ReasonCode::check_handshake_fails, {{"endpoint", endpoint}}));
-}
-
-// The same check, with what is at the endpoints that were tried in vain.
+// The same check, with what is at the ports for files that were tried in vain.
 SiteCheck dialled(SiteCheck check, const Proxies& proxies, const std::atomic<bool>& stopping) {
   std::string tried;
   for (const auto& endpoint : check.endpoints) {
     const auto there = enrolment::can_connect(endpoint, route_within_ms, proxies, [&] { return stopping.load(); });
     if (there) {
-      check.text = why_no_handshake(check, endpoint);
-      if (check.failed == "route") check.failed = "key";
+      check.text =
+          to_text(Reason(ReasonCode::check_wrong_files_port, {{"endpoint", endpoint}, {"site", check.site.value}}));
       return check;
     }
     tried += (tried.empty() ? "" : "; ") + there.error().text;
   }
-  if (tried.empty()) tried = to_text(Reason(ReasonCode::check_only_dials, {{"site", check.site.value}}));
-  check.text = check.failed + ": " + tried;
-  if (check.failed == "files") check.text = to_text(Reason(ReasonCode::check_port_closed, {{"finding", check.text}}));
+  check.text = to_text(Reason(ReasonCode::check_port_closed, {{"finding", check.failed + ": " + tried}}));
   return check;
 }
 
@@ -201,12 +192,11 @@ Result<Acknowledged> FederationService::finish_rotation(const std::string& fresh
   return Acknowledged{};
 }
 
-// The brain knows that there is no connection; whether anybody is there at all shows whose fault it is.
+// The controller knows that no files travel; whether anybody is at that port shows whose fault it is.
 void FederationService::check(const Caller& caller, const CheckSite& call, std::function<void(ApiReply)> answer) {
   to_controller(caller, call, [this, answer](ApiReply reply) {
     const auto* made = reply ? std::get_if<SiteCheck>(&reply.value()) : nullptr;
-    const bool may_be_dialled =
-        made && (made->failed == "route" || (made->failed == "files" && !made->endpoints.empty()));
+    const bool may_be_dialled = made && made->failed == "files" && !made->endpoints.empty();
     if (!may_be_dialled) return answer(std::move(reply));
     run_errand<SiteCheck>([this, found = *made] { return dialled(found, parts_.proxies, stopping_); },
                           [answer](const auto& done) { done ? answer(ApiAnswer{*done}) : answer(done.error()); });

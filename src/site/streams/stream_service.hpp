@@ -40,6 +40,9 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
 
   void on_frame(const SiteName& from, Lane lane, std::string_view frame) override;
   void on_link(const SiteName& peer, Lane lane, bool up) override;
+  void on_link_failure(const SiteName& peer, const Reason& why) override {
+    parts_.other_lanes.on_link_failure(peer, why);
+  }
 
  private:
   Result<streams::StreamRoute> route_for(const Caller& caller, const JobName& job) const;

@@ -63,6 +63,7 @@ constexpr Translation chinese[] = {
     N_("evicted"),
     N_("name taken"),
     N_("not vouched for"),
+    N_("not valid yet"),
     N_("configured"),
     N_("in no federation"),
     N_("task"),

@@ -148,7 +148,9 @@ Outcome run_site_check(Context& context, const Args& args) {
   if (!check) return check.error();
   const auto text = text_of(*check, "text");
   if (!text_of(*check, "failed").empty()) {
-    auto why = recognised(text, notes_messages);
+    const auto cause = text_of(object_of(*check, "cause"), "text");
+    auto why = cause.empty() ? recognised(text, notes_messages)
+                             : Reason(ReasonCode::check_failed, {{"step", text_of(*check, "failed")}, {"why", cause}});
     why.values.emplace_back("step_reason", tr(why.text("step")));
     return say(site, to_local_text(why), false);
   }

@@ -69,7 +69,7 @@ const steps: Step[] = [
     ),
   },
   {
-    codes: ["no_site_reached", "no_files_travel", "membership_expires", "next_files_port"],
+    codes: ["no_site_reached", "link_missing", "no_files_travel", "membership_expires", "next_files_port"],
     operatorsOnly: true,
     view: () => (
       <a class="button" href="#/trust">

@@ -11,7 +11,10 @@ export function Check({ site }: { site: string }) {
   const check = () => {
     show(t("loading"));
     get<Schemas["SiteCheck"]>(`sites/${site}/check`).then(
-      (found) => show(found.failed ? t("checkFailed", found.text) : t("checkOk", amount(found.rtt_s * 1000, 1))),
+      ({ failed, cause, text, rtt_s }) => {
+        const why = cause ? sentence(cause.code, cause.values) : text;
+        show(failed ? t("checkFailed", why) : t("checkOk", amount(rtt_s * 1000, 1)));
+      },
       (error) => show(error.message),
     );
   };

@@ -182,9 +182,11 @@ TEST(Reasons, AreRecognisedInTheSentencesOfTheirArea) {
       EXPECT_EQ(to_word(recognised(text, area).code), entry.word);
     }
   }
-  const auto* late = "the clock of a is 2 days behind the clock of b: set it (the limit is 10 minutes)";
+  const auto* late =
+      "the clock of a is 2 days behind the clock of b: set the clock that is wrong, which may be either (the limit is "
+      "10 minutes)";
   EXPECT_EQ(to_text(recognised(late, joining_messages), Language::zh),
-            "a 的时钟比 b 慢 2 天：请校准（最多允许相差 10 分钟）");
+            "a 的时钟比 b 慢 2 天：请校准有误的时钟，两者都有可能（最多允许相差 10 分钟）");
   EXPECT_EQ(recognised(late, run_files_messages), said(late));
 }
 

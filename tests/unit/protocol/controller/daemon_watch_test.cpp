@@ -116,6 +116,13 @@ TEST_F(TwoDaemons, ARestoredSiteThatRestartsWhileItWaitsIsNotTakenForItsOriginal
   EXPECT_FALSE(watch.has_another(now, wujiang));
 }
 
+TEST_F(TwoDaemons, ASiteThatNeverHeardTheOriginalListensAsSoonAsGossipShowsThatOthersDo) {
+  EXPECT_FALSE(hears(hello(1, 3, 2)));
+  EXPECT_FALSE(watch.take_greeting(now, wujiang));
+  ASSERT_TRUE(stores.recorded(wujiang, store_of(3), out));
+  EXPECT_TRUE(watch.take_greeting(now, wujiang));
+}
+
 TEST_F(TwoDaemons, OfTwoOnCopiesOfOneMachineTheFirstCounts) {
   hears(hello(1));
   EXPECT_TRUE(hears(hello(2))) << "it may be a restart";
