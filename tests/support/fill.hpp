@@ -113,6 +113,13 @@ class Filler {
     };
     value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
   }
+  // Likewise, they lack the name and the other clock in the answer to an inquiry.
+  void fill(InquiryAnswer& value) {
+    const auto is_later = [&](const void* field) {
+      return std::is_same_v<Source, CountingSource> && (field == &value.known_as || field == &value.other_clock);
+    };
+    value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
+  }
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();

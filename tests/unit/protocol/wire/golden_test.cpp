@@ -95,6 +95,13 @@ TEST(Golden, APoolsLimitsOnOneJobAreWrittenAsRecorded) {
   expect_golden(1, "SiteRecord.job_limits", encode(record));
 }
 
+TEST(Golden, TheNameAndOtherClockInAnAnswerAreWrittenAsRecorded) {
+  auto answer = test::counted<InquiryAnswer>();
+  answer.known_as = {"taihu"};
+  answer.other_clock = {1'700'000'000'000};
+  expect_golden(1, "InquiryAnswer.known_as", encode_frame(1, {Message{answer}}));
+}
+
 TEST(Golden, AJobsPublishedSystemIsWrittenAsRecorded) {
   auto record = test::counted<JobRecord>();
   record.request.edit().system = test::counted<JobSystem>();
