@@ -41,6 +41,12 @@ caf::behavior ControllerActor::make_behavior() {
         dispatch([&](Now now, Effects& out) { controller_->files_link(now, message.peer, message.up, out); });
         flush();
       },
+      [this](const FilesProbeAnswered& message) {
+        dispatch([&](Now now, Effects& out) {
+          controller_->files_probe_answered(now, message.peer, message.came_back, out);
+        });
+        flush();
+      },
       [this](const BackendSaid& message) {
         log_run(controller_->host(), message.event);
         cluster_log_.hear(message.event);

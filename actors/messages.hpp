@@ -36,6 +36,11 @@ struct FilesLinkChanged {
   SiteName peer;
   bool up = false;
 };
+struct FilesProbeAnswered {
+  SiteName peer;
+  bool came_back = false;  // with its padding
+  Intake::Pass pass;
+};
 struct BackendSaid {
   BackendEvent event;
 };
@@ -126,6 +131,7 @@ HANSA_ACTOR_MESSAGE(BeginSite)
 HANSA_ACTOR_MESSAGE(FromPeer)
 HANSA_ACTOR_MESSAGE(LinkChanged)
 HANSA_ACTOR_MESSAGE(FilesLinkChanged)
+HANSA_ACTOR_MESSAGE(FilesProbeAnswered)
 HANSA_ACTOR_MESSAGE(BackendSaid)
 HANSA_ACTOR_MESSAGE(StagingSaid)
 HANSA_ACTOR_MESSAGE(UserAsks)

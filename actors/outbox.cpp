@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "protocol/wire/codec.hpp"
+#include "protocol/wire/files_probe.hpp"
 #include "protocol/wire/urgency.hpp"
 #include "src/site/store/payload_lookup.hpp"
 
@@ -80,6 +82,11 @@ void Outbox::World::audit(std::vector<AuditNote> notes) {
 
 void Outbox::World::cut_off(const SiteName& peer) {
   box.addresses_->tell(Role::link, CutOffPeer{peer});
+}
+
+void Outbox::World::probe_files(const SiteName& peer) {
+  box.ports_.transport->send(peer, Lane::bulk, encode_frame(spoken_versions.oldest, BulkMessage{files_probe()}),
+                             Haste::urgent);
 }
 
 void Outbox::World::admit(std::vector<PeerAddress> roster) {

@@ -47,6 +47,7 @@ class Outbox {
     void publish(const FederationEvent& event);
     void audit(std::vector<AuditNote> notes);
     void cut_off(const SiteName& peer);
+    void probe_files(const SiteName& peer);
     void admit(std::vector<PeerAddress> roster);
     void commit(BatchNumber batch, std::vector<StoreRecord> records);
     void release(DurablePart part);

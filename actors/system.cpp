@@ -10,6 +10,7 @@
 #include "actors/messages.hpp"
 #include "actors/store_actor.hpp"
 #include "protocol/wire/codec.hpp"
+#include "protocol/wire/files_probe.hpp"
 #include "protocol/wire/urgency.hpp"
 #include "src/base/log/log.hpp"
 
@@ -48,12 +49,23 @@ void Inbox::on_frame(const SiteName& from, Lane lane, std::string_view frame) {
     take_in(from, frame);
   } else if (auto* staging = staging_.load()) {
     auto message = decode_bulk_frame(frame);
-    if (message) {
+    const auto* log = message ? std::get_if<LogData>(&*message) : nullptr;
+    if (log != nullptr && answers_files_probe(*log)) {
+      tell_probe_answered(from, *log);
+    } else if (message) {
       staging->on_bulk_frame(from, std::move(*message));
     } else if (bad_bulk_frames_.fetch_add(1) % 100 == 0) {
       log_event(LogSeverity::warn, "bulk_frame_dropped", {{"peer", from.value}, {"text", message.error().text}});
     }
   }
+}
+
+// The intake bounds what a peer can put into the controller's mailbox this way.
+void Inbox::tell_probe_answered(const SiteName& from, const LogData& answer) {
+  auto pass = intake_.admit(from, 0, false);
+  if (!pass) return note_flood(from);
+  addresses_->tell(Role::controller,
+                   FilesProbeAnswered{.peer = from, .came_back = !answer.bytes.empty(), .pass = std::move(pass)});
 }
 
 // Probes and renewals go before what waits of anybody.

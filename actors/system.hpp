@@ -35,6 +35,7 @@ class Inbox : public TransportHandler, public BackendHandler, public StagingHand
 
  private:
   void take_in(const SiteName& from, std::string_view frame);
+  void tell_probe_answered(const SiteName& from, const LogData& answer);
   void note_flood(const SiteName& from);
 
   std::shared_ptr<Addresses> addresses_;

@@ -45,6 +45,8 @@ struct Effects {
   std::vector<Reply> replies;
   // Peers that break the protocol: no connection with them for a while.
   std::vector<SiteName> cut_off;
+  // Peers that get a large message on the connection for files (wire/files_probe.hpp). It waits for no disk.
+  std::vector<SiteName> probe_files;
   // Who may connect from now on, whole; the connections of everybody else are cut.
   std::optional<std::vector<PeerAddress>> roster;
   // For people who watch; never acted on.

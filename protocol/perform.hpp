@@ -5,7 +5,7 @@
 // DurableQueue for the store's word; batches become durable in the order in which they were issued.
 //
 // A World has: send(Send), publish(FederationEvent), cut_off(SiteName), commit(BatchNumber, records), and
-// release(DurablePart); and audit(notes) if it keeps a book.
+// release(DurablePart); audit(notes) if it keeps a book; and probe_files(SiteName) if it has connections for files.
 #pragma once
 
 #include <cstdint>
@@ -66,6 +66,9 @@ void perform(Effects effects, DurableQueue& queue, World& world) {
     if (!effects.audit.empty()) world.audit(std::move(effects.audit));
   }
   for (const auto& peer : effects.cut_off) world.cut_off(peer);
+  if constexpr (requires { world.probe_files(SiteName{}); }) {
+    for (const auto& peer : effects.probe_files) world.probe_files(peer);
+  }
   if constexpr (requires { world.admit(std::move(*effects.roster)); }) {  // a world without a transport keeps no roster
     if (effects.roster) world.admit(std::move(*effects.roster));
   }

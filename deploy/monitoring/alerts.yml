@@ -52,7 +52,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} can exchange no files with {{ $value }} sites."
-          action: hansa sites names the port that does not answer. Jobs wait for their files until it is open.
+          action: hansa status names the sites, and hansa site check SITE the cause. Jobs with files avoid them meanwhile.
 
       - alert: HansaAcceleratorFaulty
         expr: hansa_accelerator_faulty > 0

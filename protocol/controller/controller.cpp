@@ -60,6 +60,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
       tally_(options_.site) {
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
+  if (parts_.watches_files_links) trust_.checks.set_packet_checks(packet_checks_);
   if (options_.fair_shares) planner_.follow_shares(policy_.shares());
   policy_.shares().set_enabled(options_.fair_shares);
   policy_.require_prices(options_.billing.prices_required);
@@ -164,41 +165,6 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   settle(now, out);
 }
 
-void Controller::files_link(Now now, const SiteName& peer, bool up, Effects& out) {
-  if (is_read_only() || !parts_.watches_files_links) return;
-  const Tally::Watch watch(tally_, out);
-  files_links_.set_files(now.instant, peer, up);
-  follow_files_links(now, out);
-}
-
-void Controller::follow_files_links(Now now, Effects& out) {
-  for (const auto& [site, missing, restored] : files_links_.take_changes(now.instant)) {
-    if (missing) {
-      const auto port = closed_port(now, site);
-      condition_.closed_ports[site] = port;
-      out.events.push_back(
-          {.kind = "files_port_closed", .at = now.wall, .site = site, .text = to_text(advice_on(port))});
-    } else {
-      condition_.closed_ports.erase(site);
-      if (restored) out.events.push_back({.kind = "files_port_open", .at = now.wall, .site = site});
-    }
-  }
-}
-
-// Either side may dial. This one knows that the other's port does not answer; where it has none, this site's own.
-ClosedPort Controller::closed_port(Now now, const SiteName& site) const {
-  const auto* peer = trust_.peers.find(site);
-  constexpr auto lasted = std::chrono::duration_cast<std::chrono::milliseconds>(FilesLinks::patience);
-  ClosedPort port{.site = site, .endpoint = {}, .since = {now.wall.unix_ms - lasted.count()}};
-  if (peer && !peer->address.bulk_endpoints.empty()) {
-    port.endpoint = peer->address.bulk_endpoints.front();
-  } else if (!options_.bulk_endpoints.empty()) {
-    port.site = options_.site;
-    port.endpoint = options_.bulk_endpoints.front();
-  }
-  return port;
-}
-
 void Controller::set_peers(Now now, std::vector<KnownSite> peers, Effects& out) {
   if (is_read_only()) return;
   const Tally::Watch watch(tally_, out);
@@ -257,6 +223,7 @@ void Controller::tick(Now now, Effects& out) {
   if (condition_.ready) membership_.tick(now, out);
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
   trust_.checks.tick(now, out);
+  packet_checks_.tick(now, out);
   follow_files_links(now, out);
   for (const auto& peer : marks_.take_unanswered(now, links_)) journal_.ask(peer, out);
   if (!marks_.is_in_doubt()) tick_work(now, out);
@@ -267,6 +234,7 @@ void Controller::tick(Now now, Effects& out) {
 void Controller::tick_work(Now now, Effects& out) {
   origin_.tick(now, out);
   host_.tick(now, out);
+  stalled_runs_.tick(now, out);
   if (uptime_.is_save_due(now.instant)) uptime_.save(now.instant, out);
   queue_.tick(now, out);
   site_actions_.follow_plan(now, out);
@@ -298,12 +266,14 @@ std::optional<Instant> Controller::deadline() const {
   if (condition_.ready && trust_.admissions) sooner(trust_.admissions->deadline());
   sooner(trust_.checks.deadline());
   sooner(files_links_.deadline());
+  sooner(packet_checks_.deadline());
   sooner(job_queries_.waits().deadline());
   sooner(marks_.deadline());
   sooner(marks_.asks_again());
   if (marks_.is_in_doubt()) return first;
   sooner(origin_.deadline());
   sooner(host_.deadline());
+  sooner(stalled_runs_.deadline());
   sooner(queue_.deadline());
   sooner(reclaimer_.deadline());
   if (condition_.ready) sooner(parts_.planner->deadline());

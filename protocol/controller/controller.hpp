@@ -50,6 +50,7 @@
 #include "protocol/controller/policy/site_policy.hpp"
 #include "protocol/controller/policy/user_quotas.hpp"
 #include "protocol/controller/site_condition.hpp"
+#include "protocol/controller/stalled_runs.hpp"
 #include "protocol/controller/store_book.hpp"
 #include "protocol/controller/tally.hpp"
 #include "protocol/controller/trust/trust.hpp"
@@ -103,6 +104,8 @@ class Controller final {
   void link(Now now, const SiteName& peer, bool up, Effects& out);
   // The connection for files came up or went down.
   void files_link(Now now, const SiteName& peer, bool up, Effects& out);
+  // A probe (Effects::probe_files) was answered. Its padding does not come back from an older release.
+  void files_probe_answered(Now now, const SiteName& peer, bool came_back, Effects& out);
   void set_peers(Now now, std::vector<KnownSite> peers, Effects& out);
   // The operator's policy is another one from here on; null for none.
   void set_policy(Now now, std::shared_ptr<const Policy> policy, Effects& out);
@@ -145,6 +148,7 @@ class Controller final {
   SiteCondition condition_;
   std::set<SiteName> links_;  // who is connected now
   FilesLinks files_links_;
+  PacketChecks packet_checks_{files_links_, condition_.closed_ports};
 
   // The handoff's two sides, and what is kept of other origins.
   Origin origin_;
@@ -183,6 +187,7 @@ class Controller final {
                          *billing_};
   BidResponder bids_;
   Placement placement_;
+  StalledRuns stalled_runs_{options_.site, files_links_, condition_.closed_ports, origin_, host_, placement_.placer};
   WaitingWork waiting_{origin_, *parts_.planner, membership_};
 
   // What users and operators ask.
@@ -324,7 +329,7 @@ class Controller final {
   void follow_maintenance(Now now);
   void follow_offer(Now now, const LoadReported::Offer& offer);
   void follow_files_links(Now now, Effects& out);
-  ClosedPort closed_port(Now now, const SiteName& site) const;
+  ClosedPort closed_port(Now now, const SiteName& site, bool is_stalled) const;
 
   // Settling.
   void settle(Now now, Effects& out, bool is_gossip = false);

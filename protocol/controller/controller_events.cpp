@@ -94,9 +94,13 @@ void Controller::on(Now now, const SiteName& from, const AskRenewal& m, Effects&
   if (trust_.admissions) trust_.admissions->step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Inquiry& m, Effects& out) {
+  packet_checks_.step(now, from, m);
+  follow_files_links(now, out);
   trust_.checks.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const InquiryAnswer& m, Effects& out) {
+  packet_checks_.step(now, from, m, out);
+  follow_files_links(now, out);
   trust_.checks.step(now, from, m, out);
 }
 

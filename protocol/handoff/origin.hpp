@@ -222,6 +222,7 @@ class Origin {
   // Checks what holds of them only when their event is over: call it before take_changed().
   void check_changed(Now now) const;
   bool has_something_at(const SiteName& site) const { return index_.has_jobs_at(site); }
+  std::vector<JobId> jobs_known_at(const SiteName& site) const { return index_.known_at(site); }
   // Whether tasks of this array were split off and are still known.
   bool has_tasks(const JobId& array) const;
   // Those of them that are not done.

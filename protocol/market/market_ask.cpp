@@ -34,6 +34,7 @@ std::optional<Reason> Market::why_not_asked(Instant now, const CapacityView::Sit
   if (!link.connected) return ReasonCode::not_connected;
   if (site.is_draining()) return ReasonCode::site_draining;
   if (auto kept = view_.why_not_sent(request, record.site)) return kept;
+  if (auto blocked = view_.why_no_files(request, record.site)) return blocked;
   if (passing_over_.waits(now, record.site)) return ReasonCode::asked_to_wait;
   if (passing_over_.passes_over(now, record.site)) return ReasonCode::failed_lately;
   if (sole_job != nullptr && passing_over_.passes_over(now, record.site, *sole_job)) {

@@ -64,6 +64,8 @@ class MarketView {
   virtual double selling_price(const JobRequest&, const HomeOffer&) const { return 0; }
   // Why this site's operator keeps the job from leaving for there; nothing when it may.
   virtual std::optional<Reason> why_not_sent(const JobRequest&, const SiteName&) const { return std::nullopt; }
+  // Why the job's files could not travel to the site now; nothing if they could, or if it has none.
+  virtual std::optional<Reason> why_no_files(const JobRequest&, const SiteName&) const { return std::nullopt; }
   virtual bool may_have_system(const JobSystem&, const SiteName&) const { return false; }
   // What the policy has against running the job here: its image, or the network of an organisation's job.
   virtual std::optional<Reason> against_own_job(const JobRequest&) const { return std::nullopt; }

@@ -65,8 +65,9 @@ struct LogGet {
   std::uint64_t offset = 0;
   std::uint32_t bytes_max = 0;
   std::uint32_t wait_ms = 0;
+  std::string padding = {};  // only in a probe (files_probe.hpp)
 
-  HANSA_FIELDS(request, run, stream, offset, bytes_max, wait_ms)
+  HANSA_FIELDS(request, run, stream, offset, bytes_max, wait_ms, appended_group, padding)
   bool operator==(const LogGet&) const = default;
 };
 

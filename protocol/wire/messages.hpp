@@ -172,8 +172,9 @@ struct AskRenewal {
 struct Inquiry {
   static constexpr std::uint8_t tag = 12;
   std::uint64_t number = 0;
+  std::string padding = {};  // fills several packets, and comes back in the answer
 
-  HANSA_FIELDS(number)
+  HANSA_FIELDS(number, appended_group, padding)
   bool operator==(const Inquiry&) const = default;
 };
 
@@ -184,8 +185,9 @@ struct InquiryAnswer {
   ProtocolRange protocol;
   FederationId federation;  // zero: of none
   bool admitted = false;    // whether the asker's certificate is in force there
+  std::string padding = {};
 
-  HANSA_FIELDS(number, clock, protocol, federation, admitted)
+  HANSA_FIELDS(number, clock, protocol, federation, admitted, appended_group, padding)
   bool operator==(const InquiryAnswer&) const = default;
 };
 

@@ -125,6 +125,10 @@ class Filler {
   }
   void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }
   void fill(Progress& value) { fill_without(value, &value.has_miss_list); }
+  // Likewise, they lack the padding that tests a link.
+  void fill(Inquiry& value) { fill_without(value, &value.padding); }
+  void fill(InquiryAnswer& value) { fill_without(value, &value.padding); }
+  void fill(LogGet& value) { fill_without(value, &value.padding); }
   void fill_without(auto& value, const void* later) {
     if (!std::is_same_v<Source, CountingSource>) later = nullptr;
     value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });

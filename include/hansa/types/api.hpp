@@ -532,7 +532,8 @@ using ApiReply = Result<ApiAnswer>;
 // One thing that happened, as /v1/events streams it. `kind` is one of: job_submitted, job_placed, job_started,
 // job_finished, job_moved, job_given_up, run_accepted, run_ended, run_overlap, site_alive, site_suspect, site_failed,
 // site_left, site_removed, site_forgotten, maintenance_began, maintenance_ended, files_port_closed,
-// budget_low, charge_objected, charges_forked, bill_changed, job_blocked, files_port_open, run_reclaimed.
+// budget_low, charge_objected, charges_forked, bill_changed, job_blocked, files_port_open, run_reclaimed,
+// files_stalled.
 struct FederationEvent {
   std::string kind;
   WallTime at;

@@ -54,6 +54,7 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
     view.next = of_pending(now, job);
     explain_missing_link(now, view);
   }
+  if (!delegated && !ended) explain_sites_without_files(job, view);
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
   explain_drained_sites(view);
   if (auto why = origin_.folder_problem(job.record.id); !why.empty() && view.state == "PENDING")
@@ -89,6 +90,28 @@ void JobOutlook::explain_drained_sites(JobView& view) const {
     view.next.add({ReasonCode::next_site_drained, {{"site", site.value}}});
     if (++named == named_max) return;
   }
+}
+
+// Explains a job that fits only sites to which no files travel.
+void JobOutlook::explain_sites_without_files(const Origin::Job& job, JobView& view) const {
+  const auto code = view.reason.code;
+  const bool seeks_host = code == ReasonCode::resources || code == ReasonCode::bidding ||
+                          code == ReasonCode::returned || code == ReasonCode::taken_back ||
+                          code == ReasonCode::award_unanswered || code == ReasonCode::host_suspect ||
+                          std::holds_alternative<Awarding>(job.record.state);
+  if (condition_.closed_ports.empty() || !seeks_host) return;
+  const auto fits = [&](const SiteRecord& at) { return could_run(at, *view.request, self_); };
+  if (const auto* own = membership_.own_record(); own == nullptr || fits(own->value)) return;
+  const ClosedPort* closed = nullptr;
+  for (const auto& [site, member] : membership_.members()) {
+    if (!member.reachable() || !fits(member.record->value)) continue;
+    const auto port = condition_.closed_ports.find(site);
+    if (port == condition_.closed_ports.end()) return;
+    closed = &port->second;
+  }
+  if (closed == nullptr) return;
+  view.reason = reason_of(*closed);
+  view.next = advice_on(*closed);
 }
 
 void JobOutlook::explain_files(const SiteName& other, JobView& view) const {

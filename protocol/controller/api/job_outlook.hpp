@@ -36,6 +36,7 @@ class JobOutlook {
   // Returns what must happen before the job stops waiting for `reason`; empty if there is no advice to give.
   Reason after_obstacle(const Origin::Job& job, ReasonId reason) const;
   void explain_drained_sites(JobView& view) const;
+  void explain_sites_without_files(const Origin::Job& job, JobView& view) const;
   bool waits_for_this_site(const JobView& view) const;
   Reason of_delegated(Now now, const Origin::Job& job, const Delegated& delegated) const;
   Reason of_silence(Now now, const Origin::Job& job, const SiteName& host) const;

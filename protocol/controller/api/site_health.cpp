@@ -22,11 +22,6 @@ WallTime wall_time_of(Now now, Instant at) {
   return {now.wall.unix_ms - std::chrono::duration_cast<std::chrono::milliseconds>(now.instant - at).count()};
 }
 
-Reason without_files(const SiteName& peer, const ClosedPort& port) {
-  if (port.endpoint.empty()) return {ReasonCode::no_files_address, {{"peer", peer.value}}};
-  return {ReasonCode::no_files_travel, {{"peer", peer.value}, {"site", port.site.value}, {"endpoint", port.endpoint}}};
-}
-
 const Outcome* outcome_in(const BackendEvent& event) {
   if (const auto* ended = std::get_if<RunEnded>(&event)) return &ended->outcome;
   const auto* found = std::get_if<RunFound>(&event);
@@ -144,7 +139,7 @@ void SiteHealth::look_at_sandboxes(Problems& found) const {
 
 void SiteHealth::look_at_members(Now now, Problems& found) const {
   for (const auto& [peer, port] : condition_.closed_ports) {
-    found.push_back({.what = without_files(peer, port), .since = port.since});
+    found.push_back({.what = problem_of(peer, port), .since = port.since});
   }
   for (const auto& [site, member] : membership_.members()) {
     if (auto why = membership_.missing_link(now.instant, member))

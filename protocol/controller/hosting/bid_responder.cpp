@@ -51,6 +51,9 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
     if (const auto why = against_limits(planner_.pools(), m.request->resources)) return decline(*closed, *why);
   }
   if (closed) return decline(*closed, code_of(*closed));
+  if (const auto port = condition.closed_ports.find(from);
+      port != condition.closed_ports.end() && m.request->has_inputs(false))
+    return decline(DeclineReason::never_fits, problem_of(from, port->second));
   for (const auto& name : m.request->wishes.programs) {
     if (!options_.programs.empty() && !options_.programs.contains(name))
       return decline(DeclineReason::labels,

@@ -16,7 +16,19 @@ LinkFacts MarketFacts::link(const SiteName& site) const {
   return facts;
 }
 
+std::optional<Reason> MarketFacts::why_no_files(const JobRequest& request, const SiteName& site) const {
+  const auto port = closed_ports_.find(site);
+  if (port == closed_ports_.end()) return std::nullopt;
+  const bool has_files = request.has_inputs(false) || request.may_send_volumes() || request.home->sends_users_files() ||
+                         !request.checkpoint.empty();
+  return has_files ? std::optional(reason_of(port->second)) : std::nullopt;
+}
+
+// A stalled link also loses the long award or the results of a job without inputs, so that site is its last choice.
 Duration MarketFacts::expected_delay(const SiteName& site, Instant now) const {
+  constexpr Duration until_repaired = std::chrono::hours(7 * 24);
+  if (const auto port = closed_ports_.find(site); port != closed_ports_.end() && port->second.is_stalled)
+    return until_repaired;
   return promises_.reputation().expected_delay(now, site);
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "hansa/planner.hpp"
+#include "hansa/types/closed_port.hpp"
 #include "protocol/controller/placement/model_speeds.hpp"
 #include "protocol/controller/placement/own_load.hpp"
 #include "protocol/controller/placement/promise_tracker.hpp"
@@ -23,7 +24,7 @@ class MarketFacts final : public MarketView {
   MarketFacts(const SiteName& self, const ModelSpeeds& models, const Membership& membership,
               const std::set<SiteName>& links, const TransferSpeeds& speeds, const OwnLoad& load,
               const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,
-              Planner& planner, Billing& billing, const SystemGuard* systems)
+              Planner& planner, Billing& billing, const SystemGuard* systems, const ClosedPorts& closed_ports)
       : self_(self),
         models_(models),
         membership_(membership),
@@ -36,7 +37,8 @@ class MarketFacts final : public MarketView {
         host_(host),
         planner_(planner),
         billing_(billing),
-        systems_(systems) {}
+        systems_(systems),
+        closed_ports_(closed_ports) {}
 
   LinkFacts link(const SiteName& site) const override;
   std::uint64_t bandwidth_to(const SiteName& site, WallTime at) const override {
@@ -48,6 +50,7 @@ class MarketFacts final : public MarketView {
     return policy_.against_own_job(request);
   }
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const override;
+  std::optional<Reason> why_no_files(const JobRequest& request, const SiteName& site) const override;
   bool may_have_system(const JobSystem& system, const SiteName& site) const override {
     return systems_ != nullptr && systems_->may_send(system, site);
   }
@@ -81,6 +84,7 @@ class MarketFacts final : public MarketView {
   Planner& planner_;
   Billing& billing_;
   const SystemGuard* systems_;
+  const ClosedPorts& closed_ports_;
 };
 
 }  // namespace hansa

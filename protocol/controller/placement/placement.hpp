@@ -25,7 +25,7 @@ struct Placement {
       : speeds(options.site, host, origin),
         load(planner, origin),
         facts(options.site, models, membership, links, speeds, load, promises, policy, origin, host, planner, billing,
-              options.systems),
+              options.systems, condition.closed_ports),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),
         home(options, condition, eligibility, policy, load, market, planner),

@@ -55,11 +55,8 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
   const auto* run = delegated.host == options_.site ? host_.find({.job = id, .epoch = job.record.epoch}) : nullptr;
   if (run != nullptr && origin_.awaits_folder_retry(id)) return market_.remove(id);
   if (delegated.wish == Wish::move || waits_for_rental(now, job, delegated, out)) return;
-  if (!delegated.started && delegated.wish == Wish::none && billing_.funding.is_too_late_to_sell(now, job.record)) {
-    promises_.moved(id, job.since);
-    market_.remove(id);
-    return origin_.move(now, id, out);
-  }
+  if (!delegated.started && delegated.wish == Wish::none && billing_.funding.is_too_late_to_sell(now, job.record))
+    return withdraw(now, id, out);
   if (run && host_.is_queued(*run) && delegated.wish == Wish::none) {
     const auto request = job.record.request;
     const bool by_figure = request->wishes.ranks_by_figure();
@@ -88,6 +85,12 @@ void Placer::delegated_changed(Now now, const Origin::Job& job, const Delegated&
   }
   drop_move(id, out);
   market_.remove(id);
+}
+
+void Placer::withdraw(Now now, const JobId& id, Effects& out) {
+  promises_.moved(id, origin_.find(id)->since);
+  market_.remove(id);
+  origin_.move(now, id, out);
 }
 
 // Jobs that were placed in one step were all offered the same free units. Which of them must wait is known only when
@@ -285,9 +288,7 @@ bool Placer::take_back(Now now, const Origin::Job& job, const HomeOffer& queue, 
   if (!queue.site.empty() && total(queue).drawback >= Drawback::unreliable) market_.failed(now.instant, id, queue.site);
   called_home_ = id;
   called_home_until_ = now.instant + options_.bid_hold;
-  promises_.moved(id, job.since);
-  market_.remove(id);
-  origin_.move(now, id, out);
+  withdraw(now, id, out);
   return true;
 }
 

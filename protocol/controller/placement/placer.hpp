@@ -53,6 +53,8 @@ class Placer {
   void call_home(Now now, Effects& out);
   // Considers all pending jobs again, as after a site has opened or a policy has changed.
   void look_again_at_all();
+  // Takes a job back from its host, unless it has started there. It is then placed again.
+  void withdraw(Now now, const JobId& id, Effects& out);
   // While `keeps` is true, no job is awarded to another site. Call look_again_at_all() after setting it to false.
   void keep_jobs_here(bool keeps) { keeps_jobs_here_ = keeps; }
   // Retries the jobs that got no offer here. Call it after each report of the batch system: nodes may be usable again.

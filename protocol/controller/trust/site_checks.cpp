@@ -46,6 +46,7 @@ std::optional<SiteCheck> SiteChecks::check_here(const SiteName& site) const {
 
 void SiteChecks::begin(Now now, Ticket ticket, const CheckSite& call, Effects& out) {
   if (auto failed = check_here(call.site)) {
+    if (packets_ != nullptr) return packets_->go_on(now, ticket, std::move(*failed), out);
     out.replies.push_back({ticket, ApiAnswer{std::move(*failed)}});
     return;
   }
@@ -57,6 +58,7 @@ void SiteChecks::begin(Now now, Ticket ticket, const CheckSite& call, Effects& o
 void SiteChecks::step(Now now, const SiteName& from, const Inquiry& m, Effects& out) const {
   InquiryAnswer answer{.number = m.number, .clock = now.wall, .protocol = {}, .federation = {}, .admitted = false};
   answer.protocol = spoken_versions;
+  answer.padding = m.padding;
   if (admissions_ && admissions_->in_federation()) {
     answer.federation = admissions_->book().federation();
     const auto* asker = admissions_->find(from);
@@ -76,6 +78,7 @@ void SiteChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, Eff
 void SiteChecks::answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out) {
   auto result = told ? compare(now, check, *told)
                      : broken(check.site, "protocol", {ReasonCode::check_unanswered, {{"site", check.site.value}}});
+  if (packets_ != nullptr) return packets_->go_on(now, check.ticket, std::move(result), out);
   out.replies.push_back({check.ticket, ApiAnswer{std::move(result)}});
 }
 
@@ -107,7 +110,8 @@ SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer
     late.clock_ahead = well.clock_ahead;
     return late;
   }
-  if (closed_ports_ && closed_ports_->contains(check.site)) return without_files(check.site);
+  if (closed_ports_ && closed_ports_->contains(check.site) && !closed_ports_->at(check.site).is_stalled)
+    return without_files(check.site);
   char text[112];
   std::snprintf(text, sizeof text, "OK (name, route, key, protocol, certificate, clock%s; rtt %.1f ms, clock %s)",
                 closed_ports_ ? ", files" : "", seconds(well.rtt) * 1000, in_seconds(well.clock_ahead).c_str());

@@ -9,6 +9,7 @@
 
 #include "hansa/types/api.hpp"
 #include "hansa/types/closed_port.hpp"
+#include "protocol/controller/trust/packet_checks.hpp"
 #include "protocol/controller/trust/peer_directory.hpp"
 
 namespace hansa {
@@ -21,6 +22,8 @@ class SiteChecks {
 
   // Adds a check of the port for files, which is skipped otherwise. `ports` must outlive this object.
   void set_closed_ports(const ClosedPorts& ports) { closed_ports_ = &ports; }
+  // Adds the test of large packets. `checks` must outlive this object.
+  void set_packet_checks(PacketChecks& checks) { packets_ = &checks; }
 
   void begin(Now now, Ticket ticket, const CheckSite& call, Effects& out);
   // Answers another site that is checking its connection to this one.
@@ -47,6 +50,7 @@ class SiteChecks {
   const PeerDirectory& peers_;
   const std::set<SiteName>& links_;
   const ClosedPorts* closed_ports_ = nullptr;
+  PacketChecks* packets_ = nullptr;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_number_ = 0;
 };

@@ -79,7 +79,10 @@ Json windows_json(const std::vector<Maintenance>& windows) {
 }
 
 Json closed_port_json(const ClosedPort& port) {
-  return {{"site", port.site.value}, {"endpoint", port.endpoint}, {"since", time_json(port.since)}};
+  return {{"site", port.site.value},
+          {"endpoint", port.endpoint},
+          {"since", time_json(port.since)},
+          {"stalled", port.is_stalled}};
 }
 
 Json site_json(const SiteView& site) {

@@ -42,7 +42,7 @@ void put_federation(const SiteFigures& figures, MetricText& out) {
   out.samples("state", figures.sites, {"alive", "suspect", "failed", "left"});
   out.gauge("hansa_sites_connected", "Sites that this site has a connection to.");
   out.sample(figures.sites_connected);
-  out.gauge("hansa_sites_without_files", "Connected sites that no files can travel to and from: their port is closed.");
+  out.gauge("hansa_sites_without_files", "Connected sites that no files can travel to and from.");
   out.sample(figures.sites_without_files);
   if (figures.membership_expires.known()) {
     out.gauge("hansa_membership_expiry_timestamp_seconds", "When this site's membership in its federation ends.");

@@ -84,6 +84,18 @@ void Federation::crash(SimSite& site, void (SimSite::*how)()) {
   }
 }
 
+void Federation::stall_files(SimSite& a, SimSite& b, bool stalls) {
+  for (const auto& [site, other] : {std::pair(&a, &b), std::pair(&b, &a)}) {
+    auto& transfers = site->transfers();
+    transfers.stalled.erase(other->name());
+    if (stalls) transfers.stalled.insert(other->name());
+    transfers.break_link = [this, here = site](const SiteName& peer) {
+      here->replace_files_link(peer);
+      find(peer)->replace_files_link(here->name());
+    };
+  }
+}
+
 void Federation::run_until(Instant limit) {
   while (!is_stopped() && timeline_.step(limit)) {
   }

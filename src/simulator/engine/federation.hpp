@@ -45,6 +45,9 @@ class Federation {
   const std::vector<std::unique_ptr<SimSite>>& sites() const { return sites_; }
   SimSite& site(const SiteName& name) { return *find(name); }
 
+  // From now on the line between the two carries only small messages, or everything again.
+  void stall_files(SimSite& a, SimSite& b, bool stalls);
+
   // Lets time pass up to `limit`, or until is_stopped().
   void run_until(Instant limit);
 

@@ -1,5 +1,6 @@
 // FileTransfers: files that travel between simulated sites. A transfer takes time, waits for peers that are away and
 // for room on the disk, and now and then fails for good. What a daemon asked for is forgotten with that daemon.
+// On a stalled link no transfer and no probe arrives, and each attempt breaks the connection for files.
 #pragma once
 
 #include <functional>
@@ -26,7 +27,14 @@ class FileTransfers {
   bool full = false;       // no room: everything waits
   // What a run has saved by now, which then always arrives. Without it states are drawn, and some are not whole.
   std::function<CheckpointState(const RunKey& run)> state_of;
+  std::set<SiteName> stalled;                            // the peers with which only small messages are exchanged
+  std::function<void(const SiteName& peer)> break_link;  // needed once a link stalls
 
+  void probe(const SiteName& peer, std::function<void()> answered) {
+    timeline_.after(some_time(2'000), [this, peer, answered = std::move(answered), life = life_] {
+      if (life == life_ && gets_through(peer)) answered();
+    });
+  }
   void perform(const StagingCommand& command) {
     std::visit([this](const auto& content) { on(content); }, command);
   }
@@ -128,13 +136,18 @@ class FileTransfers {
       tell_(event);
     });
   }
+  bool gets_through(const SiteName& peer) {
+    if (!reachable_(peer)) return false;
+    if (stalled.contains(peer)) break_link(peer);
+    return !stalled.contains(peer);
+  }
   // Tried again until the peer is there, unless nobody wants it any more.
   void bring(const Travel& travel, const SiteName& from, StagingEvent event) {
     under_way_[travel] = ++last_;
     timeline_.after(some_time(5'000), [this, travel, from, event = std::move(event), number = last_, life = life_] {
       const auto found = under_way_.find(travel);
       if (life != life_ || found == under_way_.end() || found->second != number) return;
-      if (full || !reachable_(from)) return bring(travel, from, event);
+      if (full || !gets_through(from)) return bring(travel, from, event);
       under_way_.erase(found);
       copies_.erase(travel.first);
       tell_(event);

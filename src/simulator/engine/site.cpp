@@ -220,8 +220,23 @@ void SimSite::link(const SiteName& peer, bool up) {
   if (up) links_.push_back(peer);
   if (!up) early_.erase(peer);
   dispatch([&](Now now, Effects& out) { controller_->link(now, peer, up, out); });
+  dispatch([&](Now now, Effects& out) { controller_->files_link(now, peer, up, out); });
   if (const auto hello = controller_->hello(); up && hello && greeted_) around_.send(name(), peer, *hello);
   flush();
+}
+
+void SimSite::replace_files_link(const SiteName& peer) {
+  if (!is_up() || std::ranges::count(links_, peer) == 0) return;
+  for (const bool up : {false, true})
+    dispatch([&](Now now, Effects& out) { controller_->files_link(now, peer, up, out); });
+  flush();
+}
+
+void SimSite::probe_files(const SiteName& peer) {
+  transfers_.probe(peer, [this, peer] {
+    dispatch([&](Now now, Effects& out) { controller_->files_probe_answered(now, peer, true, out); });
+    flush();
+  });
 }
 
 void SimSite::call(const Caller& caller, const ApiCall& call, std::function<void(const ApiReply&)> answer) {

@@ -116,6 +116,8 @@ class SimSite {
 
   void receive(const SiteName& from, const Message& message);
   void link(const SiteName& peer, bool up);
+  // The connection for files breaks, and another takes its place.
+  void replace_files_link(const SiteName& peer);
   void staged(StagingEvent event);
   // A backend between daemon and machine: it gets each command as an act, and may say something itself.
   using Gate = std::function<void(std::function<void()> act)>;
@@ -152,6 +154,7 @@ class SimSite {
   void send(Send message);
   void publish(const FederationEvent& event);
   void cut_off(const SiteName&) {}
+  void probe_files(const SiteName& peer);
   void commit(BatchNumber batch, std::vector<StoreRecord> records);
   void release(DurablePart part);
 

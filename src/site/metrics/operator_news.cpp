@@ -30,6 +30,7 @@ constexpr LoggedEvent logged_events[] = {
     {"bill_changed", LogSeverity::info},       {"isolation_began", LogSeverity::warn},
     {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
     {"job_taken_up", LogSeverity::info},       {"rental_changed", LogSeverity::info},
+    {"files_stalled", LogSeverity::warn},
 };
 
 std::string holder_text(const ShareHolder& holder) {

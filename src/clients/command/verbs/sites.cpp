@@ -64,7 +64,8 @@ void complain_of_closed_port(const nlohmann::json& site) {
   if (port.empty()) return;
   const auto name = text_of(site, "site");
   const auto endpoint = text_of(port, "endpoint");
-  const auto why = endpoint.empty()
+  const auto why = flag_of(port, "stalled") ? tr("large packets get lost")
+                   : endpoint.empty()
                        ? tr("it announces no address for files")
                        : tr("the port for files of {}, {}, does not answer", text_of(port, "site"), endpoint);
   complain(tr("no files travel to or from {}: {} (since {}); hansa site check {} tests it", name, why,

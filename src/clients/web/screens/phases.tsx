@@ -5,7 +5,7 @@ import type { Job } from "../types";
 
 type Mark = "done" | "current" | "stopped" | "open";
 
-const waitsForFiles = ["staging_in", "bidding", "files_port_closed"];
+const waitsForFiles = ["staging_in", "bidding", "files_port_closed", "files_stalled"];
 
 // The label of the job's current phase. It says what happens now, so that a running job is not labelled "Ended".
 function ongoing(job: Job): string {

@@ -11,6 +11,7 @@
 #include "hansa/types/old_sentences.hpp"
 #include "messages/limits.hpp"
 #include "messages/run_files.hpp"
+#include "protocol/wire/files_probe.hpp"
 #include "src/files/manifest_check.hpp"
 #include "src/files/paths.hpp"
 #include "src/site/staging/clock.hpp"
@@ -106,6 +107,7 @@ void LogReader::read_job(Followers& followers, LogQuery query, const SiteName& h
 }
 
 void LogReader::on_get(const SiteName& from, const LogGet& get) {
+  if (is_files_probe(get)) return (void)sender_.send(from, answer_to_files_probe(get));
   adapter_.offer(from, [this, from, get](Followers& followers) { answer_get(followers, from, get); });
 }
 

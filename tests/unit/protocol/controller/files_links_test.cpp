@@ -57,6 +57,98 @@ TEST_F(FilesLinksTest, ASiteThatIsNotConnectedLacksMoreThanFiles) {
   EXPECT_FALSE(links.deadline());
 }
 
+struct StalledLinkTest : FilesLinksTest {
+  std::vector<std::string> told;
+  int probes = 0;
+
+  StalledLinkTest() {
+    links.set_messages(now, taihu, true);
+    links.set_files(now, taihu, true);
+  }
+  void break_connection() {
+    links.set_files(now, taihu, false);
+    links.set_files(now, taihu, true);
+  }
+  // Lets time pass, and wakes the machine only at its deadlines. `on_probe` is what the line does with a probe.
+  void run(
+      Duration time, const std::function<void()>& on_probe = [] {}) {
+    const auto end = now + time;
+    while (links.deadline().value_or(end_of_time) <= end) {
+      now = std::max(now, *links.deadline());
+      for (const auto& change : links.take_changes(now))
+        told.emplace_back(change.stalled ? "stalled" : change.missing ? "closed" : change.restored ? "well" : "gone");
+      if (links.take_probes().empty()) continue;
+      ++probes;
+      on_probe();
+    }
+    now = end;
+  }
+};
+
+TEST_F(StalledLinkTest, ALinkThatNeverBreaksGetsNoProbe) {
+  run(minutes(60));
+  EXPECT_EQ(probes, 0);
+}
+
+TEST_F(StalledLinkTest, OneAnsweredProbeEndsTheDoubt) {
+  break_connection();
+  run(minutes(60), [&] { links.set_passed(now, taihu); });
+  EXPECT_EQ(probes, 1);
+  EXPECT_THAT(told, testing::IsEmpty());
+}
+
+TEST_F(StalledLinkTest, ALinkIsStalledAfterAMinuteWithoutAnAnswerAndWellAfterTheFirst) {
+  break_connection();
+  run(seconds(59), [&] { break_connection(); });
+  EXPECT_THAT(told, testing::IsEmpty());
+  run(minutes(60), [&] { break_connection(); });
+  EXPECT_THAT(told, testing::ElementsAre("stalled"));
+  run(FilesLinks::probe_stalled_every, [&] { links.set_passed(now, taihu); });
+  EXPECT_THAT(told, testing::ElementsAre("stalled", "well"));
+  EXPECT_FALSE(links.deadline());
+}
+
+TEST_F(StalledLinkTest, ALateAnswerOnASlowLineCounts) {
+  break_connection();
+  run(seconds(55));
+  links.set_passed(now, taihu);
+  run(minutes(60));
+  EXPECT_THAT(told, testing::IsEmpty());
+}
+
+TEST_F(StalledLinkTest, GapsInEitherConnectionChangeNothingThatIsTold) {
+  break_connection();
+  for (int round = 0; round < 20; ++round) {
+    const auto set = round % 2 == 0 ? &FilesLinks::set_messages : &FilesLinks::set_files;
+    run(seconds(6));
+    (links.*set)(now, taihu, false);
+    run(seconds(8));
+    (links.*set)(now, taihu, true);
+  }
+  EXPECT_THAT(told, testing::ElementsAre("stalled"));
+}
+
+TEST_F(StalledLinkTest, ASiteThatIsAwayIsNotStalled) {
+  break_connection();
+  run(seconds(5));
+  links.set_messages(now, taihu, false);
+  run(minutes(60));
+  links.set_messages(now, taihu, true);
+  run(minutes(60));
+  EXPECT_THAT(told, testing::IsEmpty());
+}
+
+TEST_F(StalledLinkTest, AnOlderSitesShortAnswerCountsOnlyIfTheConnectionThenHolds) {
+  const auto answer = [&] { links.set_passed_one_way(now, taihu); };
+  for (int round = 0; round < 20; ++round) {  // its results break each new connection
+    break_connection();
+    run(seconds(7), answer);
+  }
+  EXPECT_THAT(told, testing::ElementsAre("stalled"));
+  run(minutes(1), answer);
+  EXPECT_THAT(told, testing::ElementsAre("stalled", "well"));
+}
+
 struct ClosedPortTest : testing::Test, Bench {
   const Shelf shelf{{}};
   const Custodian custodian{{}};

@@ -109,6 +109,12 @@ TEST(Golden, AJobsMissesAreWrittenAsRecorded) {
   expect_golden(1, "JobRecord.misses", encode(record));
 }
 
+TEST(Golden, PaddingIsWrittenAsRecorded) {
+  expect_golden(3, "Inquiry.padding", encode_frame(3, {Message{Inquiry{.number = 1, .padding = "..."}}}));
+  expect_golden(3, "InquiryAnswer.padding", encode_frame(3, {Message{InquiryAnswer{.number = 1, .padding = "..."}}}));
+  expect_golden(3, "LogGet.padding", encode_frame(3, BulkMessage{LogGet{.padding = "..."}}));
+}
+
 // Read and written again, the bytes say the same. A reader skips a field that it has no longer, so that reading alone
 // would not show the loss.
 template <class T>
