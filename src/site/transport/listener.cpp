@@ -6,13 +6,14 @@
 #include <optional>
 #include <thread>
 
+#include "src/base/os/small_segments.hpp"
 #include "src/site/transport/envelope.hpp"
 #include "src/site/transport/names.hpp"
 
 namespace hansa::transport {
 namespace {
 
-constexpr int listener_events = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED;
+constexpr int listener_events = ZMQ_EVENT_LISTENING | ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED;
 
 int descriptor_of(zmq::message_t& message) {
   return zmq_msg_get(message.handle(), ZMQ_SRCFD);
@@ -170,6 +171,7 @@ void Listener::refuse(zmq::message_t& message) {
 void Listener::read_monitor() {
   while (const auto event = monitor_.next()) {
     const int fd = static_cast<int>(event->value);
+    if (event->what == ZMQ_EVENT_LISTENING && lane_ == Lane::control) accept_small_segments(fd);  // W6c
     if (event->what == ZMQ_EVENT_ACCEPTED) open_[fd] = false;
     if (event->what == ZMQ_EVENT_DISCONNECTED) connection_ended(fd);
   }
