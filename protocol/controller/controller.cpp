@@ -156,6 +156,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   // A Hello that was read after its link had gone must not count for the new one, whose own Hello may get lost.
   if (links_.insert(peer).second) stores_.link_down(peer);
   membership_.link_made(peer);
+  packet_checks_.messages_connected(peer, out);
   if (options_.copier.holders > 0) marks_.connected(now, peer);
   if (trust_.admissions) trust_.admissions->link(now, peer, true, out);
   when_sure(now, out, [this, peer](Now then, Effects& effects) {

@@ -33,6 +33,12 @@ void PacketChecks::go_on(Now now, Ticket ticket, SiteCheck so_far, Effects& out)
   out.replies.push_back({ticket, ApiAnswer{std::move(so_far)}});
 }
 
+void PacketChecks::messages_connected(const SiteName& site, Effects& out) {
+  for (auto& check : pending_) {
+    if (check.result.site == site && check.step >= Step::messages) send_padding(check, out);
+  }
+}
+
 void PacketChecks::files_connected(const SiteName& site, Effects& out) {
   bool is_awaited = false;
   for (auto& check : pending_) {
@@ -46,10 +52,14 @@ void PacketChecks::files_connected(const SiteName& site, Effects& out) {
 void PacketChecks::probe_answered(Now now, const SiteName& site, Effects& out) {
   for (auto& check : pending_) {
     if (check.result.site != site || check.step != Step::files) continue;
-    check.step = Step::messages;
     check.until = now.instant + answer_within;
-    inquire(check, probe_padding(), out);
+    send_padding(check, out);
   }
+}
+
+void PacketChecks::send_padding(Pending& check, Effects& out) {
+  check.step = Step::messages;
+  inquire(check, probe_padding(), out);
 }
 
 void PacketChecks::inquire(Pending& check, std::string padding, Effects& out) {

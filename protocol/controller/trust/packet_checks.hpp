@@ -22,7 +22,9 @@ class PacketChecks {
 
   // Takes over a check with the result of its earlier steps, and replies when it is complete.
   void go_on(Now now, Ticket ticket, SiteCheck so_far, Effects& out);
-  // A probe is lost with its connection, so it is sent again on the next one.
+  // A large message is lost with its connection, so it is sent again on the next one. A repair of the line, too,
+  // reaches only new connections.
+  void messages_connected(const SiteName& site, Effects& out);
   void files_connected(const SiteName& site, Effects& out);
   void probe_answered(Now now, const SiteName& site, Effects& out);
   void step(Now now, const SiteName& from, const Inquiry& m);
@@ -40,6 +42,7 @@ class PacketChecks {
     std::uint64_t number = 0;  // of the Inquiry whose answer ends the step
   };
 
+  void send_padding(Pending& check, Effects& out);
   void inquire(Pending& check, std::string padding, Effects& out);
   SiteCheck failure_of(Now now, const Pending& check);
   bool is_stalled(const SiteName& site) const;

@@ -38,9 +38,8 @@ class ALineThatDropsLargePackets(unittest.TestCase):
         self.assertEqual(self.home.hansa("site", "check", "far", "--short").returncode, 0)
         self.drop_large_packets_to("far")
         (self.machines.folder / "in.bin").write_bytes(random.Random(1).randbytes(300_000))
-        # A long environment would stall the award, and the host would never get the run.
-        job = self.home.submit("--sites", "far", "--export", "NONE", "--input", "in.bin", "--wrap", "wc -c in.bin",
-                               cwd=self.machines.folder)
+        script = "wc -c in.bin # " + "a script that fills several packets " * 100
+        job = self.home.submit("--sites", "far", "--input", "in.bin", "--wrap", script, cwd=self.machines.folder)
         wait_until(lambda: self.home.job(job)["state"] == "CONFIGURING", "the host waits for the file")
         wait_until(lambda: self.home.job(job)["state"] == "PENDING", "the host gives the run back")
         wait_until(lambda: self.home.job(job)["reason"] == "FilesStalled(far)", "the job says why it waits")

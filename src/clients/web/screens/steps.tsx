@@ -69,7 +69,14 @@ const steps: Step[] = [
     ),
   },
   {
-    codes: ["no_site_reached", "no_files_travel", "membership_expires", "next_files_port"],
+    codes: [
+      "no_site_reached",
+      "no_files_travel",
+      "membership_expires",
+      "next_files_port",
+      "no_files_pass",
+      "next_files_pass",
+    ],
     operatorsOnly: true,
     view: () => (
       <a class="button" href="#/trust">

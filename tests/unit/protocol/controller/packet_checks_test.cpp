@@ -51,10 +51,14 @@ TEST_F(PacketChecksTest, ALostProbeNamesTheLikelyCauseAndMarksTheLink) {
   EXPECT_TRUE(files.take_changes(now.instant).at(0).stalled);
 }
 
-TEST_F(PacketChecksTest, AProbeIsSentAgainOnANewConnection) {
+TEST_F(PacketChecksTest, ALargeMessageIsSentAgainOnANewConnection) {
   begin();
   did([&] { checks.files_connected(wujiang, out); });
   EXPECT_EQ(out.probe_files, std::vector{wujiang});
+  answer_probe();
+  did([&] { checks.messages_connected(wujiang, out); });
+  answer_last_inquiry(true);
+  EXPECT_EQ(result().failed, "");
 }
 
 TEST_F(PacketChecksTest, WithoutAConnectionForFilesNoPacketSizeIsBlamed) {
