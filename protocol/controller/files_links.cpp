@@ -94,9 +94,9 @@ void FilesLinks::follow_doubt(Instant now, const SiteName& site, Peer& peer) {
   probes_.push_back(site);
 }
 
-// A probe that gets lost takes the connection with it, and that gap must not look like a closed port.
+// A large message that gets lost takes the connection with it, and that gap must not look like a closed port.
 FilesLinks::Trouble FilesLinks::trouble_of(Instant now, const Peer& peer) {
-  const auto excused = peer.owes_answer() ? gap_max : patience;
+  const auto excused = peer.owes_answer() ? gap_max : peer.doubt ? 2 * patience : patience;
   if (peer.lacks_files() && has_come(now, peer.since + excused)) return Trouble::closed;
   return peer.doubt && peer.doubt->is_stalled ? Trouble::stalled : Trouble::none;
 }

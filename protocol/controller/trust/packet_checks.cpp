@@ -82,7 +82,13 @@ void PacketChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, E
     for (int i = 0; i < many; ++i) inquire(*check, {}, out);
     return;
   }
-  links_.set_passed(now.instant, from);
+  if (check->step == Step::messages) {
+    links_.set_passed(now.instant, from);
+  } else if (is_stalled(from)) {  // the loss may be on the way back: only a connection that holds shows a repair
+    check->step = Step::holding;
+    check->until = now.instant + FilesLinks::breaks_within + std::chrono::seconds(1);
+    return;
+  }
   out.replies.push_back({check->ticket, ApiAnswer{std::move(check->result)}});
   pending_.erase(check);
 }
@@ -90,13 +96,14 @@ void PacketChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, E
 void PacketChecks::tick(Now now, Effects& out) {
   pending_.remove_if([&](const Pending& check) {
     if (now.instant < check.until) return false;
-    out.replies.push_back({check.ticket, ApiAnswer{failure_of(now, check)}});
+    out.replies.push_back({check.ticket, ApiAnswer{result_at_timeout(now, check)}});
     return true;
   });
 }
 
-SiteCheck PacketChecks::failure_of(Now now, const Pending& check) {
+SiteCheck PacketChecks::result_at_timeout(Now now, const Pending& check) {
   const auto& site = check.result.site;
+  if (check.step == Step::holding) return is_stalled(site) ? large_packets_lost(site, "files") : check.result;
   if (check.step == Step::connecting && !is_stalled(site))
     return failed_at(site, "files", {ReasonCode::check_no_files, {{"site", site.value}}});
   if (check.step > Step::files) return large_packets_lost(site, "protocol");

@@ -33,7 +33,7 @@ class PacketChecks {
   std::optional<Instant> deadline() const;
 
  private:
-  enum class Step : std::uint8_t { connecting, files, messages, many_messages };
+  enum class Step : std::uint8_t { connecting, files, messages, many_messages, holding };
   struct Pending {
     Ticket ticket;
     SiteCheck result;  // if all passes
@@ -44,7 +44,7 @@ class PacketChecks {
 
   void send_padding(Pending& check, Effects& out);
   void inquire(Pending& check, std::string padding, Effects& out);
-  SiteCheck failure_of(Now now, const Pending& check);
+  SiteCheck result_at_timeout(Now now, const Pending& check);
   bool is_stalled(const SiteName& site) const;
 
   FilesLinks& links_;

@@ -128,6 +128,14 @@ TEST_F(StalledLinkTest, GapsInEitherConnectionChangeNothingThatIsTold) {
   EXPECT_THAT(told, testing::ElementsAre("stalled"));
 }
 
+TEST_F(StalledLinkTest, TheFirstGapIsNoClosedPortButALongOneIs) {
+  links.set_files(now, taihu, false);
+  run(FilesLinks::patience + seconds(1));
+  EXPECT_THAT(told, testing::IsEmpty());
+  run(FilesLinks::patience);
+  EXPECT_THAT(told, testing::ElementsAre("closed"));
+}
+
 TEST_F(StalledLinkTest, ASiteThatIsAwayIsNotStalled) {
   break_connection();
   run(seconds(5));

@@ -78,6 +78,19 @@ TEST_F(PacketChecksTest, AnOlderSiteMustFillPacketsWithManyAnswers) {
   EXPECT_EQ(result().failed, "");
 }
 
+TEST_F(PacketChecksTest, AStalledLinkToAnOlderSitePassesOnlyIfItRecoversMeanwhile) {
+  for (const bool recovers : {false, true}) {
+    condition.closed_ports[wujiang] = {.site = wujiang, .is_stalled = true};
+    begin();
+    answer_probe();
+    answer_last_inquiry(false);
+    answer_last_inquiry(false);
+    if (recovers) condition.closed_ports.clear();
+    time_out();
+    EXPECT_EQ(result().failed, recovers ? "" : "files");
+  }
+}
+
 TEST_F(PacketChecksTest, AGapOnAStalledLinkDoesNotHideTheCause) {
   begin("route");
   EXPECT_EQ(result().text, "so far");
