@@ -47,6 +47,8 @@ struct Effects {
   std::vector<SiteName> cut_off;
   // Peers to be dialled at once, because somebody waits for the outcome.
   std::vector<SiteName> redial;
+  // Peers that get a large message on the connection for files (wire/files_probe.hpp). It waits for no disk.
+  std::vector<SiteName> probe_files;
   // Who may connect from now on, whole; the connections of everybody else are cut.
   std::optional<std::vector<PeerAddress>> roster;
   // For people who watch; never acted on.

@@ -24,7 +24,7 @@ bool Controller::screen(Now now, const SiteName& from, const Message& message, E
   const auto* answer = std::get_if<InquiryAnswer>(&message);
   if (answer != nullptr) trust_.causes.reports().hear(now, from, *answer);
   const auto* inquiry = std::get_if<Inquiry>(&message);
-  if (inquiry != nullptr) trust_.checks.step(now, from, *inquiry, out);
+  if (inquiry != nullptr) on(now, from, *inquiry, out);
   return inquiry != nullptr || (answer != nullptr && answer->number == PeerReports::routine);
 }
 

@@ -172,8 +172,9 @@ struct AskRenewal {
 struct Inquiry {
   static constexpr std::uint8_t tag = 12;
   std::uint64_t number = 0;
+  std::string padding = {};  // fills several packets, and comes back in the answer
 
-  HANSA_FIELDS(number)
+  HANSA_FIELDS(number, appended_group, padding)
   bool operator==(const Inquiry&) const = default;
 };
 
@@ -186,8 +187,10 @@ struct InquiryAnswer {
   bool admitted = false;      // whether the asker's certificate is in force there
   SiteName known_as = {};     // the asker's name there
   WallTime other_clock = {};  // the time at its peers whose clocks differ from `clock` by more than the skew, if any
+  std::string padding = {};   // that of the Inquiry
 
-  HANSA_FIELDS(number, clock, protocol, federation, admitted, appended_group, known_as, other_clock)
+  HANSA_FIELDS(number, clock, protocol, federation, admitted, appended_group, known_as, other_clock, appended_group,
+               padding)
   bool operator==(const InquiryAnswer&) const = default;
 };
 

@@ -50,7 +50,7 @@ void SiteChecks::begin(Now now, Ticket ticket, const CheckSite& call, Effects& o
 
 void SiteChecks::inquire(Now now, Ticket ticket, const SiteName& site, Effects& out) {
   if (auto failed = check_here(site)) {
-    out.replies.push_back({ticket, ApiAnswer{with_cause(now, std::move(*failed))}});
+    conclude(now, ticket, std::move(*failed), out);
     return;
   }
   const auto number = ++last_number_;
@@ -61,6 +61,7 @@ void SiteChecks::inquire(Now now, Ticket ticket, const SiteName& site, Effects& 
 void SiteChecks::step(Now now, const SiteName& from, const Inquiry& m, Effects& out) const {
   InquiryAnswer answer{.number = m.number, .clock = now.wall, .protocol = {}, .federation = {}, .admitted = false};
   answer.protocol = spoken_versions;
+  answer.padding = m.padding;
   if (admissions_ && admissions_->in_federation()) {
     answer.federation = admissions_->book().federation();
     const auto* asker = admissions_->find(from);
@@ -84,7 +85,13 @@ void SiteChecks::step(Now now, const SiteName& from, const InquiryAnswer& m, Eff
 void SiteChecks::answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out) {
   auto result = told ? compare(now, check, *told)
                      : broken(check.site, "protocol", {ReasonCode::check_unanswered, {{"site", check.site.value}}});
-  out.replies.push_back({check.ticket, ApiAnswer{with_cause(now, std::move(result))}});
+  conclude(now, check.ticket, std::move(result), out);
+}
+
+void SiteChecks::conclude(Now now, Ticket ticket, SiteCheck so_far, Effects& out) {
+  auto result = with_cause(now, std::move(so_far));
+  if (packets_ != nullptr) return packets_->go_on(now, ticket, std::move(result), out);
+  out.replies.push_back({ticket, ApiAnswer{std::move(result)}});
 }
 
 SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer& answer) const {
@@ -115,7 +122,8 @@ SiteCheck SiteChecks::compare(Now now, const Pending& check, const InquiryAnswer
     late.clock_ahead = well.clock_ahead;
     return late;
   }
-  if (closed_ports_ && closed_ports_->contains(check.site)) return without_files(check.site);
+  if (closed_ports_ && closed_ports_->contains(check.site) && !closed_ports_->at(check.site).is_stalled)
+    return without_files(check.site);
   char text[112];
   std::snprintf(text, sizeof text, "OK (name, route, key, protocol, certificate, clock%s; rtt %.1f ms, clock %s)",
                 closed_ports_ ? ", files" : "", seconds(well.rtt) * 1000, in_seconds(well.clock_ahead).c_str());

@@ -12,6 +12,7 @@
 #include "hansa/types/api.hpp"
 #include "hansa/types/closed_port.hpp"
 #include "protocol/controller/trust/link_causes.hpp"
+#include "protocol/controller/trust/packet_checks.hpp"
 #include "protocol/controller/trust/peer_directory.hpp"
 
 namespace hansa {
@@ -24,6 +25,8 @@ class SiteChecks {
 
   // Adds a check of the port for files, which is skipped otherwise. `ports` must outlive this object.
   void set_closed_ports(const ClosedPorts& ports) { closed_ports_ = &ports; }
+  // Adds the test of large packets. `checks` must outlive this object.
+  void set_packet_checks(PacketChecks& checks) { packets_ = &checks; }
 
   // Makes a check dial a site that has no link, and name the link's cause. `causes` must outlive this object.
   void set_link_causes(const LinkCauses& causes) { causes_ = &causes; }
@@ -58,6 +61,8 @@ class SiteChecks {
   SiteCheck with_cause(Now now, SiteCheck check) const;
 
   void inquire(Now now, Ticket ticket, const SiteName& site, Effects& out);
+  // Replies, or goes on to the test of large packets.
+  void conclude(Now now, Ticket ticket, SiteCheck so_far, Effects& out);
   std::optional<SiteCheck> check_here(const SiteName& site) const;
   // `told` is null if the other site did not answer in time.
   void answer(Now now, const Pending& check, const InquiryAnswer* told, Effects& out);
@@ -71,6 +76,7 @@ class SiteChecks {
   const ClosedPorts* closed_ports_ = nullptr;
   const LinkCauses* causes_ = nullptr;
   std::vector<Dialling> dialling_;
+  PacketChecks* packets_ = nullptr;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_number_ = 0;
 };

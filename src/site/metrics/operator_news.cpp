@@ -31,7 +31,7 @@ constexpr LoggedEvent logged_events[] = {
     {"isolation_ended", LogSeverity::info},    {"run_taken_up", LogSeverity::info},
     {"job_taken_up", LogSeverity::info},       {"rental_changed", LogSeverity::info},
     {"link_failed", LogSeverity::warn},        {"link_restored", LogSeverity::info},
-    {"peer_cut_off", LogSeverity::warn},
+    {"peer_cut_off", LogSeverity::warn},       {"files_stalled", LogSeverity::warn},
 };
 
 std::string holder_text(const ShareHolder& holder) {
