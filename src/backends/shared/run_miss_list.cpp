@@ -31,6 +31,9 @@ class ShownFolders {
 
   void add_parent_of(const std::string& path) { add(path.substr(0, path.rfind('/'))); }
 
+  // Every machine has /var/lib, and Ruby looks into it at each start. Only a name inside it tells what a job lacks.
+  void add_state_of_programs() { add("/var/lib"); }
+
   std::vector<std::string> all() const { return {folders_.begin(), folders_.end()}; }
 
  private:
@@ -63,6 +66,7 @@ std::vector<std::string> folders_to_show(const BackendSettings& settings, const 
   };
   ShownFolders shown(settings.own.of<MountSettings>(), users_home);
   shown.add_wanted(users_home);
+  shown.add_state_of_programs();
   const auto& wanted = command.request->home->misses->shown_folders;
   for (std::size_t at = 0; at < std::min(wanted.size(), MissRules::shown_folders_max); ++at) {
     if (!holds_software(wanted[at])) shown.add_wanted(wanted[at]);

@@ -16,7 +16,7 @@
 namespace hansa::staging {
 namespace {
 
-// What belongs to one machine, so that the nodes of a site differ in it too.
+// What belongs to one machine or to its network, such as the proxy in /etc/wgetrc, and is of no use at another site.
 constexpr auto files_of_machine = std::to_array<std::string_view>({"/.dockerenv",
                                                                    "/boot",
                                                                    "/dev",
@@ -36,11 +36,13 @@ constexpr auto files_of_machine = std::to_array<std::string_view>({"/.dockerenv"
                                                                    "/var/spool",
                                                                    "/etc/fstab",
                                                                    "/etc/gai.conf",
+                                                                   "/etc/gss",
                                                                    "/etc/host.conf",
                                                                    "/etc/hostid",
                                                                    "/etc/hostname",
                                                                    "/etc/krb5.conf",
                                                                    "/etc/ld.so.preload",
+                                                                   "/etc/ldap",
                                                                    "/etc/libibverbs.d",
                                                                    "/etc/login.defs",
                                                                    "/etc/machine-id",
@@ -49,13 +51,16 @@ constexpr auto files_of_machine = std::to_array<std::string_view>({"/.dockerenv"
                                                                    "/etc/netconfig",
                                                                    "/etc/networks",
                                                                    "/etc/nsswitch.conf",
+                                                                   "/etc/openldap",
                                                                    "/etc/pam.d",
+                                                                   "/etc/pip.conf",
                                                                    "/etc/rdma",
                                                                    "/etc/security",
                                                                    "/etc/selinux",
                                                                    "/etc/slurm",
                                                                    "/etc/ssh",
-                                                                   "/etc/sssd"});
+                                                                   "/etc/sssd",
+                                                                   "/etc/wgetrc"});
 // Personal libraries and programs in a home folder whose names do not begin with a dot.
 constexpr auto personal_libraries =
     std::to_array<std::string_view>({"R", "bin", "go", "matlab", "octave", "perl5", "texmf"});
@@ -78,10 +83,21 @@ bool is_plain_path(const std::string& path) {
          std::filesystem::path(path).lexically_normal().native() == path;
 }
 
-// Below an empty folder a job finds nothing at home either.
+bool has_only_folders(const std::string& folder) {
+  constexpr int entries_max = 100;
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator entry(folder, error);
+  for (int count = 0; !error && entry != decltype(entry)(); ++count, entry.increment(error)) {
+    if (count == entries_max || entry->is_symlink(error) || !entry->is_directory(error)) return false;
+  }
+  return !error;
+}
+
+// Below an empty folder a job finds nothing at home either. Packages make whole trees of empty folders in /var/lib.
 bool user_would_find(const std::string& path) {
   std::error_code error;
   if (!std::filesystem::is_directory(path, error)) return ::access(path.c_str(), R_OK) == 0;
+  if (path_is_within(path, "/var/lib") && has_only_folders(path)) return false;
   return ::access(path.c_str(), X_OK) == 0 && !std::filesystem::is_empty(path, error);
 }
 
@@ -139,7 +155,8 @@ class MissReader {
   bool is_setting(const std::string& path) const {
     const auto personal = below_home(path);
     if (is_within_any(personal, caches_of_data)) return false;
-    return personal.starts_with('.') || is_within_any(personal, personal_libraries) || path_is_within(path, "/etc");
+    return personal.starts_with('.') || is_within_any(personal, personal_libraries) || path_is_within(path, "/etc") ||
+           path_is_within(path, "/var/lib");
   }
 
   // Many programs look for credentials that they don't need. No consent sends those, so a stop would come every time.

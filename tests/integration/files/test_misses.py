@@ -55,6 +55,11 @@ class Misses(Leaving):
         self.assertEqual(self.me.log(job).split(), ["default", "default"])
         self.assertNotIn("missed_files", self.job(job))
 
+    def test_a_look_into_the_state_folder_of_a_program_fails_no_job(self):
+        job = self.submit(f"{look('/var/lib/absent/3.1')}; {look('/var/lib/dpkg/absent')}")
+        self.assertEqual(self.ended(job)["state"], "COMPLETED")
+        self.assertNotIn("/var/lib", self.job(job).get("missed_files", []))
+
     def test_a_missed_personal_setting_is_a_warning(self):
         self.put("~/.solverrc", "7")
         job = self.submit('cat "$(printenv HOME)/.solverrc" 2>/dev/null || echo default')

@@ -13,6 +13,12 @@ PROGRAM = """foreach name $argv {
   if {[catch {open $env(HOME)/[string reverse $name]} file]} {puts default} else {puts [string trim [read $file]]}
 }
 """
+OF_PACKAGES = ("/etc/manpath.config", "/etc/csh/cshrc.d/site", "/etc/php/8.2/cli/php.ini", "/var/lib/gems/3.1.0/gem.rb")
+
+
+def seek(path):
+    """Hansa can't read the path from this line, in which variables may stand."""
+    return f'cat "$(eval echo "$(echo \'{path[::-1]}\' | rev)")" 2>/dev/null || echo default'
 
 
 @needs_own_software
@@ -22,6 +28,10 @@ class StandingConsent(unittest.TestCase):
         cls.sites = cls.enterClassContext(Federation(home=POOL, away=POOL))
         cls.home = cls.sites.home
         software = Software(cls.home).fill_with_little()
+        for path in OF_PACKAGES:
+            software.write(path, "of home\n")
+        software.write("/etc/wgetrc", "http_proxy = http://proxy\n")
+        software.path("/var/lib/plugins/3.1").mkdir(parents=True)
         cls.sites.start()
         if "hansa:misses" not in cls.sites.away.hansa("sites", "--json").stdout:
             raise unittest.SkipTest("this machine can't mount FUSE beneath an overlay")
@@ -72,6 +82,16 @@ class StandingConsent(unittest.TestCase):
         self.put("replace.tcl", "file rename -force new $env(HOME)/[string reverse eliforpR.]")
         job = self.submit(".Rprofile", more="echo new > new; tclsh replace.tcl")
         self.assertEqual((self.mounts(job), self.me.log(job).split()), ([".Rprofile"], ["new", "home"]))
+
+    def ended(self, body, options=""):
+        """The first run's log, and the files that it missed."""
+        job = self.me.sbatch(body, f"--no-requeue --sites away {options}")
+        return self.me.log(job), self.job(job).get("missed_files", [])
+
+    def test_the_files_that_packages_keep_outside_usr_stop_no_run(self):
+        self.agree()
+        log, missed = self.ended("\n".join(seek(path) for path in (*OF_PACKAGES, "/etc/wgetrc", "/var/lib/plugins/3.1/a")))
+        self.assertEqual((log.splitlines(), missed), (["of home"] * len(OF_PACKAGES) + ["default"] * 2, []))
 
     def test_a_stopped_job_runs_again_at_home_unless_it_forbids_that(self):
         self.agree()

@@ -23,7 +23,9 @@ constexpr std::string_view published_settings =
     "pki/tls/openssl.cnf crypto-policies profile profile.d bash.bashrc bashrc csh.cshrc csh.login zsh inputrc terminfo "
     "environment-modules lmod modulefiles *-release *_version magic mime.types papersize paperspecs protocols services "
     "xml sgml python* perl R java* texmf ghostscript ImageMagick-* matplotlibrc octave.conf gitconfig shells "
-    "openmpi* mpich* pmix* ucx povray ncbi .ncbirc openfoam* gnuplot julia paraview gdal* grass* jupyter ipython";
+    "openmpi* mpich* pmix* ucx povray ncbi .ncbirc openfoam* gnuplot julia paraview gdal* grass* jupyter ipython "
+    "csh complete.tcsh zlogin zlogout zprofile zshenv zshrc manpath.config man_db.conf gnutls xattr.conf php php.d "
+    "php.ini gemrc vim vimrc virc emacs gdb gdbinit gdbinit.d";
 
 // Patterns of what no link brings along: the machine's own settings, the kernel's files, and people's folders.
 constexpr std::string_view never_published =
@@ -54,9 +56,9 @@ std::string part_of_usr(const std::string& file) {
 
 }  // namespace
 
-// /usr/local may be a link to a shared file system.
+// /usr/local may be a link to a shared file system. Debian installs Ruby's gems outside /usr.
 void SystemRoot::add_system() {
-  for (const auto* path : {"/usr", "/usr/local"}) add(path);
+  for (const auto* path : {"/usr", "/usr/local", "/var/lib/gems"}) add(path);
   for (const std::string path : guest_system_folders) {
     if (path != "/etc" && path != "/sys") add(path);
   }
