@@ -93,6 +93,15 @@ class StandingConsent(unittest.TestCase):
         log, missed = self.ended("\n".join(seek(path) for path in (*OF_PACKAGES, "/etc/wgetrc", "/var/lib/plugins/3.1/a")))
         self.assertEqual((log.splitlines(), missed), (["of home"] * len(OF_PACKAGES) + ["default"] * 2, []))
 
+    def test_a_path_with_the_name_of_the_user_is_the_same_as_at_home(self):
+        self.put("~/$USER.table", "7")
+        for name in ("$USER", "$(whoami)"):
+            self.assertEqual(self.ended(seek(f"~/{name}.table"))[1], [f"{self.me.home}/{self.me.account.pw_name}.table"])
+
+    def test_the_account_of_a_job_that_keeps_its_home_has_that_home(self):
+        self.put("~/table", "7")
+        self.assertEqual(self.ended(seek(f"~{self.me.account.pw_name}/table"), "--export=ALL,HOME")[1], [f"{self.me.home}/table"])
+
     def test_a_stopped_job_runs_again_at_home_unless_it_forbids_that(self):
         self.agree()
         self.put("~/table", "7")

@@ -30,6 +30,12 @@ EnvironmentMap variables_of_image(const std::string& folder) {
   return variables;
 }
 
+// The name comes from another site, and becomes the first field of a line in the job's /etc/passwd.
+bool may_name_guest(const std::string& name) {
+  const auto is_plain = [](unsigned char c) { return c > ' ' && c != ':' && c != '/'; };
+  return name != "root" && name.find_first_not_of("#+-") == 0 && std::ranges::all_of(name, is_plain);
+}
+
 class MountChoice {
  public:
   MountChoice(const BackendSettings& settings, const StartRun& command, const JobPayload& payload, RunSpec& spec,
@@ -135,6 +141,8 @@ class MountChoice {
     }
     if (mounts_.image.empty()) return success();
     mounts_.is_system = true;
+    // Programs build paths such as /scratch/$USER. With another name they would seek files that no site has.
+    if (may_name_guest(command_.request->user)) place_.account.user = command_.request->user;
     mounts_.cpu_level = system.cpu_level;
     spec_.preparation = preparation_in_system(system, payload_.script);
     show_folders_of_site();

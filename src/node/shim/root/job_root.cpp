@@ -177,11 +177,19 @@ class JobRoot {
     want_if_there({Bind::writable, folder, path});
   }
 
+  // SQLite, ssh and Java take the home folder from passwd. If a job keeps its user's HOME, they must look there too, or
+  // they would miss a setting at a path that its own site does not have.
+  std::string home_of_account() const {
+    if (!spec_.own_home().empty()) return spec_.own_home();
+    const std::string kept(spec_.variable("HOME"));
+    return spec_.misses.are_listed && kept.find_first_of(":\n") == std::string::npos ? kept : spec_.account_home;
+  }
+
   // Adds the job's user to passwd and group, because programs such as PyTorch and ssh fail for a user without a name.
   void want_account() {
     const auto name = spec_.mounts.user.empty() ? "hansa" : spec_.mounts.user;
     const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
-    const auto home = spec_.own_home().empty() ? spec_.account_home : spec_.own_home();
+    const auto home = home_of_account();
     if (spec_.launch.is_root_inside && !is_own_root_) {
       want_with_line("passwd", "root:x:0:0::" + home + ":/bin/sh\n");
       return want_with_line("group", "root:x:0:\n");
