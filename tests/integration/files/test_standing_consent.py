@@ -88,6 +88,16 @@ class StandingConsent(unittest.TestCase):
         job = self.me.sbatch(body, f"--no-requeue --sites away {options}")
         return self.me.log(job), self.job(job).get("missed_files", [])
 
+    def test_a_login_shell_and_a_job_without_variables_take_their_settings(self):
+        self.agree()
+        self.put("~/.profile", "GREETING=hello")
+        self.put("~/.sqliterc", ".mode csv")
+        job = self.me.shell("sbatch --parsable --no-requeue", input="#!/bin/bash -l\necho $GREETING $HANSA_SITE\n")
+        self.assertEqual(self.me.log(job), "hello away")
+        self.assertEqual(self.mounts(self.me.sbatch("bash -e --login -c true", "-H")), [".profile"])
+        self.assertEqual(self.mounts(self.me.sbatch("bash -c 'ls -l'", "-H")), [])
+        self.assertIn(".sqliterc", self.mounts(self.submit(options="-H --export=NONE")))
+
     def test_the_files_that_packages_keep_outside_usr_stop_no_run(self):
         self.agree()
         log, missed = self.ended("\n".join(seek(path) for path in (*OF_PACKAGES, "/etc/wgetrc", "/var/lib/plugins/3.1/a")))

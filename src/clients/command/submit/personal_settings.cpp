@@ -36,7 +36,7 @@ constexpr KnownSettings known_settings[] = {
     {" python R Rscript blender convert dot gnuplot xelatex ", ".fonts .local/share/fonts", true},
     {" git ", ".gitconfig .gitconfig.local .gitignore_global .gitattributes"},
     {" git ", ".config/git/config .config/git/ignore .config/git/attributes"},
-    {" ", ".profile .bash_profile .bash_login .bashrc .bash_aliases .bash_logout .inputrc"},
+    {" -bash ", ".profile .bash_profile .bash_login .bashrc .bash_aliases .bash_logout .inputrc"},
     {" zsh csh tcsh ", ".zshenv .zprofile .zshrc .cshrc .tcshrc"},
     {" module ml ", ".modulerc .modulerc.lua"},
     {" mpirun mpiexec ", ".openmpi/mca-params.conf"},

@@ -24,12 +24,27 @@
 namespace hansa::client {
 namespace {
 
+// Finds `#!/bin/bash -l` as well as `bash -ic …`. Such a shell reads its user's start-up files.
+bool starts_login_shell(const std::vector<std::string>& words) {
+  bool is_option_of_shell = false;
+  for (const auto& word : words) {
+    const bool logs_in = word.starts_with("--") ? word == "--login" : word.find_first_of("li") != std::string::npos;
+    if (is_option_of_shell && word.starts_with('-') && logs_in) return true;
+    is_option_of_shell = is_among(word, " bash sh dash ksh ") || (is_option_of_shell && word.starts_with('-'));
+  }
+  return false;
+}
+
 // Decides which settings a job may read. A job without any can still go to hosts that can't mount folders.
 class SettingsInUse {
  public:
   SettingsInUse(const Work& work, const JobSurvey& survey) : survey_(survey) {
     const auto& needs = survey.needs;
-    for (auto& word : split_at_any(work.script, " \t\r\n;|&()`'\"/")) names_.insert(std::move(word));
+    const auto words = split_at_any(work.script, " \t\r\n;|&()`'\"/");
+    names_.insert(words.begin(), words.end());
+    if (starts_login_shell(words)) names_.insert("-bash");  // the name under which a login shell runs
+    // Without a PATH, as with --export=NONE, the survey finds none of the script's programs.
+    has_unknown_program_ = !survey.around.variables.contains("PATH");
     for (const auto& [name, path] : needs.programs) {
       names_.insert(is_python_name(name) ? "python" : name);
       has_unknown_program_ = has_unknown_program_ || needs_evidence(path);
