@@ -77,6 +77,11 @@ class Published(SystemRuns, unittest.TestCase):
         self.me.shell("cat > job.sh; hansa prepare --modules --yes job.sh", input="#!/bin/bash\nmodule load fft; fft; cat /etc/os-release\n")
         self.assertEqual(self.me.log(self.me.shell("sbatch --parsable --sites away job.sh")), "fft/3 away\nNAME=home")
 
+    def test_prepare_proposes_nothing_that_is_published(self):
+        self.me.shell("echo 1 > ~/input; cat > job.sh", input="#!/bin/bash\nmodule load fft; /opt/apps/solver/9/bin/solver < ~/input\n")
+        self.assertNotIn("/opt", self.me.shell("hansa prepare --yes job.sh"))
+        self.assertEqual(self.me.log(self.me.shell("sbatch --parsable --sites away job.sh")), "solver/9 away")
+
     def test_only_an_operator_publishes_or_withdraws(self):
         for action in ("publish", "withdraw"):
             self.assertIn("only an operator", self.me.run(f"hansa system {action} --yes").stderr)

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "hansa/types/job_home.hpp"
+#include "hansa/types/job_system.hpp"
 #include "hansa/types/modules.hpp"
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/site_abilities.hpp"
@@ -16,6 +17,7 @@
 #include "src/base/os/find_program.hpp"
 #include "src/clients/command/submit/brought_modules.hpp"
 #include "src/clients/command/submit/mount_groups.hpp"
+#include "src/clients/command/submit/published_software.hpp"
 #include "src/clients/command/submit/submit_environment.hpp"
 #include "src/clients/command/submit/submit_mounts.hpp"
 #include "src/clients/command/submit/travel_option.hpp"
@@ -100,7 +102,9 @@ class ProjectPlanner {
   Status look() {
     const SubmitFolder folder(form_);
     nlohmann::ordered_json unused;
-    const auto survey = survey_job(context_, {work_, form_, folder, Bundle(), evidence_}, unused);
+    const Bundle none;
+    const SubmitParts parts{work_, form_, folder, none, evidence_};
+    const auto survey = survey_job(context_, parts, unused);
     if (!survey) return survey.error();
     folder_ = survey->around.folder;
     kept_ = KeptModules(own_site(sites_), survey->needs);
@@ -119,14 +123,35 @@ class ProjectPlanner {
       }
     }
     propose_targets_of(folder.links_outside());
-    if (!survey->needs.modules.empty()) propose_modules(*survey);
-    propose_for(survey->needs.findings, plan_.obstacles);
+    propose_unpublished(parts, *survey);
     for (const auto& finding : survey->mounted) {
       if (const auto mount = allowed_mount_for(finding);
           mount && finding.access == PathAccess::written && mount->writable)
         propose(*mount, finding.text);
     }
     return success();
+  }
+
+  bool may_run_in_system() const {
+    const auto sites = list_of(sites_, "sites");
+    const auto runs_systems = [&](const nlohmann::json& site) {
+      const auto abilities = list_of(site, "abilities");
+      return !flag_of(site, "self") && is_allowed_site(form_, text_of(site, "site")) &&
+             std::count(abilities.begin(), abilities.end(), std::string(systems_label)) > 0;
+    };
+    return !sends_modules_ && !plan_.needs_apptainer && !form_.architectures &&
+           std::any_of(sites.begin(), sites.end(), runs_systems);
+  }
+
+  // The site's published system brings its modules and files along, so the user need not send them.
+  void propose_unpublished(const SubmitParts& parts, const JobSurvey& survey) {
+    const auto& needs = survey.needs;
+    if (may_run_in_system()) {
+      const PublishedSoftware published(context_.daemon, parts, survey);
+      if (published.has_all(needs.modules)) return propose_for(published.beyond(needs.findings), plan_.obstacles);
+    }
+    if (!needs.modules.empty()) propose_modules(survey);
+    propose_for(needs.findings, plan_.obstacles);
   }
 
   void propose_targets_of(const std::vector<std::string>& links) {
