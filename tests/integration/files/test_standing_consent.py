@@ -13,6 +13,12 @@ PROGRAM = """foreach name $argv {
   if {[catch {open $env(HOME)/[string reverse $name]} file]} {puts default} else {puts [string trim [read $file]]}
 }
 """
+OF_PACKAGES = ("/etc/manpath.config", "/etc/csh/cshrc.d/site", "/etc/php/8.2/cli/php.ini", "/var/lib/gems/3.1.0/gem.rb")
+
+
+def seek(path):
+    """Hansa can't read the path from this line, in which variables may stand."""
+    return f'cat "$(eval echo "$(echo \'{path[::-1]}\' | rev)")" 2>/dev/null || echo default'
 
 
 @needs_own_software
@@ -22,6 +28,10 @@ class StandingConsent(unittest.TestCase):
         cls.sites = cls.enterClassContext(Federation(home=POOL, away=POOL))
         cls.home = cls.sites.home
         software = Software(cls.home).fill_with_little()
+        for path in OF_PACKAGES:
+            software.write(path, "of home\n")
+        software.write("/etc/wgetrc", "http_proxy = http://proxy\n")
+        software.path("/var/lib/plugins/3.1").mkdir(parents=True)
         cls.sites.start()
         if "hansa:misses" not in cls.sites.away.hansa("sites", "--json").stdout:
             raise unittest.SkipTest("this machine can't mount FUSE beneath an overlay")
@@ -72,6 +82,35 @@ class StandingConsent(unittest.TestCase):
         self.put("replace.tcl", "file rename -force new $env(HOME)/[string reverse eliforpR.]")
         job = self.submit(".Rprofile", more="echo new > new; tclsh replace.tcl")
         self.assertEqual((self.mounts(job), self.me.log(job).split()), ([".Rprofile"], ["new", "home"]))
+
+    def ended(self, body, options=""):
+        """The first run's log, and the files that it missed."""
+        job = self.me.sbatch(body, f"--no-requeue --sites away {options}")
+        return self.me.log(job), self.job(job).get("missed_files", [])
+
+    def test_a_login_shell_and_a_job_without_variables_take_their_settings(self):
+        self.agree()
+        self.put("~/.profile", "GREETING=hello")
+        self.put("~/.sqliterc", ".mode csv")
+        job = self.me.shell("sbatch --parsable --no-requeue", input="#!/bin/bash -l\necho $GREETING $HANSA_SITE\n")
+        self.assertEqual(self.me.log(job), "hello away")
+        self.assertEqual(self.mounts(self.me.sbatch("bash -e --login -c true", "-H")), [".profile"])
+        self.assertEqual(self.mounts(self.me.sbatch("bash -c 'ls -l'", "-H")), [])
+        self.assertIn(".sqliterc", self.mounts(self.submit(options="-H --export=NONE")))
+
+    def test_the_files_that_packages_keep_outside_usr_stop_no_run(self):
+        self.agree()
+        log, missed = self.ended("\n".join(seek(path) for path in (*OF_PACKAGES, "/etc/wgetrc", "/var/lib/plugins/3.1/a")))
+        self.assertEqual((log.splitlines(), missed), (["of home"] * len(OF_PACKAGES) + ["default"] * 2, []))
+
+    def test_a_path_with_the_name_of_the_user_is_the_same_as_at_home(self):
+        self.put("~/$USER.table", "7")
+        for name in ("$USER", "$(whoami)"):
+            self.assertEqual(self.ended(seek(f"~/{name}.table"))[1], [f"{self.me.home}/{self.me.account.pw_name}.table"])
+
+    def test_the_account_of_a_job_that_keeps_its_home_has_that_home(self):
+        self.put("~/table", "7")
+        self.assertEqual(self.ended(seek(f"~{self.me.account.pw_name}/table"), "--export=ALL,HOME")[1], [f"{self.me.home}/table"])
 
     def test_a_stopped_job_runs_again_at_home_unless_it_forbids_that(self):
         self.agree()
