@@ -24,6 +24,7 @@ void Billing::restore(const billing::Documents& documents, Effects& out) {
   if (budgets.selling().was_ever_set()) lists.expect_money();
   recovery.restore(documents);
   booking.restore(documents);
+  possible_holders.restore(documents);
   reservations.restore(documents, out);
   metering.restore(documents, out);
   bills.restore(documents);

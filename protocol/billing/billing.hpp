@@ -15,6 +15,7 @@
 #include "protocol/billing/credit.hpp"
 #include "protocol/billing/finance/bid_counts.hpp"
 #include "protocol/billing/list_sync.hpp"
+#include "protocol/billing/possible_holders.hpp"
 #include "protocol/billing/rentals/rented_nodes.hpp"
 #include "protocol/billing/selling/shown_prices.hpp"
 
@@ -67,6 +68,8 @@ struct Billing {
   billing::RentedNodes rented_nodes{host, rentals};
   billing::Credit credit{site, lists, bills, metering, recovery, rentals};
   billing::ListSync sync{site, lists, bills, reservations, booking, metering, recovery, rentals};
+  billing::HolderLists holders{site, lists, booking, sync};
+  billing::PossibleHolders possible_holders{site, lists, booking, recovery, sync, holders};
 
  private:
   void charge_for_host(Now now, const billing::Reservation& reserved, const Outcome& outcome, ChargeCause cause,

@@ -43,8 +43,8 @@ class ListSync {
   void stop_asking_for_bills() { asked_to_bill_.clear(); }
   // Whether this site and the peer are known to have the same lists, bills and contracts.
   bool is_settled(const SiteName& peer);
-  // The peers that have returned all sealed records that they kept for this restored site.
-  const std::set<SiteName>& sealed_back() const { return sealed_back_; }
+  // Whether the peer has yet to return the sealed records that it kept for this restored site.
+  bool awaits_sealed_from(const SiteName& peer) const { return recovery_.awaits(peer) && !sealed_back_.contains(peer); }
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
 

@@ -28,7 +28,6 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       store_(stored.store),
       origin_(options_.site, stored.store, options_.origin),
       host_(options_.site, parts_.daemon, parts_.boot, options_.host),
-      copier_(options_.site, parts_.daemon, options_.copier),
       shelf_(options_.shelf),
       custodian_(options_.custodian),
       membership_(options_.site, options_.membership, *parts_.signatures, Rng{parts_.seed},
@@ -143,6 +142,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (is_read_only()) return;
   if (up && trust_.peers.is_doubted(peer)) return trust_.admissions->greet_doubted(peer, out);
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
+  copies_.link(now, peer, up);
   if (!up) {
     links_.erase(peer);
     membership_.link_lost(peer, now.instant);
@@ -211,6 +211,7 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   if (is_read_only()) return;
   const Tally::Watch watch(tally_, out);
   policy_.exchange(policy);
+  copies_.copier().policy_changed(now);
   billing_->site.policy = policy;
   quotas_.exchange(std::move(policy));
   host_.bidder().expire(end_of_time);
@@ -274,7 +275,7 @@ void Controller::tick_work(Now now, Effects& out) {
   for (const auto& id : promises_.take_overdue(now.instant, hears_of)) origin_.look_again(id);
   promises_.keep_reputation(now, out);
   placement_.market.tick(now, out);
-  if (condition_.ready) copier_.tick(now, origin_, out);
+  if (condition_.ready) copies_.tick(now, out);
   shelf_.tick(now, out);
   if (waiting_.tick(now.instant, billing_->funding)) publisher_.repeat_soon();
   if (condition_.ready) {
@@ -307,7 +308,7 @@ std::optional<Instant> Controller::deadline() const {
   sooner(queue_.deadline());
   sooner(reclaimer_.deadline());
   if (condition_.ready) sooner(parts_.planner->deadline());
-  if (condition_.ready) sooner(copier_.deadline());
+  if (condition_.ready) sooner(copies_.deadline());
   sooner(shelf_.deadline());
   if (condition_.ready) sooner(custody_.deadline());
   if (condition_.ready) sooner(reruns_.deadline());
@@ -363,6 +364,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     placement_.placer.hear_market(now, out);
     placement_.quotes.hear_market(now, out);
   }
+  if (!marks_.is_in_doubt() && copies_.review(now, out)) marks_.journal_changed(now);  // a new holder needs a mark
   publish_digest(now, out);
   placement_.speeds.follow(now, out.staging);
   policy_.complete_starts(now, out);
@@ -412,7 +414,7 @@ void Controller::follow_maintenance(Now now) {
 }
 
 void Controller::job_changed(Now now, const JobId& id, Effects& out) {
-  copier_.changed(now, id);
+  copies_.copier().changed(now, id);
   restored_.job_changed(id, out);
   billing_->job_changed(now, id, out);
   const auto* job = origin_.find(id);

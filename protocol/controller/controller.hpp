@@ -32,6 +32,7 @@
 #include "protocol/controller/api/site_nodes.hpp"
 #include "protocol/controller/api/site_queries.hpp"
 #include "protocol/controller/custody/adopted_reruns.hpp"
+#include "protocol/controller/custody/copy_service.hpp"
 #include "protocol/controller/custody/custody_service.hpp"
 #include "protocol/controller/custody/daemon_watch.hpp"
 #include "protocol/controller/custody/journal_guard.hpp"
@@ -53,7 +54,6 @@
 #include "protocol/controller/store_book.hpp"
 #include "protocol/controller/tally.hpp"
 #include "protocol/controller/trust/trust.hpp"
-#include "protocol/copies/copier.hpp"
 #include "protocol/copies/custodian.hpp"
 #include "protocol/copies/shelf.hpp"
 #include "protocol/effects.hpp"
@@ -127,7 +127,7 @@ class Controller final {
   const Membership& membership() const { return membership_; }
   const CapacityView& capacity() const { return capacity_; }
   const Reputation& reputation() const { return promises_.reputation(); }
-  const Copier& copier() const { return copier_; }
+  const std::vector<SiteName>& holders() const { return copies_.holders(); }
   const Shelf& shelf() const { return shelf_; }
   const Billing& books() const { return *billing_; }
   // Bids of others that are held while a waiting job is taken back.
@@ -149,7 +149,6 @@ class Controller final {
   // The handoff's two sides, and what is kept of other origins.
   Origin origin_;
   Host host_;
-  Copier copier_;
   Shelf shelf_;
   Custodian custodian_;
 
@@ -175,6 +174,8 @@ class Controller final {
 
   // What runs here, and where this site's jobs go.
   SitePolicy policy_;
+  CopyService copies_{
+      options_.copier, parts_.daemon, {membership_, trust_.peers, policy_, origin_, *parts_.signatures, *billing_}};
   UserQuotas quotas_;
   RunQueue queue_;
   Reclaimer reclaimer_{*parts_.planner, host_, policy_};

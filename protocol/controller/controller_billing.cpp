@@ -26,7 +26,7 @@ std::unique_ptr<Billing> Controller::make_billing() {
     }
     return peers;
   };
-  site.peers.holders = [this] { return copier_.holders(); };
+  site.peers.holders = [this] { return copies_.holders(); };
   site.take_job_number = [this](Effects& out) { return origin_.take_number(out); };
   return std::make_unique<Billing>(std::move(site), origin_, host_);
 }

@@ -105,6 +105,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   add_never_heard(now, trust_.peers, membership_, status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   billing::add_problems(now, *billing_, status.problems);
+  copies_.add_problems(now, status.problems);
   const auto separation_from = [&](const SiteName& site) {
     const bool is_reached = site == options_.site || (links_.contains(site) && trust_.peers.find(site) != nullptr);
     return is_reached ? billing::Separation::none : separation_of(now, site, trust_, membership_);
@@ -119,6 +120,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   add_never_heard(now, trust_.peers, membership_, figures.status.problems);
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
   billing::add_problems(now, *billing_, figures.status.problems);
+  copies_.add_problems(now, figures.status.problems);
+  copies_.fill(figures);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListNodes&, Effects& out) {

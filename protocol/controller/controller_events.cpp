@@ -108,7 +108,7 @@ void Controller::on(Now now, const SiteName& from, const KeepCopies& m, Effects&
   if (marked && stores_.has_had(from, *marked)) marks_.keep(*marked, m.mark, out);
 }
 void Controller::on(Now now, const SiteName& from, const CopiesKept& m, Effects&) {
-  copier_.step(now, from, m);
+  copies_.copier().step(now, from, m);
 }
 
 void Controller::on(Now now, const SiteName& from, const AskCustody& m, Effects& out) {
@@ -126,6 +126,7 @@ void Controller::hear_of_own_jobs(Now now, const SiteName& from, const CustodyRe
   if (m.kept_for == Duration{0} && options_.copier.holders > 0) marks_.hear(now, from, m.mark, out);
   if (marks_.is_outdated()) return;
   if (m.agreed && !m.more) marks_.renew(now, from, out);
+  if (m.agreed && m.last_copy.store == store_) copies_.copier().has_older_copies(now, from);
   const auto last = origin_.last_number();
   journal_.step(now, from, m, out);
   const bool is_copy = origin_.last_number() > last || (m.other_daemon && !m.agreed);
@@ -360,7 +361,7 @@ void Controller::hear_membership(Now now, Effects& out) {
   const auto events = membership_.take_events();
   for (const auto& event : events) {
     std::visit([&](const auto& content) { heard(now, content, out); }, event);
-    if (std::holds_alternative<MemberChanged>(event)) copier_.set_live(now, membership_.linkable_members(), origin_);
+    if (std::holds_alternative<MemberChanged>(event)) copies_.review_soon();
   }
 }
 
@@ -385,10 +386,8 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
     capacity_.learn(member.digest_at, member.digest->value);
   }
   trust_.peers.record_learned(now, event.site, out);
-  if (event.store_changed) {
-    copier_.store_lost(event.site);
-    copier_.set_live(now, membership_.linkable_members(), origin_);
-  }
+  if (event.store_changed) copies_.copier().store_lost(event.site);
+  copies_.review_soon();
   if (stores_.recorded(event.site, record.store, out)) stores_.await_word(event.site);
   billing_->sync.greeted(now, event.site);  // its Hello may not have been heard
 }

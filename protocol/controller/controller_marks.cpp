@@ -31,7 +31,7 @@ void Controller::await_marks(Now now, Effects& out) {
 
 void Controller::mark_journal(Now now, Effects& out) {
   const bool has_work = origin_.active_count() + queue_.started() + planner_.queue_length() > 0;
-  marks_.mark(now, copier_.holders(), has_work, out);
+  marks_.mark(now, copies_.holders(), has_work, out);
 }
 
 }  // namespace hansa

@@ -5,6 +5,7 @@
 #include "protocol/admission/documents.hpp"
 #include "protocol/billing/billing.hpp"
 #include "protocol/controller/controller.hpp"
+#include "protocol/copies/job_copy.hpp"
 
 namespace hansa {
 
@@ -17,7 +18,8 @@ KnownOfRuns Controller::known_of_runs() {
   };
   return {.host = &host_,
           .store_of = [this](const SiteName& site) { return stores_.of(site); },
-          .was_awarded = was_awarded};
+          .was_awarded = was_awarded,
+          .unseal = [this](const JobRecord& copy) { return unsealed(copy, *parts_.signatures); }};
 }
 
 void Controller::hear_backend(Now now, const StrayRunsStopped& event, Effects& out) {

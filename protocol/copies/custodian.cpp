@@ -1,5 +1,7 @@
 #include "protocol/copies/custodian.hpp"
 
+#include "protocol/copies/job_copy.hpp"
+
 namespace hansa {
 namespace {
 
@@ -109,6 +111,7 @@ std::optional<CustodyRun> custody_run(const Host::Run& run) {
 
 std::optional<JobRecord> record_by(const CustodyRun& told, const SiteName& host, const JobRecord* known) {
   if (known && known->epoch > told.run.epoch) return std::nullopt;
+  if (known && is_sealed(*known)) known = nullptr;  // it lacks the request and the outcome, which the host has
   if (known && std::holds_alternative<Ended>(known->state)) return std::nullopt;
   JobRecord record{.id = told.run.job, .submitted = told.accepted, .request = told.request};
   if (known) record = *known;

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <utility>
+#include <functional>
+#include <tuple>
 
 namespace hansa {
 namespace {
@@ -25,20 +26,40 @@ std::uint64_t weight(const SiteName& origin, const SiteName& member) {
   return mixed(fnv(fnv(fnv_start, origin.value) * 31, member.value));
 }
 
+// How many parts of a region's path the two share: 2 for "cn/east/suzhou" and "cn/east/wuxi".
+std::size_t nearness(std::string_view own, std::string_view other) {
+  std::size_t parts = 0;
+  for (std::size_t end = 1; end <= own.size(); ++end) {
+    if ((end == own.size() || own[end] == '/') && within_region(other, own.substr(0, end))) ++parts;
+  }
+  return parts;
+}
+
 }  // namespace
 
-std::vector<SiteName> choose_holders(const SiteName& origin, const std::vector<SiteName>& live, std::size_t count) {
-  std::vector<std::pair<std::uint64_t, SiteName>> weighed;
-  weighed.reserve(live.size());
-  for (const auto& member : live) {
-    if (member != origin) weighed.emplace_back(weight(origin, member), member);
+std::vector<SiteName> rank_holders(const SiteRecord& origin, const std::vector<const SiteRecord*>& members) {
+  std::vector<SiteName> named;
+  for (const auto& label : origin.labels) {
+    if (label.starts_with(holder_label)) named.push_back({label.substr(holder_label.size())});
   }
-  const auto kept = std::min(count, weighed.size());
-  std::partial_sort(weighed.begin(), weighed.begin() + static_cast<std::ptrdiff_t>(kept), weighed.end(),
-                    [](const auto& a, const auto& b) { return a > b; });
-  std::vector<SiteName> holders;
-  for (std::size_t i = 0; i < kept; ++i) holders.push_back(std::move(weighed[i].second));
-  return holders;
+  std::vector<std::tuple<bool, std::size_t, std::uint64_t, SiteName>> ranks;
+  for (const auto* member : members) {
+    if (member->site == origin.site) continue;
+    ranks.emplace_back(std::ranges::count(named, member->site) > 0, nearness(origin.region, member->region),
+                       weight(origin.site, member->site), member->site);
+  }
+  std::sort(ranks.begin(), ranks.end(), std::greater<>());
+  std::vector<SiteName> sites;
+  sites.reserve(ranks.size());
+  for (auto& rank : ranks) sites.push_back(std::get<SiteName>(std::move(rank)));
+  return sites;
+}
+
+std::vector<SiteName> likely_holders(const SiteRecord& origin, const std::vector<const SiteRecord*>& members) {
+  if (!origin.unlinked) return rank_holders({.site = origin.site}, members);
+  auto sites = rank_holders(origin, members);
+  std::erase_if(sites, [&](const SiteName& site) { return std::ranges::count(*origin.unlinked, site) > 0; });
+  return sites;
 }
 
 }  // namespace hansa

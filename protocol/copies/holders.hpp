@@ -1,18 +1,26 @@
-// Which members keep the copies of a site's job records: rendezvous hashing.
+// The order in which a site prefers members as the holders of its copies.
 //
-// Every member is given a weight by a hash of the origin's name and its own; the heaviest live ones keep the copies.
-// Everybody who knows the members comes to the same answer without asking anybody, and a member that comes or goes
-// changes the choice of those origins only that it keeps copies for.
+// The order follows from signed records alone, so every member can tell where to look for the copies of an absent site.
+// Ties are broken by rendezvous hashing: a member that comes or goes changes the choice only of the origins that it
+// keeps copies for.
 #pragma once
 
-#include <cstddef>
+#include <string_view>
 #include <vector>
 
-#include "hansa/types/ids.hpp"
+#include "hansa/types/site.hpp"
 
 namespace hansa {
 
-// Up to `count` of the live members, the origin left out, heaviest first.
-std::vector<SiteName> choose_holders(const SiteName& origin, const std::vector<SiteName>& live, std::size_t count);
+// A site's record has one such label for each member that its operator has named as a holder.
+inline constexpr std::string_view holder_label = "hansa:holder=";
+
+// The members without the origin, best first: those that it names, then those whose region is nearest to its own, then
+// those with the greatest hash of the two names.
+std::vector<SiteName> rank_holders(const SiteRecord& origin, const std::vector<const SiteRecord*>& members);
+
+// The same order as others work it out. It leaves out the members to which the origin has no link. Releases 0.5.0 and
+// older announce no missing links, and go by the hash alone.
+std::vector<SiteName> likely_holders(const SiteRecord& origin, const std::vector<const SiteRecord*>& members);
 
 }  // namespace hansa

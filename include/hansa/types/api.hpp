@@ -432,6 +432,8 @@ struct SiteFigures {
   Counts events;                          // by kind, as /v1/events shows them: "job_submitted"
   Counts jobs_ended;                      // by final state: "COMPLETED"
   std::vector<FailureStreak> failures{};  // at places that still take jobs
+  std::uint64_t holders = 0;              // the members that keep this site's copies, and acknowledge them
+  std::uint64_t holders_wanted = 0;       // two, or the number of other members if that is less
 };
 struct LoadSample {
   WallTime at;

@@ -1,6 +1,5 @@
 // Calls about the money of an organisation. Only a top-up changes the sum of its budgets.
 #include "protocol/billing/calls/calls.hpp"
-#include "protocol/billing/charges/awaited_changes.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -112,7 +111,7 @@ Status CallHandler::operator()(const MoveMoney& call) {
 
 Status CallHandler::operator()(const ExchangeChanges& call) {
   report.exchanged = books.booking.exchange(now, call, out);
-  report.exchanged.awaits_more = awaits_changes(books.site, books.recovery, books.sync.sealed_back());
+  report.exchanged.awaits_more = books.possible_holders.awaits_changes(now.instant);
   if (!books.recovery.is_complete() || !call.changes.empty()) return success();
   for (const auto& [name, record] : books.budgets.all()) {
     if (!organisation_of(name).empty() && !books.budgets.entries_of(name).empty())

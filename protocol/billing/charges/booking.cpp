@@ -182,7 +182,8 @@ Agreement Booking::validate_correction(Now now, const ChargeList& list, ChargeRo
   return {.budget = first.budget, .month = month, .family = as_agreed ? agreed.family : 0, .cost_caps = caps};
 }
 
-// The peers that get encrypted backups of records. If none is reachable, an earlier one is used, and gets them later.
+// The peers that get encrypted backups of records. While there is no holder, a record goes into the list of a former
+// one, or of any peer. HolderLists takes it from there to the next holders.
 std::vector<SiteName> Booking::holders() const {
   auto sites = site_.peers.holders();
   std::erase_if(sites, [this](const SiteName& site) { return !site_.keeps_charges(site); });
@@ -192,21 +193,28 @@ std::vector<SiteName> Booking::holders() const {
     if (list.kind == ListKind::sealed && list.origin_key == site_.peers.identity_of(list.origin) && lists_.is_own(list))
       return {list.origin};
   }
+  for (const auto& peer : site_.peers.all().value_or(std::vector<SiteName>())) {
+    if (site_.peers.record_of(peer) == nullptr || site_.keeps_charges(peer)) return {peer};
+  }
   return {};
 }
 
 void Booking::seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also) {
   auto sites = holders();
   if (also != site_.self && site_.keeps_charges(also) && std::ranges::count(sites, also) == 0) sites.push_back(also);
-  for (const auto& holder : sites) {
-    const ChargeList list{.kind = ListKind::sealed,
-                          .host = site_.self,
-                          .origin = holder,
-                          .host_key = site_.crypto.identity(),
-                          .origin_key = site_.peers.identity_of(holder)};
-    const Charge line{.cause = ChargeCause::sealed, .text = site_.crypto.seal(to_bytes(record))};
-    lists_.write(now, lists_.current(now, list), {.charge = {.value = line}}, out);
-  }
+  if (sites.empty()) return;
+  const auto sealed = site_.crypto.seal(to_bytes(record));
+  for (const auto& holder : sites) write_sealed(now, holder, sealed, out);
+}
+
+void Booking::write_sealed(Now now, const SiteName& holder, const std::string& sealed, Effects& out) {
+  const ChargeList list{.kind = ListKind::sealed,
+                        .host = site_.self,
+                        .origin = holder,
+                        .host_key = site_.crypto.identity(),
+                        .origin_key = site_.peers.identity_of(holder)};
+  const Charge line{.cause = ChargeCause::sealed, .text = sealed};
+  lists_.write(now, lists_.current(now, list), {.charge = {.value = line}}, out);
 }
 
 // Two refunds of a job may give one run equal lines, so corrections are also compared by margin and time.
@@ -219,6 +227,7 @@ static bool is_same_line(const ChargeRow& one, const ChargeRow& other) {
 
 // Applies a record that a peer sent back after a restore. Known charges are skipped, as several peers send them.
 void Booking::recover(Now now, const Charge& sealed, Effects& out) {
+  ++returned_;
   const auto record = from_bytes<OwnRecord>(site_.crypto.unseal(sealed.text).value_or(""));
   if (!record) return;
   if (const auto* budget = std::get_if<Budget>(&record->content)) budgets_.put(now, *budget, out);
@@ -233,6 +242,7 @@ void Booking::recover(Now now, const Charge& sealed, Effects& out) {
   if (const auto* sale = std::get_if<Sale>(&record->content)) keep(*sale, out);
   if (const auto* part = std::get_if<BookedPart>(&record->content)) keep(*part, out);
   if (const auto* changes = std::get_if<OutsideChanges>(&record->content)) keep(now, *changes, out);
+  if (const auto* note = std::get_if<UnlinkedNote>(&record->content)) on_returned_note(*note, out);
   if (const auto* contract = std::get_if<ConfirmedContract>(&record->content))
     on_returned_contract(now, *contract, out);
   const auto* row = std::get_if<ChargeRow>(&record->content);

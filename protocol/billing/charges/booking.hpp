@@ -29,6 +29,12 @@ class Booking {
                   Effects& out);
   // Backs the record up, encrypted, at the peers that hold this site's copies, and at `also` if that site supports it.
   void seal(Now now, const OwnRecord& record, Effects& out, const SiteName& also = {});
+  // Appends a record that is sealed already to the list that `holder` keeps for this site.
+  void write_sealed(Now now, const SiteName& holder, const std::string& sealed, Effects& out);
+  // How many sealed records have returned from peers since this daemon started.
+  std::uint64_t returned() const { return returned_; }
+  // Set by PossibleHolders. It is called for each note that returns after a restore.
+  std::function<void(const UnlinkedNote&, Effects&)> on_returned_note = [](auto&&...) {};
   // Set by Rentals. It is called for each sealed contract that returns after a restore.
   std::function<void(Now, const ConfirmedContract&, Effects&)> on_returned_contract = [](auto&&...) {};
 
@@ -74,6 +80,7 @@ class Booking {
   Reservations& reservations_;
   std::map<ChargeRef, BookedPart> parts_;
   std::set<std::string> changes_;
+  std::uint64_t returned_ = 0;
   std::set<ChargeRef> doubles_;  // one line of each run that has several charges
 };
 

@@ -151,10 +151,18 @@ struct ConfirmedContract {
   HANSA_FIELDS(bytes)
 };
 
+// The members that keep nothing which the holders lack, because this site has no link to them (possible_holders.hpp).
+struct UnlinkedNote {
+  WallTime written;  // grows with each note
+  std::vector<SiteName> sites;
+
+  HANSA_FIELDS(written, sites)
+};
+
 // A record that no other site has, so the holders keep an encrypted copy of it.
 struct OwnRecord {
   std::variant<Budget, BudgetEntry, ChargeRow, BudgetMove, City, VoucherRecord, BookedPart, OutsideChanges,
-               TopUpRequest, StatementClosing, SellingPrices, Sale, StorageAccount, ConfirmedContract>
+               TopUpRequest, StatementClosing, SellingPrices, Sale, StorageAccount, ConfirmedContract, UnlinkedNote>
       content;
 
   HANSA_FIELDS(content)
@@ -201,6 +209,7 @@ inline constexpr Table<Bill> bill_table{"billing/bill/"};
 inline constexpr Table<BookedPart> part_table{"billing/part/"};
 inline constexpr Table<OutsideChanges> changes_table{"billing/changes/"};
 inline constexpr Table<ChargeRef> double_table{"billing/double/"};
+inline constexpr Table<UnlinkedNote> unlinked_table{"billing/unlinked"};
 inline constexpr Table<RecoveryRecord> recovery_table{"billing/recovery"};
 
 }  // namespace hansa::billing

@@ -1,7 +1,9 @@
 #include "protocol/controller/api/copy_views.hpp"
 
 #include "hansa/types/missing_results.hpp"
+#include "messages/copies.hpp"
 #include "messages/outlook.hpp"
+#include "protocol/copies/job_copy.hpp"
 
 namespace hansa {
 namespace {
@@ -78,6 +80,7 @@ Reason CopyViews::outlook_of_adopted(const JobCopy& copy) const {
 }
 
 Reason CopyViews::outlook_of(const JobCopy& copy) const {
+  if (is_sealed(copy.record)) return {ReasonCode::copy_is_sealed, {{"origin", copy.origin.value}}};
   if (!membership_.is_absent(copy.origin)) return {};
   if (custodian_.has_adopted(copy.origin)) return outlook_of_adopted(copy);
   if (std::holds_alternative<Ended>(copy.record.state)) return {};

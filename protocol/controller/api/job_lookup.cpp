@@ -68,10 +68,14 @@ Error JobLookup::is_elsewhere(const JobName& name, const Reason& next) const {
 
 // The error names the holders of the origin's copies too, because the origin may be down. This site is left out.
 Error JobLookup::ask_elsewhere(const JobName& name) const {
-  auto members = membership_.reachable_members();
-  members.push_back(self_);
+  const SiteRecord unsigned_own{.site = self_}, unheard_origin{.site = name.site};
+  std::vector members{membership_.own_record() ? &membership_.own_record()->value : &unsigned_own};
+  for (const auto& site : membership_.reachable_members()) members.push_back(&membership_.find(site)->record->value);
+  const auto* origin = membership_.find(name.site);
+  auto holders = likely_holders(origin ? origin->record->value : unheard_origin, members);
+  holders.resize(std::min(holders.size(), holders_));
   Reason keepers;
-  for (const auto& site : choose_holders(name.site, members, holders_)) {
+  for (const auto& site : holders) {
     if (site == self_) continue;
     keepers = keepers.empty() ? said(site.value)
                               : Reason(ReasonCode::keeper_or_keeper, {{"first", keepers}, {"site", site.value}});

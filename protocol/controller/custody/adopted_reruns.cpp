@@ -1,10 +1,12 @@
 #include "protocol/controller/custody/adopted_reruns.hpp"
 
 #include "messages/access.hpp"
+#include "messages/copies.hpp"
 #include "messages/federation.hpp"
 #include "messages/jobs.hpp"
 #include "messages/limits.hpp"
 #include "protocol/controller/reply.hpp"
+#include "protocol/copies/job_copy.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace hansa {
@@ -24,6 +26,7 @@ std::optional<Error> AdoptedReruns::why_not(const Caller& caller, const JobCopy&
   const auto name = format_job(copy.origin, copy.record.id);
   if (!caller.is_operator) return refusal({ReasonCode::operators_only, {{"act", "run an adopted job again"}}});
   if (!membership_.is_absent(copy.origin)) return refusal({ReasonCode::site_is_back, {{"site", copy.origin.value}}});
+  if (is_sealed(copy.record)) return refusal({ReasonCode::copy_is_sealed, {{"origin", copy.origin.value}}});
   const std::vector<ReasonValue> which{{"job", name}, {"site", copy.origin.value}};
   if (!host_of(copy)) return refusal({ReasonCode::script_lost, which});
   if (copy.record.request->has_inputs(false)) return refusal({ReasonCode::inputs_lost, which});

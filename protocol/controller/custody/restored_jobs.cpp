@@ -106,8 +106,10 @@ void RestoredJobs::step(Now now, const SiteName& from, const CustodyReport& m, E
   auto& answer = asked->second;
   if (answer.whole || m.last_run.job.store != former_[answer.stores].store) return;
   for (const auto& told : m.runs) note_run(from, told, out);
-  for (const auto& record : m.copies) {
-    note_job(from, record);
+  for (const auto& copy : m.copies) {
+    const auto opened = known_.unseal(copy);
+    const auto& record = opened ? *opened : copy;
+    note_job(from, record, opened.has_value());
     learn(record);
   }
   newest_ = std::max({newest_, m.last_run.job.number, m.last_copy.number});
@@ -322,6 +324,7 @@ void RestoredJobs::forget_former_stores(Effects& out) {
   traces_.clear();
   runs_.clear();
   witnessed_.clear();
+  left_home_.clear();
   answers_.clear();
 }
 

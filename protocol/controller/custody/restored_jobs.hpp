@@ -39,6 +39,8 @@ struct KnownOfRuns {
   std::function<bool(const RunKey&, const SiteName&)> was_awarded = [](const RunKey&, const SiteName&) {
     return false;
   };
+  // The record inside a copy that this site has sealed.
+  std::function<std::optional<JobRecord>(const JobRecord&)> unseal = [](const JobRecord&) { return std::nullopt; };
 };
 
 class RestoredJobs {
@@ -115,7 +117,7 @@ class RestoredJobs {
   void leave_run(const JobId& id, Effects& out);
   // restored_lost_jobs.cpp
   bool may_be_lost(const JobId& id) const;
-  void note_job(const SiteName& from, const JobRecord& told);
+  void note_job(const SiteName& from, const JobRecord& told, bool was_sealed = false);
   void enter_lost_jobs(Now now, Effects& out);
 
   void ask(const SiteName& site, const RunKey& after_run, const JobId& after_copy, Effects& out) const;
@@ -149,6 +151,7 @@ class RestoredJobs {
   std::map<JobId, ToldRun> runs_;                    // for each job, the last run that a host reports
   std::set<std::pair<RunKey, SiteName>> witnessed_;  // runs whose host another member confirms
   std::map<JobId, JobRecord> lost_;                  // jobs that members report and the copy lacks, to be recreated
+  std::set<JobId> left_home_;                        // those of them that were placed at another site
   std::optional<std::uint64_t> last_copied_;         // the copy's last job number, until all newer jobs are recreated
   std::optional<Instant> follows_at_;                // when jobs are reattached to runs, even if members are silent
   bool has_decided_ = false;

@@ -2,6 +2,7 @@
 //
 // Hosts and holders know these jobs' requests, but not their scripts. So a job can be reattached to its run, but never
 // placed. A member could invent a job, so one that only members report gets no folder, account, mail or data set.
+// Nobody can invent a sealed copy, so a job that never left this site gets its whole request back from one.
 #include <algorithm>
 
 #include "protocol/controller/custody/restored_jobs.hpp"
@@ -43,7 +44,7 @@ bool RestoredJobs::may_be_lost(const JobId& id) const {
   return lost_.size() < lost_jobs_max || lost_.contains(id);
 }
 
-void RestoredJobs::note_job(const SiteName& from, const JobRecord& told) {
+void RestoredJobs::note_job(const SiteName& from, const JobRecord& told, bool was_sealed) {
   if (!is_former(told.id.store)) return;
   const auto id = present(told.id);
   const auto* ended = std::get_if<Ended>(&told.state);
@@ -55,10 +56,16 @@ void RestoredJobs::note_job(const SiteName& from, const JobRecord& told) {
   auto& job = known->second;
   job.id = id;
   job.submitted = is_new ? told.submitted : std::min(job.submitted, told.submitted);
-  if (is_new || from == self_) {
-    job.request = from == self_ ? *told.request : without_rights(*told.request);
+  // The inputs of a lost job are unknown, so results from another site must not be merged into its folder.
+  if (host && !host->empty() && *host != self_) left_home_.insert(id);
+  const bool is_own_word = from == self_ || (was_sealed && !told.former->is_hearsay && !left_home_.contains(id));
+  if (is_new || is_own_word) {
+    job.request = is_own_word ? *told.request : without_rights(*told.request);
     job.request.edit().dependencies.clear();
-    job.former = FormerRun{.store = told.id.store, .epoch = {}, .is_lost = true, .is_hearsay = from != self_};
+    job.former = FormerRun{.store = told.id.store, .epoch = {}, .is_lost = true, .is_hearsay = !is_own_word};
+  } else if (left_home_.contains(id) && !job.former->is_hearsay) {
+    job.request = without_rights(*job.request);
+    job.former.edit().is_hearsay = true;
   }
   if (id.task == JobId::no_task && (is_new || told.array->tasks.size() < job.array->tasks.size()))
     job.array = told.array;

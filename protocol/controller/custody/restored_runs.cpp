@@ -25,7 +25,8 @@ bool RestoredJobs::is_undecided(const RunKey& run) const {
 }
 
 void RestoredJobs::note_run(const SiteName& from, const CustodyRun& told, Effects& out) {
-  note_job(from, {.id = told.run.job, .submitted = told.accepted, .request = told.request});
+  note_job(from,
+           {.id = told.run.job, .state = Delegated{.host = from}, .submitted = told.accepted, .request = told.request});
   learn(from, told);
   if (!is_former(told.run.job.store)) return;
   const auto id = present(told.run.job);

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "protocol/copies/holders.hpp"
 #include "src/files/images/unpack.hpp"
 #include "src/gateway/site/front_page.hpp"
 #include "src/site/config/addresses.hpp"
@@ -56,6 +57,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   if (!config.billing.currency.empty()) options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   if (!config.contact.empty()) options.labels.push_back(std::string(contact_label) + config.contact);
+  for (const auto& holder : config.copy_holders) options.labels.push_back(std::string(holder_label) + holder);
   for (const auto& dataset : config.datasets) options.datasets.push_back(dataset.name);
   options.endpoints = or_else(config.advertise, config.listen);
   options.bulk_endpoints = or_else(config.bulk_advertise, config.bulk_listen);

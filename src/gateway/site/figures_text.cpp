@@ -44,6 +44,10 @@ void put_federation(const SiteFigures& figures, MetricText& out) {
   out.sample(figures.sites_connected);
   out.gauge("hansa_sites_without_files", "Connected sites that no files can travel to and from: their port is closed.");
   out.sample(figures.sites_without_files);
+  out.gauge("hansa_copy_holders", "Members that keep this site's copies and acknowledge them.");
+  out.sample(figures.holders);
+  out.gauge("hansa_copy_holders_wanted", "Members that should keep them: two, unless there are fewer other members.");
+  out.sample(figures.holders_wanted);
   if (figures.membership_expires.known()) {
     out.gauge("hansa_membership_expiry_timestamp_seconds", "When this site's membership in its federation ends.");
     out.sample(static_cast<std::uint64_t>(figures.membership_expires.unix_ms / 1000));

@@ -103,10 +103,12 @@ std::vector<Reason> likely_slips(const SiteConfig& config) {
           {ReasonCode::setting_read_as_name, {{"key", dataset.name}, {"table", "[datasets]"}, {"right", place}}});
   }
   const auto known = known_names_of(config).sites;
-  for (const auto& host : config.trusted_hosts) {
-    if (std::ranges::none_of(known, [&](const std::string& site) { return is_meant(host, site); }))
-      slips.push_back({ReasonCode::rule_site_unknown, {{"table", "trusted_hosts"}, {"site", host}}});
-  }
+  const auto check = [&](const char* key, const std::string& name) {
+    if (std::ranges::none_of(known, [&](const std::string& site) { return is_meant(name, site); }))
+      slips.push_back({ReasonCode::rule_site_unknown, {{"table", key}, {"site", name}}});
+  };
+  for (const auto& host : config.trusted_hosts) check("trusted_hosts", host);
+  for (const auto& holder : config.copy_holders) check("copy_holders", holder);
   return slips;
 }
 

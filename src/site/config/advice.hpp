@@ -18,7 +18,7 @@ std::vector<std::string> machine_warnings(const SiteConfig& config);
 // Finds the entries of no_proxy that can match no host, such as "10.*".
 std::vector<Reason> futile_proxy_exemptions(const std::vector<std::string>& entries);
 
-// Finds entries of trusted_hosts and no_proxy that match nothing, and settings that [datasets] reads as data sets.
+// Finds entries of lists of sites and hosts that match nothing, and settings that [datasets] reads as data sets.
 std::vector<Reason> likely_slips(const SiteConfig& config);
 
 // Where a setting of this name belongs, as in "below [backup]". Empty if hansad.toml has no such setting.

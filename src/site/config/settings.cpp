@@ -4,6 +4,7 @@
 
 #include "hansa/types/modules.hpp"
 #include "messages/allowed.hpp"
+#include "messages/copies.hpp"
 #include "messages/sessions.hpp"
 #include "src/base/os/ip_range.hpp"
 #include "src/site/config/setting.hpp"
@@ -33,8 +34,11 @@ bool is_word(std::string_view text) {
   return !text.empty() && text.size() <= 63 && text.find_first_not_of(allowed) == std::string_view::npos;
 }
 
+bool is_site_name(std::string_view text) {
+  return parse_site_name(text).ok();
+}
 bool is_site_or_all(std::string_view text) {
-  return text == "*" || parse_site_name(text).ok();
+  return text == "*" || is_site_name(text);
 }
 
 bool is_region_or_empty(std::string_view text) {
@@ -74,8 +78,7 @@ bool is_user(std::string_view text) {
 Setting site_name_setting() {
   return text_setting(
       {"", "site", "This site's name, unique in its federation. Job names begin with it: wujiang-1042."},
-      HANSA_AT(site.value), ReasonCode::allows_site_name,
-      [](std::string_view text) { return parse_site_name(text).ok(); });
+      HANSA_AT(site.value), ReasonCode::allows_site_name, is_site_name);
 }
 
 // One of a few words; `to_value` gives false for any other.
@@ -177,6 +180,10 @@ std::vector<Setting> address_settings() {
            "The sites that you trust with your users' jobs. A job that runs there may read and change all jobs of its "
            "user. At other sites it reaches only itself, its array and the jobs that it submitted."},
           HANSA_AT(trusted_hosts), ReasonCode::allows_site_names, is_site_or_all),
+      list_setting({"", "copy_holders",
+                    "The members that should keep this site's copies of job records, payments and bans. While fewer "
+                    "than two of them answer, others stand in. Empty: the nearest members by region."},
+                   HANSA_AT(copy_holders), ReasonCode::allows_holders, is_site_name),
       switch_setting({"", "tokens_are_local_users",
                       "Treat a token and the local user of the same name as one person, even if the token was not made "
                       "for that user's Unix account."},

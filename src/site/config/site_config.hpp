@@ -183,6 +183,7 @@ struct SiteConfig {
   std::string socket;
   std::string show_jobs = "all";
   std::vector<std::string> trusted_hosts;
+  std::vector<std::string> copy_holders;
   bool tokens_are_local_users = false;
   bool reruns_pass_limits = false;
 

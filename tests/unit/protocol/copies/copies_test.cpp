@@ -1,73 +1,34 @@
-// Copies of job records: who keeps them, how they get there and stay true, and what bounds them.
+// Copies of job records: how they get to their holders and stay true, and what bounds them.
 #include <set>
 
 #include "protocol/copies/copier.hpp"
-#include "protocol/copies/holders.hpp"
+#include "protocol/copies/job_copy.hpp"
 #include "protocol/copies/shelf.hpp"
+#include "protocol/wire/codec.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/support/handoff_kit.hpp"
 
 namespace hansa::test {
 namespace {
 
-std::vector<SiteName> sites(int count) {
-  std::vector<SiteName> all;
-  for (int i = 0; i < count; ++i) all.push_back({"site-" + std::to_string(i)});
-  return all;
-}
-
-TEST(Holders, EverybodyChoosesTheSameInWhateverOrderTheyKnowThem) {
-  auto live = sites(9);
-  const auto chosen = choose_holders(wujiang, live, 2);
-  ASSERT_EQ(chosen.size(), 2u);
-  EXPECT_NE(chosen[0], chosen[1]);
-  std::reverse(live.begin(), live.end());
-  EXPECT_EQ(choose_holders(wujiang, live, 2), chosen);
-}
-
-TEST(Holders, TheOriginIsNoneOfThemAndFewMembersAreAllChosen) {
-  EXPECT_EQ(choose_holders(wujiang, {wujiang, taihu}, 2), (std::vector<SiteName>{taihu}));
-  EXPECT_TRUE(choose_holders(wujiang, {wujiang}, 2).empty());
-}
-
-TEST(Holders, AMemberThatGoesMovesOnlyWhatItKept) {
-  const auto live = sites(12);
-  for (const auto& origin : sites(40)) {
-    const auto before = choose_holders(origin, live, 2);
-    auto without = live;
-    std::erase(without, before[0]);
-    const auto after = choose_holders(origin, without, 2);
-    EXPECT_EQ(after[0], before[1]) << "the other one stays";
-    std::erase(without, after[1]);
-    without.push_back(before[0]);
-    EXPECT_EQ(choose_holders(origin, without, 2), before) << "one that was not chosen changes nothing";
-  }
-}
-
-TEST(Holders, TheLoadIsSpread) {
-  std::map<SiteName, int> kept;
-  const auto live = sites(10);
-  for (const auto& origin : sites(500)) {
-    for (const auto& holder : choose_holders(origin, live, 2)) ++kept[holder];
-  }
-  ASSERT_EQ(kept.size(), 10u);
-  for (const auto& [site, count] : kept) EXPECT_NEAR(count, 100, 45) << site.value;
-}
-
 // The origin wujiang, whose holders are taihu and suzhou, and the shelf of taihu.
 struct Copies : testing::Test, OriginKit {
   CopierOptions copier_options{.holders = 2, .records_max = 3, .pause = milliseconds(250)};
-  Copier copier{wujiang, daemon_of(1), copier_options};
+  sim::FakeSignatures crypto{"wujiang"};
+  std::set<SiteName> kept_from;  // by policy, for every job
+  Copier copier{origin, crypto, [this](const JobRequest&, const SiteName& site) { return kept_from.contains(site); },
+                daemon_of(1), copier_options};
   ShelfOptions shelf_options{.copies_per_origin_max = 5, .copies_max = 8};
   Shelf shelf{shelf_options};
 
-  void meet(std::vector<SiteName> live) { copier.set_live(now, live, origin); }
+  void meet(const std::vector<SiteName>& holders) { copier.set_holders(now, holders); }
   // Until nothing more is due, or `rounds` messages were taken by each of those that answer.
   std::vector<KeepCopies> exchange(const std::set<SiteName>& answering, int rounds = 100) {
     std::vector<KeepCopies> to_taihu;
     for (int i = 0; i < rounds && copier.deadline(); ++i) {
       now.instant = std::max(now.instant, *copier.deadline());
       out = {};
-      copier.tick(now, origin, out);
+      copier.tick(now, out);
       for (const auto& send : out.send_durable) {
         const auto& message = std::get<KeepCopies>(send.message);
         if (send.to == taihu) to_taihu.push_back(message);
@@ -87,7 +48,6 @@ struct Copies : testing::Test, OriginKit {
 TEST_F(Copies, ANewHolderGetsEverythingInSmallBatches) {
   for (int i = 0; i < 5; ++i) submit();
   meet({taihu, suzhou});
-  EXPECT_EQ(copier.holders().size(), 2u);
   const auto messages = exchange({taihu, suzhou});
   ASSERT_EQ(messages.size(), 2u);
   EXPECT_EQ(messages[0].records.size(), 3u);
@@ -115,7 +75,7 @@ TEST_F(Copies, OneBatchIsUnderWayAndThenThereIsAPause) {
   const auto first = exchange({taihu}, 1);
   ASSERT_EQ(first.size(), 1u);
   out = {};
-  copier.tick(now, origin, out);
+  copier.tick(now, out);
   EXPECT_TRUE(says_nothing(out));
   EXPECT_EQ(*copier.deadline(), now.instant + milliseconds(250));
 }
@@ -170,6 +130,83 @@ TEST_F(Copies, ACopyHasNoKeyAndNotEveryTask) {
   const auto made = copied(record(id));
   EXPECT_TRUE(made.idempotency_key->empty());
   EXPECT_EQ(made.array->tasks.size(), 1'024u);
+}
+
+TEST_F(Copies, AHolderThatReturnsGetsOnlyWhatItHasMissed) {
+  for (int i = 0; i < 5; ++i) submit();
+  meet({taihu});
+  exchange({taihu});
+  copier.link(now, taihu, false);
+  meet({suzhou});
+  const auto missed = submit();
+  report(missed);
+  EXPECT_TRUE(exchange({suzhou}).empty());
+  copier.link(now, taihu, true);
+  meet({taihu});
+  const auto messages = exchange({taihu});
+  ASSERT_EQ(messages.size(), 1u);
+  ASSERT_EQ(messages[0].records.size(), 1u);
+  EXPECT_EQ(messages[0].records[0].id, missed);
+}
+
+TEST_F(Copies, ASilentHolderThatWasReplacedIsAskedUntilItAnswers) {
+  submit();
+  meet({taihu});
+  exchange({}, 1);
+  const auto first_sent = now.instant;
+  meet({suzhou});
+  exchange({suzhou}, 4);
+  EXPECT_EQ(copier.unanswered_since(taihu), first_sent);
+  exchange({taihu});
+  EXPECT_FALSE(copier.unanswered_since(taihu));
+}
+
+// --- What policy keeps at home --------------------------------------------------------------------------------------
+
+TEST_F(Copies, ASealedCopyShowsOnlyIdEpochStateAndHost) {
+  JobRecord whole{.id = {.store = store_of(1), .number = 4},
+                  .epoch = {2},
+                  .submitted = {1'000},
+                  .request = JobRequest{.name = "tumour", .home = JobHome{.folder = "/ward", .mail_user = "li@x.cn"}},
+                  .array = ArraySpec{.tasks = {7, 8}}};
+  Outcome outcome{.state = FinalState::failed, .exit = {3}, .reason = ReasonCode::cancelled, .where = "gpu[1]"};
+  outcome.missing.add({.path = "scan.dcm"});
+  whole.state = Ended{.host = wujiang, .outcome = outcome};
+  auto sealed = sealed_copy(whole, crypto);
+  EXPECT_EQ(unsealed(*decode<JobRecord>(encode(sealed)), crypto), whole);
+  sealed.idempotency_key = {};
+  const Ended bare{.host = wujiang, .outcome = Outcome{.state = FinalState::failed}};
+  EXPECT_EQ(sealed, (JobRecord{.id = whole.id, .epoch = whole.epoch, .state = bare}));
+}
+
+TEST_F(Copies, ASealOpensOnlyAtItsOriginAndForItsOwnJob) {
+  auto sealed = sealed_copy(record(submit()), crypto);
+  EXPECT_FALSE(unsealed(sealed, sim::FakeSignatures("taihu")));
+  ++sealed.id.number;
+  EXPECT_FALSE(unsealed(sealed, crypto));
+}
+
+TEST_F(Copies, ANewPolicySealsWhatAHolderCouldRead) {
+  const auto id = submit();
+  meet({taihu});
+  exchange({taihu});
+  EXPECT_FALSE(is_sealed(copy(id)->record));
+  kept_from = {taihu};
+  copier.policy_changed(now);
+  exchange({taihu});
+  EXPECT_TRUE(is_sealed(copy(id)->record));
+}
+
+TEST_F(Copies, AReadableCopyOfAnEarlierDaemonIsWithdrawnOnceAHolderHasTheJob) {
+  const auto id = submit();
+  shelf.step(now, wujiang, store_of(1), {.records = {copied(record(id))}}, out);
+  kept_from = {taihu};
+  copier.has_older_copies(now, taihu);
+  meet({suzhou});
+  exchange({taihu}, 3);
+  EXPECT_NE(copy(id), nullptr);
+  exchange({taihu, suzhou});
+  EXPECT_EQ(copy(id), nullptr);
 }
 
 // --- The shelf ------------------------------------------------------------------------------------------------------
