@@ -102,6 +102,14 @@ groups:
           summary: "The newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old."
           action: Run hansa status there, which says why backups fail. Then run hansa backup verify.
 
+      - alert: HansaTooFewHolders
+        expr: hansa_copy_holders < 2 and hansa_copy_holders_wanted >= 2
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Fewer than two members keep the copies of {{ $labels.instance }}. A restore could lose payments."
+          action: hansa sites shows which links are missing, and hansa site check SITE finds the cause.
+
       - alert: HansaBudgetLow
         expr: hansa_budget_low == 1 or hansa_budget_jobs_waiting > 0
         for: 30m

@@ -14,6 +14,8 @@ tests:
       - {series: 'hansa_sites{instance="taihu", state="failed"}', values: '0x180'}
       - {series: 'hansa_sites_connected{instance="taihu"}', values: '6x180'}
       - {series: 'hansa_sites_without_files{instance="taihu"}', values: '0x180'}
+      - {series: 'hansa_copy_holders{instance="taihu"}', values: '2x180'}
+      - {series: 'hansa_copy_holders_wanted{instance="taihu"}', values: '2x180'}
       - {series: 'hansa_results_undelivered_oldest_seconds{instance="taihu"}', values: '20x180'}
       - {series: 'hansa_queue_oldest_seconds{instance="taihu"}', values: '3600x180'}
       - {series: 'hansa_membership_expiry_timestamp_seconds{instance="taihu"}', values: '7776000x180'}
@@ -33,6 +35,14 @@ tests:
     input_series:
       - {series: 'hansa_sites{instance="taihu", state="alive"}', values: '0x60'}
       - {series: 'hansa_sites_connected{instance="taihu"}', values: '0x60'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS) or vector(0)', eval_time: 30m, exp_samples: [{labels: '{}', value: 0}]}
+
+  - name: a site whose only peer keeps its copies
+    interval: 1m
+    input_series:
+      - {series: 'hansa_copy_holders{instance="taihu"}', values: '1x60'}
+      - {series: 'hansa_copy_holders_wanted{instance="taihu"}', values: '1x60'}
     promql_expr_test:
       - {expr: 'count(ALERTS) or vector(0)', eval_time: 30m, exp_samples: [{labels: '{}', value: 0}]}
 
@@ -58,6 +68,8 @@ tests:
       - {series: 'hansa_sites{instance="taihu", state="failed"}', values: '1x180'}
       - {series: 'hansa_sites_connected{instance="taihu"}', values: '0x180'}
       - {series: 'hansa_sites_without_files{instance="taihu"}', values: '1x180'}
+      - {series: 'hansa_copy_holders{instance="taihu"}', values: '1x180'}
+      - {series: 'hansa_copy_holders_wanted{instance="taihu"}', values: '2x180'}
       - {series: 'hansa_results_undelivered_oldest_seconds{instance="taihu"}', values: '4000x180'}
       - {series: 'hansa_queue_oldest_seconds{instance="taihu"}', values: '90000x180'}
       - {series: 'hansa_membership_expiry_timestamp_seconds{instance="taihu"}', values: '864000x180'}
@@ -92,6 +104,7 @@ tests:
           - {labels: '{alertname="HansaMembershipExpires"}', value: 1}
           - {labels: '{alertname="HansaTlsCertificateExpires"}', value: 1}
           - {labels: '{alertname="HansaBackupOld"}', value: 1}
+          - {labels: '{alertname="HansaTooFewHolders"}', value: 1}
           - {labels: '{alertname="HansaBudgetLow"}', value: 1}
           - {labels: '{alertname="HansaCreditNearlyUsed"}', value: 1}
           - {labels: '{alertname="HansaChargeListsDiffer"}', value: 1}
