@@ -66,6 +66,24 @@ class KeptAtHome(unittest.TestCase):
             self.assertEqual((clinic.job(job)["name"], clinic.job(job)["outcome"]["exit_code"]), (NAME, 3))
             self.assertIn(folder, clinic.hansa("job", job, "--json").stdout)
 
+    def test_a_restore_with_other_holders_finds_the_copies_that_an_older_release_placed(self):
+        with Federation(released=["clinic"], clinic=POOL, a=POOL, b=POOL, c=POOL) as sites:
+            clinic, peers, backup = sites.start().clinic, [sites.a, sites.b, sites.c], f"{sites.folder}/backup"
+            clinic.hansa("backup", backup, check=True)
+            clinic.hansa("budget", "create", "vision", "--members", "li", check=True)
+            job = clinic.submit("--name", NAME, "--hold", "--wrap", "true")
+            wait_until(lambda: sum(peer.hansa("job", job).returncode == 0 for peer in peers) == 2, "two peers have it")
+            idle = next(peer for peer in peers if peer.hansa("job", job).returncode != 0)
+            clinic.stop()
+
+            shutil.move(clinic.folder, f"{sites.folder}/lost")
+            clinic.hansa("restore", backup, clinic.folder, check=True)
+            clinic.set("", f'copy_holders = ["{idle.name}"]')
+            clinic.programs = PROGRAMS
+            clinic.start()
+            wait_until(lambda: "vision" in clinic.hansa("budget", "list").stdout, "the budget is back")
+            wait_until(lambda: NAME in idle.hansa("job", job).stdout, "the job is back, and at the new holder")
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
