@@ -106,6 +106,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, status.problems);
   if (parts_.explains_links) trust_.news.explain(now, status.problems, out);
   billing::add_problems(now, *billing_, status.problems);
+  copies_.add_problems(now, status.problems);
   const auto separation_from = [&](const SiteName& site) {
     const bool is_reached = site == options_.site || (links_.contains(site) && trust_.peers.find(site) != nullptr);
     return is_reached ? billing::Separation::none : separation_of(now, site, trust_, membership_);
@@ -121,6 +122,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   add_unheard_since_restore(now, billing_->recovery.awaited(), membership_, figures.status.problems);
   if (parts_.explains_links) trust_.news.explain(now, figures.status.problems, out);
   billing::add_problems(now, *billing_, figures.status.problems);
+  copies_.add_problems(now, figures.status.problems);
+  copies_.fill(figures);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListNodes&, Effects& out) {
