@@ -34,15 +34,15 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
                   Incarnation{fact(stored, Membership::incarnation_fact) + 1}),
       publisher_(parts_.planner->pools(), options_.publisher),
       promises_(options_.site, options_.promises, options_.reputation, options_.keep_reputation_every, origin_),
-      trust_(options_, *parts_.signatures, parts_.admits_sites, Rng{parts_.seed + 1}, links_, promises_.reputation(),
-             *parts_.ids, membership_, for_trust()),
+      trust_(options_, *parts_.signatures, parts_.admits_sites, Rng{parts_.seed + 1}, membership_.links(),
+             promises_.reputation(), *parts_.ids, membership_, for_trust()),
       marks_(stored, parts_.daemon, *parts_.signatures),
       billing_(make_billing()),
       policy_(options_.site, options_.region, *parts_.planner, membership_, parts_.abilities, parts_.policy),
       quotas_(origin_, parts_.policy),
       queue_(options_.site, store_, options_.bid_hold, *parts_.planner, host_, origin_, policy_),
       bids_(options_, parts_.abilities, store_, *parts_.planner, host_.bidder(), policy_, *parts_.ids, *billing_),
-      placement_(options_, condition_, links_, membership_, trust_.peers, policy_, *parts_.score,
+      placement_(options_, condition_, membership_, trust_.peers, policy_, *parts_.score,
                  Rng{parts_.seed ^ 0x9e3779b97f4a7c15}, *parts_.planner, capacity_, promises_, origin_, host_,
                  *billing_),
       jobs_(options_.site, options_.copier.holders, origin_, membership_, trust_.peers),
@@ -52,7 +52,7 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       job_actions_(options_.site, jobs_, job_queries_.views(), submission_, origin_),
       site_actions_(options_.site, condition_, membership_, placement_.placer, origin_, host_),
       site_queries_(options_, store_, parts_.abilities,
-                    {condition_, links_, membership_, trust_.service, trust_.peers, origin_, host_, queue_,
+                    {condition_, membership_.links(), membership_, trust_.service, trust_.peers, origin_, host_, queue_,
                      job_queries_, tally_, *parts_.planner, waiting_}),
       health_(options_, condition_, membership_, trust_.service),
       custody_(options_.site, store_, membership_, host_, shelf_, custodian_),
@@ -148,7 +148,6 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   copies_.link(now, peer, up);
   if (!up) {
-    links_.erase(peer);
     membership_.link_lost(peer, now.instant);
     stores_.link_down(peer);
     daemons_.link_down(peer);
@@ -157,7 +156,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   }
   const Tally::Watch watch(tally_, out);
   // A Hello that was read after its link had gone must not count for the new one, whose own Hello may get lost.
-  if (links_.insert(peer).second) stores_.link_down(peer);
+  if (!membership_.links().contains(peer)) stores_.link_down(peer);
   membership_.link_made(peer);
   packet_checks_.messages_connected(peer, out);
   if (options_.copier.holders > 0) marks_.connected(now, peer);
@@ -232,7 +231,7 @@ void Controller::tick(Now now, Effects& out) {
   if (parts_.explains_links) trust_.news.tick(now, out);
   packet_checks_.tick(now, out);
   follow_files_links(now, out);
-  for (const auto& peer : marks_.take_unanswered(now, links_)) journal_.ask(peer, out);
+  for (const auto& peer : marks_.take_unanswered(now, membership_.links())) journal_.ask(peer, out);
   if (!marks_.is_in_doubt()) tick_work(now, out);
   job_queries_.waits().tick(now, out);
   settle(now, out);

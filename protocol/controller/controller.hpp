@@ -150,7 +150,6 @@ class Controller final {
   MaintenancePlan planned_for_;  // what it was told last
   StoreId store_;
   SiteCondition condition_;
-  std::set<SiteName> links_;  // who is connected now
   FilesLinks files_links_;
   PacketChecks packet_checks_{files_links_, condition_.closed_ports};
 

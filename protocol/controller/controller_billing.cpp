@@ -17,7 +17,9 @@ std::unique_ptr<Billing> Controller::make_billing() {
     const auto* member = membership_.find(peer);
     return member ? &member->record->value : nullptr;
   };
-  site.peers.is_connected = [this](const SiteName& peer) { return condition_.ready && links_.contains(peer); };
+  site.peers.is_connected = [this](const SiteName& peer) {
+    return condition_.ready && membership_.reach(peer) == Reach::own_link;
+  };
   site.peers.all = [this]() -> std::optional<std::vector<SiteName>> {
     if (!trust_.peers.is_configured()) return std::nullopt;
     std::vector<SiteName> peers;

@@ -108,7 +108,8 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   billing::add_problems(now, *billing_, status.problems);
   copies_.add_problems(now, status.problems);
   const auto separation_from = [&](const SiteName& site) {
-    const bool is_reached = site == options_.site || (links_.contains(site) && trust_.peers.find(site) != nullptr);
+    const bool is_reached =
+        site == options_.site || (membership_.reach(site) == Reach::own_link && trust_.peers.find(site) != nullptr);
     return is_reached ? billing::Separation::none : separation_of(now, site, trust_, membership_);
   };
   billing::add_things_to_do(now, *billing_, placement_.market.orders(), separation_from, caller, status.problems);

@@ -34,7 +34,7 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
     std::visit([&](const auto& content) { on(now, from, content, out); }, message);
-    if (const auto store = links_.contains(from) ? stores_.take_awaited(from) : std::nullopt) {
+    if (const auto store = membership_.links().contains(from) ? stores_.take_awaited(from) : std::nullopt) {
       confirms_store(from, message, *store, out) ? store_believed(now, from, *store, out) : stores_.await_word(from);
     }
   } else if (const auto* ask = std::get_if<AskCustody>(&message)) {

@@ -81,7 +81,7 @@ bool Controller::has_reported_guests(Duration waited) const {
     if (run.origin == options_.site) return false;
     if (!has_ended_here(run)) return Host::occupies(entry.second) || entry.second.collecting;
     const bool is_owed = run.outcome->state == FinalState::cancelled && (!run.answered || run.outputs_kept);
-    return is_owed && (waited < origin_connects_within || links_.contains(run.origin));
+    return is_owed && (waited < origin_connects_within || membership_.reach(run.origin) == Reach::own_link);
   });
 }
 
@@ -115,7 +115,7 @@ void Controller::leave_once_settled(Now now, Effects& out) {
     close_accounts(now, leaving, out);
   }
   const auto is_settled = [this](const SiteName& peer) { return billing_->sync.is_settled(peer); };
-  if (now.instant < leaving.until && !std::ranges::all_of(links_, is_settled)) return;
+  if (now.instant < leaving.until && !std::ranges::all_of(membership_.links(), is_settled)) return;
   billing_->sync.stop_asking_for_bills();
   billing::waive_lost_days(now, *billing_, out);
   const auto answer = trust_.service.call(now, LeaveFederation{}, out);

@@ -32,12 +32,6 @@ bool Membership::neither_listens(const Member& member) const {
   return own_record() != nullptr && graph().neither_listens(own_record()->value, member.record->value);
 }
 
-std::vector<SiteName> Membership::linkable_members() const {
-  auto sites = reachable_members();
-  std::erase_if(sites, [this](const SiteName& site) { return !links_.contains(site) && neither_listens(*find(site)); });
-  return sites;
-}
-
 // A member stays on the list until there is a link, also while it is down, so that its restarts change no record.
 void Membership::review_links(Instant now, Effects& out) {
   if (options_.assumes_all_links) return;

@@ -107,8 +107,6 @@ class Membership {
   bool is_absent(const SiteName& site) const;
   // Suspects among them: they may well be there still.
   std::vector<SiteName> reachable_members() const;
-  // Of these, all but those that neither side can dial.
-  std::vector<SiteName> linkable_members() const;
   Incarnation incarnation() const { return own_.incarnation(); }
   // As they may be said; null until the first incarnation is on disk.
   const SignedRecord* own_record() const { return own_.record() != nullptr ? &**own_.record() : nullptr; }

@@ -1,4 +1,4 @@
-// How this site reaches another. Jobs, files, copies and bills need a link of our own; only gossip passes through others.
+// How this site reaches another. Jobs, files, copies and bills need a link of our own; gossip also passes others.
 #pragma once
 
 #include <cstdint>

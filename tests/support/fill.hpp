@@ -107,19 +107,7 @@ class Filler {
   // Counted values lack what came after release 0.3.0, so that its recordings hold byte for byte.
   void fill(JobHome& value) { fill_without(value, &value.run_cost_max); }
   // Likewise, they lack the limits on a single job that came after release 0.5.0.
-  void fill(Pool& value) {
-    const auto is_later = [&](const void* field) {
-      return std::is_same_v<Source, CountingSource> && (field == &value.time_limit_max || field == &value.nodes_max);
-    };
-    value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
-  }
-  // Likewise, they lack the name and the other clock in the answer to an inquiry.
-  void fill(InquiryAnswer& value) {
-    const auto is_later = [&](const void* field) {
-      return std::is_same_v<Source, CountingSource> && (field == &value.known_as || field == &value.other_clock);
-    };
-    value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
-  }
+  void fill(Pool& value) { fill_without(value, &value.time_limit_max, &value.nodes_max); }
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();
@@ -134,13 +122,15 @@ class Filler {
   void fill(SiteRecord& value) { fill_without(value, &value.unlinked); }
   void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }
   void fill(Progress& value) { fill_without(value, &value.has_miss_list); }
-  // Likewise, they lack the padding that tests a link.
+  // Likewise, they lack what tests a link, and what tells why it fails.
   void fill(Inquiry& value) { fill_without(value, &value.padding); }
-  void fill(InquiryAnswer& value) { fill_without(value, &value.padding); }
+  void fill(InquiryAnswer& value) { fill_without(value, &value.known_as, &value.other_clock, &value.padding); }
   void fill(LogGet& value) { fill_without(value, &value.padding); }
-  void fill_without(auto& value, const void* later) {
-    if (!std::is_same_v<Source, CountingSource>) later = nullptr;
-    value.visit_fields([&](auto&... field) { ((later == &field ? void() : this->fill(field)), ...); });
+  void fill_without(auto& value, const auto*... later) {
+    const auto is_later = [&](const void* field) {
+      return std::is_same_v<Source, CountingSource> && ((field == later) || ...);
+    };
+    value.visit_fields([&](auto&&... field) { ((is_later(&field) ? void() : this->fill(field)), ...); });
   }
   void fill(Duration& value) {
     const auto size = static_cast<std::int64_t>(source_.number() % static_cast<std::uint64_t>(forever.count() + 1));

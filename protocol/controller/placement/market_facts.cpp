@@ -7,7 +7,7 @@
 namespace hansa {
 
 LinkFacts MarketFacts::link(const SiteName& site) const {
-  LinkFacts facts{.connected = links_.contains(site)};
+  LinkFacts facts{.connected = membership_.reach(site) == Reach::own_link};
   if (const auto* member = membership_.find(site)) {
     facts.state = member->state;
     facts.rtt = member->rtt.smoothed();

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 
 #include "hansa/planner.hpp"
 #include "hansa/types/closed_port.hpp"
@@ -22,13 +21,12 @@ class MarketFacts final : public MarketView {
  public:
   // `links`: the sites that are connected now. All arguments must outlive this object.
   MarketFacts(const SiteName& self, const ModelSpeeds& models, const Membership& membership,
-              const std::set<SiteName>& links, const TransferSpeeds& speeds, const OwnLoad& load,
-              const PromiseTracker& promises, const SitePolicy& policy, const Origin& origin, const Host& host,
-              Planner& planner, Billing& billing, const SystemGuard* systems, const ClosedPorts& closed_ports)
+              const TransferSpeeds& speeds, const OwnLoad& load, const PromiseTracker& promises,
+              const SitePolicy& policy, const Origin& origin, const Host& host, Planner& planner, Billing& billing,
+              const SystemGuard* systems, const ClosedPorts& closed_ports)
       : self_(self),
         models_(models),
         membership_(membership),
-        links_(links),
         speeds_(speeds),
         load_(load),
         promises_(promises),
@@ -74,7 +72,6 @@ class MarketFacts final : public MarketView {
   const SiteName& self_;
   const ModelSpeeds& models_;
   const Membership& membership_;
-  const std::set<SiteName>& links_;
   const TransferSpeeds& speeds_;
   const OwnLoad& load_;
   const PromiseTracker& promises_;

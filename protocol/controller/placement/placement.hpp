@@ -1,8 +1,6 @@
 // Placement: owns and wires the state machines that find a place for each job of this site.
 #pragma once
 
-#include <set>
-
 #include "hansa/score.hpp"
 #include "protocol/controller/placement/deadlines.hpp"
 #include "protocol/controller/placement/eligibility.hpp"
@@ -18,13 +16,12 @@ namespace hansa {
 
 struct Placement {
   // `links`: the sites that are connected now. All references must outlive this object.
-  Placement(const ControllerOptions& options, const SiteCondition& condition, const std::set<SiteName>& links,
-            const Membership& membership, const PeerDirectory& peers, const SitePolicy& policy, const Score& score,
-            Rng rng, Planner& planner, CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host,
-            Billing& billing)
+  Placement(const ControllerOptions& options, const SiteCondition& condition, const Membership& membership,
+            const PeerDirectory& peers, const SitePolicy& policy, const Score& score, Rng rng, Planner& planner,
+            CapacityView& capacity, PromiseTracker& promises, Origin& origin, Host& host, Billing& billing)
       : speeds(options.site, host, origin),
         load(planner, origin),
-        facts(options.site, models, membership, links, speeds, load, promises, policy, origin, host, planner, billing,
+        facts(options.site, models, membership, speeds, load, promises, policy, origin, host, planner, billing,
               options.systems, condition.closed_ports),
         market(options.site, options.market, score, capacity, facts, rng),
         eligibility(options, planner, capacity, facts, peers),

@@ -110,8 +110,9 @@ struct Bench {
   SitePolicy policy{taihu, "cn/taihu", planner, membership, of_machine, nullptr};
   UserQuotas quotas{origin, nullptr};
   Billing books{{.self = taihu, .store = store_of(2), .crypto = ours}, origin, host};
-  Placement placement{options, condition, links,    membership, trust.peers, policy, **find_score(default_score),
-                      Rng{1},  planner,   capacity, promises,   origin,      host,   books};
+  Placement placement{options, condition, membership, trust.peers, policy, **find_score(default_score),
+                      Rng{1},  planner,   capacity,   promises,    origin, host,
+                      books};
 };
 
 }  // namespace hansa::test

@@ -46,8 +46,8 @@ struct HomeSystemTest : testing::Test, Bench {
     capacity.learn(record);
   }
   Placement origin_side() {
-    return {options, condition, links,    membership, trust.peers, policy, **find_score(default_score),
-            Rng{1},  planner,   capacity, promises,   origin,      host,   books};
+    return {options,  condition, membership, trust.peers, policy, **find_score(default_score), Rng{1}, planner,
+            capacity, promises,  origin,     host,        books};
   }
   std::vector<std::string> hosts_of(const JobRequest& request) {
     const auto side = origin_side();
