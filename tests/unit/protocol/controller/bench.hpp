@@ -24,6 +24,7 @@ struct Bench {
   Bench() {
     membership.set_own_record({.site = taihu});
     membership.start(now, out);
+    membership.link_made(wujiang);
     trust.peers.set_configured(now, {peer(wujiang), peer(suzhou)}, out);
     const SiteRecord record{.site = wujiang, .incarnation = {1}, .store = store_of(1), .identity = theirs.identity()};
     membership.step(now, wujiang, Hello{.daemon = daemon_of(7), .record = theirs.sign(record)}, out);
