@@ -33,7 +33,7 @@ caf::behavior ControllerActor::make_behavior() {
         }
         flush();
       },
-      [this](const LinkChanged& message) {
+      [this](const LinkUpOrDown& message) {
         dispatch([&](Now now, Effects& out) { controller_->link(now, message.peer, message.up, out); });
         flush();
       },

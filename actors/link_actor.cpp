@@ -18,7 +18,7 @@ caf::behavior LinkActor::make_behavior() {
   return {
       [this](ToPeers& message) { to_peers(message); },
       [this](const FrameCame& message) { frame_came(message); },
-      [this](const LinkChanged& message) { link_changed(message); },
+      [this](const LinkUpOrDown& message) { link_changed(message); },
       [this](const GreetWith& message) { greet(message); },
       [this](const RepeatHello&) { repeat_hello(); },
       [this](LetIn& message) { ports_.transport->set_peers(std::move(message.roster)); },
@@ -37,7 +37,7 @@ void LinkActor::greet(const GreetWith& message) {
   for (const auto& [peer, frame] : std::exchange(early_, {})) frame_came(frame);
 }
 
-void LinkActor::link_changed(const LinkChanged& message) {
+void LinkActor::link_changed(const LinkUpOrDown& message) {
   if (message.up) {
     up_.insert(message.peer);
     if (hello_) open(message.peer);
@@ -128,7 +128,7 @@ void LinkActor::heard(const FrameCame& frame, Deliver delivered) {
   if (greeting) {
     log_event(LogSeverity::info, "peer_greeted",
               {{"peer", from.value}, {"protocol", std::to_string(*session(from).version())}});
-    addresses_->tell_first(Role::controller, LinkChanged{.peer = from, .up = true});
+    addresses_->tell_first(Role::controller, LinkUpOrDown{.peer = from, .up = true});
   }
   FromPeer message{.from = from, .messages = std::move(delivered.messages), .pass = frame.pass};
   if (frame.urgent) {

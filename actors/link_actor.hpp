@@ -45,7 +45,7 @@ class LinkActor : public Actor {
   std::map<std::string, Instant> logged_;
 
   Session& session(const SiteName& peer);
-  void link_changed(const LinkChanged& message);
+  void link_changed(const LinkUpOrDown& message);
   void greet(const GreetWith& message);
   void open(const SiteName& peer);
   void repeat_hello();

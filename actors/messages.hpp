@@ -27,7 +27,7 @@ struct FromPeer {
   std::vector<Message> messages;
   Intake::Pass pass;
 };
-struct LinkChanged {
+struct LinkUpOrDown {
   SiteName peer;
   bool up = false;
 };
@@ -139,7 +139,7 @@ struct DoAdapterWork {
 
 HANSA_ACTOR_MESSAGE(BeginSite)
 HANSA_ACTOR_MESSAGE(FromPeer)
-HANSA_ACTOR_MESSAGE(LinkChanged)
+HANSA_ACTOR_MESSAGE(LinkUpOrDown)
 HANSA_ACTOR_MESSAGE(LinkFailed)
 HANSA_ACTOR_MESSAGE(FilesLinkChanged)
 HANSA_ACTOR_MESSAGE(FilesProbeAnswered)

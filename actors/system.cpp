@@ -90,7 +90,7 @@ void Inbox::note_flood(const SiteName& from) {
 
 void Inbox::on_link(const SiteName& peer, Lane lane, bool up) {
   if (lane == Lane::control) {
-    addresses_->tell_first(Role::link, LinkChanged{.peer = peer, .up = up});
+    addresses_->tell_first(Role::link, LinkUpOrDown{.peer = peer, .up = up});
     return;
   }
   addresses_->tell(Role::controller, FilesLinkChanged{.peer = peer, .up = up});

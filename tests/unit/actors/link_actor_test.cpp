@@ -42,7 +42,7 @@ struct LinkActorTest : ::testing::Test {
     bool heard = false, silent = false;
     while (!heard && !silent) {
       controller->receive([&](const FromPeer& message) { heard = message.messages.front() == wanted; },
-                          [](const LinkChanged&) {}, caf::after(std::chrono::seconds(5)) >> [&] { silent = true; });
+                          [](const LinkUpOrDown&) {}, caf::after(std::chrono::seconds(5)) >> [&] { silent = true; });
     }
     return heard;
   }
@@ -50,7 +50,7 @@ struct LinkActorTest : ::testing::Test {
 
 // Or a call for bids sent at once would be lost, and its job would wait for seconds.
 TEST_F(LinkActorTest, APeerThatGreetedBeforeThisSiteCouldSpeakIsUnderstoodFromThenOn) {
-  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, LinkUpOrDown{.peer = peer, .up = true});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
   tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
@@ -60,30 +60,30 @@ TEST_F(LinkActorTest, APeerThatGreetedBeforeThisSiteCouldSpeakIsUnderstoodFromTh
 // The brain speaks to whom it hears of, and a peer drops what comes before our Hello.
 TEST_F(LinkActorTest, TheBrainHearsOfAPeerOnlyOnceThisSiteHasGreetedIt) {
   const SiteName other{"hangzhou"};
-  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, LinkUpOrDown{.peer = peer, .up = true});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  tell_actor(link, LinkChanged{.peer = other, .up = false});  // told at once: what came before it has been read
+  tell_actor(link, LinkUpOrDown{.peer = other, .up = false});  // told at once: what came before it has been read
   tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
   std::vector<SiteName> heard_of;
   while (heard_of.size() < 2) {
-    controller->receive([&](const LinkChanged& message) { heard_of.push_back(message.peer); }, [](const FromPeer&) {});
+    controller->receive([&](const LinkUpOrDown& message) { heard_of.push_back(message.peer); }, [](const FromPeer&) {});
   }
   EXPECT_EQ(heard_of, (std::vector{other, peer}));
 }
 
 TEST_F(LinkActorTest, AfterALossOfTheLinkAPeerHasToGreetAnew) {
   tell_actor(link, GreetWith{Hello{.protocol = spoken_versions}});
-  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, LinkUpOrDown{.peer = peer, .up = true});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
-  tell_actor(link, LinkChanged{.peer = peer, .up = false});
-  tell_actor(link, LinkChanged{.peer = peer, .up = true});
+  tell_actor(link, LinkUpOrDown{.peer = peer, .up = false});
+  tell_actor(link, LinkUpOrDown{.peer = peer, .up = true});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{7})});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(1, Hello{.protocol = spoken_versions})});
   tell_actor(link, FrameCame{.from = peer, .frame = frame_of(spoken_versions.newest, ProbeNack{8})});
   std::vector<Message> heard;
   while (heard.empty() || heard.back() != Message{ProbeNack{8}}) {
     controller->receive([&](const FromPeer& message) { heard.push_back(message.messages.front()); },
-                        [](const LinkChanged&) {});
+                        [](const LinkUpOrDown&) {});
   }
   EXPECT_EQ(std::count(heard.begin(), heard.end(), Message{ProbeNack{7}}), 0);
 }
