@@ -10,6 +10,7 @@ from person import Person
 
 RANKS = "srun sh -c 'echo $PMI_RANK of $PMI_SIZE at $HANSA_SITE' | sort"
 SUM = "from mpi4py import MPI\nprint(MPI.COMM_WORLD.allreduce(1), end=' ')"
+HAS_MPI = shutil.which("mpirun.openmpi") and Path("/usr/lib/python3/dist-packages/mpi4py").exists()
 
 
 class Ranks(ClusterTest):
@@ -66,7 +67,7 @@ class Ranks(ClusterTest):
         said = self.me.output(f'python3 -c "{find}"; ip -4 -o address | wc -l', "--sites beta")
         self.assertEqual(said.split(), ["127.0.0.1", "1"])
 
-    @unittest.skipUnless(shutil.which("mpirun.openmpi"), "needs openmpi-bin and python3-mpi4py")
+    @unittest.skipUnless(HAS_MPI, "needs openmpi-bin and python3-mpi4py")
     def test_mpirun_works_in_a_guest_without_a_network(self):
         self.me.shell("cat > sum.py", input=SUM)
         self.assertEqual(self.me.output("mpirun --bind-to none python3 sum.py", "-n2 --mem=2G --sites beta"), "2 2")
