@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/link_causes.hpp"
 #include "messages/notes.hpp"
 #include "protocol/wire/files_probe.hpp"
 
@@ -18,6 +19,14 @@ SiteCheck large_packets_lost(const SiteName& site, const char* step) {
                    {ReasonCode::check_large_packets_lost, {{"site", site.value}, {"kib", probe_padding_bytes >> 10}}});
 }
 
+// Whether a lost large packet explains the failure. It does not explain a refused connection, for example.
+bool may_be_in_gap(const SiteCheck& check) {
+  if (check.cause.empty()) return check.failed == "route" || check.failed == "protocol";
+  const auto code = check.cause.code;
+  return code == ReasonCode::link_closed || code == ReasonCode::link_fell_silent ||
+         code == ReasonCode::link_no_handshake;
+}
+
 }  // namespace
 
 // On a stalled link the connection for messages breaks now and then too. That gap must not hide the cause.
@@ -28,8 +37,7 @@ void PacketChecks::go_on(Now now, Ticket ticket, SiteCheck so_far, Effects& out)
     if (links_.has_files_connection(site)) files_connected(site, out);
     return;
   }
-  const bool is_in_gap = so_far.failed == "route" || so_far.failed == "protocol";
-  if (is_in_gap && is_stalled(site)) so_far = large_packets_lost(site, "files");
+  if (may_be_in_gap(so_far) && is_stalled(site)) so_far = large_packets_lost(site, "files");
   out.replies.push_back({ticket, ApiAnswer{std::move(so_far)}});
 }
 

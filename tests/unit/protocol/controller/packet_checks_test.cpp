@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "messages/link_causes.hpp"
 #include "tests/unit/protocol/controller/bench.hpp"
 
 namespace hansa::test {
@@ -97,6 +98,13 @@ TEST_F(PacketChecksTest, AGapOnAStalledLinkDoesNotHideTheCause) {
   condition.closed_ports[wujiang] = {.site = wujiang, .is_stalled = true};
   begin("route");
   EXPECT_THAT(result().text, testing::HasSubstr("MTU"));
+}
+
+TEST_F(PacketChecksTest, APeerThatStoppedOnAStalledLinkKeepsItsOwnCause) {
+  condition.closed_ports[wujiang] = {.site = wujiang, .is_stalled = true};
+  const SiteCheck refused{.site = wujiang, .failed = "route", .text = "refused", .cause = ReasonCode::link_refused};
+  did([&] { checks.go_on(now, Ticket{1}, refused, out); });
+  EXPECT_EQ(result().text, "refused");
 }
 
 }  // namespace
