@@ -23,6 +23,7 @@ Membership::Membership(SiteName self, const MembershipOptions& options, const Si
 
 void Membership::set_known(const Now& now, std::vector<KnownSite> sites, Effects& out) {
   std::erase_if(sites, [&](const KnownSite& known) { return known.site == self_; });
+  if (!view_.has_peers()) isolation_.start(now.instant);  // a site that was alone has missed nobody so far
   for (const auto& site : view_.set_known(sites)) {
     suspicions_.erase(site);
     rumours_.forget(site);

@@ -165,6 +165,16 @@ TEST(Membership, ASiteThatBecomesIsolatedTakesItsSuspicionsBack) {
   EXPECT_EQ(f.seen(2, 5), MemberState::alive);
 }
 
+TEST(Membership, ASiteThatWasAloneIsNotIsolatedWhenItGetsItsFirstPeer) {
+  Federation f(1, 5);
+  f.run_for(seconds(60));
+  f.at(0).set_known(f.clock(), {{site(1), identity_of(site(1))}}, f.effects);
+  f.run_for(seconds(2));
+  EXPECT_FALSE(f.at(0).isolated());
+  f.run_for(seconds(2));
+  EXPECT_TRUE(f.at(0).isolated());
+}
+
 TEST(Membership, OfTwoSitesNeitherFailsTheOther) {
   Federation f(2, 5);
   ASSERT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(10)));
