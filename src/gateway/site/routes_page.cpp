@@ -4,10 +4,13 @@
 #include "hansa/types/utf8.hpp"
 #include "messages/allowed.hpp"
 #include "messages/config.hpp"
+#include "messages/copies.hpp"
 #include "messages/gateway.hpp"
 #include "messages/joining.hpp"
+#include "messages/link_causes.hpp"
 #include "messages/policy.hpp"
 #include "messages/requests.hpp"
+#include "messages/restore.hpp"
 #include "messages/site_files.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_fields.hpp"
@@ -57,7 +60,8 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
 }
 
 static bool is_about_setup(ReasonId code) {
-  const auto areas = {allowed_messages, config_messages, joining_messages, policy_messages, site_files_messages};
+  const auto areas = {allowed_messages, config_messages,  joining_messages, link_causes_messages,
+                      copies_messages,  restore_messages, policy_messages,  site_files_messages};
   return std::ranges::any_of(areas, [&](const MessageArea& area) {
     return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
   });
