@@ -11,8 +11,8 @@ namespace hansa {
 
 inline Reason span_in_words(std::int64_t ms) {
   const auto seconds = std::llabs(ms) / 1000;
-  if (seconds >= 2 * 86'400) return {ReasonCode::span_days, {{"count", seconds / 86'400}}};
-  if (seconds >= 2 * 3'600) return {ReasonCode::span_hours, {{"count", seconds / 3'600}}};
+  if (seconds / 86'400 >= 2) return {ReasonCode::span_days, {{"count", seconds / 86'400}}};
+  if (seconds / 3'600 >= 2) return {ReasonCode::span_hours, {{"count", seconds / 3'600}}};
   if (seconds >= 120) return {ReasonCode::span_minutes, {{"count", seconds / 60}}};
   return {seconds == 1 ? ReasonCode::span_second : ReasonCode::span_seconds, {{"count", seconds}}};
 }

@@ -166,7 +166,9 @@ TEST(Membership, ASiteThatBecomesIsolatedTakesItsSuspicionsBack) {
 }
 
 TEST(Membership, ASiteThatWasAloneIsNotIsolatedWhenItGetsItsFirstPeer) {
-  Federation f(1, 5);
+  Federation f(2, 5);
+  f.kill(1);
+  f.at(0).set_known(f.clock(), {}, f.effects);
   f.run_for(seconds(60));
   f.at(0).set_known(f.clock(), {{site(1), identity_of(site(1))}}, f.effects);
   f.run_for(seconds(2));

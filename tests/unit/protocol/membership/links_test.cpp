@@ -68,7 +68,7 @@ TEST(Links, ASiteIsReachedByItsOwnLinkThroughOthersOrNotAtAll) {
 
 TEST(Links, NobodyIsSuspectedInTwoRegionsAStarAChainOrWithRandomGaps) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    const auto at_random = [seed](int a, int b) { return b > a + 1 && Rng(seed * 999 + 31 * a + b).unit() < 0.4; };
+    const auto at_random = [seed](int a, int b) { return b > a + 1 && Rng(seed * 999 + (a << 5) + b).unit() < 0.4; };
     const std::vector<std::function<bool(int, int)>> shapes{walled, [](int a, int) { return a != 0; },
                                                             [](int a, int b) { return b != a + 1; }, at_random};
     for (std::size_t shape = 0; shape < shapes.size(); ++shape) {
