@@ -49,7 +49,7 @@ class TrustBook {
   // `gone`: what the new one replaced.
   Taken take(WallTime now, const SignedStatement& statement, std::optional<StatementId>* gone = nullptr);
   StatementId id_of(const SignedStatement& statement) const;
-  // Whether it is of this federation and its signature is true, whoever signed it and when.
+  // Whether it is of this federation and its signature is true. Signer and date are not checked.
   bool is_signed(const SignedStatement& statement) const;
 
   using Statements = std::map<StatementId, SignedStatement>;

@@ -1,7 +1,7 @@
 // Membership: news that crosses missing links.
 //
 // Gossip goes to random neighbours, and so often misses the one link that joins two regions. A digest that its site
-// sends to all of its neighbours misses everybody else. So whoever learns something also sends it straight to those
+// sends to all of its neighbours misses everybody else. So a site that learns something also sends it straight to those
 // neighbours that lack a link to its source, unless the link graph gives that task to other sites.
 #include "protocol/membership/membership.hpp"
 

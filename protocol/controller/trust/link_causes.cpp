@@ -13,7 +13,7 @@ namespace {
 constexpr Duration cut_echoes_for = std::chrono::seconds(10);
 // A greeting that was under way may still be read so long after a cut.
 constexpr Duration cut_takes = std::chrono::seconds(1);
-// A stranger that keeps dialling comes again within this time.
+// A site with an unknown key that keeps dialling comes again within this time.
 constexpr Duration stranger_remembered = std::chrono::seconds(30);
 
 // Rounds to minutes, so that the delay of an answer does not turn one day into 23 hours.

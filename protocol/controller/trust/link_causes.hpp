@@ -31,7 +31,7 @@ class LinkCauses {
 
   // --- What happened.
   void link(Now now, const SiteName& peer, bool up);
-  // `peer` is empty for a refused stranger. `cut_off_for`: for how long one side has cut the link on purpose.
+  // `peer` is empty for an unknown key. `cut_off_for`: for how long one side has cut the link on purpose.
   void failed(Now now, const SiteName& peer, Reason why, Duration cut_off_for = {});
   // Why a connection that greets with this record is of no use; empty if both sites are who their keys say.
   Reason objection_to(const SiteName& peer, const SiteRecord& record) const;

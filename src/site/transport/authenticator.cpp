@@ -51,10 +51,10 @@ bool Authenticator::read_request(std::vector<std::string>& parts) {
 
 void Authenticator::answer(const std::vector<std::string>& request) {
   const std::string key = key_in(request);
-  const auto verdict = key.empty() ? Verdict::stranger : judge_(key);
+  const auto verdict = key.empty() ? Verdict::unknown_key : judge_(key);
   const bool welcome = verdict == Verdict::admitted;
   const std::string id = request.size() > 1 ? request[1] : std::string();
-  if (verdict == Verdict::stranger) report_stranger(request.size() > 3 ? request[3] : std::string("?"), key);
+  if (verdict == Verdict::unknown_key) report_unknown_key(request.size() > 3 ? request[3] : std::string("?"), key);
   const std::string refusal = verdict == Verdict::later ? std::to_string(zap_try_later) : "400";
   const std::array<std::string, 6> reply{
       "1.0", id, welcome ? "200" : refusal, welcome ? "OK" : "unknown key", welcome ? key : std::string(), ""};
@@ -62,8 +62,8 @@ void Authenticator::answer(const std::vector<std::string>& request) {
     socket_.send(zmq::buffer(reply[i]), i + 1 < reply.size() ? zmq::send_flags::sndmore : zmq::send_flags::none);
 }
 
-// The log names a key once an hour. The handler hears of one stranger a second, so that they can't fill its mailbox.
-void Authenticator::report_stranger(const std::string& address, const std::string& key) {
+// The log names a key once an hour. The handler hears of one refusal a second, so that they can't fill its mailbox.
+void Authenticator::report_unknown_key(const std::string& address, const std::string& key) {
   constexpr std::size_t noticed_max = 1'024;
   if (noticed_.size() >= noticed_max || reactor_.now - noticed_since_ >= std::chrono::hours(1)) {
     noticed_.clear();

@@ -16,8 +16,8 @@ namespace hansa::transport {
 
 class Authenticator : public Pollable {
  public:
-  // Only a refused stranger is reported. The dialling side learns whether its refusal is one for `later`.
-  enum class Verdict : std::uint8_t { admitted, later, former_peer, stranger };
+  // Only an unknown key is reported. The dialling side learns whether its refusal is one for `later`.
+  enum class Verdict : std::uint8_t { admitted, later, former_peer, unknown_key };
   // It is asked with the key in Z85, which becomes the connection's User-Id.
   using Judge = std::function<Verdict(std::string_view)>;
   Authenticator(Reactor& reactor, Judge judge);
@@ -28,14 +28,14 @@ class Authenticator : public Pollable {
  private:
   bool read_request(std::vector<std::string>& parts);
   void answer(const std::vector<std::string>& request);
-  void report_stranger(const std::string& address, const std::string& key);
+  void report_unknown_key(const std::string& address, const std::string& key);
 
   Reactor& reactor_;
   const Judge judge_;
   zmq::socket_t socket_;
   int fd_;
   Clock::time_point next_report_{};
-  std::set<std::string> noticed_;  // the strangers' keys that were noticed since `noticed_since_`
+  std::set<std::string> noticed_;  // the unknown keys that were noticed since `noticed_since_`
   Clock::time_point noticed_since_{};
 };
 
