@@ -79,6 +79,8 @@ zmq::socket_t make_dealer(zmq::context_t& context, Lane lane, const CurveKeys& k
   socket.set(zmq::sockopt::curve_serverkey, bytes_of(server.bytes));
   socket.set(zmq::sockopt::reconnect_ivl, no_reconnect_ms);
   socket.set(zmq::sockopt::connect_timeout, in_ms(timing.handshake));
+  // The dialler times the handshake itself. libzmq would report its own timeout like a server with another key.
+  socket.set(zmq::sockopt::handshake_ivl, 0);
   return socket;
 }
 

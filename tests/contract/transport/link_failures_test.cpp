@@ -128,15 +128,18 @@ TEST_F(LinkFailures, APeerThatIsCutOffIsNotToldThatItsKeyIsRefused) {
 TEST_F(LinkFailures, WhereNobodyAnswersNeitherPortIsDialledUntilSomebodyAsks) {
   dial_rarely();
   port.listen();
-  options.handshake_time = std::chrono::milliseconds(50);
+  options.handshake_time = std::chrono::milliseconds(100);
   auto address = at({port.endpoint});
   address.bulk_endpoints = address.endpoints;
   dial(address);
   ASSERT_TRUE(told.hears(ReasonCode::link_no_handshake));
-  std::this_thread::sleep_for(std::chrono::milliseconds(500));
-  EXPECT_LE(port.take_callers(), 2) << "one for each port";
-  b->redial({"a"});
-  EXPECT_TRUE(told.hears(ReasonCode::link_no_handshake, 2));
+  constexpr int questions = 10;
+  for (int asked = 1; asked <= questions; ++asked) {
+    b->redial({"a"});
+    ASSERT_TRUE(told.hears(ReasonCode::link_no_handshake, 1 + asked));
+  }
+  EXPECT_LE(port.take_callers(), 2 + questions) << "one for each port, and one for each question";
+  EXPECT_EQ(told.count_of(ReasonCode::link_other_key), 0u);
 }
 
 TEST_F(LinkFailures, ANewAddressIsDialledAtOnceAndBothLanesFollow) {
