@@ -105,6 +105,9 @@ class Platform:
         with contextlib.closing(sqlite3.connect(state / "platform.db")) as db:
             wait_until(lambda: not db.execute("SELECT 1 FROM changes WHERE NOT is_sent").fetchall(), "the changes are sealed")
         wait_until(lambda: (state / "revocations").read_text().endswith("\n[]\n"), "the revocations are sealed")
+        with contextlib.closing(sqlite3.connect(state / "journal.db")) as db:
+            note = "SELECT 1 FROM documents WHERE name = 'billing/unlinked' AND instr(bytes, CAST('pardoned' AS BLOB))"
+            wait_until(lambda: db.execute(note).fetchall(), "the note of unlinked members names pardoned (C19)")
         self.ended()  # its messages follow them
 
     def upload(self, name, content):
