@@ -14,7 +14,7 @@ constexpr Duration cut_echoes_for = std::chrono::seconds(10);
 // A greeting that was under way may still be read so long after a cut.
 constexpr Duration cut_takes = std::chrono::seconds(1);
 // A site with an unknown key that keeps dialling comes again within this time.
-constexpr Duration stranger_remembered = std::chrono::seconds(30);
+constexpr Duration unknown_key_remembered = std::chrono::seconds(30);
 
 // Rounds to minutes, so that the delay of an answer does not turn one day into 23 hours.
 Reason rounded_offset(std::int64_t ahead_ms) {
@@ -55,7 +55,7 @@ void LinkCauses::link(Now now, const SiteName& peer, bool up) {
 }
 
 void LinkCauses::failed(Now now, const SiteName& peer, Reason why, Duration cut_off_for) {
-  auto& failure = peer.empty() ? stranger_ : failures_[peer];
+  auto& failure = peer.empty() ? of_unknown_key_ : failures_[peer];
   ++failure.count;
   const bool is_cut = cut_off_for > Duration{0};
   if (!is_cut && is_cut_off(now, peer)) return;
@@ -97,9 +97,10 @@ Reason LinkCauses::of_peer(Now now, const KnownSite& peer) const {
   const auto found = failures_.find(peer.site);
   const auto failure = found == failures_.end() ? Failure{} : found->second;
   if (!failure.objection.empty()) return failure.objection;
-  const bool may_be_stranger = peer.address.endpoints.empty() && stranger_.count > 0 &&
-                               now.instant - stranger_.at < stranger_remembered && is_configured(peer.site);
-  return may_be_stranger && !is_cut_off(now, peer.site) ? stranger_.last : failure.last;
+  const bool may_have_unknown_key = peer.address.endpoints.empty() && of_unknown_key_.count > 0 &&
+                                    now.instant - of_unknown_key_.at < unknown_key_remembered &&
+                                    is_configured(peer.site);
+  return may_have_unknown_key && !is_cut_off(now, peer.site) ? of_unknown_key_.last : failure.last;
 }
 
 Reason LinkCauses::of_linked(Now now, const SiteName& peer) const {

@@ -79,7 +79,7 @@ class LinkCauses {
   const std::set<SiteName>& links_;
   PeerReports reports_{self_, skew_};
   std::map<SiteName, Failure> failures_;
-  Failure stranger_;
+  Failure of_unknown_key_;
 };
 
 }  // namespace hansa

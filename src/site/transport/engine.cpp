@@ -53,7 +53,7 @@ Authenticator::Verdict Engine::judge(std::string_view key) {
   using Verdict = Authenticator::Verdict;
   if (peers_.admits(key)) return Verdict::admitted;
   if (peers_.may_come_later(key)) return Verdict::later;
-  return peers_.is_stranger(key) ? Verdict::unknown_key : Verdict::former_peer;
+  return peers_.is_unknown_key(key) ? Verdict::unknown_key : Verdict::former_peer;
 }
 
 void Engine::take_commands() {

@@ -119,7 +119,7 @@ PeerLane* Peers::admitted(std::string_view user_id, Lane lane) {
   return it->second->lanes[index_of(lane)].get();
 }
 
-bool Peers::is_stranger(std::string_view user_id) const {
+bool Peers::is_unknown_key(std::string_view user_id) const {
   if (!are_set_ || by_user_id_.contains(user_id)) return false;
   const auto former = former_.find(user_id);
   return former == former_.end() || former->second <= reactor_.now;

@@ -39,7 +39,7 @@ class Peers {
   bool admits(std::string_view user_id) { return admitted(user_id, Lane::control) != nullptr; }
   // Whether an operator must hear that this key was refused. Not before it is known who is a peer, nor of a peer that
   // is cut off for a moment or has just changed its key.
-  bool is_stranger(std::string_view user_id) const;
+  bool is_unknown_key(std::string_view user_id) const;
   // Whether a key that is not admitted now may be soon: its peer is cut off, or it is not known yet who is a peer.
   bool may_come_later(std::string_view user_id) const { return !are_set_ || by_user_id_.contains(user_id); }
   PeerLane* lane_of(const SiteName& site, Lane lane);
