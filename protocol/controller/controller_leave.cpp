@@ -41,6 +41,12 @@ Status Controller::may_leave(Now now, const LeaveFederation& call) const {
     if (billing_->rentals.has_peer(rental) && !has_agreed_end(rental.contract))
       return refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}});
   }
+  for (const auto& [key, run] : host_.runs()) {
+    const auto& record = run.record;
+    const bool is_owed = record.state == RunState::finished && (!record.answered || record.outputs_kept);
+    if (is_owed && membership_.missing_link(record.origin))
+      return refusal({ReasonCode::results_lack_link, {{"site", record.origin.value}}});
+  }
   return site_actions_.may_leave(call);
 }
 

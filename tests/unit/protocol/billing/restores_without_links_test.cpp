@@ -67,6 +67,20 @@ struct MissingLinks : PayingSites {
   }
 };
 
+TEST_F(MissingLinks, AHostDoesNotLeaveWithResultsThatItCannotDeliver) {
+  away_options.equip = [](ControllerParts& parts) { parts.admits_sites = true; };
+  found(3);
+  ASSERT_TRUE(ask(away(), root, TrustCall{CreateFederation{"east"}}).ok());
+  submit(job_at("away"));
+  pass(3s);
+  cut({away().name()});
+  pass(60s);
+  EXPECT_EQ(refusal_in(ask(away(), root, TrustCall{LeaveFederation{}})), "results_lack_link");
+  federation.network().heal_all();
+  pass(120s);
+  EXPECT_TRUE(ask(away(), root, TrustCall{LeaveFederation{}}).ok());
+}
+
 TEST_F(MissingLinks, WhatWasWrittenForHoldersThatWereCutOffReturnsFromTheirSuccessors) {
   found(5);
   cut(holders());
