@@ -75,10 +75,9 @@ void say_if_missing(const nlohmann::json& job) {
 }
 
 // The runs of a reclaimable job belong together, and a job between two runs has only the logs of earlier ones.
-bool usually_shows_all_runs(Daemon& daemon, const std::string& name) {
-  const auto job = read_json(daemon, "/v1/jobs/" + escape(name));
-  return job && (object_of(*job, "request").contains("reclaimable") ||
-                 (number_of(*job, "epoch") > 0 && job->value("started", nlohmann::json()).is_null()));
+bool usually_shows_all_runs(const nlohmann::json& job) {
+  return object_of(job, "request").contains("reclaimable") ||
+         (number_of(job, "epoch") > 0 && job.value("started", nlohmann::json()).is_null());
 }
 
 }  // namespace
@@ -86,7 +85,9 @@ bool usually_shows_all_runs(Daemon& daemon, const std::string& name) {
 Outcome run_logs(Context& context, const Args& args) {
   if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
-  const bool all_runs = args.has("all-runs") || usually_shows_all_runs(context.daemon, args.words.front());
+  const auto at_first = read_json(context.daemon, "/v1/jobs/" + escape(args.words.front()));
+  if (at_first && text_of(*at_first, "reason_code") == "no_link") remark(text_of(*at_first, "next"));
+  const bool all_runs = args.has("all-runs") || (at_first && usually_shows_all_runs(*at_first));
   const auto log = "/v1/jobs/" + escape(args.words.front()) +
                    "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout") + (all_runs ? "&all_runs=1" : "");
   const bool follow = args.has("follow");
