@@ -102,6 +102,7 @@ std::vector<Reason> likely_slips(const SiteConfig& config) {
       slips.push_back(
           {ReasonCode::setting_read_as_name, {{"key", dataset.name}, {"table", "[datasets]"}, {"right", place}}});
   }
+  if (may_lack_members(config.state)) return slips;
   const auto known = known_names_of(config).sites;
   const auto check = [&](const char* key, const std::string& name) {
     if (std::ranges::none_of(known, [&](const std::string& site) { return is_meant(name, site); }))

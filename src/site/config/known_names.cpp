@@ -1,5 +1,6 @@
 #include "src/site/config/known_names.hpp"
 
+#include <filesystem>
 #include <iomanip>
 #include <sstream>
 
@@ -39,6 +40,12 @@ KnownNames known_names_of(const SiteConfig& config) {
   for (const auto& peer : config.peers) names.sites.insert(peer.address.site.value);
   names.pools.merge(names_of(config.pools));
   return names;
+}
+
+bool may_lack_members(const std::string& state_folder) {
+  std::error_code error;
+  return std::filesystem::exists(state_folder + "/journal.db", error) &&
+         !std::filesystem::exists(known_names_path(state_folder), error);
 }
 
 void save_known_names(const KnownNames& names, const std::string& state_folder) {

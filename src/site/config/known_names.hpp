@@ -23,6 +23,8 @@ std::set<std::string> names_of(const std::vector<Pool>& pools);
 
 // The names in `config`, and those that the daemon wrote last.
 KnownNames known_names_of(const SiteConfig& config);
+// Whether the state may have members that the daemon has not written yet, as after an upgrade or a restore.
+bool may_lack_members(const std::string& state_folder);
 // Writes only if the names differ from those in the file. Errors are ignored: warnings just become less precise.
 void save_known_names(const KnownNames& names, const std::string& state_folder);
 
