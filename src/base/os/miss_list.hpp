@@ -18,6 +18,10 @@ enum class MissKind : char {
 
 inline constexpr std::uint64_t miss_list_bytes_max = 64U << 20U;
 
+// SQLite, ssh and Java take the home folder from passwd, not from HOME. If the two differ at the job's own site, this
+// folder is among those that the host shows, and stands for the one in passwd.
+inline constexpr std::string_view account_home_stand_in = "~/.account-home";
+
 // The list's name in a run's control folder.
 inline constexpr const char* miss_list_file = "misses";
 

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <map>
 
 #include "hansa/types/mount_path.hpp"
 #include "src/base/os/miss_list.hpp"
 #include "src/files/home_caches.hpp"
 #include "src/files/inputs/credentials.hpp"
 #include "src/files/inputs/ignore_files.hpp"
-#include "src/files/inputs/submission_folder.hpp"
+#include "src/files/mounts/mount_files.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -107,7 +108,7 @@ void add_path(const std::string& path, std::vector<std::string>& paths) {
 
 class MissReader {
  public:
-  explicit MissReader(const JobHome& job) : job_(job), ignored_(job.folder) {
+  MissReader(const JobHome& job, std::string account_home) : job_(job), account_home_(std::move(account_home)) {
     shown_.push_back(job.folder);
     for (const auto& mount : job.mounts) shown_.push_back(mount.path);
     for (const auto& folder : job.misses->shown_folders) shown_.push_back(at_home(folder));
@@ -127,19 +128,27 @@ class MissReader {
   std::string at_home(std::string_view path) const {
     if (path.ends_with('/')) path.remove_suffix(1);
     if (path_is_within(path, ".")) return job_.folder + std::string(path.substr(1));
+    if (path_is_within(path, account_home_stand_in))
+      return account_home_ + std::string(path.substr(account_home_stand_in.size()));
     return path_is_within(path, "~") ? job_.users_home + std::string(path.substr(1)) : std::string(path);
   }
 
   std::string below_home(const std::string& path) const {
-    return path.starts_with(job_.users_home + "/") ? path.substr(job_.users_home.size() + 1) : "";
+    for (const auto* home : {&job_.users_home, &account_home_}) {
+      if (path.starts_with(*home + "/")) return path.substr(home->size() + 1);
+    }
+    return {};
   }
 
-  // Any other file of the folder has appeared since it was copied, such as the result of another task.
-  bool was_left_out(const std::string& path) {
+  // Whether the file belongs into a copy that the job had, of its folder or of a writable mount. Then it has appeared
+  // since the copy was made, as the result of another task does.
+  bool is_newer_than_copy(const std::string& path) {
+    const auto* root = root_holding(roots_, path);
+    if (root == nullptr || !root->mount.is_copied || root->mount.is_file || path == root->mount.source) return false;
+    auto& ignored = ignored_.try_emplace(root->folder(), root->folder()).first->second;
     std::error_code error;
-    const auto stays = travel_options(job_.folder, {}).stays;
-    return job_.folder_stays || ignored_.keeps_back(path) || std::filesystem::is_symlink(path, error) ||
-           stays(path.substr(job_.folder.size() + 1), std::filesystem::is_directory(path, error));
+    return !ignored.keeps_back(path) && !std::filesystem::is_symlink(path, error) &&
+           !options_for_copy(*root, {}).stays(root->relative(path), std::filesystem::is_directory(path, error));
   }
 
   bool is_needless(const std::string& path) const {
@@ -166,9 +175,8 @@ class MissReader {
   }
 
   void check(const std::string& path) {
-    if (!user_would_find(path) || is_needless(path)) return;
+    if (!user_would_find(path) || is_needless(path) || is_newer_than_copy(path)) return;
     const bool is_in_folder = path.starts_with(job_.folder + "/");
-    if (is_in_folder && !was_left_out(path)) return;
     add_path(path, !is_in_folder && only_warns(path) ? found_.settings : found_.files);
   }
 
@@ -185,8 +193,10 @@ class MissReader {
   }
 
   const JobHome& job_;
-  IgnoreFiles ignored_;
-  std::vector<std::string> shown_;  // the paths that the job had at the host
+  const std::string account_home_;
+  const std::vector<FileRoot> roots_ = roots_of(job_);
+  std::map<std::string, IgnoreFiles> ignored_;  // by the folder of their root
+  std::vector<std::string> shown_;              // the paths that the job had at the host
   FilesAtHome found_;
 };
 
@@ -198,8 +208,8 @@ void FilesAtHome::add(const FilesAtHome& further) {
   is_list_broken = is_list_broken || further.is_list_broken;
 }
 
-FilesAtHome find_missed_files(std::string_view records, const JobHome& job) {
-  MissReader reader(job);
+FilesAtHome find_missed_files(std::string_view records, const JobHome& job, const std::string& account_home) {
+  MissReader reader(job, account_home);
   for (auto end = records.find('\0'); end != std::string_view::npos; end = records.find('\0')) {
     reader.read(records.substr(0, end));
     records.remove_prefix(end + 1);

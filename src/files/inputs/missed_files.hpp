@@ -21,6 +21,7 @@ struct FilesAtHome {
 };
 
 // `records` are whole. Of `job` it uses the folder, the mounts, the user's home and its rules for misses.
-FilesAtHome find_missed_files(std::string_view records, const JobHome& job);
+// `account_home` is the user's home folder according to passwd.
+FilesAtHome find_missed_files(std::string_view records, const JobHome& job, const std::string& account_home);
 
 }  // namespace hansa::staging

@@ -138,7 +138,7 @@ Result<FieldText> look_for_misses(const FieldText& order, const std::string& acc
   auto layout = decode<JobHome>(order.find("layout"));
   if (!layout) return layout.error();
   layout->users_home = order.find("users_home").empty() ? account_home : order.find("users_home");
-  const auto found = staging::find_missed_files(order.find("misses"), *layout);
+  const auto found = staging::find_missed_files(order.find("misses"), *layout, account_home);
   FieldText result;
   for (const auto& path : found.files) result.add("file", path);
   for (const auto& path : found.settings) result.add("setting", path);

@@ -66,6 +66,16 @@ class Misses(Leaving):
         self.assertRegex(self.me.log(job), "^default\nhansa: warning: .*/.solverrc")
         self.assertEqual(self.job(job)["state"], "COMPLETED")
 
+    def test_a_path_with_the_name_of_the_user_is_the_same_as_at_home(self):
+        table = self.me.home / f"{self.me.account.pw_name}.table"
+        self.put(f"~/{table.name}", "7")
+        job = self.submit(f'id -u "$USER" && cat "$(rev <<< {str(self.me.home)[::-1]})/$(printenv USER).table"')
+        self.assertEqual(self.ended(job)["missed_files"], [str(table)])
+
+    def test_a_look_into_the_home_folder_of_passwd_is_no_look_into_another_home(self):
+        look_in_passwd_home = 'cat "$(getent passwd $UID | cut -d: -f6)/$(rev <<< elbat)" 2>/dev/null || echo default'
+        self.assertEqual(self.me.log(self.submit(look_in_passwd_home)), "default")
+
     def test_a_file_that_the_folder_keeps_back_is_a_miss(self):
         self.put(".hansaignore", "large")
         self.put("large", "7")

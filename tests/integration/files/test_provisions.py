@@ -60,6 +60,7 @@ class Provisions(unittest.TestCase):
         for options in ("", "--export=NONE", "--export=ALL,TZ=:/etc/localtime"):
             self.assertEqual(self.me.output(HOUR, f"--sites twin {options}"), "08", options)
         self.assertEqual(self.me.output(f"srun --export=NONE /bin/{HOUR}", "--sites twin"), "08")
+        self.assertEqual(self.me.output(f"env -i {HOUR}; TZ=Europe/Berlin {HOUR}", "--sites twin").split(), ["08", "01"])
         posted = json.dumps({"script": f"#!/bin/sh\n{HOUR}", "placement": {"sites": ["twin"]}, "resources": {"time_limit_s": 60}})
         answer = self.me.shell("curl -sf --unix-socket $HANSA_SOCKET --json @- http://localhost/v1/jobs", input=posted)
         for job in (json.loads(answer)["id"], self.me.shell(f"hansa submit --parsable --time 5m --sites twin --wrap '{HOUR}'")):

@@ -22,7 +22,7 @@ class MissedFileSearch : public testing::Test {
     for (const auto& file : files) top_.write(file, "");
     std::string records;
     for (const auto& path : paths) records += miss_record(kind, path);
-    return find_missed_files(records, job_);
+    return find_missed_files(records, job_, at("account"));
   }
   std::string at(const std::string& path) const { return top_.path() + "/" + path; }
 
@@ -56,6 +56,18 @@ TEST_F(MissedFileSearch, InTheFolderOnlyFilesCountThatItsCopyLeftOut) {
   const auto found = check({"home/work/large", "home/work/.netrc", "home/work/later", "home/work/__pycache__/x"},
                            {"./large", "./.netrc", "./later", "./__pycache__"});
   EXPECT_THAT(found.files, ElementsAre(at("home/work/large"), at("home/work/.netrc")));
+}
+
+TEST_F(MissedFileSearch, InAWritableMountTheResultOfAnotherTaskDoesNotCount) {
+  job_.mounts = {{.source = at("runs"), .path = at("runs"), .writable = true, .is_copied = true}};
+  top_.write("runs/.hansaignore", "large\n");
+  const auto found = check({"runs/large", "runs/later"}, {at("runs/large"), at("runs/later")});
+  EXPECT_THAT(found.files, ElementsAre(at("runs/large")));
+}
+
+TEST_F(MissedFileSearch, TheHomeFolderOfPasswdIsToldFromThatOfTheVariable) {
+  const auto found = check({"account/.sqliterc", "home/.m2"}, {"~/.account-home/.sqliterc", "~/.account-home/.m2"});
+  EXPECT_THAT(found.settings, ElementsAre(at("account/.sqliterc")));
 }
 
 TEST_F(MissedFileSearch, AListingMissesTheNamesThatWereNotSent) {

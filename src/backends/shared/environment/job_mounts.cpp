@@ -58,6 +58,7 @@ class MountChoice {
     if (auto added = add_workspace(); !added) return added;
     if (!has_mounts()) return success();
     mounts_.user = place_.account.user;
+    if (keeps_users_name()) place_.account.user = command_.request->user;
     const bool in_place = !spec_.submit_folder.empty();
     mounts_.start =
         in_place ? spec_.submit_folder : place_.work_folder + spec_.start_folder.substr(spec_.work_folder.size());
@@ -77,6 +78,13 @@ class MountChoice {
     const bool guards_datasets =
         !mounts_.of_host.empty() && !own_.has_private_view && !spec_.switch_user && can_mount();
     return is_sandboxed(settings_, command_) || guards_datasets || !mounts_.image.empty() || !mounts_.brought.empty();
+  }
+
+  // For USER and LOGNAME. With another name in /scratch/$USER, the job would miss a file that its own site lacks too.
+  bool keeps_users_name() const {
+    const auto& request = *command_.request;
+    return request.home->misses->are_checked && own_.lists_misses && is_sandboxed(settings_, command_) &&
+           may_name_guest(request.user);
   }
 
   bool depends_on_path() const {

@@ -16,8 +16,8 @@
 namespace hansa::client {
 namespace {
 
-// The first four fields of a line of /etc/passwd or /etc/group: name, password, id, and a user's group id.
-using AccountLine = std::array<std::string, 4>;
+// The first fields of a line of /etc/passwd or /etc/group: name, password, id, and a user's group id, comment and home.
+using AccountLine = std::array<std::string, 6>;
 
 bool is_account_number(const std::string& text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string::npos;
@@ -71,6 +71,10 @@ const LocalUser& local_user(const std::string& name_or_uid) {
 std::string name_of_user(const std::string& name_or_uid) {
   const auto name = is_account_number(name_or_uid) ? local_user(name_or_uid).name : "";
   return name.empty() ? name_or_uid : name;
+}
+
+std::string home_in_passwd() {
+  return line_of_account("passwd", std::to_string(geteuid()))[5];
 }
 
 std::string user_name() {

@@ -17,6 +17,9 @@ const LocalUser& local_user(const std::string& name_or_uid);
 // Turns a known uid into the user's name, and returns any other text unchanged.
 std::string name_of_user(const std::string& name_or_uid);
 
+// The home folder of this process's account, whatever HOME says; empty if the account is unknown.
+std::string home_in_passwd();
+
 // Inside a job, the job's user at its origin. Elsewhere the account's name, or failing that $USER or $LOGNAME.
 std::string user_name();
 // Like user_name(), but asks the site for the name of a person who is signed in to a platform.

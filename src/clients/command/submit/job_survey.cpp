@@ -74,6 +74,7 @@ class JobSurveyor {
                         .container_mounts = form_.container_mounts,
                         .has_workspace = !form_.workspace.empty(),
                         .is_prepared = parts_.evidence.is_prepared};
+    around.variables.try_emplace("PATH", "/usr/local/bin:/usr/bin:/bin");  // what a job with --export=NONE gets
     std::error_code error;
     if (!parts_.bundle.manifest.empty())
       around.folder = plain_path(std::filesystem::absolute(parts_.bundle.base, error));

@@ -13,7 +13,9 @@
 #include "src/api/job_needs/installed_programs.hpp"
 #include "src/api/job_options/shell_words.hpp"
 #include "src/base/os/find_program.hpp"
+#include "src/base/os/miss_list.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
+#include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/submit/mount_proposal.hpp"
 #include "src/clients/command/submit/published_software.hpp"
 #include "src/clients/command/submit/shown_folders.hpp"
@@ -43,8 +45,6 @@ class SettingsInUse {
     const auto words = split_at_any(work.script, " \t\r\n;|&()`'\"/");
     names_.insert(words.begin(), words.end());
     if (starts_login_shell(words)) names_.insert("-bash");  // the name under which a login shell runs
-    // Without a PATH, as with --export=NONE, the survey finds none of the script's programs.
-    has_unknown_program_ = !survey.around.variables.contains("PATH");
     for (const auto& [name, path] : needs.programs) {
       names_.insert(is_python_name(name) ? "python" : name);
       has_unknown_program_ = has_unknown_program_ || needs_evidence(path);
@@ -165,9 +165,14 @@ void SubmitMisses::add_to(const Work& work, const SubmitForm& form, nlohmann::or
   for (const auto& mount : form.mounts) {
     if (mount.has_consent && is_hidden_in_home(mount.source, clues.home)) clues.settings.push_back(mount.source);
   }
+  auto shown = folders_to_show(clues);
+  if (const auto home = home_in_passwd(); !home.empty() && real_path(home) != real_path(clues.home)) {
+    shown.resize(std::min(shown.size(), MissRules::shown_folders_max - 1));
+    shown.emplace_back(account_home_stand_in);
+  }
   job["needs"]["misses"] = {{"second_run", has_consent_ && !form.forbids_requeue},
                             {"settings_agreed", sends_settings()},
-                            {"shown_folders", folders_to_show(clues)}};
+                            {"shown_folders", shown}};
 }
 
 }  // namespace hansa::client

@@ -13,6 +13,7 @@
 
 #include "hansa/types/mount_path.hpp"
 #include "src/base/os/machine_name.hpp"
+#include "src/base/os/miss_list.hpp"
 #include "src/base/os/node_software.hpp"
 #include "src/node/shim/image/library_cache.hpp"
 #include "src/node/shim/image/root_inside.hpp"
@@ -61,6 +62,16 @@ std::vector<std::string> folders_for_mount_points(const RunSpec& spec) {
   return folders;
 }
 
+// Gives the job's own zone to programs that lose TZ, as under `env -i`. /etc/localtime is usually a link, and a mount
+// by its name would cover the link's target, so the link is named by a descriptor. Where that fails, only TZ counts.
+void show_zone_of_home(const RunSpec& spec) {
+  const std::string zone(spec.variable("HANSA_TIME_ZONE"));
+  if (zone.empty()) return;
+  const Fd place(::open("/etc/localtime", O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  const auto target = "/proc/self/fd/" + std::to_string(place.get());
+  ::mount(("/usr/share/zoneinfo/" + zone).c_str(), target.c_str(), nullptr, MS_BIND, nullptr);
+}
+
 class JobRoot {
  public:
   explicit JobRoot(const RunSpec& spec, bool has_layer = false)
@@ -98,7 +109,9 @@ class JobRoot {
       const auto problem = enter_container(mounts.runtime, *built, scratch_);
       return problem.empty() ? libraries.rebuild() : problem;
     }
-    return built && (is_own_root_ ? enter_only_mounts(*built) : enter_mounts(*built)) ? "" : std::strerror(errno);
+    if (!built || !(is_own_root_ ? enter_only_mounts(*built) : enter_mounts(*built))) return std::strerror(errno);
+    if (is_own_root_) show_zone_of_home(spec_);
+    return {};
   }
 
  private:
@@ -180,7 +193,9 @@ class JobRoot {
   // SQLite, ssh and Java take the home folder from passwd. If a job keeps its user's HOME, they must look there too, or
   // they would miss a setting at a path that its own site does not have.
   std::string home_of_account() const {
-    if (!spec_.own_home().empty()) return spec_.own_home();
+    const bool has_stand_in = std::ranges::count(spec_.misses.shown, account_home_stand_in) > 0;
+    if (const auto own = spec_.own_home(); !own.empty())
+      return has_stand_in ? own + std::string(account_home_stand_in.substr(1)) : own;
     const std::string kept(spec_.variable("HOME"));
     return spec_.misses.are_listed && kept.find_first_of(":\n") == std::string::npos ? kept : spec_.account_home;
   }
@@ -194,8 +209,13 @@ class JobRoot {
       want_with_line("passwd", "root:x:0:0::" + home + ":/bin/sh\n");
       return want_with_line("group", "root:x:0:\n");
     }
-    want_with_line("passwd", name + ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group +
-                                 "::" + home + ":/bin/sh\n");
+    const auto fields =
+        ":x:" + std::to_string(spec_.switch_user ? spec_.uid : ::geteuid()) + ":" + group + "::" + home + ":/bin/sh\n";
+    // A guest that keeps its user's USER gets a second line, so that `id $USER` and `~$USER` work.
+    const std::string user(spec_.variable("USER"));
+    const bool has_second_name = spec_.misses.are_listed && !user.empty() && user != name && user != "root" &&
+                                 user.find_first_of(":\n") == std::string::npos;
+    want_with_line("passwd", name + fields + (has_second_name ? user + fields : ""));
     // Give `tty` the job's group id: sshd changes each terminal to that group, and a job may use only its own group.
     want_with_line("group", name + ":x:" + group + ":\ntty:x:" + group + ":\n");
   }
