@@ -165,6 +165,7 @@ class Market {
   std::vector<const CapacityView::Site*> sites_with_room() const;
   void ask_for_lighter(Now now, const OrderGroup& group, Effects& out);
   bool may_ask(Instant now, const OrderGroup& group) const;
+  bool has_news(Instant now, const OrderGroup& group) const;
   bool has_heard_of_room(Instant now, const OrderGroup& group) const;
   bool shows_room(Instant now, const OrderGroup& group, const CapacityView::Site& site) const;
   void keep_those_with_room(Instant now, const OrderGroup& group, Survey& survey) const;

@@ -107,8 +107,10 @@ void Market::explain_again(const Call& call, const OrderGroup& group) {
 
 void Market::note_calls_in_vain(Instant now, const Call& call, OrderGroup& group) {
   for (const auto& asked : call.asked) {
+    if (const auto known = group.asked_in_vain.find(asked.site); known != group.asked_in_vain.end())
+      known->second.is_unpaid = false;
     if (!asked.has_answered() || call.starts_at_once(asked.site)) continue;
-    auto& in_vain = group.asked_in_vain[asked.site] = {.at = now};
+    auto& in_vain = group.asked_in_vain[asked.site] = {.at = now, .is_unpaid = asked.not_paid.has_value()};
     const auto* site = capacity_.find(asked.site);
     const auto said = [&](DeclineReason reason) { return asked.decline && asked.decline->reason == reason; };
     const bool by_rule = asked.not_paid || said(DeclineReason::policy) || said(DeclineReason::labels);

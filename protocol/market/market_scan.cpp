@@ -21,7 +21,22 @@ bool Market::may_ask(Instant now, const OrderGroup& group) const {
   if (group.call) return false;
   if (group.asked_at == Instant::min()) return true;
   if (is_paused(now, group, options_)) return has_heard_of_room(now, group);
-  return group.news_seen < news_ || now >= group.asked_at + group.pause;
+  return now >= group.asked_at + group.pause || has_news(now, group);
+}
+
+// A bid holds units until it is released, which changes its site's digest. If that counted as news, jobs that can't pay
+// would answer the echo of each call with the next one. A job for which money has come is fresh again.
+bool Market::has_news(Instant now, const OrderGroup& group) const {
+  const auto is_unpaid = [&](const auto& entry) {
+    const auto asked = group.asked_in_vain.find(entry.first);
+    return asked != group.asked_in_vain.end() && asked->second.is_unpaid;
+  };
+  if (group.news_seen >= news_) return false;
+  if (!group.fresh.empty() || std::ranges::none_of(group.asked_in_vain, is_unpaid)) return true;
+  return std::ranges::any_of(capacity_.sites(), [&](const auto& entry) {
+    const auto& site = entry.second;
+    return !is_unpaid(entry) && shows_room(now, group, site) && !why_not_asked(now, site, *group.request, nullptr);
+  });
 }
 
 // Whether a host has said since the group's last call that a finished run has left room for one of its jobs. Jobs that
@@ -92,7 +107,7 @@ void Market::scan_waiting(Now now, Effects& out) {
     if (group->waiting.empty() || group->call) continue;
     const auto has_room = [&](const auto* site) { return shows_room(now.instant, *group, *site); };
     if (!may_ask(now.instant, *group)) {
-      const bool has_good_news = group->news_seen < news_ && std::ranges::any_of(with_room, has_room);
+      const bool has_good_news = has_news(now.instant, *group) && std::ranges::any_of(with_room, has_room);
       if (has_good_news) retry_by(group->asked_at + options_.call_interval, *group);
       continue;
     }
@@ -150,9 +165,9 @@ bool Market::shows_room(Instant now, const OrderGroup& group, const CapacityView
   const auto free = site.units_free();
   if (free == 0) return false;
   if (const auto asked = group.asked_in_vain.find(site.record.site); asked != group.asked_in_vain.end()) {
-    const auto& [at, refused_with] = asked->second;
-    const bool has_news = std::max(site.digest_at, site.freed_at) > at && free > refused_with;
-    if (!has_news && now < at + options_.compare_again) return false;
+    const auto& in_vain = asked->second;
+    const bool has_changed = std::max(site.digest_at, site.freed_at) > in_vain.at && free > in_vain.refused_with;
+    if (!has_changed && now < in_vain.at + options_.compare_again) return false;
   }
   const auto outlooks = capacity_.outlooks(site, *group.request, now);
   return std::any_of(outlooks.begin(), outlooks.end(), [](const Outlook& outlook) { return outlook.at_once > 0; });

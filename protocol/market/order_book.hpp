@@ -82,6 +82,7 @@ struct OrderGroup {
   struct InVain {
     Instant at;
     std::uint64_t refused_with = 0;  // free units, if the site's policy or its software was the cause
+    bool is_unpaid = false;          // the site made a bid that the jobs can't pay for
   };
   std::map<SiteName, InVain> asked_in_vain;  // though their digests showed room
 

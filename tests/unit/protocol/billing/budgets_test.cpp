@@ -35,6 +35,13 @@ TEST_F(BudgetRules, AJobSaysWhatIsMissingAndRunsSoonAfterATopUp) {
   for (const auto& id : ids) EXPECT_EQ(view(id).state, "RUNNING");
 }
 
+TEST_F(BudgetRules, AJobThatCannotPayCallsForBidsRarely) {
+  start(70);
+  submit(job_at("away"));
+  pass(10min);
+  EXPECT_LT(as<SiteFigures>(ask(home(), root, GetFigures{})).messages_sent.at("CallForBids"), 40u);
+}
+
 TEST_F(BudgetRules, AsManyTasksRunAsTheBudgetCovers) {
   start(250);
   as<Submitted>(ask(home(), mei, SubmitJobs{{{.request = job_at("away"), .array = *parse_array("1-20")}}}));
