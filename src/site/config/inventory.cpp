@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <iomanip>
 #include <mutex>
@@ -44,7 +45,9 @@ enum class Presence : std::uint8_t { present, missing, hidden };
 Presence presence_of(const InventoryItem& item) {
   struct stat facts {};
   if (::stat(item.path.c_str(), &facts) != 0) return errno == EACCES ? Presence::hidden : Presence::missing;
-  return item.is_never_empty && facts.st_size == 0 ? Presence::missing : Presence::present;
+  std::error_code unreadable;
+  return item.is_never_empty && std::filesystem::is_empty(item.path, unreadable) ? Presence::missing
+                                                                                 : Presence::present;
 }
 
 }  // namespace
@@ -57,6 +60,8 @@ std::vector<InventoryItem> own_files_of(const SiteConfig& config) {
   for (const char* name : {"journal.db", "prices.toml"}) add(name, true);
   if (config.platform.enabled) add("platform.db", true);
   for (const char* name : {"sign_outs", "service_keys", "volumes", "chunks", "outputs"}) add(name, false);
+  // The daemon never removes a user's folder of volumes, so once there is one, an empty `volumes` is a loss.
+  items.push_back({"folders in volumes", config.state + "/volumes", true});
   return items;
 }
 
@@ -115,7 +120,7 @@ std::vector<std::string> Inventory::missing_among(const std::vector<InventoryIte
   std::vector<std::string> paths;
   for (const auto& item : items) {
     const auto entry = listed.find(item.name);
-    if (entry == listed.end()) continue;
+    if (entry == listed.end() || std::ranges::count(paths, item.path) > 0) continue;
     const auto presence = presence_of(item);
     if (presence == Presence::missing || (presence == Presence::present && is_unmounted(item.path, entry->second)))
       paths.push_back(item.path);

@@ -16,7 +16,7 @@ namespace hansa {
 struct InventoryItem {
   std::string name;  // stays the same when the configuration gives the item another path
   std::string path;
-  bool is_never_empty = false;  // an empty file then counts as missing
+  bool is_never_empty = false;  // an empty file or folder then counts as missing
 };
 
 // The files that the daemon writes. If one is lost, the daemon would recreate it without its jobs, bans or people.

@@ -99,6 +99,19 @@ def broken(path):
         yield
 
 
+@contextlib.contextmanager
+def emptied(path):
+    with removed(path):
+        path.mkdir(0o700)
+        yield
+
+
+def damages_to(name):
+    if not name.endswith("/"):
+        return removed, broken
+    return (removed, emptied) if name == "state/volumes/" else (removed,)
+
+
 class WhatASiteReliesOn(Clinic):
     def furnish(self):
         for name in ("scans", "modules"):
@@ -130,7 +143,7 @@ class WhatASiteReliesOn(Clinic):
         present = {str(path.relative_to(self.folder)) for path in (*self.folder.glob("*"), *self.folder.glob("state/*"))}
         self.assertEqual({name for name in present if not EXPENDABLE.fullmatch(name)}, {name.strip("/") for name in RELIED_ON})
         for name in RELIED_ON:
-            for damage in (removed,) if name.endswith("/") else (removed, broken):
+            for damage in damages_to(name):
                 with self.subTest(name=name, damage=damage.__name__):
                     try:
                         with damage(self.folder / name):
