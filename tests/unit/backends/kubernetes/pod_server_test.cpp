@@ -54,9 +54,11 @@ class PodServerTest : public ::testing::Test {
   Status fetch_workspace_from(const std::function<Report(std::int64_t round)>& answer) {
     auto fetched = std::async([this] { return link->fetch_workspace(std::chrono::hours(1), cancelled); });
     auto channel = dial(Purpose::control, "first");
-    channel.send(Report{}.to_text(0));
     auto round = answered;
-    while (round == answered) round = Orders::from(channel.receive_fields().value()).workspace_round;
+    while (round == answered) {  // it keeps reporting as an agent does, since its last connection may take the wake-up
+      channel.send(Report{}.to_text(0));
+      round = Orders::from(channel.receive_fields().value()).workspace_round;
+    }
     EXPECT_EQ(fetched.wait_for(Duration(0)), std::future_status::timeout);
     channel.send(answer(answered = round).to_text(0));
     return fetched.get();
