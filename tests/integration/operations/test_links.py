@@ -118,6 +118,7 @@ class BehindProxies(unittest.TestCase):
         self.assertRegex(self.bank.hansa("status").stdout, "no link to lab.*both sites only dial out")
         job = self.bank.submit("--sites", "lab", "--wrap", "echo through")
         wait_until(lambda: "NoLink(lab)" in self.bank.hansa("queue").stdout, "the queue names it")
+        self.assertIn("both sites only dial out", self.bank.hansa("logs", job).stderr)
         self.forward_as_the_manual_says(self.lab)
         self.bank.wait_for(job, "COMPLETED")
         self.assertIn("through", self.bank.hansa("logs", job).stdout)

@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "src/site/config/advice.hpp"
+#include "src/site/config/known_names.hpp"
 #include "src/site/config/policy_file.hpp"
 #include "src/site/config/site_config.hpp"
 #include "tests/unit/site/config/temp_folder.hpp"
@@ -35,6 +37,15 @@ TEST_F(LoadConfig, ASiteNeedsNoMoreThanAName) {
   auto expected = default_config(folder_.string());
   expected.site = {"taihu"};
   EXPECT_EQ(good("site = 'taihu'"), expected);
+}
+
+TEST_F(LoadConfig, AHolderIsNotCalledUnknownUntilTheDaemonHasListedItsMembers) {
+  const auto config = good("site = 'taihu'\nstate = '.'\ncopy_holders = ['huqiu']");
+  EXPECT_EQ(likely_slips(config).size(), 1u) << "a new site has no members";
+  std::ofstream(path("journal.db")).close();
+  EXPECT_TRUE(likely_slips(config).empty()) << "a restored journal may have members";
+  save_known_names({.sites = {"kunshan"}}, config.state);
+  EXPECT_EQ(likely_slips(config).size(), 1u);
 }
 
 TEST_F(LoadConfig, FilesLieInTheConfigurationsFolderUnlessTheyAreElsewhere) {
