@@ -10,6 +10,17 @@ std::vector<std::uint64_t> suspicions_of_each(const Federation& federation) {
   return counts;
 }
 
+bool all_know_their_links(Federation& federation) {
+  for (const auto& site : federation.sites()) {
+    for (const auto& peer : federation.sites()) {
+      const bool is_linked = federation.network().connected(site->name(), peer->name());
+      const auto reach = site->controller().membership().reach(peer->name());
+      if (site != peer && (reach == Reach::own_link) != is_linked) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 void remove_links(Federation& federation, Topology topology, Rng rng) {
@@ -28,6 +39,12 @@ void remove_links(Federation& federation, Topology topology, Rng rng) {
 }
 
 std::vector<std::string> suspicions_at_rest(Federation& federation) {
+  // The network may delay the notice of a healed link for minutes. Until it arrives, that fault still lasts.
+  const auto patience = federation.timeline().now() + std::chrono::minutes(15);
+  while (!all_know_their_links(federation)) {
+    if (federation.timeline().now() >= patience) return {"at rest, a site is wrong about one of its links"};
+    federation.run_until(federation.timeline().now() + std::chrono::seconds(1));
+  }
   // A site that has just started needs some seconds to announce the links that it lacks.
   federation.run_until(federation.timeline().now() + std::chrono::minutes(1));
   const auto before = suspicions_of_each(federation);
