@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <set>
 
@@ -18,6 +19,10 @@
 namespace hansa {
 namespace {
 
+// Every machine has these folders, and programs look into them at each start: Ruby into /var/lib, Snakemake into /opt.
+// Only a name inside one of them tells whether a job lacks something.
+constexpr std::array folders_of_every_machine{"/home", "/media", "/mnt", "/opt", "/srv", "/var/lib"};
+
 // Each folder below the user's home is shown twice, because a job may reach it by $HOME or by its real path.
 class ShownFolders {
  public:
@@ -31,18 +36,15 @@ class ShownFolders {
 
   void add_parent_of(const std::string& path) { add(path.substr(0, path.rfind('/'))); }
 
-  // Every machine has /var/lib, and Ruby looks into it at each start. Only a name inside it tells what a job lacks.
-  void add_state_of_programs() { add("/var/lib"); }
-
-  std::vector<std::string> all() const { return {folders_.begin(), folders_.end()}; }
-
- private:
   void add(const std::string& path) {
     if (!path.empty()) folders_.insert(path);
     if (users_home_.size() > 1 && path.starts_with(users_home_ + "/"))
       folders_.insert("~" + path.substr(users_home_.size()));
   }
 
+  std::vector<std::string> all() const { return {folders_.begin(), folders_.end()}; }
+
+ private:
   const MountSettings& site_;
   const std::string users_home_;
   std::set<std::string> folders_;
@@ -66,7 +68,9 @@ std::vector<std::string> folders_to_show(const BackendSettings& settings, const 
   };
   ShownFolders shown(settings.own.of<MountSettings>(), users_home);
   shown.add_wanted(users_home);
-  shown.add_state_of_programs();
+  for (const auto* folder : folders_of_every_machine) {
+    if (!holds_software(folder)) shown.add(folder);
+  }
   const auto& wanted = command.request->home->misses->shown_folders;
   for (std::size_t at = 0; at < std::min(wanted.size(), MissRules::shown_folders_max); ++at) {
     if (!holds_software(wanted[at])) shown.add_wanted(wanted[at]);

@@ -98,6 +98,11 @@ TEST_F(ProcessMissesTest, EachMissIsListedOnceUnderItsNameAtHomeEvenTheLastOne) 
   EXPECT_EQ(look()->outcome.miss_list_bytes, outcome.miss_list_bytes);
 }
 
+TEST_F(ProcessMissesTest, AMissInAFolderThatEveryMachineHasNamesWhatWasSoughtThere) {
+  finish(checked("test -e /opt/gurobi/lib; test -e /srv/data; test -e /mnt/disk; test -e /var/lib/gems; exit 0"));
+  EXPECT_THAT(records(), UnorderedElementsAre("s/opt/gurobi", "s/srv/data", "s/mnt/disk", "s/var/lib/gems"));
+}
+
 TEST_F(ProcessMissesTest, AListingOutsideTheFolderIsRecordedAndANameBesideAMountIsWhole) {
   const test::TemporaryFolder volume{test::passable};
   write(volume.path() + "/index", "human");

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -17,6 +18,7 @@
 #include "src/api/json/secret_variables.hpp"
 #include "src/base/os/thread_name.hpp"
 #include "src/clients/command/submit/temporary_paths.hpp"
+#include "src/files/files.hpp"
 #include "src/files/inputs/credentials.hpp"
 #include "src/files/mounts/mount_layout.hpp"
 #include "src/files/paths.hpp"
@@ -55,21 +57,22 @@ std::vector<FolderCandidate> candidates_to_show(const FolderClues& clues) {
   for (const auto& name : split_at_any(shown_in_home, " "))
     all.push_back({staging::join_paths(clues.home, name), "~/" + name});
   if (const auto search = clues.variables.find("PATH"); search != clues.variables.end()) add_named_in(search->second);
-  const auto tops = split_at_any(clues.user.empty() ? "" : tops_of_user_folders, " ");
-  for (const auto& top : tops) all.push_back({staging::join_paths(top, clues.user)});
+  for (const auto& top : split_at_any(clues.user.empty() ? "" : tops_of_user_folders, " "))
+    all.push_back({staging::join_paths(top, clues.user)});
   for (const auto& file : clues.settings) add_named_in(small_text_file(file));
   for (const auto& [name, value] : clues.variables) {
     if (!name.starts_with('_') && !name.starts_with("BASH_FUNC_") && !name.starts_with("HANSA_") &&
         !is_among(name, " OLDPWD PATH PWD ") && !gateway::is_secret_variable(name))
       add_named_in(value);
   }
-  for (const auto& top : tops) all.push_back({top});
+  if (const auto root = staging::open_folder(clues.root)) {
+    for (const auto& name : staging::names_in(root->get())) all.push_back({std::filesystem::path(clues.root) / name});
+  }
   return all;
 }
 
 bool may_be_shown(const std::string& path, const FolderClues& clues) {
-  const bool is_of_system = is_system_path(path) && path != "/mnt";
-  return !is_of_system && !path_is_within(path, clues.job_folder) && !path_is_within(clues.home, path) &&
+  return !is_system_path(path) && !path_is_within(path, clues.job_folder) && !path_is_within(clues.home, path) &&
          !is_in_temporary_folder(path) && !staging::holds_secrets(path) && is_utf8(path) &&
          std::ranges::none_of(path, [](unsigned char c) { return c < ' '; });
 }

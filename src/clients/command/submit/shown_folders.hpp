@@ -18,6 +18,7 @@ struct FolderClues {
   JobVariables variables = {};
   std::vector<std::string> settings = {};  // files that go along with the job, and may name further folders
   std::string mount_table = {};            // the text of /proc/self/mounts
+  std::string root = "/";                  // each folder in it is shown, such as /apps or /scratch
 };
 
 // At most MissRules::shown_folders_max folders that the user can enter. Each is absolute, or begins with "~/".

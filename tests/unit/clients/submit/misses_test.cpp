@@ -93,6 +93,13 @@ TEST_F(LivedInHome, TheFoldersOfSettingsAndSearchPathsAreShownIfTheyExist) {
   EXPECT_THAT(shown, ElementsAre("~/.config", home.path("bin"), home.path("blast"), home.path("grids")));
 }
 
+TEST_F(LivedInHome, EachFolderAtTheTopOfTheMachineIsShownWhateverItsName) {
+  for (const auto* name : {"machine/apps/gcc/x", "machine/public/x"}) home.write(name, "");
+  auto given = clues();
+  given.root = home.path("machine");
+  EXPECT_THAT(folders_to_show(given), testing::IsSupersetOf({home.path("machine/apps"), home.path("machine/public")}));
+}
+
 TEST_F(LivedInHome, AFolderOfTheAutomounterIsShownOnlyOnceItIsMounted) {
   home.write("auto/lab/x", "");
   auto given = clues();
