@@ -171,7 +171,9 @@ void Copier::add_due(const SiteName& to, Peer& peer, KeepCopies& message) const 
       continue;
     }
     const auto& record = job->record;
-    message.records.push_back(is_kept_from_(*record.request, to) ? sealed_copy(record, crypto_) : copied(record));
+    // A job that is newer than the restored backup may have been kept by a rule that the restored policy lacks.
+    const bool must_seal = record.former->is_lost || is_kept_from_(*record.request, to);
+    message.records.push_back(must_seal ? sealed_copy(record, crypto_) : copied(record));
     bytes += bytes_of(message.records.back());
   }
 }

@@ -39,6 +39,10 @@ JobView CopyViews::view(Now now, const JobCopy& copy) const {
                .copy_at = self_,
                .array_tasks_waiting = static_cast<std::uint32_t>(record.array->tasks.size()),
                .request = without_home(record.request)};
+  if (is_sealed(record)) {  // its request holds only the defaults
+    view.resources.clear();
+    view.time_limit = {};
+  }
   const auto* run = host_.find({.job = record.id, .epoch = record.epoch});
   const bool is_here = run != nullptr && run->record.origin == copy.origin;
   if (is_here) {

@@ -235,8 +235,9 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("since"), show_time(text_of(job, "since"), ""));
   add_line(table, N_("next"), text_of(job, "next"));
   add_line(table, N_("submitted at"), text_of(job, "origin"));
-  add_line(table, N_("runs at"),
-           text_of(job, "host") + (text_of(job, "where").empty() ? "" : ", " + text_of(job, "where")));
+  const auto host = text_of(job, "host");
+  const auto where = text_of(job, "where");
+  add_line(table, N_("runs at"), host + (host.empty() || where.empty() ? "" : ", ") + where);
   if (number_of(job, "staged_bytes") > 0) add_line(table, N_("files"), staged_text(job));
   for (const auto& volume : list_of(object_of(job, "request"), "volumes"))
     add_line(table, N_("brings"), brought_text(volume));
@@ -247,7 +248,8 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   }
   add_line(table, N_("checkpoint"), checkpoint_text(job));
   add_line(table, N_("asks for"), text_of(job, "resources"));
-  add_line(table, N_("time limit"), format_elapsed(number_of(job, "time_limit_s")));
+  if (const auto limit = number_of(job, "time_limit_s"); limit > 0)
+    add_line(table, N_("time limit"), format_elapsed(limit));
   add_line(table, N_("deadline"), show_time(text_of(object_of(job, "request"), "deadline"), ""));
   add_line(table, N_("max cost"), text_of(object_of(job, "request"), "max_cost"));
   add_line(table, N_("max run cost"), text_of(object_of(job, "request"), "max_run_cost"));
