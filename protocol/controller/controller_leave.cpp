@@ -3,6 +3,7 @@
 // may_leave() makes all checks before anything changes. After that the site shares no new job with others, so the
 // checks stay true while it waits for its peers.
 #include "messages/federation.hpp"
+#include "messages/link_causes.hpp"
 #include "messages/rentals.hpp"
 #include "protocol/billing/calls/calls.hpp"
 #include "protocol/billing/rental_host.hpp"
@@ -41,10 +42,13 @@ Status Controller::may_leave(Now now, const LeaveFederation& call) const {
     if (billing_->rentals.has_peer(rental) && !has_agreed_end(rental.contract))
       return refusal({ReasonCode::rental_under_way, {{"rental", rental.name()}}});
   }
+  const bool is_renamed = trust_.service.lost_standing().code == ReasonCode::own_name_differs;
   for (const auto& [key, run] : host_.runs()) {
     const auto& record = run.record;
     const bool is_owed = record.state == RunState::finished && (!record.answered || record.outputs_kept);
-    if (is_owed && membership_.missing_link(record.origin))
+    const bool is_cut_by_name =
+        is_renamed && record.origin != options_.site && membership_.reach(record.origin) != Reach::own_link;
+    if (is_owed && (is_cut_by_name || membership_.missing_link(record.origin)))
       return refusal({ReasonCode::results_lack_link, {{"site", record.origin.value}}});
   }
   return site_actions_.may_leave(call);

@@ -20,8 +20,9 @@ namespace hansa {
 class SiteChecks {
  public:
   // `links`: the connected sites. If `admissions` is null, begin() must not be called. References must outlive this.
-  SiteChecks(SiteName self, const Admissions* admissions, const PeerDirectory& peers, const std::set<SiteName>& links)
-      : self_(std::move(self)), admissions_(admissions), peers_(peers), links_(links) {}
+  SiteChecks(SiteName self, const Admissions* admissions, const PeerDirectory& peers, const std::set<SiteName>& links,
+             const Membership& membership)
+      : self_(std::move(self)), admissions_(admissions), peers_(peers), links_(links), membership_(membership) {}
 
   // Adds a check of the port for files, which is skipped otherwise. `ports` must outlive this object.
   void set_closed_ports(const ClosedPorts& ports) { closed_ports_ = &ports; }
@@ -73,6 +74,7 @@ class SiteChecks {
   const Admissions* admissions_;
   const PeerDirectory& peers_;
   const std::set<SiteName>& links_;
+  const Membership& membership_;
   const ClosedPorts* closed_ports_ = nullptr;
   const LinkCauses* causes_ = nullptr;
   std::vector<Dialling> dialling_;

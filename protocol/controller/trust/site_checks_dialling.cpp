@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "messages/link_causes.hpp"
+#include "messages/links.hpp"
 #include "messages/notes.hpp"
 #include "protocol/controller/trust/site_checks.hpp"
 
@@ -47,6 +48,8 @@ SiteCheck SiteChecks::with_cause(Now now, SiteCheck check) const {
   if (causes_ == nullptr || site == self_ || admissions_->bans().contains(site)) return check;
   auto cause = causes_->of(now, site);
   const auto* peer = peers_.find(site);
+  if (const auto missing = membership_.missing_link(site); missing && missing->code == ReasonCode::both_only_dial)
+    cause = *missing;
   if (cause.empty() && peer != nullptr && check.failed == "route" && peer->address.endpoints.empty())
     cause = {ReasonCode::link_not_dialled, {{"site", site.value}, {"own", self_.value}}};
   if (cause.empty()) return check;

@@ -26,7 +26,7 @@ struct Trust {
         service(options.site, signatures.identity(), admissions.get(), peers, ids, reputation, std::move(site)),
         causes(options.site, options.admission.skew, admissions.get(), peers, service, links),
         news(options.site, causes, links),
-        checks(options.site, admissions.get(), peers, links) {}
+        checks(options.site, admissions.get(), peers, links, membership) {}
   Trust(const Trust&) = delete;
   Trust& operator=(const Trust&) = delete;
 
