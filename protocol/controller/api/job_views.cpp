@@ -216,7 +216,9 @@ void JobViews::view_delegated(Now now, const Origin::Job& job, const Delegated& 
       view.reason = {code, {{"site", delegated.host.value}}};
     }
   }
-  if (job.record.cancel_wished) view.reason = ReasonCode::cancelling;
+  if (!job.record.cancel_wished) return;
+  auto before = std::exchange(view.reason, ReasonCode::cancelling);
+  if (before.code == ReasonCode::no_link) view.reason.add(std::move(before));
 }
 
 Reason JobViews::fill_from_run(Now now, const Host::Run& run, JobView& view) const {

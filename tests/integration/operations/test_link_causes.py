@@ -86,6 +86,17 @@ class LinkCauses(unittest.TestCase):
         wait_until(lambda: self.taihu.hansa("join", line_of(self.wujiang)).returncode == 0, "it joins again")
         self.assert_works(self.wujiang, self.taihu)
 
+    def test_a_renamed_host_does_not_leave_before_the_end_of_its_guest_is_home(self):
+        job = self.wujiang.submit("--sites", "taihu", "--wrap", "sleep 600")
+        self.wujiang.wait_for(job, "RUNNING")
+        rename(self.taihu, "wuxi")
+        self.wujiang.wait_for(job, "UNKNOWN")
+        self.assertIn("CANCELLED when taihu answers", self.wujiang.hansa("cancel", job).stderr)
+        must(self.taihu, "cancel", job)
+        wait_until(lambda: "has not got its results" in self.taihu.hansa("leave").stderr, "the leave is refused")
+        rename(self.taihu, "taihu")
+        self.wujiang.wait_for(job, "CANCELLED")
+
     def test_a_site_that_a_sponsor_with_a_wrong_clock_admitted(self):
         restart(self.taihu, DAY_S)
         all_connected(self.wujiang, self.taihu)

@@ -116,9 +116,11 @@ class BehindProxies(unittest.TestCase):
     def test_the_missing_link_is_named_until_ssh_makes_it(self):
         wait_until(lambda: re.search(r"lab +no link", self.bank.hansa("capacity").stdout), "capacity names it")
         self.assertRegex(self.bank.hansa("status").stdout, "no link to lab.*both sites only dial out")
+        self.assertIn("both sites only dial out", self.bank.hansa("site", "check", "lab").stdout)
         job = self.bank.submit("--sites", "lab", "--wrap", "echo through")
         wait_until(lambda: "NoLink(lab)" in self.bank.hansa("queue").stdout, "the queue names it")
         self.assertIn("both sites only dial out", self.bank.hansa("logs", job).stderr)
+        self.assertIn("both sites only dial out", self.bank.hansa("shell", job, "true").stderr)
         self.forward_as_the_manual_says(self.lab)
         self.bank.wait_for(job, "COMPLETED")
         self.assertIn("through", self.bank.hansa("logs", job).stdout)

@@ -122,6 +122,10 @@ Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target) {
   return reply ? parse_answer(reply->body) : reply.error();
 }
 
+void remark_on_missing_link(const nlohmann::json& job) {
+  if (text_of(job, "reason_code") == "no_link") remark(text_of(job, "next"));
+}
+
 Status for_each_job(Daemon& daemon, const JobQuery& query, const JobVisitor& visit) {
   if (query.selector.phase != JobPhase::any) return for_selected_jobs(daemon, query, visit);
   nlohmann::json array;  // the daemon lists an array before its tasks, so each job waits here for them

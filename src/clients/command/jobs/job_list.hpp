@@ -25,6 +25,9 @@ Status check_jobs(const std::vector<std::string>& words);
 
 Result<nlohmann::json> read_json(Daemon& daemon, const std::string& target);
 
+// Tells the user at once if the job waits for a link that is missing, since a request to its host would only hang.
+void remark_on_missing_link(const nlohmann::json& job);
+
 struct JobQuery {
   JobSelector selector{};
   std::string fields = "all";  // or those that the caller reads besides "number" and "task": "id,request.nodes"

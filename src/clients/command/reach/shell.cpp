@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/reach/reach_verbs.hpp"
 #include "src/clients/command/reach/run_in_job.hpp"
 
@@ -21,6 +22,8 @@ Outcome run_shell(Context& context, const Args& args) {
   if (rest->has("help")) return print(help_of(shell_verb)), 0;
   const auto has = [&](const char* option) { return args.has(option) || rest->has(option); };
   const bool is_at_terminal = ::isatty(0) != 0 && (rest->words.empty() || (::isatty(1) != 0 && ::isatty(2) != 0));
+  if (const auto job = read_json(context.daemon, "/v1/jobs/" + escape(args.words.front())))
+    remark_on_missing_link(*job);
   return run_in_job(context.daemon.address(), args.words.front(), request_to_run(rest->words),
                     {.has_terminal = !has("no-tty") && (has("tty") || (is_at_terminal && !has("no-input"))),
                      .reads_input = !has("no-input")});

@@ -148,6 +148,18 @@ std::set<std::string> origins_in(const std::vector<std::string>& jobs) {
   return origins;
 }
 
+// A host that can't be reached goes on with the job, and charges for it. One such job stands for all.
+void warn_of_unreached_hosts(Daemon& daemon, JobSelector selector) {
+  selector.states = {"COMPLETING"};
+  std::string warning;
+  (void)for_each_job(daemon, {.selector = std::move(selector), .fields = "id,next,next_code"}, [&](auto& job) {
+    const auto code = text_of(job, "next_code");
+    if (warning.empty() && (code == "host_is_cut" || code == "next_cancelled_if_heard"))
+      warning = text_of(job, "id") + ": " + text_of(job, "next");
+  });
+  if (!warning.empty()) complain(warning);
+}
+
 // The last error decides the exit code, and the others are said as well.
 Outcome cancel_as_asked(Daemon& daemon, const Args& args, std::vector<std::string>& done) {
   const auto selector = selector_to_cancel(args);
@@ -158,6 +170,7 @@ Outcome cancel_as_asked(Daemon& daemon, const Args& args, std::vector<std::strin
   if (done.empty() && failed.empty()) return nothing_matches(daemon, *selector);
   for (std::size_t i = 0; i + 1 < failed.size(); ++i) complain(failed[i].second.text);
   warn_of_absent(daemon, origins_in(done));
+  if (!done.empty()) warn_of_unreached_hosts(daemon, *selector);
   return failed.empty() ? Outcome(0) : failed.back().second;
 }
 

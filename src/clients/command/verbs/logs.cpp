@@ -86,7 +86,7 @@ Outcome run_logs(Context& context, const Args& args) {
   if (args.words.size() != 1) return usage_error(tr("name one job, as in hansa logs wujiang-1042"));
   if (auto named = check_jobs(args.words); !named) return named.error();
   const auto at_first = read_json(context.daemon, "/v1/jobs/" + escape(args.words.front()));
-  if (at_first && text_of(*at_first, "reason_code") == "no_link") remark(text_of(*at_first, "next"));
+  if (at_first) remark_on_missing_link(*at_first);
   const bool all_runs = args.has("all-runs") || (at_first && usually_shows_all_runs(*at_first));
   const auto log = "/v1/jobs/" + escape(args.words.front()) +
                    "/logs?stream=" + (args.has("stderr") ? "stderr" : "stdout") + (all_runs ? "&all_runs=1" : "");

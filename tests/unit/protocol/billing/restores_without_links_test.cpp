@@ -1,4 +1,6 @@
 // A site that lacks links to some members loses its disk: what returns, and whom it waits for.
+#include <gmock/gmock.h>
+
 #include <set>
 
 #include "protocol/copies/job_copy.hpp"
@@ -212,7 +214,8 @@ TEST_F(MissingLinks, AJobThatPolicyKeepsAtHomeReturnsWholeFromItsSealedCopy) {
   const auto* copy = away().controller().shelf().find(id);
   ASSERT_TRUE(copy != nullptr && is_sealed(copy->record));
   const auto there = as<JobView>(ask(away(), root, GetJob{{home().name(), id.number}}));
-  EXPECT_EQ(there.state + there.name, "COMPLETED");
+  EXPECT_EQ(there.state + there.name + there.resources, "COMPLETED");
+  EXPECT_EQ(there.time_limit, 0s);
   EXPECT_EQ(to_word(there.next.code), "copy_is_sealed");
   lose_disk();
   pass(90s);
@@ -221,6 +224,40 @@ TEST_F(MissingLinks, AJobThatPolicyKeepsAtHomeReturnsWholeFromItsSealedCopy) {
   EXPECT_EQ(back.name, "job");
   EXPECT_EQ(back.request->home->mail_user, "li@ward.cn");
   EXPECT_EQ(back.request->home->comment, "bed 7");
+}
+
+TEST_F(MissingLinks, ASealedJobStaysSealedAfterARestoreOfAPolicyWithoutItsRule) {
+  found(3);
+  home().set_policy(std::make_shared<KeepsEveryJob>());
+  const auto id = run(job_at("home"));
+  lose_disk();  // the daemon starts with the policy that it had at the backup
+  pass(90s);
+  const auto* copy = away().controller().shelf().find(view(id).id);
+  ASSERT_NE(copy, nullptr);
+  EXPECT_NE(copy->record.id.store, id.store) << "the restored site has sent it";
+  EXPECT_TRUE(is_sealed(copy->record));
+}
+
+TEST_F(MissingLinks, AJobThatIsCancelledBehindAMissingLinkNamesTheLink) {
+  found(3);
+  const auto id = submit(job_at("away"));
+  pass(3s);
+  cut({away().name()});
+  pass(60s);
+  act(JobAct::cancel, id);
+  EXPECT_EQ(to_text(view(id).reason), "Cancelling; NoLink(away)");
+}
+
+TEST_F(MissingLinks, ABudgetThatWaitsForALivingMemberAfterARestoreNamesAStepThatWorks) {
+  found(3);
+  lose_disk([&] { cut({away().name()}); });
+  pass(90s);
+  const auto id = submit(job_at("home"));
+  pass(5s);
+  EXPECT_THAT(to_text(view(id).next), testing::HasSubstr("--even-if-alive"));
+  as<Forgotten>(ask(home(), root, ActOnSite{.act = SiteAct::forget, .site = away().name(), .even_if_alive = true}));
+  pass(90s);
+  EXPECT_EQ(view(id).state, "COMPLETED");
 }
 
 // --- Lasting topologies ---------------------------------------------------------------------------------------------
