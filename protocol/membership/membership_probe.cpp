@@ -1,4 +1,6 @@
 // The failure detector: one probe a period, help from others, and the same service for them.
+#include <algorithm>
+
 #include "protocol/membership/membership.hpp"
 
 namespace hansa {
@@ -83,6 +85,12 @@ void Membership::step(const Now& now, const SiteName& from, const Probe& probe, 
   if (!admit(now, from, out)) return;
   hear(now, from, probe.gossip, Source::news, out);
   out.send.push_back({from, ProbeAck{probe.sequence, gossip_for(from)}});
+  // The prober has missed a refutation. If it is the only link between two regions, nobody else would tell it.
+  const auto is_refuted_failure = [this](const MemberUpdate& claim) {
+    return claim.site == self_ && claim.state == MemberState::failed && claim.incarnation < own_.incarnation();
+  };
+  if (own_.record() != nullptr && std::ranges::any_of(probe.gossip.updates, is_refuted_failure))
+    out.send.push_back({from, GossipPush{.gossip = {.records = {*own_.record()}}}});
 }
 
 void Membership::step(const Now& now, const SiteName& from, const ProbeAck& ack, Effects& out) {

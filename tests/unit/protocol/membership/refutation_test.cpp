@@ -28,6 +28,22 @@ TEST(Refutation, AnAccusedSiteComesBackUnderAHigherIncarnationEverywhere) {
   EXPECT_EQ(f.false_failures(), 0);
 }
 
+TEST(Refutation, TwoRegionsMergeAgainAlthoughTheEndsOfTheirOnlyLinkHaveMissedEachOthersRefutation) {
+  Federation f(4, 1, {}, {.has_connections = true, .lacks_link = [](int a, int b) { return std::abs(a - b) > 1; }});
+  ASSERT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(60)));
+  f.run_for(seconds(40));
+  f.cut_both(1, 2);
+  ASSERT_TRUE(f.run_until([&] { return f.seen(1, 2) == MemberState::failed && f.seen(2, 1) == MemberState::failed; },
+                          seconds(300)));
+  for (const auto& [by, accused] : {std::pair(0, 1), std::pair(3, 2)}) {
+    const MemberUpdate claim{site(accused), f.at(accused).incarnation(), MemberState::suspect, site(by)};
+    f.inject(by, accused, GossipPush{{.updates = {claim}}});
+  }
+  f.run_for(seconds(120));
+  f.heal();
+  EXPECT_TRUE(f.run_until([&] { return f.all_see_all_alive(); }, seconds(120)));
+}
+
 TEST(Refutation, NobodyIsDeadOrGoneByHearsay) {
   for (const auto said : {MemberState::failed, MemberState::left}) {
     Accusable f(6);
