@@ -13,6 +13,8 @@ Duration PassingOver::time_after(std::uint32_t failures) const {
 void PassingOver::failed(Instant now, const JobId& job, const SiteName& site) {
   auto& of_job = jobs_[{job, site}];
   of_job.until = now + time_after(++of_job.failures);
+  // It answers an award from before the pause. A restart of the host refuses all of those at once, and is one failure.
+  if (passes_over(now, site)) return;
   auto& of_site = sites_[site];
   if (++of_site.failures >= options_.failures_tolerated) {
     of_site.until = now + time_after(of_site.failures - options_.failures_tolerated + 1);

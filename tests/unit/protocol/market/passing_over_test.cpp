@@ -39,6 +39,13 @@ TEST(PassingOver, EveryoneAvoidsAHostThatFailsInARow) {
   EXPECT_FALSE(passing.passes_over(at_second(5), taihu));
 }
 
+TEST(PassingOver, AHostThatRefusesManyAwardsAtOnceIsAvoidedOnlyBriefly) {
+  PassingOver passing(MarketOptions{});
+  for (std::uint64_t i = 1; i <= 20; ++i) passing.failed(at_second(0), {.number = i}, taihu);
+  EXPECT_TRUE(passing.passes_over(at_second(1), taihu));
+  EXPECT_FALSE(passing.passes_over(at_second(2), taihu));
+}
+
 TEST(PassingOver, ASiteThatAskedToWaitIsLeftAloneUntilThenWhateverSucceeds) {
   PassingOver passing(MarketOptions{});
   const SiteName busy{"busy"};
