@@ -17,7 +17,7 @@ export type Measure = keyof typeof measures;
 
 // A busy site refreshes the page every second, but a report may sum up years. So an answer serves for a minute.
 export function useReport(query: string): Answer<Report> {
-  const kept = useRef<{ path: string; at: number; report: Report }>();
+  const kept = useRef<{ path: string; at: number; report: Report }>(undefined);
   return useAnswer(`capacity/history?${query}`, async (path) => {
     if (kept.current?.path !== path || Date.now() - kept.current.at > 60_000)
       kept.current = { path, at: Date.now(), report: await get<Report>(path) };

@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 console.warn = () => {}; // that this setup is only for development
 const { build, issuer, client, tls } = JSON.parse(process.argv[2]);
 const { default: Provider } = await import(createRequire(`${build}/web/`).resolve("oidc-provider"));
-// By way of PEM: Node 20 can deadlock when it collects garbage during the export of a key that it generated.
+// By way of PEM: Node.js can deadlock when it collects garbage during the export of a key that it generated.
 const newKey = (type = "rsa", size = { modulusLength: 2048 }) =>
   createPrivateKey(generateKeyPairSync(type, { ...size, privateKeyEncoding: { type: "pkcs8", format: "pem" } }).privateKey);
 const keys = { first: newKey(), second: newKey(), curve: newKey("ec", { namedCurve: "P-256" }) };

@@ -1,5 +1,5 @@
 // Small parts of several screens.
-import { type ComponentChildren as Children, type JSX, toChildArray } from "preact";
+import { type ComponentChildren as Children, type InputHTMLAttributes, toChildArray } from "preact";
 import { useState } from "preact/hooks";
 import type { Answer } from "../api";
 import { amount, t, type Text, word } from "../text";
@@ -170,9 +170,8 @@ export function Field({
   ...rest
 }: FieldProps &
   Pick<
-    JSX.InputHTMLAttributes,
+    InputHTMLAttributes,
     | "name"
-    | "type"
     | "placeholder"
     | "required"
     | "min"
@@ -181,11 +180,12 @@ export function Field({
     | "inputMode"
     | "minLength"
     | "autocomplete"
-  >) {
+  > & { type?: "text" | "search" | "password" | "number" | "date" | "datetime-local" }) {
+  const attributes = { autocomplete: "off", ...rest } as InputHTMLAttributes;
   return (
     <label>
       {t(label)}
-      <input autocomplete="off" {...rest} onInput={(event) => set(event.currentTarget.value)} />
+      <input {...attributes} onInput={(event) => set(event.currentTarget.value)} />
     </label>
   );
 }

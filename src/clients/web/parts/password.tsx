@@ -19,7 +19,7 @@ export function useFields(first: Values = {}) {
 }
 
 export function NewPassword({ of, required }: { of: ReturnType<typeof useFields>["of"]; required: boolean }) {
-  const hidden = { type: "password", autocomplete: "new-password", minLength: 10, required };
+  const hidden = { type: "password", autocomplete: "new-password", minLength: 10, required } as const;
   return (
     <>
       <Field label="ownEmail" inputMode="email" autocomplete="username" required={required} {...of("email")} />
