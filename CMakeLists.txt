@@ -1,10 +1,18 @@
 # Each layer of src/README.md has its libraries. cmake/HansaCompile.cmake says how they are compiled.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(hansa VERSION 0.6.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+# cmake/toolchain says why a cross compiler may be older.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING
+   OR CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22)
+  message(FATAL_ERROR "Hansa needs GCC 16 or clang 22, and ${CMAKE_BINARY_DIR} uses ${CMAKE_CXX_COMPILER} "
+    "${CMAKE_CXX_COMPILER_VERSION}. Remove that folder, and run ./dev again.")
+endif()
+
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the search would read every source twice
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(NOT CMAKE_BUILD_TYPE)
@@ -25,10 +33,11 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow)
 # Warnings are errors only with the compiler of CI. Another compiler's new warning must not stop a newcomer's build.
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12[.]2[.]")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^16[.]2[.]")
   add_compile_options(-Werror)
 endif()
 add_compile_options(-Wno-missing-field-initializers)
+add_compile_options(-Wno-cpp)  # Debian's Abseil includes <ciso646>, which answers with a #warning
 # An index past the end, or an empty optional that is read, ends the program: also in packages, which are what is tested.
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
 # __FILE__ does not name the checkout, so that a second one finds its objects in the compiler cache.
@@ -72,6 +81,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${catalogues} src
 execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/src/base/messages/catalogues.py ${CMAKE_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)
 include(cmake/CredentialNames.cmake)
 include(cmake/EmbedText.cmake)
+include(cmake/RuntimeLibraries.cmake)
 include_directories(${HANSA_GENERATED} ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/include)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

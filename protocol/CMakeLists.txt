@@ -6,7 +6,6 @@ hansa_library(hansa_wire
   UNITS "wire/* billing/records/* billing/selling/sale_rules controller/api/early_failures"
   LINKS hansa_types)
 target_include_directories(hansa_wire PRIVATE ${MSGPACK_INCLUDE_DIR})
-target_compile_options(hansa_wire PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # GCC 12 mistrusts a variant that it inlined
 
 hansa_library(hansa_protocol
   UNITS

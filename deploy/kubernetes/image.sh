@@ -11,12 +11,13 @@ umask 022
 mkdir -p "$own" "$root"/{usr/bin,etc/containers,etc/ssl/certs,tmp,var/tmp,var/lib/hansa}
 ln -s usr/bin "$root/bin"
 for program in hansad hansa hansa-{init,oidc,tls,shim,pod,loader}; do install -s "$programs/$program" "$own"; done
+cp -R "$programs/lib" "$own"
 [ ! -d "$programs/public" ] || cp -R --no-preserve=mode "$programs/public" "$own"
 ln -s ../lib/hansa/{hansa,hansad} "$root/usr/bin"
 install "$(dirname "$0")/start" "$(command -v skopeo)" "$(command -v busybox)" "$root/usr/bin"
 for name in $(busybox --list); do [ -e "$root/usr/bin/$name" ] || ln -s busybox "$root/usr/bin/$name"; done
 ldd "$own"/{hansad,hansa-init,hansa-oidc,hansa-tls} "$root/usr/bin/skopeo" | grep -oP '\s\K/\S+(?= \(0x)' | sort -u |
-  xargs cp -L --parents -t "$root"
+  grep -vF "$own/" | xargs cp -L --parents -t "$root"
 
 cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs"
 mkdir -p "$root/usr/lib/ssl"

@@ -24,14 +24,16 @@ needs_of() { LC_ALL=C readelf --dynamic "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/
 
 # bundle LIBRARY: with all that it needs, and with its licence.
 bundle() {
-  local found package folder=lib needed
+  local found package file folder=lib needed
   if [ -e "$own/lib/$1" ] || [ -e "$own/glibc/$1" ]; then return; fi
   found=$(cd "$system/var/lib/dpkg/info" && grep -HxF -e "/lib/$triplet/$1" -e "/usr/lib/$triplet/$1" -- *lib*.list) ||
     { echo "archive.sh: no package in $system/ has $1" >&2; exit 1; }
   package=${found%%:*}
   package=${package%.list}
   [ "$package" != libc6 ] || folder=glibc
-  install -D "$system${found##*:}" "$own/$folder/$1"
+  file=$system${found##*:}
+  [ ! -e "$build/bin/lib/$1" ] || file=$build/bin/lib/$1  # the compiler's is newer
+  install -D "$file" "$own/$folder/$1"
   install -D -m 0644 "$system/usr/share/doc/$package/copyright" "$root/share/doc/$package/copyright"
   for needed in $(needs_of "$own/$folder/$1"); do bundle "$needed"; done
 }
@@ -46,6 +48,7 @@ put_behind_launcher() {
 add_libraries() {
   local program needs library
   mkdir "$own"/with-{system,own}-glibc
+  rm -rf "${own:?}/lib"  # what is installed there comes again, with all that it needs
   for program in "$own"/hansa*; do
     [ "${program##*/}" != hansa-probe ] || continue  # it loads the vendors' libraries, which need the system's libc
     needs=$(needs_of "$program")

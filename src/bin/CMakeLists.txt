@@ -1,6 +1,7 @@
 # The programs: each parses, wires and runs; nothing else is here.
 
-# The archive's libraries are in lib/. Unlike a RUNPATH, an RPATH covers their own needs and precedes LD_LIBRARY_PATH.
+# The compiler's libraries are in lib/, and in the archive all others too.
+# Unlike a RUNPATH, an RPATH covers their own needs and precedes LD_LIBRARY_PATH.
 # In the build folder too: CMake would else keep room for it with empty entries, which stand for the current folder.
 set(CMAKE_BUILD_WITH_INSTALL_RPATH ON)
 set(CMAKE_INSTALL_RPATH "$ORIGIN/lib")

@@ -1,8 +1,7 @@
 hansa_library(hansa_files
-  SOURCES buffer.cpp hash_lanes.cpp
+  SOURCES hash_lanes.cpp
   UNITS "* inputs/* volumes/*" "merge/* mounts/* images/*"
   LINKS hansa_types
   PRIVATE_LINKS zstd sodium utf8proc Threads::Threads)
-set_source_files_properties(buffer.cpp PROPERTIES COMPILE_OPTIONS -std=c++2b SKIP_PRECOMPILE_HEADERS ON)
 # Optimised in every build: else it is a hundred times slower than libsodium.
 set_source_files_properties(hash_lanes.cpp PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)

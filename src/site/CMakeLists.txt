@@ -17,7 +17,7 @@ hansa_library(hansa_site
 hansa_library(hansa_site_state
   UNITS "store/* history/*" "staging/* staging/store/* staging/transfer/* staging/inputs/* staging/results/*" "staging/*/*"
   LINKS hansa_api hansa_bills hansa_protocol
-  PRIVATE_LINKS SQLite::SQLite3 sodium)
+  PRIVATE_LINKS SQLite3::SQLite3 sodium)
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/api/openapi.json)
 execute_process(COMMAND python3 ${CMAKE_SOURCE_DIR}/docs/routes.py states OUTPUT_VARIABLE STATE_TABLE COMMAND_ERROR_IS_FATAL ANY)

@@ -9,10 +9,10 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from selection import all_files, changed_files, with_includes
-from versions import is_usable
+from versions import is_usable, with_library_of_gcc
 
-COMPILER = ["clang++", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wshadow", "-Werror",
-            "-Wno-missing-field-initializers", "-I.", "-Iinclude", "-xc++", "-"]
+COMPILER = ["clang++-22", with_library_of_gcc(), "-std=c++23", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wshadow",
+            "-Werror", "-Wno-missing-field-initializers", "-Wno-cpp", "-I.", "-Iinclude", "-xc++", "-"]
 
 
 def compile_alone(header: str, build: str) -> subprocess.CompletedProcess[str]:

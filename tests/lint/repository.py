@@ -23,6 +23,11 @@ class Repository(unittest.TestCase):
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text, encoding="utf-8")
 
+    def copy_dev(self):
+        (self.root / "cmake").mkdir(exist_ok=True)
+        for script in ("dev", "cmake/toolchain"):
+            shutil.copy(ROOT / script, self.root / script)
+
     def write_programs(self, **scripts):
         """The PATH in which these lines of shell stand in for programs."""
         for name, script in scripts.items():

@@ -6,7 +6,7 @@ import unittest
 
 from repository import ROOT, Repository
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(small CXX)
 set(CMAKE_UNITY_BUILD ON)
 set(HANSA_GENERATED ${CMAKE_BINARY_DIR}/generated)
@@ -21,7 +21,7 @@ hansa_compile(full program)
 
 
 class SmallProject(Repository):
-    COMPILER = "clang++"
+    COMPILER = "clang++-22"
 
     def setUp(self):
         super().setUp()
@@ -48,6 +48,7 @@ class SmallProject(Repository):
         return self.run_here("build/program").returncode
 
 
+@unittest.skipUnless(shutil.which(SmallProject.COMPILER), "needs clang 22")
 class QuickBuild(SmallProject):
     def edit_source(self):
         self.write({"parts/main.cpp": "int main() { return VERSION + 0; }\n"})

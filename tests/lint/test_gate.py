@@ -179,7 +179,7 @@ class Registered(Repository):
 class Packages(Repository):
     def installed_by(self, *words):
         """What ./dev asks of apt on a machine that has nothing. The installation fails, which ends it."""
-        shutil.copy(ROOT / "dev", self.root)
+        self.copy_dev()
         path = self.write_programs(**{"dpkg-query": "exit 1", "sudo": 'exec "$@"',
                                       "apt-get": '[ "$1" = update ] || { echo "$@" >asked; exit 1; }'})
         self.run_here("./dev", *words, PATH=path, HANSA_SKIP_PACKAGES="")
@@ -188,7 +188,7 @@ class Packages(Repository):
     def test_the_demo_installs_neither_slurm_nor_what_tests_need(self):
         self.assertIn("libcaf-dev", self.installed_by("demo"))
         self.assertNotRegex(self.installed_by("demo"), "slurm|munge|gtest|gmock|rapidcheck|benchmark|clang-tidy|chromium")
-        self.assertNotRegex(self.installed_by("demo"), "npm|mkdocs")
+        self.assertNotRegex(self.installed_by("demo"), "mkdocs")
         self.assertIn("mkdocs", self.installed_by("demo", "--keep"))
         self.assertIn("slurm-wlm", self.installed_by("demo", "--slurm"))
         self.assertIn("libgtest-dev", self.installed_by("test"))
@@ -203,21 +203,44 @@ class Packages(Repository):
         self.assertNotRegex(self.installed_by("test"), r"clang\S*-\d")
 
     def test_without_apt_the_packages_are_listed(self):
-        shutil.copy(ROOT / "dev", self.root)
+        self.copy_dev()
         for program in ("bash", "dirname", "readlink", "realpath", "grep", "nproc"):
             (self.root / program).symlink_to(shutil.which(program))
         done = self.run_here("./dev", "demo", PATH=str(self.root), HANSA_SKIP_PACKAGES="")
         self.fails(done, "HANSA_SKIP_PACKAGES=1")
-        self.assertRegex(done.stdout, "libcaf-dev .* clang slirp4netns")
+        self.assertRegex(done.stdout, "libcaf-dev .* slirp4netns")
+
+
+class Toolchain(Repository):
+    def provide(self, **programs):
+        """Asks for g++ and CMake on a machine with these programs, and no other but the shell's usual ones."""
+        self.write_programs(**programs)
+        for program in ("bash", "head", "tail", "grep", "sort", "rm", "mkdir", "ln"):
+            (self.root / "bin" / program).symlink_to(shutil.which(program))
+        return self.run_here(ROOT / "cmake/toolchain", self.root / "tools", "g++", "cmake", PATH=f"{self.root}/bin", HANSA_SKIP_PACKAGES="")
+
+    def test_new_enough_tools_are_taken_as_they_are(self):
+        self.passes(self.provide(**{"g++": "echo 'g++ (Debian 16.1.0-3) 16.1.0'", "cmake": "echo cmake version 4.10.0", "micromamba": "exit 1"}))
+        self.assertFalse((self.root / "tools").exists())
+
+    def test_without_micromamba_each_old_or_missing_tool_is_named(self):
+        done = self.provide(**{"g++": "echo 'g++ (Debian 12.2.0-14) 12.2.0'"})
+        self.fails(done, "needs g++ 16 or newer, and this machine has 12.2.0")
+        self.fails(done, "needs cmake 4.4 or newer, and this machine has none")
+
+    def test_only_the_tool_that_is_too_old_is_fetched(self):
+        self.passes(self.provide(**{"g++": "echo 16.2.0", "cmake": "echo cmake version 3.25.1", "micromamba": 'echo "$@" >>asked'}))
+        self.assertRegex((self.root / "asked").read_text(encoding="utf-8"), r"\A[^\n]* -c conda-forge cmake>=4.4\n\Z")
+        self.assertEqual(sorted(link.name for link in (self.root / "tools/bin").iterdir()), ["cmake", "cpack", "ctest"])
 
 
 class Demo(Repository):
     """./dev with a project of empty targets, and a demo that prints its arguments."""
 
     def demo(self, *words):
-        shutil.copy(ROOT / "dev", self.root)
+        self.copy_dev()
         self.write({"deploy/demo/run": '#!/bin/sh\necho "runs $*"\n', "CMakeLists.txt": (
-            "cmake_minimum_required(VERSION 3.25)\nproject(empty NONE)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(empty NONE)\n"
             "add_custom_target(demo_programs COMMAND true COMMENT few)\n"
             "add_custom_target(programs COMMAND true COMMENT all)\n")})
         (self.root / "deploy/demo/run").chmod(0o755)

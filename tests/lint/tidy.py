@@ -14,10 +14,10 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 from selection import changed_files, checked_files, with_includes
-from versions import is_usable
+from versions import is_usable, with_library_of_gcc
 
 # The files of a unit count as headers. Warnings are the compilers' business, and g++ has options that clang lacks.
-CLANG_TIDY = ["clang-tidy", "--quiet", "--header-filter=.*", "--extra-arg=-w"]
+CLANG_TIDY = ["clang-tidy-22", "--quiet", "--header-filter=.*", "--extra-arg=-w", f"--extra-arg={with_library_of_gcc()}"]
 
 
 def units_of(build: str) -> dict[str, list[str]]:

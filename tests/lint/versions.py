@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The linters' findings depend on their versions, so each runs only in the version that Debian 12 has.
+"""The linters' findings depend on their versions, so each runs only in one version, which Debian 12 offers.
 
 As a program, it names the linters that this machine skips.
 """
@@ -8,7 +8,8 @@ import re
 import shutil
 import subprocess
 
-VERSIONS = {"clang-format-14": "14.0", "clang-tidy": "14.0", "clang++": "14.0", "shellcheck": "0.9", "flake8": "5.0", "mypy": "1.0"}
+VERSIONS = {"clang-format-14": "14.0", "clang-tidy-22": "22.1", "clang++-22": "22.1",
+            "shellcheck": "0.9", "flake8": "5.0", "mypy": "1.0"}
 
 
 def version_of(program: str) -> str:
@@ -17,6 +18,12 @@ def version_of(program: str) -> str:
         return ""
     found = re.search(r"\d+\.\d+", subprocess.run([program, "--version"], text=True, capture_output=True, check=False).stdout)
     return found[0] if found else ""
+
+
+def with_library_of_gcc() -> str:
+    """The option with which clang reads the same standard library as g++."""
+    library = subprocess.run(["g++", "-print-libgcc-file-name"], text=True, capture_output=True, check=True).stdout
+    return f"--gcc-install-dir={os.path.dirname(library)}"
 
 
 def is_usable(program: str) -> bool:

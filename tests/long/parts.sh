@@ -8,7 +8,7 @@ cannot_run() { echo "skipped: $*" >&2; exit 77; }
 needs_micromamba() { command -v micromamba >/dev/null || cannot_run "micromamba is not in PATH"; }
 
 # on_minimal SUITE COMMAND…
-on_minimal() { setup mmdebstrap; fetch_package_lists; as_root tests/long/minimal-system "$@"; }
+on_minimal() { needs_micromamba; setup mmdebstrap; fetch_package_lists; as_root env PATH="$PATH" tests/long/minimal-system "$@"; }
 
 # run_seeds FIRST COUNT [OPTION…]: seeds of the simulation on all cores. COUNT is a multiple of 250.
 run_seeds() { seq "$1" 250 $(($1 + $2 - 1)) | xargs -P "$(nproc)" -n 1 "$build_dir/tests/sim_seeds" "${@:3}" --seeds 250 --from; }
@@ -51,8 +51,8 @@ long_address() { setup_tests; build_sanitized all; run_ctest "$sanitized_dir" "$
 
 # integration tests with hansad under the thread sanitizer
 long_thread() {
-  setup_tests
-  configure "$build_dir-thread" -DHANSA_SANITIZE=thread "$with_clang"
+  setup_tests; setup "${sanitizers[@]}"
+  configure_with_clang "$build_dir-thread" -DHANSA_SANITIZE=thread
   compile "$build_dir-thread" programs
   run_ctest "$build_dir-thread" "$(nproc)" -L integration -LE more
 }

@@ -25,7 +25,7 @@ def compare(prefix, header, options, more=""):
     names = re.findall(rf"using ({prefix}[A-Z]\w+) =", CALLS.read_text(encoding="utf-8"))
     checks = "".join(f"static_assert(called_alike((hansa::probe::{name}*) nullptr, &::{name}));\n"
                      for name in names)
-    subprocess.run(["c++", "-std=c++20", "-fsyntax-only", *options, "-xc++", "-"], text=True, check=True,
+    subprocess.run(["c++", "-std=c++23", "-fsyntax-only", *options, "-xc++", "-"], text=True, check=True,
                    input=f'#include "{CALLS}"\n{header}\n{COMPARISON}{checks}{more}')
     assert names
     print(f"{len(names)} calls that begin with {prefix} agree with the header")

@@ -19,7 +19,7 @@ class Distribution:
     @classmethod
     def setUpClass(cls):
         cls.use(debian_root(cls.suite, "libnss-extrausers"), os.environ["HANSA_ARCHIVE"])
-        subprocess.run(["g++", "-std=c++20", "-static", "-o", "old_kernel", ROOT / "tests/support/old_kernel.cpp"],
+        subprocess.run(["g++", "-std=c++23", "-static", "-o", "old_kernel", ROOT / "tests/support/old_kernel.cpp"],
                        cwd=cls.unpacked, check=True)
 
     def setUp(self):
