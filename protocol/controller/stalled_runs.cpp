@@ -13,9 +13,9 @@ std::optional<Instant> StalledRuns::deadline() const {
 }
 
 void StalledRuns::tick(Now now, Effects& out) {
-  constexpr auto look_every = std::chrono::seconds(5);
+  constexpr auto check_every = std::chrono::seconds(5);
   if (now.instant < deadline().value_or(end_of_time)) return;
-  next_look_ = now.instant + look_every;
+  next_look_ = now.instant + check_every;
   const auto before = std::exchange(marks_, {});
   give_guests_back(now, before, out);
   for (const auto& host : links_.in_doubt()) take_jobs_back(now, host, before, out);

@@ -68,7 +68,7 @@ Status check_below(const Stream& stream, const Reason& what, const std::string& 
 }  // namespace
 
 std::string expand_stream_path(const std::string& pattern, const std::function<std::string(char)>& value_of) {
-  if (pattern.find('\\') != std::string::npos) {
+  if (pattern.contains('\\')) {
     auto plain = pattern;
     std::erase(plain, '\\');
     return plain;

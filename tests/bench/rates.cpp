@@ -100,7 +100,7 @@ double trivial_jobs_per_second(const BenchSite& site) {
   const auto begin = steady_clock::now();
   submit(client, body, "application/x-ndjson");
   std::string line;
-  for (int ended = 0; ended < count; ended += line.find("job_finished") != std::string::npos) {
+  for (int ended = 0; ended < count; ended += line.contains("job_finished")) {
     if (!events.next_line(line) || seconds_since(begin) > patience_s) give_up("trivial jobs do not end");
   }
   return count / seconds_since(begin);

@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   promise(!apps.open_cookie(request.cookie()), "only the site makes cookies");
   promise(BodyEnd::after_chunks().take(text) <= text.size(), "a body has only bytes that came");
   if (const auto served = response_of_service(text, "example.org", "/serve/a/b"))
-    promise(served->head.find("\nSet-Cookie:") == std::string::npos, "a service sets no cookie for the page");
+    promise(!served->head.contains("\nSet-Cookie:"), "a service sets no cookie for the page");
   if (const auto response = response_for_browser(text)) {
     const auto& head = response->head;
     promise(head.find("\n\r\n") + 3 == head.size() && head.find("\n\n") == head.npos, "a job can't end the head early");

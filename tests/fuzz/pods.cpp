@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const std::string text(fuzz::text_of(data + 1, size - 1));
   for (const auto& word : hansa::entrypoint_in(text))
-    fuzz::promise(word.find('\0') == std::string::npos, "an entrypoint's word can be an argument");
+    fuzz::promise(!word.contains('\0'), "an entrypoint's word can be an argument");
   RunPod pod{.name = "pod", .instance = "agent"};
   if (data[0] % 2 == 1) {
     pod.state = state_of_pod(Json::parse(text, nullptr, false));

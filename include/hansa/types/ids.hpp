@@ -37,7 +37,7 @@ struct Key128 {
   std::array<std::uint64_t, 2> words() const {
     auto words = std::bit_cast<std::array<std::uint64_t, 2>>(bytes);
     if constexpr (std::endian::native == std::endian::little)
-      for (auto& word : words) word = __builtin_bswap64(word);
+      for (auto& word : words) word = std::byteswap(word);
     return words;
   }
 };

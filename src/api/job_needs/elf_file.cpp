@@ -4,6 +4,7 @@
 #include <fcntl.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cstring>
 
@@ -69,7 +70,7 @@ std::optional<ElfFile> read_elf(const std::string& path) {
       header.e_ident[EI_CLASS] != ELFCLASS64)
     return std::nullopt;
   const bool is_swapped = (header.e_ident[EI_DATA] == ELFDATA2MSB) != (__BYTE_ORDER__ == __ORDER_BIG_ENDIAN__);
-  const auto architecture = architecture_of_elf(is_swapped ? __builtin_bswap16(header.e_machine) : header.e_machine);
+  const auto architecture = architecture_of_elf(is_swapped ? std::byteswap(header.e_machine) : header.e_machine);
   if (architecture.empty()) return std::nullopt;
   ElfFile elf{.architecture = std::string(architecture)};
   if (!is_swapped) read_sections(file.get(), header, elf);
@@ -82,7 +83,7 @@ std::optional<ElfFile> read_elf(const std::string& path) {
 }
 
 bool is_library_name(const std::string& path) {
-  return path.ends_with(".so") || path.find(".so.") != std::string::npos;
+  return path.ends_with(".so") || path.contains(".so.");
 }
 
 }  // namespace hansa::client

@@ -20,8 +20,7 @@ bool is_taken_for_granted(const std::string& name) {
 // Also recognises the "#!/bin/sh" header that pip writes when the path of Python is too long for a #! line.
 bool is_python_script(const std::string& text) {
   const auto first_line = text.substr(0, text.find('\n'));
-  return text.starts_with("#!") &&
-         (first_line.find("python") != std::string::npos || text.starts_with("#!/bin/sh\n'''exec'"));
+  return text.starts_with("#!") && (first_line.contains("python") || text.starts_with("#!/bin/sh\n'''exec'"));
 }
 
 }  // namespace

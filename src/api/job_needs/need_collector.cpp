@@ -143,7 +143,7 @@ std::string NeedCollector::note_software(const std::string& path, const std::str
 void NeedCollector::note_mounts(const std::string& list, const TextScope& scope) {
   for (const auto& mount : split_paths(list, ",")) {
     const auto source = mount.substr(0, std::min(mount.find(':'), named_path_bytes_max));
-    if (mount.find(unknown_text) == std::string::npos && needs.container_mounts.size() < findings_max) {
+    if (!mount.contains(unknown_text) && needs.container_mounts.size() < findings_max) {
       const auto resolved = scope.resolve(source.starts_with("~/") ? around_.home + source.substr(1) : source);
       needs.container_mounts.push_back(without_marks(resolved + mount.substr(source.size())));
     }

@@ -15,7 +15,7 @@ namespace {
 bool ends_for_scripts(const std::vector<std::string>& lines, std::size_t at) {
   std::string text;
   for (auto i = at; i < std::min(lines.size(), at + 4); ++i) text += lines[i];
-  std::erase_if(text, [](char c) { return std::string_view(" \t\"[]").find(c) != std::string_view::npos; });
+  std::erase_if(text, [](char c) { return std::string_view(" \t\"[]").contains(c); });
   const auto forms = {"case$-in*i*);;*)return", "-z$PS1&&return", "$-!=*i*&&return", "$-==*i*||return"};
   return std::ranges::any_of(forms, [&](const char* form) { return text.starts_with(form); });
 }

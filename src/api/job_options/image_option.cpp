@@ -82,7 +82,7 @@ Status set_setup(const std::string& value, SubmitForm& form) {
 
 // Looks at all lines, not only those with srun, because scripts also gather srun's options in variables and arrays.
 bool steps_have_flag(std::string_view script, std::string_view flag) {
-  if (script.find(flag) == std::string_view::npos) return false;
+  if (!script.contains(flag)) return false;
   for (const auto& line : split(std::string(script), '\n')) {
     std::istringstream words(line);
     for (std::string word; words >> word && !word.starts_with('#') && !word.ends_with("sbatch");) {
@@ -93,7 +93,7 @@ bool steps_have_flag(std::string_view script, std::string_view flag) {
 }
 
 std::string image_of_steps(std::string_view script) {
-  if (script.find(pyxis_option) == std::string_view::npos) return {};
+  if (!script.contains(pyxis_option)) return {};
   StepImages steps;
   for (const auto& line : split(std::string(script), '\n')) {
     for (const char* closing : {"", "'", "\""}) {  // close a quote that continues on the next line
@@ -105,7 +105,7 @@ std::string image_of_steps(std::string_view script) {
   }
   const auto image = with_folder_spelled_out(steps.only_one());
   const auto named = images::parse_reference(image);
-  if (!named || image.find('$') != std::string::npos) return {};
+  if (!named || image.contains('$')) return {};
   return named->is_squash_file() && ::access(image.c_str(), R_OK) != 0 ? "" : image;  // the script may create it later
 }
 

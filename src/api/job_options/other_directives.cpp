@@ -120,7 +120,7 @@ void add_bsub_memory(const std::string& value, Words& out) {
 
 // The value is "8", or "4,8" for a minimum and a maximum. The maximum is used.
 void add_bsub_tasks(const std::string& value, Words& out) {
-  add("ntasks", value.substr(value.find(',') == std::string::npos ? 0 : value.find(',') + 1), out);
+  add("ntasks", value.substr(value.contains(',') ? value.find(',') + 1 : 0), out);
 }
 
 constexpr OtherOption pbs_options[] = {

@@ -35,7 +35,7 @@ Status read_layout(std::string_view name, const std::string& value, std::optiona
 
 // A value with a slash names a file of node names. Hosts don't have that file, so the option is left out.
 void pass_node_names(const std::string& name, const std::string& value, SubmitForm& form) {
-  const bool is_file = value.find('/') != std::string::npos;
+  const bool is_file = value.contains('/');
   form.passed_through.words.erase(name);
   if (is_file) leave_out("--" + name + "=" + value, form);
   if (!is_file && !value.empty()) give_to_slurm(name, value, form);
@@ -163,8 +163,8 @@ Status sbatch_exclusive(const std::string& value, SubmitForm& form) {
 }
 
 Status sbatch_gpus(const std::string& value, std::optional<std::uint32_t> SubmitForm::*which, SubmitForm& form) {
-  if (value.find(',') != std::string::npos) return usage_error({ReasonCode::several_models, {{"text", value}}});
-  const bool is_model = value.find(':') == std::string::npos &&
+  if (value.contains(',')) return usage_error({ReasonCode::several_models, {{"text", value}}});
+  const bool is_model = !value.contains(':') &&
                         std::any_of(value.begin(), value.end(), [](unsigned char c) { return std::isalpha(c) != 0; });
   const auto word = parse_gpus(is_model ? value + ":1" : value);
   if (!word) return word.error();

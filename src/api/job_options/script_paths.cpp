@@ -105,21 +105,19 @@ std::optional<WorkflowTool> workflow_tool_of(std::string_view script) {
 }
 
 bool needs_pmi(std::string_view script) {
-  if (script.find("srun") == std::string_view::npos) return false;
+  if (!script.contains("srun")) return false;
   const auto text = without_comments(script);
-  const auto has = [&](const char* part) { return text.find(part) != std::string::npos; };
+  const auto has = [&](const char* part) { return text.contains(part); };
   if (has("--mpi=pmi") || has("--mpi pmi") || has("SLURM_MPI_TYPE=pmi")) return true;
   const auto modules = modules_loaded_by(script);
   const auto is_mpi = [](const std::string& name) {
-    return name.find("compil") == std::string::npos &&
-           (name.find("mpi") != std::string::npos || name.find("MPI") != std::string::npos ||
-            name.find("mvapich") != std::string::npos);
+    return !name.contains("compil") && (name.contains("mpi") || name.contains("MPI") || name.contains("mvapich"));
   };
   return has("srun ") && !has("--mpi=none") && std::any_of(modules.begin(), modules.end(), is_mpi);
 }
 
 bool leaves_ranks_to_default(std::string_view script, bool has_several_tasks) {
-  if (script.find("srun") == std::string_view::npos) return false;
+  if (!script.contains("srun")) return false;
   bool is_left = false;
   for (const auto& line : command_lines(script)) {
     const auto words = split_at_any(line, " \t\r\"'`;&|()[],");

@@ -16,7 +16,7 @@ Status sbatch_propagate(const std::string& value, SubmitForm& form) {
   std::string names = value.empty() ? "ALL" : value;
   for (auto& letter : names) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   for (auto at = names.find(prefix); at != std::string::npos; at = names.find(prefix)) names.erase(at, prefix.size());
-  bool are_known = names.find('=') == std::string::npos;
+  bool are_known = !names.contains('=');
   for_each_limit(names,
                  [&](auto name, auto) { are_known = are_known && (name == "NONE" || !soft_limits(name).empty()); });
   if (!are_known) return usage_error(ReasonCode::propagate_invalid);

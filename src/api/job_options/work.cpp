@@ -34,9 +34,9 @@ Result<Work> script_of_text(std::string text, Work work) {
     return usage_error({ReasonCode::script_file_too_large, {{"script", script_called(work.source)}}});
   if (!text.starts_with("#!"))
     return usage_error({ReasonCode::script_without_interpreter, {{"script", script_called(work.source)}}});
-  if (text.find("\r\n") != std::string::npos)
+  if (text.contains("\r\n"))
     return usage_error({ReasonCode::script_has_dos_breaks, {{"script", script_called(work.source)}}});
-  if (text.find('\r') != std::string::npos && text.find('\n') == std::string::npos)
+  if (text.contains('\r') && text.find('\n') == std::string::npos)
     return usage_error({ReasonCode::script_has_mac_breaks, {{"script", script_called(work.source)}}});
   if (const auto nul = text.find('\0'); nul != std::string::npos) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(nul), '\n');

@@ -15,7 +15,7 @@ char csv_separator_of(std::string_view line) {
     outside += line[at];
   }
   for (const char mark : {'|', '\t', ';', ','}) {
-    if (outside.find(mark) != std::string::npos) return mark;
+    if (outside.contains(mark)) return mark;
   }
   return ' ';
 }

@@ -19,7 +19,7 @@ std::vector<NamedOption> options_to_repeat(const PassedOptions& passed) {
       "wckey ";
   std::vector<NamedOption> repeated;
   for (const auto& [name, value] : passed.words) {
-    const bool is_known = name.find(' ') == std::string::npos && names.find(" " + name + " ") != std::string_view::npos;
+    const bool is_known = !name.contains(' ') && names.contains(" " + name + " ");
     const bool is_implied = name == "ntasks" ? passed.tasks_implied || passed.tasks_by_node
                                              : name == "cpus-per-task" && passed.cores_implied;
     const auto shown = cut_to_bytes(value, std::min({bytes_max, value.find('\n'), utf8_length(value)}));

@@ -20,7 +20,7 @@ inline bool is_base_utility(const std::string& name) {
       " tput tr true truncate tsort tty umount uname unexpand uniq unlink unshare uptime vmstat wc whereis which who"
       " whoami xargs yes zcat zgrep conda mamba micromamba pip pip3 modulecmd lmod apptainer singularity"
       " amd-smi cnmon hy-smi npu-smi nvidia-smi rocm-smi ";
-  return names.find(" " + name + " ") != std::string_view::npos;
+  return names.contains(" " + name + " ");
 }
 
 // Utilities that a minimal system lacks. A host that announces its programs must have those that the job calls.
@@ -29,7 +29,7 @@ inline bool is_extra_utility(const std::string& name) {
       " bc bunzip2 bzcat bzip2 column cpio csh curl dc envsubst file gawk git hexdump iconv jq ksh less make mpiexec"
       " mpirun nc numactl parallel patch pigz rsync scp ssh tcsh time tree unpigz unxz unzip unzstd uuidgen wget xxd xz"
       " xzcat zip zsh zstd zstdcat ";
-  return names.find(" " + name + " ") != std::string_view::npos;
+  return names.contains(" " + name + " ");
 }
 
 }  // namespace hansa::gateway

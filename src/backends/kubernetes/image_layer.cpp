@@ -75,7 +75,7 @@ class LayerOpening {
       if (block.find_first_not_of('\0') == block.npos) return streams_.write(block) && pass(INT64_MAX);
       TarHeader header(block);
       if (!header.is_valid()) return false;
-      const bool describes_next = std::string_view("xgLK").find(header.type()) != std::string_view::npos;
+      const bool describes_next = std::string_view("xgLK").contains(header.type());
       if (!(describes_next ? streams_.write(block) && take_description(header) : take_entry(header))) return false;
     }
     return true;

@@ -97,9 +97,7 @@ class ClosedSoftware {
 
   // A Python below .cache does not count: tools that build images leave those behind.
   bool is_software(const std::string& folder, const std::string& name) const {
-    const auto is_searched = [&](const char* end) {
-      return search_path_.find(":" + folder + end) != std::string::npos;
-    };
+    const auto is_searched = [&](const char* end) { return search_path_.contains(":" + folder + end); };
     return is_searched(":") || is_searched("/:") ||
            (folder.ends_with("/bin") && name.starts_with("python") && folder.find("/.cache/") == folder.npos);
   }

@@ -8,7 +8,7 @@ namespace hansa::kubernetes {
 
 ApiReply create_object(ApiClient& client, const std::string& path, const Json& object) {
   auto reply = client.call("POST", path, object);
-  const bool exists = reply.status == 409 && reply.problem.find("already exists") != std::string::npos;
+  const bool exists = reply.status == 409 && reply.problem.contains("already exists");
   return exists ? ApiReply{.status = 200} : reply;
 }
 

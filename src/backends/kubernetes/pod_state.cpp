@@ -65,7 +65,7 @@ std::optional<PodState::Cause> cause_of_end(const Json& status, const Json& job_
   if (text_at(by_kueue, {"status"}) == "True")
     return PodState::Cause{RunEnding::preempted, reason_and_message(by_kueue)};
   if (const auto reason = text_at(status, {"reason"}); !reason.empty()) {
-    const bool is_own_doing = reason == "Evicted" && text_at(status, {"message"}).find("exceed") != std::string::npos;
+    const bool is_own_doing = reason == "Evicted" && text_at(status, {"message"}).contains("exceed");
     const auto ending = is_own_doing          ? RunEnding::wrapper_killed
                         : reason == "Evicted" ? RunEnding::preempted
                                               : RunEnding::machine_restarted;
@@ -114,7 +114,7 @@ std::string pod_name(const Json& pod) {
 
 // "status unknown" counts too: a new quota refuses every pod until Kubernetes has counted its use.
 bool is_over_quota(const ApiReply& reply) {
-  const auto says = [&](const char* words) { return reply.problem.find(words) != std::string::npos; };
+  const auto says = [&](const char* words) { return reply.problem.contains(words); };
   return reply.status == 403 && (says("exceeded quota") || says("status unknown for quota"));
 }
 

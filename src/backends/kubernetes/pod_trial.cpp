@@ -50,7 +50,7 @@ void PodSupervisor::try_job() {
   calls_.ask("trial", try_pools, [this](const ApiReply& reply) {
     if (reply.ok()) return trials_.ended({});
     // The trial pod may name a fake image, which a cluster with a registry allowlist refuses. Real jobs may still work.
-    const bool is_open = is_transient_refusal(reply) || reply.problem.find("image.invalid") != std::string::npos;
+    const bool is_open = is_transient_refusal(reply) || reply.problem.contains("image.invalid");
     trials_.ended(is_open ? incomplete_trial(said(reply.problem)) : failed_trial(said(reply.problem)));
   });
 }

@@ -81,7 +81,7 @@ void leave_queues(Json& pod) {
   for (const char* part : {"labels", "annotations"}) {
     auto marks = object_at(pod, {"metadata", part});
     std::erase_if(marks, [](const auto& mark) {
-      const auto has = [&](const char* word) { return mark.first.find(word) != std::string::npos; };
+      const auto has = [&](const char* word) { return mark.first.contains(word); };
       return has("kueue.") || has("volcano.") || has("scheduling.") || has(run_annotation) || has(place_annotation);
     });
     pod["metadata"][part] = marks;

@@ -77,7 +77,7 @@ bool HiddenRuns::may_have_view_of_run(pid_t pid) const {
   std::ifstream mounts(proc_file(pid, "mountinfo"));
   if (!mounts) return true;
   for (std::string line; std::getline(mounts, line);) {
-    if (line.find(mount_point) != std::string::npos) return true;
+    if (line.contains(mount_point)) return true;
   }
   return false;
 }

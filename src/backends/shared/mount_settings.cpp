@@ -94,7 +94,7 @@ std::vector<BackendKey> mount_keys() {
        "only kind of the machine.",
        Key::List{&MountSettings::cdi_kinds,
                  {ReasonCode::allows_list, {{"example", R"(["a100=nvidia.com/gpu"])"}}},
-                 [](std::string_view text) { return value_after_pool(text).find('/') != std::string_view::npos; }}},
+                 [](std::string_view text) { return value_after_pool(text).contains('/'); }}},
   };
 }
 

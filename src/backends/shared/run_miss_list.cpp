@@ -60,7 +60,7 @@ std::vector<std::string> folders_to_show(const BackendSettings& settings, const 
   const auto holds_software = [&](const std::string& name) {
     const auto folder = name.starts_with("~/") ? users_home + name.substr(1) : name;
     for (std::filesystem::path above = folder; above.has_relative_path(); above = above.parent_path()) {
-      if (module_path.find(":" + above.native() + ":") != std::string::npos) return true;
+      if (module_path.contains(":" + above.native() + ":")) return true;
     }
     return std::ranges::any_of(command.volumes, [&](const StagedVolume& staged) {
       return staged.volume.kind == VolumeKind::environment && path_is_within(staged.volume.mount, folder);

@@ -126,8 +126,8 @@ void SlurmAccess::probe(Known& known, bool is_second_try) {
   runner_.run(commands_.partitions(ExecUser{account.uid, account.gid, account.groups}),
               [this, &known, is_second_try](const CommandResult& result) {
                 // An account that has reached Slurm before still submits its jobs while Slurm is slow or down.
-                const bool is_away = result.timed_out || result.code == ssh_failed ||
-                                     result.problem().find("Unable to contact") != std::string::npos;
+                const bool is_away =
+                    result.timed_out || result.code == ssh_failed || result.problem().contains("Unable to contact");
                 if (!is_away) known.reaches_slurm = result.ok();
                 known.probe_due = access_clock() + probe_valid * settings_.poll_max;
                 if (known.reaches_slurm || is_second_try) return next();

@@ -117,7 +117,7 @@ class ResourceOptions {
 
   bool names_model_alone(const std::string& option) const {
     const auto value = passed_.text(option);
-    return value.find(':') == std::string::npos && value.find_first_not_of("0123456789") != std::string::npos;
+    return !value.contains(':') && value.find_first_not_of("0123456789") != std::string::npos;
   }
 
   std::uint64_t gpus_asked_by(const std::string& option) const {

@@ -19,7 +19,7 @@ std::vector<SiteName> origins_to_try(const BackendSettings& settings) {
 // Slurm says "not available" for down nodes and closed partitions. That fails no trial: the load report shows it.
 Reason verdict_on(const CommandResult& failure, bool over_ssh) {
   const bool is_missing = failure.code < 0 && !failure.timed_out;
-  const auto says = [&](const char* words) { return failure.err.find(words) != std::string::npos; };
+  const auto says = [&](const char* words) { return failure.err.contains(words); };
   const bool is_transient = is_transient_failure(failure, over_ssh) || says("not available") || says("busy");
   const auto why = said("Slurm: " + failure.problem());
   return is_transient && !is_missing ? incomplete_trial(why) : failed_trial(why);

@@ -18,10 +18,9 @@ using IpAddress = std::array<std::uint8_t, 16>;
 
 inline std::optional<IpAddress> parse_ip_address(std::string_view text) {
   if (text.find_first_of(".:") == std::string_view::npos) return std::nullopt;  // else "db" would parse as ::ffff:db
-  const auto as_ipv6 = (text.find(':') == std::string_view::npos ? "::ffff:" : "") + std::string(text);
+  const auto as_ipv6 = (text.contains(':') ? "" : "::ffff:") + std::string(text);
   IpAddress address{};
-  if (text.find('\0') != std::string_view::npos || ::inet_pton(AF_INET6, as_ipv6.c_str(), address.data()) != 1)
-    return std::nullopt;
+  if (text.contains('\0') || ::inet_pton(AF_INET6, as_ipv6.c_str(), address.data()) != 1) return std::nullopt;
   return address;
 }
 
@@ -55,13 +54,13 @@ inline std::optional<IpRange> parse_ip_range(std::string_view text) {
   if (slash == std::string_view::npos) return IpRange{*address};
   std::uint8_t bits = 0;
   const auto [end, error] = std::from_chars(text.begin() + slash + 1, text.end(), bits);
-  const IpRange range{*address, bits + (text.find(':') == std::string_view::npos ? 96U : 0U)};
+  const IpRange range{*address, bits + (text.contains(':') ? 0U : 96U)};
   if (error != std::errc() || end != text.end() || range.bits > 128 || !range.has(*address)) return std::nullopt;
   return range;
 }
 
 inline std::optional<IpRange> parse_ipv4_range(std::string_view text) {
-  return text.find(':') == std::string_view::npos ? parse_ip_range(text) : std::nullopt;
+  return text.contains(':') ? std::nullopt : parse_ip_range(text);
 }
 
 }  // namespace hansa

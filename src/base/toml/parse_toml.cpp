@@ -71,7 +71,7 @@ Result<toml::table> parse_toml(std::string_view bytes, const std::string& path) 
     return toml::parse(text);
   } catch (const toml::parse_error& problem) {
     const auto what = problem.description();
-    const bool is_twice = what.find("redefine existing table") != std::string_view::npos;
+    const bool is_twice = what.contains("redefine existing table");
     const auto why = is_twice ? Reason(ReasonCode::table_twice, {{"error", what}}) : said(what);
     return mistake_in_line(path, problem.source().begin.line, why);
   }

@@ -97,7 +97,7 @@ CudaNeed cuda_need_in(const std::vector<std::string>& environment) {
 bool takes_compat(std::string_view model) {
   const auto name = in_lower_case(model);
   return std::ranges::none_of(std::initializer_list<const char*>{"geforce", "titan", "rtx", "gtx", "quadro", "090"},
-                              [&](const char* word) { return name.find(word) != std::string::npos; });
+                              [&](const char* word) { return name.contains(word); });
 }
 
 // Since CUDA 11, a driver runs programs of later minor versions.

@@ -61,7 +61,7 @@ std::string_view option_of(const JobHome& home, std::string_view wanted) {
 // A job asks for licenses as in "matlab:2,ansys".
 bool asks_for_license(const JobHome& home, const std::string& license) {
   const auto asked = "," + std::string(option_of(home, "licenses")) + ",";
-  const auto has_before = [&](char mark) { return asked.find("," + license + mark) != std::string::npos; };
+  const auto has_before = [&](char mark) { return asked.contains("," + license + mark); };
   return !license.empty() && (has_before(',') || has_before(':'));
 }
 

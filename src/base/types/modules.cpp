@@ -24,7 +24,7 @@ bool is_listed_in(std::string_view list, const std::string& word) {
 
 ModuleWords from_program_on(ModuleWords words) {
   if (words.size() > 2 && words[0] == "function") words = words.subspan(2);
-  while (!words.empty() && (is_listed_in(words_before_command, words[0]) || words[0].find('=') != std::string::npos))
+  while (!words.empty() && (is_listed_in(words_before_command, words[0]) || words[0].contains('=')))
     words = words.subspan(1);
   return words;
 }

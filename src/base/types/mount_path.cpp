@@ -14,9 +14,9 @@ constexpr std::array system_parents{"/home", "/media", "/mnt", "/opt", "/root", 
 
 bool is_shortest_absolute(std::string_view path) {
   constexpr std::size_t bytes_max = 2'048;  // leaves room within PATH_MAX for the prefix that the wrapper adds
-  if (!path.starts_with('/') || path.size() > bytes_max || path.find('\0') != std::string_view::npos) return false;
+  if (!path.starts_with('/') || path.size() > bytes_max || path.contains('\0')) return false;
   const auto closed = std::string(path) + "/";
-  const auto has = [&](const char* part) { return closed.find(part) != std::string::npos; };
+  const auto has = [&](const char* part) { return closed.contains(part); };
   return !has("//") && !has("/./") && !has("/../");
 }
 

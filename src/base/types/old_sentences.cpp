@@ -34,7 +34,7 @@ std::optional<ReasonValue> read_value(const Slot& slot, std::string_view text, T
   if (slot.format == "reason") return ReasonValue(slot.name, parse(text, tables, depth + 1));
   if (slot.format == "words") return ReasonValue(slot.name, text);
   if (!slot.format.empty()) return read_number(slot, text);
-  if (text.find(' ') != std::string_view::npos) return std::nullopt;
+  if (text.contains(' ')) return std::nullopt;
   return ReasonValue(slot.name, text);
 }
 

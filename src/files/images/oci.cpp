@@ -94,8 +94,8 @@ Result<ImageConfig> parse_image_config(std::string_view text) {
   for (const auto& each : member(member(document, "config"), "Env")) {
     if (!each.is_string()) return malformed("config");
     auto variable = each.get<std::string>();
-    if (variable.find('\0') != std::string::npos) return malformed("config");
-    if (variable.find('=') != std::string::npos && variable[0] != '=') read.environment.push_back(std::move(variable));
+    if (variable.contains('\0')) return malformed("config");
+    if (variable.contains('=') && variable[0] != '=') read.environment.push_back(std::move(variable));
   }
   return read;
 }

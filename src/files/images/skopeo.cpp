@@ -18,7 +18,7 @@ bool waits_for_disk(pid_t pid) {
        thread.increment(error)) {
     std::string line;
     std::getline(std::ifstream(thread->path() / "stat"), line);
-    if (line.find(") D ") != std::string::npos) return true;
+    if (line.contains(") D ")) return true;
   }
   return false;
 }

@@ -200,7 +200,7 @@ std::vector<std::string> variables_of_enroot(const std::string& text) {
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with('\r')) line.pop_back();
     const auto equals = line.find('=');
-    if (equals == 0 || equals >= line.find_first_of("# \t") || line.find('\0') != std::string::npos) continue;
+    if (equals == 0 || equals >= line.find_first_of("# \t") || line.contains('\0')) continue;
     auto value = line.substr(equals + 1);
     if (value.size() > 1 && value.front() == value.back() && (value.front() == '"' || value.front() == '\''))
       value = value.substr(1, value.size() - 2);

@@ -30,7 +30,7 @@ bool holds_secrets(std::string_view path) {
     if (!name.starts_with('!')) continue;
     if (const auto at = framed.find(name.substr(1)); at != std::string::npos) framed.replace(at, name.size() - 1, "/");
   }
-  return std::ranges::any_of(credential_names, [&](auto name) { return framed.find(name) != std::string::npos; });
+  return std::ranges::any_of(credential_names, [&](auto name) { return framed.contains(name); });
 }
 
 // Also looks for "authorization:", because CI services store their token in git's setting http.extraHeader.
@@ -39,7 +39,7 @@ bool holds_git_password(const std::string& file) {
   std::error_code error;
   if (!may_name_remotes(file) || !std::filesystem::is_regular_file(file, error)) return false;
   const auto text = read_file(file, bytes_max);
-  return text && (has_url_password(*text) || in_lower_case(*text).find("authorization:") != std::string::npos);
+  return text && (has_url_password(*text) || in_lower_case(*text).contains("authorization:"));
 }
 
 }  // namespace hansa::staging

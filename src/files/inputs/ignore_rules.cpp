@@ -76,7 +76,7 @@ std::optional<IgnoreRules::Rule> IgnoreRules::parse_line(std::string_view line) 
   rule.folders_only = line.ends_with('/');
   if (rule.folders_only) line.remove_suffix(1);
   auto pattern = without_escaped_slashes(line);
-  rule.any_depth = pattern.find('/') == std::string::npos;
+  rule.any_depth = !pattern.contains('/');
   if (pattern.starts_with('/')) pattern.erase(0, 1);
   if (pattern.empty()) return std::nullopt;
   rule.parts = split_path(pattern);
@@ -89,7 +89,7 @@ std::optional<IgnoreRules::Rule> IgnoreRules::parse_line(std::string_view line) 
 
 Result<IgnoreRules> IgnoreRules::parse(std::string_view text) {
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF") || text.find('\0') != std::string_view::npos)
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF") || text.contains('\0'))
     return usage_error(ReasonCode::ignore_file_not_text);
   if (const auto good = utf8_length(text); good < text.size()) {
     const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(good), '\n');

@@ -21,7 +21,7 @@ bool ignore_crowded_output(const std::string& folder, const std::string& output)
   if (output.find_first_of("\r\n") != output.npos || !travels_only_without(folder, output)) return false;
   std::string lines = "\n# hansa --output-dataset\n/";
   for (const char letter : output) {
-    if (std::string_view("\\*?[").find(letter) != std::string_view::npos) lines += '\\';
+    if (std::string_view("\\*?[").contains(letter)) lines += '\\';
     lines += letter;
   }
   const auto path = folder + "/" + ignore_file_name;

@@ -36,7 +36,7 @@ std::string why_folder_is_not_sent(const std::string& folder, const std::string&
 InputOptions travel_options(const std::string& folder, const BundleLimits& limits) {
   const auto stays = [folder](const std::string& path, bool is_folder) {
     const auto on_disk = folder + "/" + path;
-    return holds_secrets(path) || path.find(partial_prefix) != std::string::npos ||
+    return holds_secrets(path) || path.contains(partial_prefix) ||
            (is_folder ? is_folder_of_site(on_disk) || is_python_environment(on_disk) : holds_git_password(on_disk));
   };
   return {.limits = limits, .links = LinkPolicy::keep, .may_share = true, .in_use = true, .stays = stays};

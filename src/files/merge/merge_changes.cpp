@@ -33,7 +33,7 @@ bool rules_what_is_sent(const Merge& merge, const std::string& path) {
 bool opens_repository(const Merge& merge, const PathChange& change, const ManifestEntry& result) {
   const auto allowed = ~merge.plan.umask | (change.sent != nullptr && !change.changes_kind() ? change.sent->mode : 0);
   return result.kind != EntryKind::link && (result.mode & ~allowed & S_IWOTH) != 0 &&
-         ("/" + name_to_judge(merge.plan, change.path) + "/").find("/.git/") != std::string::npos;
+         ("/" + name_to_judge(merge.plan, change.path) + "/").contains("/.git/");
 }
 
 // Returns the safe part of a result that check_harmless() refuses, such as a git config's plain settings, or an error.

@@ -15,7 +15,7 @@ bool accepts_gzip(std::string_view header) {
   const auto at = header.find("gzip");
   if (at == std::string_view::npos) return false;
   const auto item = header.substr(at, header.find(',', at) - at);
-  return item.find("q=") == std::string_view::npos || item.find_first_of("123456789") != std::string_view::npos;
+  return !item.contains("q=") || item.find_first_of("123456789") != std::string_view::npos;
 }
 
 bool gzip(std::string& text, int level) {
@@ -64,7 +64,7 @@ void fit_for_browser(HttpResponse& response, std::string_view accept_encoding, s
   }
   const auto tag = '"' + std::to_string(std::hash<std::string>{}(response.body)) + '"';
   headers += "Cache-Control: private, no-cache\r\nVary: Accept-Encoding\r\nETag: W/" + tag + "\r\n";
-  if (if_none_match.find(tag) != std::string_view::npos) {
+  if (if_none_match.contains(tag)) {
     response.status = 304;
     response.body.clear();
   }

@@ -80,7 +80,7 @@ class JobProvisions {
       if (!each.starts_with(zone_prefix) || name == unnamed_zone) continue;
       auto line = std::string("the time zone ").append(name).append("\t").append(zones_folder);
       line.append(name).append("\n");
-      if (auto& lines = variables_[system_files_variable]; lines.find(line) == std::string::npos) lines += line;
+      if (auto& lines = variables_[system_files_variable]; !lines.contains(line)) lines += line;
     }
   }
 

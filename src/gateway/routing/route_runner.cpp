@@ -23,7 +23,7 @@ bool is_about_volumes(const Route& route) {
 // a folder (whose file system may hang). A "\u00" escape could hide those keys from this search, so it fails the test.
 bool is_one_small_job(const HttpRequest& request) {
   constexpr std::size_t bytes_max = 16u << 10;
-  const auto has = [&](std::string_view text) { return request.body.find(text) != std::string::npos; };
+  const auto has = [&](std::string_view text) { return request.body.contains(text); };
   return request.body.size() <= bytes_max && !request.content_type.starts_with("application/x-ndjson") &&
          !has("jobs\"") && !has("array\"") && !has("folder\"") && !has("volumes\"") && !has("datasets\"") &&
          !has("workspace\"") && !has("workspace_copy\"") && !has("image\"") && !has("\\u00");
@@ -31,7 +31,7 @@ bool is_one_small_job(const HttpRequest& request) {
 
 // A submission may wait for an image fetch or a workspace save. The colon matches "image" as a key, not as a value.
 bool may_wait_for_minutes(const Route& route, std::string_view body) {
-  const auto has = [&](std::string_view text) { return body.find(text) != std::string_view::npos; };
+  const auto has = [&](std::string_view text) { return body.contains(text); };
   if (route.run != submit_jobs) return route.run == submit_template || route.run == start_machine;
   return has("\"image\":") || has("\"image\" :") || has("\"workspace_copy\"");
 }

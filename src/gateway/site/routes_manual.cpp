@@ -47,7 +47,7 @@ HttpResponse public_download(Fd opened, std::uint64_t bytes) {
 }
 
 HttpResponse public_file(std::string path) {
-  if (path.find("/.") != std::string::npos) return no_public_file();
+  if (path.contains("/.")) return no_public_file();
   if (path.ends_with('/')) path += "index.html";
   Fd file(::open((helper_path("public") + path).c_str(), O_RDONLY | O_CLOEXEC));
   struct stat about {};

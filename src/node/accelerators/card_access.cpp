@@ -110,7 +110,7 @@ void describe_access(const AcceleratorVendor& vendor, const CdiChoice& choice, c
 
 bool has_driver(const AcceleratorVendor& vendor, const Card& card) {
   return vendor.driver.needed.empty() || std::ranges::any_of(card.access.binds, [&](const Bind& each) {
-           return each.kind != Bind::link && each.path.find(vendor.driver.needed) != std::string::npos;
+           return each.kind != Bind::link && each.path.contains(vendor.driver.needed);
          });
 }
 

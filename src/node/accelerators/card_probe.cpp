@@ -58,8 +58,8 @@ ProbeVerdict CardProbe::run(const AcceleratorVendor& vendor, const std::string& 
                                          return std::chrono::steady_clock::now() < deadline && goes_on_();
                                        });
   if (end.was_stopped && end.code < 0) stuck_.emplace_back(id, probe);
-  if (end.start_error != 0 || end.out.find(R"("call":"dlopen")") != std::string::npos) return ProbeVerdict::untested;
-  const bool has_passed = end.code == 0 && end.out.find(R"({"passed":true)") != std::string::npos;
+  if (end.start_error != 0 || end.out.contains(R"("call":"dlopen")")) return ProbeVerdict::untested;
+  const bool has_passed = end.code == 0 && end.out.contains(R"({"passed":true)");
   return has_passed ? ProbeVerdict::passed : ProbeVerdict::failed;
 }
 

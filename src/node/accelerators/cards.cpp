@@ -112,7 +112,7 @@ void make_missing_devices(const AcceleratorVendor& vendor, const CardPlace& plac
 std::string nvidia_driver_version(const CardPlace& place) {
   for (const auto& word :
        entries_of(value_after("NVRM version:", driver_file_text(place.root + "/proc/driver/nvidia/version")))) {
-    if (word.find('.') != std::string::npos && word.find_first_not_of("0123456789.") == std::string::npos) return word;
+    if (word.contains('.') && word.find_first_not_of("0123456789.") == std::string::npos) return word;
   }
   return {};
 }

@@ -27,7 +27,7 @@ CdiFiles::CdiFiles(const CdiChoice& choice) {
     for (const auto& path : paths) read(path);
   }
   const auto is_of_pool = [&](const CdiSpec& each) {
-    const auto is_in_kind = [&](const std::string& word) { return each.kind.find(word) != std::string::npos; };
+    const auto is_in_kind = [&](const std::string& word) { return each.kind.contains(word); };
     return choice.kind.empty() ? std::ranges::any_of(choice.words, is_in_kind) : each.kind == choice.kind;
   };
   are_sure_ = !choice.kind.empty() || std::ranges::any_of(specs_, is_of_pool);

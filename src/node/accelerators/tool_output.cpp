@@ -43,7 +43,7 @@ void take_for_lost(Cards& cards) {
 // What a healthy card prints for a field that it lacks, or that the caller may not read.
 bool is_left_blank(const std::string& cell) {
   const auto text = in_lower_case(cell);
-  const auto has = [&](std::string_view words) { return text.find(words) != std::string::npos; };
+  const auto has = [&](std::string_view words) { return text.contains(words); };
   return text.empty() || text == "na" || text == "-" || has("n/a") || has("not supported") || has("not available") ||
          has("permission") || has("deprecated") || has("function not found");
 }
@@ -63,7 +63,7 @@ bool nvidia_card_answers(const Cells& row) {
 
 void read_nvidia_row(const Cells& row, Card& card) {
   const auto says = [&](std::string_view words) {
-    return std::ranges::any_of(row, [&](const auto& cell) { return cell.find(words) != std::string::npos; });
+    return std::ranges::any_of(row, [&](const auto& cell) { return cell.contains(words); });
   };
   set_memory(card, row[2], row[1]);
   card.use.load_percent = figure_in(row[3]);
@@ -178,7 +178,7 @@ bool read_cnmon(const std::string& text, Cards& cards) {
 // nvidia-smi prints its errors in brackets, so any bracketed text counts, even an error that is not listed here.
 bool is_error_of_tool(const std::string& cell) {
   const auto text = in_lower_case(cell);
-  const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };
+  const auto has = [&](std::string_view word) { return text.contains(word); };
   return !is_left_blank(cell) &&
          (text.starts_with('[') || text.starts_with("err") || has("error") || has("unknown") || has("fail"));
 }

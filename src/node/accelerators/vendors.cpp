@@ -121,7 +121,7 @@ constexpr AcceleratorVendor vendors[] = {
 
 const AcceleratorVendor* vendor_named_in(std::string_view model) {
   const auto lower = in_lower_case(model);
-  const auto is_in_model = [&](auto word) { return !word.empty() && lower.find(word) != std::string::npos; };
+  const auto is_in_model = [&](auto word) { return !word.empty() && lower.contains(word); };
   const auto* found =
       std::ranges::find_if(vendors, [&](const auto& each) { return std::ranges::any_of(each.words, is_in_model); });
   return found == std::end(vendors) ? nullptr : found;

@@ -44,7 +44,7 @@ VariableMap set_by_slurm(VariableMap given, const RunSpec& spec) {
     const auto& name = variable.first;
     const auto begins_with = [&](const std::string& beginning) { return (name + "=").starts_with(beginning); };
     if (std::any_of(spec.inherited.begin(), spec.inherited.end(), begins_with)) return false;
-    return begins_with("HANSA_") || begins_with("BASH_FUNC_") || of_login.find(" " + name + " ") != std::string::npos;
+    return begins_with("HANSA_") || begins_with("BASH_FUNC_") || of_login.contains(" " + name + " ");
   });
   if (value_in(given, "TMPDIR") == "/tmp") given.erase("TMPDIR");  // Slurm's default; a prolog's choice stays
   return given;

@@ -95,7 +95,7 @@ std::uint64_t slurm_job_in_cgroups(std::string_view cgroups, const std::string& 
     if (line.find("slurm") == line.npos || line.find("/user@") != line.npos) continue;
     const auto above_steps = line.substr(0, line.find("/step_"));
     if (const auto job = number_after("/job_", above_steps)) return *job;
-    if (above_steps.find("slurmstepd.scope/") != std::string_view::npos) return job_of_step_cgroup(line, root);
+    if (above_steps.contains("slurmstepd.scope/")) return job_of_step_cgroup(line, root);
   }
   return 0;
 }

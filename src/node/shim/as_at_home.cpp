@@ -25,7 +25,7 @@ std::string name_of_old_log(const std::string& name) {
 bool may_compress_files(const RunSpec& spec) {
   const auto script = read_file_at(AT_FDCWD, spec.script.c_str()).value_or("");
   const auto names = {"gzip ", "bzip2 ", "pigz ", "xz "};
-  return std::ranges::any_of(names, [&](const char* name) { return script.find(name) != std::string::npos; });
+  return std::ranges::any_of(names, [&](const char* name) { return script.contains(name); });
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ FolderAsAtHome::~FolderAsAtHome() {
 // The job chose the path, and this process may be root's: no link and no ".." is followed.
 Fd FolderAsAtHome::open_parent(const std::string& path) const {
   constexpr int flags = O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
-  if (path.empty() || path.starts_with('/') || path.find('\0') != std::string::npos) return {};
+  if (path.empty() || path.starts_with('/') || path.contains('\0')) return {};
   Fd folder(::openat(work_.get(), ".", flags));
   for (const auto& name : std::filesystem::path(path).parent_path()) {
     if (name == "..") return {};

@@ -49,7 +49,7 @@ void forget_former_card(const Options& given, Options& remembered) {
   const auto count = given.contains("gpus") ? given.at("gpus") : "";
   if (!given.contains("gpu") && count != "0" && count.find(':') == std::string::npos) return;
   for (const auto* name : {"gpu", "gpu-memory", "cpus", "mem"}) remembered.erase(name);
-  if (remembered["gpus"] == "0" || remembered["gpus"].find(':') != std::string::npos) remembered.erase("gpus");
+  if (remembered["gpus"] == "0" || remembered["gpus"].contains(':')) remembered.erase("gpus");
 }
 
 Result<client::SubmitForm> form_of(const std::string& name, const Settings& settings) {

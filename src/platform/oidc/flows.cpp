@@ -146,7 +146,7 @@ class Step {
                      {"code_challenge", sha256_text(verifier)},
                      {"code_challenge_method", "S256"}};
     auto url = url_in(provider_, "authorization_endpoint");
-    url += (url.find('?') == std::string::npos ? '?' : '&') + form_text(query);
+    url += (url.contains('?') ? '&' : '?') + form_text(query);
     return {{"url", url}, {"state", state}, {"verifier", verifier}};
   }
 

@@ -29,7 +29,7 @@ utf8proc_int32_t usual_shape(utf8proc_int32_t letter) {
 }
 
 bool tells_names_apart(utf8proc_int32_t letter) {
-  return std::string_view("LMN").find(utf8proc_category_string(letter)[0]) != std::string_view::npos;
+  return std::string_view("LMN").contains(utf8proc_category_string(letter)[0]);
 }
 
 std::u32string shape_of(const std::string& name, LetterCase letters) {

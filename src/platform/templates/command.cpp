@@ -20,7 +20,7 @@ Result<Argument> parse_argument(const std::string& word, const std::vector<Field
   for (const auto& field : fields) {
     const auto placeholder = "{" + field.name + "}";
     if (may_precede && word == prefix + placeholder) return Argument{prefix, field};
-    if (word.find(placeholder) == std::string::npos) continue;
+    if (!word.contains(placeholder)) continue;
     return usage_error({ReasonCode::placeholder_inside_argument, {{"placeholder", placeholder}, {"word", word}}});
   }
   if (may_precede && word.ends_with('}') && is_option_name(word.substr(brace + 1, word.size() - brace - 2)))

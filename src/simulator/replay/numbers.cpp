@@ -22,7 +22,7 @@ std::optional<double> number_with(char decimal_mark, std::string text) {
       text.replace(at, space.size(), 1, group_mark);
   }
   const auto whole = std::min(text.find(decimal_mark), text.size());
-  if (text.find(group_mark) != std::string::npos) {
+  if (text.contains(group_mark)) {
     if (text[0] == '0' || text[0] == group_mark || text.rfind(group_mark) > whole) return std::nullopt;
     for (std::size_t i = 0; i < whole; ++i) {
       if ((text[i] == group_mark) != ((whole - i) % 4 == 0)) return std::nullopt;
@@ -57,8 +57,7 @@ double Records::number(Column column, double most) const {
   if (with_point && with_comma && with_point != with_comma) {
     // Decimal commas come from spreadsheets, which then quote the cell or use a separator other than ',' and ' '.
     const bool may_be_either = separator_ != ',' && separator_ != ' ';
-    const char mark =
-        may_be_either || cell.find(',') != std::string::npos ? convention_of(*column, decimal_mark_of) : '.';
+    const char mark = may_be_either || cell.contains(',') ? convention_of(*column, decimal_mark_of) : '.';
     if (mark == 0 && may_be_either)
       fail(column, tr("written without a mark for thousands, or with a fourth decimal: it could mean {} or {}",
                       fmt::to_string(*with_point), fmt::to_string(*with_comma)));

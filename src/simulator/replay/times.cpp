@@ -98,9 +98,9 @@ double length_in(const Records& table, Records::Column column, double most_s) {
   constexpr const char* wanted = N_("a length of time: seconds, or as in 1-02:00:00 or 1h30m");
   auto cell = table.text(column);
   if (cell.empty()) table.fail(column, tr(wanted));
-  const bool has_colon = cell.find(':') != std::string::npos;
-  const bool has_unit = std::isdigit(static_cast<unsigned char>(cell.front())) != 0 &&
-                        std::string_view("dhms").find(cell.back()) != std::string_view::npos;
+  const bool has_colon = cell.contains(':');
+  const bool has_unit =
+      std::isdigit(static_cast<unsigned char>(cell.front())) != 0 && std::string_view("dhms").contains(cell.back());
   if (!has_colon && !has_unit) return table.number(column, most_s);
   if (has_colon) cell = cell.substr(0, cell.find('.'));
   if (has_unit) std::erase(cell, ' ');

@@ -138,9 +138,7 @@ Reason with_place_in_config(Reason why, std::string_view key) {
 
 Reason with_place_in_policy(Reason why, std::string_view key) {
   const std::string name(key);
-  const auto is_in_sample = [](const std::string& text) {
-    return sample_policy().find(text) != std::string_view::npos;
-  };
+  const auto is_in_sample = [](const std::string& text) { return sample_policy().contains(text); };
   const bool is_table = is_in_sample("[" + name + "]") || is_in_sample("[" + name + ".");
   return with_other_file(std::move(why), "policy.toml", place_of_policy_key(name), is_table);
 }

@@ -101,8 +101,7 @@ bool SiteProvider::provides(const std::string& provision, std::set<std::string>&
 
 bool SiteProvider::has_path(const std::string& path, std::set<std::string>& open_folders) const {
   const std::filesystem::path file(path);
-  if (!path.starts_with("/usr/") || path.find('\0') != std::string::npos || file.lexically_normal() != file)
-    return false;
+  if (!path.starts_with("/usr/") || path.contains('\0') || file.lexically_normal() != file) return false;
   if (std::ranges::any_of(declared_paths_, [&](const auto& folder) { return path_is_within(path, folder); }))
     return true;
   const auto folder = file.parent_path();

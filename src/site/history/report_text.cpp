@@ -119,7 +119,7 @@ void add_spending(const Report& report, Json& shown) {
   double hours = 0, west_hours = 0;
   shown["spending"] = Json::array();
   for (const auto& [series, spent] : report.spending) {
-    const bool is_west = ("/" + series.region + "/").find("/west/") != std::string::npos;
+    const bool is_west = ("/" + series.region + "/").contains("/west/");
     shown["spending"].push_back({{"region", series.region},
                                  {"model", series.model},
                                  {"is_west", is_west},

@@ -13,7 +13,7 @@ namespace hansa {
 class CallShares {
  public:
   Share take(const ShareHolder& holder, std::string_view http_request) {
-    const bool waits = http_request.substr(0, http_request.find('\r')).find("wait=") != std::string_view::npos;
+    const bool waits = http_request.substr(0, http_request.find('\r')).contains("wait=");
     return (waits ? waiting_ : others_).take(holder);
   }
 

@@ -13,7 +13,7 @@ namespace hansa {
 namespace {
 
 bool asks_for(const JobHome& home, const std::string& type) {
-  return ("," + home.mail_types + ",").find("," + type + ",") != std::string::npos;
+  return ("," + home.mail_types + ",").contains("," + type + ",");
 }
 
 // The event's words in the subject, as Slurm has them. Empty if the user did not ask for mail about this event.
@@ -31,12 +31,10 @@ std::string news_of(const JobView& job, const std::string& kind) {
 
 // Accepts only plain addresses, because a mailer would also take an option, a file or a command in their place.
 bool is_address_list(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("@._+-,").find(c) != std::string_view::npos;
-  };
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || std::string_view("@._+-,").contains(c); };
   const auto list = "," + text;
   return std::all_of(text.begin(), text.end(), is_plain) && list.find(",-") == std::string::npos &&
-         list.find(",+") == std::string::npos && list.find(",.") == std::string::npos;
+         !list.contains(",+") && !list.contains(",.");
 }
 
 // Keeps the value on one line behind its label, because mailers treat some line starts, such as "~", as commands.

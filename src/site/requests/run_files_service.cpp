@@ -58,7 +58,7 @@ RunFilesAnswer answer_with(RunFilePage page, const PayloadFiles& known, bool res
 
 // A workspace's files are private to their user, even from operators, administrators and read-only tokens.
 bool is_others_workspace(const Caller& caller, const JobRequest& request, const std::string& path) {
-  return path.find(workspace_folder) != std::string::npos &&
+  return path.contains(workspace_folder) &&
          (caller.family_only || caller.reads_only || !is_user_of(caller, request.user, *request.home));
 }
 

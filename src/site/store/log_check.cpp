@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <fstream>
 #include <span>
 #include <vector>
@@ -26,7 +27,7 @@ struct Sums {
   void add(std::span<const unsigned char> bytes, bool big_endian) {
     const auto next = [&](std::size_t offset) {
       const auto value = word(bytes, offset);
-      return big_endian ? value : __builtin_bswap32(value);
+      return big_endian ? value : std::byteswap(value);
     };
     for (std::size_t i = 0; i + 8 <= bytes.size(); i += 8) {
       first += next(i) + second;

@@ -137,7 +137,7 @@ std::unique_ptr<Tunnel> connect_socket(Reactor& reactor, zmq::socket_t& socket, 
                                        const std::string& address) {
   const auto* proxy = reactor.proxies.to(endpoint);
   auto tunnel = proxy != nullptr ? std::make_unique<Tunnel>(reactor, lane, *proxy, address, endpoint) : nullptr;
-  socket.set(zmq::sockopt::ipv6, address.find('[') != std::string::npos);
+  socket.set(zmq::sockopt::ipv6, address.contains('['));
   socket.connect(tunnel ? tunnel->entrance() : address);
   return tunnel;
 }

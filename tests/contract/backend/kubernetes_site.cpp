@@ -16,7 +16,7 @@ bool has_processes(const RunKey& run) {
   const auto mark = "HANSA_RUN=" + file_name(run) + '\0';
   std::error_code ignored;
   for (const auto& process : std::filesystem::directory_iterator("/proc", ignored)) {
-    if (BackendSite::read(process.path() / "environ").find(mark) != std::string::npos) return true;
+    if (BackendSite::read(process.path() / "environ").contains(mark)) return true;
   }
   return false;
 }

@@ -56,7 +56,7 @@ std::string folder_of_mounts() {
 }
 
 bool steps_name_option(const std::string& script, std::string_view option) {
-  return script.find(option) != std::string::npos && std::ranges::any_of(split(script, '\n'), [&](const auto& line) {
+  return script.contains(option) && std::ranges::any_of(split(script, '\n'), [&](const auto& line) {
            return line.find(option) < line.find(" #") && !line.starts_with('#');
          });
 }

@@ -114,7 +114,7 @@ Status read_exec_entry(const KubeconfigEntry& user, const KubeconfigEntry& clust
   if (command.empty()) return usage_error("exec has no command");
   if (string_at(exec, {"interactiveMode"}) == "Always")
     return usage_error("the plugin " + command + " needs a terminal; use a token or a certificate for the daemon");
-  if (command.find('/') != std::string::npos) command = user.folder / command;
+  if (command.contains('/')) command = user.folder / command;
   ExecPlugin plugin{.words = {command}, .install_hint = without_margins(string_at(exec, {"installHint"}))};
   for (const auto& word : array_at(exec, {"args"})) plugin.words.push_back(string_at(word, {}));
   for (const auto& each : array_at(exec, {"env"}))

@@ -45,7 +45,7 @@ bool read_authority(std::string_view text, Url& url) {
 }  // namespace
 
 std::string Url::authority() const {
-  return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
+  return (host.contains(':') ? "[" + host + "]" : host) + ":" + port;
 }
 
 std::optional<Url> parse_url(std::string_view text, std::string_view usual_scheme) {

@@ -72,7 +72,7 @@ Result<std::string> read_preparation(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return wrong("can't be read: give hansad permission to read it");
   const auto saved = text_of_file({std::istreambuf_iterator<char>(file), {}});
-  if (saved.find('\0') != std::string::npos) return wrong("is not text: save it as UTF-8");
+  if (saved.contains('\0')) return wrong("is not text: save it as UTF-8");
   std::string text;
   for (std::size_t at = 0; at < saved.size(); ++at) {
     if (saved.compare(at, 2, "\r\n") != 0) text += saved[at] == '\r' ? '\n' : saved[at];

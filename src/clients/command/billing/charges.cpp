@@ -54,8 +54,7 @@ Result<std::string> charge_filters(const Args& args) {
 
 // A daemon before release 0.6.0 ignores a period, and answers with all charges.
 Status check_period_known(const std::string& target, const nlohmann::json& answer) {
-  const bool has_period =
-      target.find("&from_ms=") != std::string::npos || target.find("&until_ms=") != std::string::npos;
+  const bool has_period = target.contains("&from_ms=") || target.contains("&until_ms=");
   if (!has_period || answer.contains("period")) return success();
   return refusal(tr("this site's daemon is too old for --since and --until: name months with --from and --to"));
 }
@@ -150,7 +149,7 @@ Status print_charges(Context& context, const Args& args, const std::string& form
 
 bool is_summed_by(const Args& args, const std::string& group) {
   const auto by = "," + args.last("by").value_or(group) + ",";
-  const auto names = [&](const std::string& word) { return by.find("," + word + ",") != std::string::npos; };
+  const auto names = [&](const std::string& word) { return by.contains("," + word + ","); };
   return names(group) || ((group == "host" || group == "origin") && names("site"));
 }
 

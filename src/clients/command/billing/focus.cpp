@@ -71,7 +71,7 @@ FocusRow focus_periods(const nlohmann::json& charge, std::int32_t offset) {
 
 std::string focus_quantity(double number) {
   const auto text = plain_decimal(number, 15);
-  return text.find('.') == std::string::npos ? text + ".0" : text;  // a reader that guesses types sees a decimal
+  return text.contains('.') ? text : text + ".0";  // a reader that guesses types sees a decimal
 }
 
 // FOCUS requires price × quantity = cost. The cost is rounded, so PricingQuantity is computed as cost / price.

@@ -47,7 +47,7 @@ std::string last_line_of(std::string text) {
 
 // A job that its host failed to start goes back to PENDING, so the failure shows only in the job's reason.
 bool was_not_started(const nlohmann::json& job) {
-  return object_of(job, "reason_values").dump().find("start_failed") != std::string::npos;
+  return object_of(job, "reason_values").dump().contains("start_failed");
 }
 
 }  // namespace

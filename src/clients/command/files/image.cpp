@@ -27,7 +27,7 @@ namespace {
 // A path with a colon is rejected, because skopeo can't name such a folder.
 bool make_private_folder(const std::string& path) {
   struct stat folder {};
-  return path.find(':') == std::string::npos && staging::make_folder(path) && ::lstat(path.c_str(), &folder) == 0 &&
+  return !path.contains(':') && staging::make_folder(path) && ::lstat(path.c_str(), &folder) == 0 &&
          S_ISDIR(folder.st_mode) && folder.st_uid == ::geteuid() && ::chmod(path.c_str(), 0700) == 0;
 }
 
@@ -181,7 +181,7 @@ bool runs_images(Daemon& daemon, const std::string& site, const std::string& poo
 void adopt_flags_of_steps(Daemon& daemon, std::string_view script, LaunchOptions& launch) {
   const auto adopt = [&](const char* flag, const char* label, bool& field) {
     const auto is_directive = [&](const std::string& line) {
-      return line.starts_with("#SBATCH") && line.find(flag) != std::string::npos;
+      return line.starts_with("#SBATCH") && line.contains(flag);
     };
     if (field ? std::ranges::none_of(split(std::string(script), '\n'), is_directive) : !steps_have_flag(script, flag))
       return;

@@ -53,7 +53,7 @@ std::string file_of_stream(const std::string& pattern, const SentJob& sent, nloh
   if (pattern.empty() || pattern == "/dev/null" || !sent.home.has_folder()) return {};
   job["name"] = sent.name;
   auto name = expand_file_name(pattern, job);
-  const auto own = pattern + (pattern.find("%x") == std::string::npos ? "" : sent.name);
+  const auto own = pattern + (pattern.contains("%x") ? sent.name : "");
   if (std::ranges::count(name, '/') > std::ranges::count(own, '/')) std::ranges::replace(name, '/', '_');
   const auto file = (std::filesystem::path(sent.home.start_folder) / name).lexically_normal();
   return std::ranges::count(sent.logs_inside, pattern) > 0 ? place_inside(sent.home.folder, file) : file.string();

@@ -63,7 +63,7 @@ Result<std::string> rclone_path_of(const std::string& word, const std::string& s
   const auto path = is_url ? name + ":" + word.substr(colon + 3) : word;
   if (is_url && path.find_first_not_of('/', colon + 1) == std::string::npos)
     return usage_error(tr("{} names no bucket: write s3://BUCKET/PATH", shown));
-  if (("\n" + *remotes).find("\n" + name + ":") != std::string::npos) return path;
+  if (("\n" + *remotes).contains("\n" + name + ":")) return path;
   if (is_url && name == "s3") return adopt_aws_variables(), ":" + path;
   if (is_url) return usage_error(tr("rclone has no remote '{}': add it with rclone config", name));
   remark(tr("'{}' is no remote of rclone, so {} means a local folder", name, shown));

@@ -81,7 +81,7 @@ Result<SentJob> find_sent_job(const std::string& id) {
 std::vector<std::string> jobs_waited_for(const std::string& site, const std::vector<DependencyWord>& dependencies) {
   std::vector<std::string> ids;
   for (const auto& word : dependencies) {
-    const auto id = word.job.find('-') == std::string::npos ? site + "-" + word.job : word.job;
+    const auto id = word.job.contains('-') ? word.job : site + "-" + word.job;
     auto job = find_sent_job(id);
     if (!job) continue;
     job->earlier.push_back(id);

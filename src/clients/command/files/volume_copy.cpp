@@ -19,8 +19,7 @@ namespace {
 bool is_link_to_outside(const staging::VolumeEntry& entry) {
   if (entry.kind != EntryKind::link) return false;
   const std::filesystem::path target = entry.target;
-  return target.is_absolute() ||
-         (entry.target.find("..") != std::string::npos && target != target.lexically_normal()) ||
+  return target.is_absolute() || (entry.target.contains("..") && target != target.lexically_normal()) ||
          staging::leads_out((staging::parent_of(entry.path) / target).lexically_normal().native());
 }
 

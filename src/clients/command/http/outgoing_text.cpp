@@ -38,11 +38,11 @@ std::optional<BadText> find_bad(const Json& json, const std::string& field = "")
 // Whether `text` came from the argument `given`. It may be a part of it (a list's item), or contain it (--wrap).
 bool is_of(const std::string& text, std::string_view given) {
   if (is_utf8(given)) return false;
-  return text.find(given) != std::string::npos || given.find(text) != std::string_view::npos;
+  return text.contains(given) || given.contains(text);
 }
 
 bool takes_next_word(const std::string& word) {
-  if (word.size() < 2 || word.front() != '-' || word.find('=') != std::string::npos) return false;
+  if (word.size() < 2 || word.front() != '-' || word.contains('=')) return false;
   const bool is_long = word.starts_with("--");
   const auto* option = is_long ? find_sbatch_option(std::string_view(word).substr(2)) : find_sbatch_option(word[1]);
   return is_long ? !option || option->value == SbatchValue::needed
@@ -52,7 +52,7 @@ bool takes_next_word(const std::string& word) {
 // Names a word for an error message. hansa-sbatch leaves its options among the words, so the word may be an option.
 std::string name_of_word(const std::vector<std::string>& words, std::size_t index) {
   const auto& word = words[index];
-  if (word.starts_with("--") && word.find('=') != std::string::npos) return word.substr(0, word.find('='));
+  if (word.starts_with("--") && word.contains('=')) return word.substr(0, word.find('='));
   if (word.size() > 2 && word.front() == '-') return word.substr(0, 2);
   return index > 0 && takes_next_word(words[index - 1]) ? words[index - 1] : tr("the argument");
 }
@@ -94,7 +94,7 @@ Error not_utf8(const BadText& bad, const Args* command_line) {
   const auto source = source_of(bad.text, command_line);
   if (!source.empty()) return usage_error(tr("{}: {} is not UTF-8: write it in UTF-8", source, shown));
   const auto field = tr("the {}", shown_as_utf8(bad.field));
-  if (bad.text.find('\n') == std::string::npos) {
+  if (!bad.text.contains('\n')) {
     return usage_error(tr("{} {} is not UTF-8: save the file that it comes from as UTF-8", field, shown));
   }
   const auto line = 1 + std::count(bad.text.begin(), bad.text.begin() + static_cast<std::ptrdiff_t>(wrong), '\n');
@@ -117,10 +117,10 @@ Status check_text(const std::string& text, const Args* command_line) {
 }
 
 Status check_target(const std::string& target, const Args* command_line) {
-  if (target.find('%') == std::string::npos) return success();
+  if (!target.contains('%')) return success();
   std::string part;  // the decoded text since the last of the separators / ? & =
   for (std::size_t i = 0; i <= target.size(); ++i) {
-    if (i == target.size() || std::string_view("/?&=").find(target[i]) != std::string_view::npos) {
+    if (i == target.size() || std::string_view("/?&=").contains(target[i])) {
       if (auto sound = check_text(part, command_line); !sound) return sound;
       part.clear();
     } else if (target[i] == '%' && i + 2 < target.size()) {

@@ -34,7 +34,7 @@ Result<JobPage> page_of_older_daemon(const Reply& reply) {
 // Pages go by number and task, and a sentence is translated from its code and its values.
 std::string fields_to_ask(const std::string& fields) {
   if (fields == "all") return fields;
-  const bool is_translated = fields.find("reason") != std::string::npos && speaks_chinese();
+  const bool is_translated = fields.contains("reason") && speaks_chinese();
   return "number,task," + fields + (is_translated ? ",reason_code,reason_values" : "");
 }
 

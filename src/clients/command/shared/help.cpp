@@ -74,13 +74,13 @@ bool is_option_of_action(const Option& option, const Verb& verb, std::string_vie
   if (option.name == "noheader") return h_means_noheader(verb, {.words = {std::string(action)}});
   const auto usage = usage_of_action(verb, action) + " ";
   const auto name = "--" + std::string(option.name);
-  if (usage.find(name + " ") != std::string::npos || usage.find(name + "]") != std::string::npos) return true;
+  if (usage.contains(name + " ") || usage.contains(name + "]")) return true;
   std::string label(option.help.substr(0, option.help.find(':')));
   std::erase(label, ' ');
   const auto named = split(label, ',');
   if (!action_in(verb, named).empty()) return std::ranges::count(named, action) > 0;
   if (option.name == "since" || option.name == "until") return false;  // these count only where the usage names them
-  return usage.find("[options]") != std::string::npos;
+  return usage.contains("[options]");
 }
 
 std::string help_of_job_options() {

@@ -83,7 +83,7 @@ std::string fields_in(std::span<const FieldsOfColumns> table, const std::vector<
   for (const auto column : columns) {
     const auto count_before = fields.size();
     for (const auto& row : table) {
-      if (row.columns.find(" " + std::string(column) + " ") != std::string_view::npos)
+      if (row.columns.contains(" " + std::string(column) + " "))
         std::ranges::copy(split(row.fields, ','), std::back_inserter(fields));
     }
     if (fields.size() == count_before) return "all";

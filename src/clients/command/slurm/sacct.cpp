@@ -55,7 +55,7 @@ JobSelector::Words items_given(const Args& args, std::string_view name) {
 JobSelector::Words accounted_names(const Args& args) {
   auto names = items_given(args, "name");
   for (const auto& [option, value] : args.given) {
-    if (option == "name" && value.find(',') != std::string::npos) names.push_back(value);
+    if (option == "name" && value.contains(',')) names.push_back(value);
   }
   return names;
 }
@@ -161,7 +161,7 @@ void print_accounted(const std::vector<AccountingColumn>& columns, const nlohman
 // The job's steps that -j names: "0" and "batch" for -j 7.0,7.batch. Empty if -j names the whole job.
 std::set<std::string> named_steps(const Args& args, const nlohmann::json& job) {
   const auto ids = all_given(args, "jobs");
-  if (ids.find('.') == std::string::npos) return {};
+  if (!ids.contains('.')) return {};
   const std::set names{job_fact("JobID", job), job_fact("JobIDRaw", job), text_of(job, "number"), text_of(job, "id")};
   std::set<std::string> steps;
   for (const auto& id : split(ids, ',')) {

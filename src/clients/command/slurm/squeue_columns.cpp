@@ -37,9 +37,9 @@ std::string slurm_time_of(double unix_s) {
   const auto whole = static_cast<std::time_t>(unix_s);
   std::tm time{};
   localtime_r(&whole, &time);
-  const char* format = wanted == "relative"                    ? relative_time_format(time)
-                       : wanted.find('%') != std::string::npos ? wanted.c_str()
-                                                               : "%Y-%m-%dT%H:%M:%S";
+  const char* format = wanted == "relative"   ? relative_time_format(time)
+                       : wanted.contains('%') ? wanted.c_str()
+                                              : "%Y-%m-%dT%H:%M:%S";
   char text[256];
   return {text, std::strftime(text, sizeof text, format, &time)};
 }

@@ -21,7 +21,7 @@ std::string this_machine() {
 
 // As in Slurm, a `list` with a slash is the name of a file that holds the list.
 Result<JobSelector::Words> nodes_named_by(std::string list) {
-  if (list.find('/') != std::string::npos) {
+  if (list.contains('/')) {
     std::ifstream file(list);
     if (!file) return usage_error("--nodelist: can't read " + list);
     list.clear();

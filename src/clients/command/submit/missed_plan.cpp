@@ -100,7 +100,7 @@ class MissedPlanner {
 
   // A link may lead anywhere, so its target is checked too.
   Status check(const std::string& path) const {
-    if (!path.starts_with('/') || path.find('\0') != std::string::npos || path != plain_path(path))
+    if (!path.starts_with('/') || path.contains('\0') || path != plain_path(path))
       return refusal(tr("you have no such file or folder on this machine"));
     std::error_code error;
     for (const auto& each : std::set{path, real_path(path)}) {

@@ -72,15 +72,14 @@ bool assigns_secret_name(std::string_view text) {
 // Conda keeps a token in a channel's address after "/t/", git keeps one in a header, and csh assigns without "=".
 bool setting_file_has_keys(const std::string& file) {
   const auto text = small_text_file(file);
-  if (text.find('\0') != std::string::npos) return false;
+  if (text.contains('\0')) return false;
   const auto words = split_at_any(text, " \t\r\n");
   const auto sets_secret = [](const auto& verb, const auto& name) {
     return verb == "setenv" && gateway::is_secret_variable(name);
   };
   return text_holds_password(text, true) || assigns_secret_name(text) ||
          std::ranges::adjacent_find(words, sets_secret) != words.end() ||
-         in_lower_case(text).find("authorization:") != std::string::npos ||
-         (text.find("://") != std::string::npos && text.find("/t/") != std::string::npos);
+         in_lower_case(text).contains("authorization:") || (text.contains("://") && text.contains("/t/"));
 }
 
 }  // namespace

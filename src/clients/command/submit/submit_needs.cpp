@@ -195,8 +195,7 @@ class NeedsOfSubmission {
   void keep_user_for_mounts() {
     const auto user = around_.variables.find("USER");
     const auto has_name = [&](const MountForm& mount) {
-      return !path_is_within(mount.path, around_.home) &&
-             (mount.path + "/").find("/" + user->second + "/") != std::string::npos;
+      return !path_is_within(mount.path, around_.home) && (mount.path + "/").contains("/" + user->second + "/");
     };
     if (user == around_.variables.end() || std::ranges::none_of(form_.mounts, has_name)) return;
     auto& named = job_["environment"]["HANSA_EXPORT"];

@@ -17,7 +17,7 @@ namespace {
 
 // Avoids false alarms in a model's files: "eos_token" is not "token", and {"password": 9205} is only a number.
 bool sets_password(const std::string& line, bool is_hidden_file) {
-  if (line.find("private key-----") != std::string::npos || has_url_password(line)) return true;
+  if (line.contains("private key-----") || has_url_password(line)) return true;
   return std::ranges::any_of(split_at_any(line, ",{"), [&](const std::string& part) {
     const auto words = split_at_any(part, " \t\"'=:<>}");
     if (words.size() < 2 || part.find_first_of("=:>") == std::string::npos) return false;
@@ -27,7 +27,7 @@ bool sets_password(const std::string& line, bool is_hidden_file) {
     return name.ends_with("password") || name.ends_with("secret") ||
            is_among(name,
                     " passwd pwd token access_token refresh_token auth_token api_token api_key apikey secret_key ") ||
-           (is_hidden_file && (name == "key" || (name == "user" && part.find(words[1] + ":") != std::string::npos)));
+           (is_hidden_file && (name == "key" || (name == "user" && part.contains(words[1] + ":"))));
   });
 }
 
@@ -43,7 +43,7 @@ bool holds_password(const std::string& file) {
 }
 
 bool text_holds_password(const std::string& text, bool is_hidden_file) {
-  return text.find('\0') == std::string::npos &&
+  return !text.contains('\0') &&
          std::ranges::any_of(split_at_any(in_lower_case(text), "\r\n"),
                              [&](const std::string& line) { return sets_password(line, is_hidden_file); });
 }

@@ -20,7 +20,7 @@ constexpr std::size_t searched_bytes_max = 4u << 20;
 
 // A table of file types names only the first line of a key.
 bool has_private_key(const std::string& text) {
-  const auto has = [&](const char* part) { return text.find(part) != std::string::npos; };
+  const auto has = [&](const char* part) { return text.contains(part); };
   return (has("PRIVATE KEY-----") || has("PRIVATE KEY BLOCK-----")) && has("-----END ");
 }
 
@@ -29,14 +29,14 @@ bool gives_secret_to_variable(const std::string& line) {
   const auto words = split_at_any(line, " \t\"'=(),");
   const bool is_set = !words.empty() && (words[0] == "export" || words[0] == "setenv" || words[0] == "pushenv");
   const std::size_t name = is_set ? 1 : 0;
-  return words.size() > name + 1 && (is_set || line.find(words[0] + "=") != std::string::npos) &&
+  return words.size() > name + 1 && (is_set || line.contains(words[0] + "=")) &&
          std::ranges::none_of(words[name], [](unsigned char c) { return std::islower(c) != 0 || c == '#'; }) &&
          gateway::is_secret_variable(words[name]) && words[name + 1].find_first_of("$`/") != 0;
 }
 
 bool line_has_secret(const std::string& line) {
   for (const auto* of_openssl : {"pass:insta", "= A challenge password", "= # disable PBM"}) {
-    if (line.find(of_openssl) != std::string::npos) return false;  // every openssl.cnf has these examples
+    if (line.contains(of_openssl)) return false;  // every openssl.cnf has these examples
   }
   const auto value = line.find_first_not_of("=: \t\"'", line.find_first_of("=:"));
   const bool is_computed = value != std::string::npos && (line[value] == '$' || line[value] == '`');
@@ -65,13 +65,12 @@ bool FileFilter::keep_matching(const std::string& pattern) {
 // of a file decides. A certificate has the name of a key, but is public.
 bool FileFilter::is_secret(const std::string& file) const {
   const bool has_name_of_key = staging::holds_secrets(file);
-  const bool is_searched = file.find("/etc/") != std::string::npos || is_within_any(file, searched_);
+  const bool is_searched = file.contains("/etc/") || is_within_any(file, searched_);
   if (!has_name_of_key && !is_searched && !file.ends_with(".key")) return false;
   const auto text = staging::read_file(file, searched_bytes_max);
-  if (!text || text->find('\0') != std::string::npos) return has_name_of_key;
+  if (!text || text->contains('\0')) return has_name_of_key;
   if (has_private_key(*text)) return true;
-  if (text->find("-----BEGIN ") != std::string::npos && (file.ends_with(".pem") || file.ends_with(".crt")))
-    return false;
+  if (text->contains("-----BEGIN ") && (file.ends_with(".pem") || file.ends_with(".crt"))) return false;
   return has_name_of_key || (is_searched && std::ranges::any_of(split_at_any(*text, "\r\n"), line_has_secret));
 }
 

@@ -171,7 +171,7 @@ Language language_of_terminal() {
     const auto* value = std::getenv(name);
     if (value == nullptr || *value == '\0') continue;
     const std::string_view locale = value;
-    const bool is_utf8 = locale.find('.') == std::string_view::npos || locale.ends_with('8');
+    const bool is_utf8 = !locale.contains('.') || locale.ends_with('8');
     return locale.starts_with("zh") && is_utf8 && is_read_by_person() ? Language::zh : Language::en;
   }
   return Language::en;

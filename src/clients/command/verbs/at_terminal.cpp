@@ -40,8 +40,8 @@ std::string ask_about_guests(Daemon&, const Args& args) {
 
 std::string ask_about_versions(Daemon&, const Args& args) {
   const auto& name = args.words[1];
-  return name.find('@') == std::string::npos ? tr("This deletes all versions of {}, with their files.", name)
-                                             : tr("This deletes the version {}, with its files.", name);
+  return !name.contains('@') ? tr("This deletes all versions of {}, with their files.", name)
+                             : tr("This deletes the version {}, with its files.", name);
 }
 
 bool is_only_sponsor(const nlohmann::json& federation) {

@@ -102,7 +102,7 @@ Result<std::string> capacity_time_parameter(const Args& args, const std::string&
   const auto begin = std::max<std::int64_t>(named->from_ms, 0);
   std::erase(text, ' ');
   if (text == "today" || text == "yesterday") text = show_time(static_cast<double>(begin) / 1000).substr(0, 10);
-  if (text == "now" || text.find(':') != std::string::npos) text = format_utc_seconds({begin});
+  if (text == "now" || text.contains(':')) text = format_utc_seconds({begin});
   return "&" + option + "=" + escape(text);
 }
 

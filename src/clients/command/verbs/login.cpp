@@ -186,8 +186,8 @@ Outcome run_login(Context&, const Args& args) {
   if (!logins) return logins.error();
   auto site = login::site_meant(args, *logins);
   if (!site) return site.error();
-  const bool has_link = !args.words.empty() && (args.words.front().find("#/join/") != std::string::npos ||
-                                                args.words.front().find("#code=") != std::string::npos);
+  const bool has_link =
+      !args.words.empty() && (args.words.front().contains("#/join/") || args.words.front().contains("#code="));
   if (args.has("set-password") && !has_link) {
     const auto stored = std::ranges::find(*logins, site->text(), &DaemonAddress::text);
     if (stored == logins->end()) return refusal(tr("you are not signed in"));

@@ -48,7 +48,7 @@ bool is_code_file(const std::string& path, const FileUse& use) {
 bool is_binary_file(const std::string& path) {
   std::string head(4'096, ' ');
   std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
-  return head.find('\0') != std::string::npos;
+  return head.contains('\0');
 }
 
 class RunJudge {

@@ -24,7 +24,7 @@ struct TracedCall {
   std::string result;              // the return value's digits; empty if the call failed with ENOENT
   bool made_nothing = false;       // a mkdir() of a folder that exists
 
-  bool has(const char* flag) const { return flags.find(flag) != std::string::npos; }
+  bool has(const char* flag) const { return flags.contains(flag); }
 };
 
 // `rest` begins behind the backslash. Bytes beyond ASCII are written in octal.

@@ -19,8 +19,8 @@ bool is_font_file(const std::filesystem::path& file) {
 // checked separately.
 bool differs_between_hosts(const std::filesystem::path& file) {
   const std::string name = file.filename();
-  return (name.starts_with("lib") && name.find(".so") != std::string::npos) || name.ends_with(".cache") ||
-         name.ends_with(".pth") || std::any_of(file.begin(), file.end(), [](const auto& part) {
+  return (name.starts_with("lib") && name.contains(".so")) || name.ends_with(".cache") || name.ends_with(".pth") ||
+         std::any_of(file.begin(), file.end(), [](const auto& part) {
            return is_among(part.native(),
                            " bin sbin locale gconv fontconfig terminfo zoneinfo hansa slurm slurm-wlm ") ||
                   is_among(part.extension().native(), " .dist-info .egg-info ");

@@ -29,7 +29,7 @@ bool can_rebuild_cache(const RunSpec& spec) {
 
 void add_to_search_path(const std::string& folder, bool is_first, RunSpec& spec) {
   const auto list = spec.variable("LD_LIBRARY_PATH");
-  if ((":" + list + ":").find(":" + folder + ":") != std::string::npos) return;
+  if ((":" + list + ":").contains(":" + folder + ":")) return;
   spec.set_variable("LD_LIBRARY_PATH", list.empty() ? folder : is_first ? folder + ":" + list : list + ":" + folder);
 }
 

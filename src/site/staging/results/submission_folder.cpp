@@ -14,7 +14,7 @@ namespace {
 bool uses_letter(const std::string& pattern, std::string_view letters) {
   bool uses = false;
   expand_stream_path(pattern, [&](char letter) {
-    uses = uses || letters.find(letter) != std::string_view::npos;
+    uses = uses || letters.contains(letter);
     return std::string("1");
   });
   return uses;
@@ -49,9 +49,7 @@ std::string folder_for_home(const PullOutputs& command, const WriteBack& plan) {
 bool may_change_logs(const JobHome& home, const WriteBack& plan, const StreamFacts& facts) {
   const auto may_change = [&](const std::string& file) {
     const std::string name = std::filesystem::path(file).filename();
-    const auto has = [&](const char* number) {
-      return name.find(expand_stream_path(number, facts)) != std::string::npos;
-    };
+    const auto has = [&](const char* number) { return name.contains(expand_stream_path(number, facts)); };
     const bool is_own = home.parent == 0 && (has("%j") || has("%A"));
     return file.empty() || is_own || std::ranges::count(plan.sent.entries, file, &ManifestEntry::path) > 0;
   };

@@ -156,7 +156,7 @@ void add_streams(RunFolders& folders, const RunKey& run, const std::vector<Glob>
 
 // Whether the path stays inside the folder. Unlike check_path(), this accepts names that are not UTF-8.
 bool stays_below(const std::string& path) {
-  if (path.empty() || path.find('\0') != std::string::npos) return false;
+  if (path.empty() || path.contains('\0')) return false;
   const auto parts = split_path(path);
   return std::none_of(parts.begin(), parts.end(),
                       [](const std::string& part) { return part.empty() || part == "." || part == ".."; });

@@ -26,9 +26,7 @@ struct CommandHelp : CommandTest {
     for (const auto& form : client::forms_of(verb)) actions.insert(form.action);
     return actions;
   }
-  static bool is_help(const Ran& ran) {
-    return ran.code == 0 && ran.err.empty() && ran.out.find("\nusage: hansa") != std::string::npos;
-  }
+  static bool is_help(const Ran& ran) { return ran.code == 0 && ran.err.empty() && ran.out.contains("\nusage: hansa"); }
   Ran typed(const std::string& line) { return hansa(split(line, ' ')); }
 };
 
@@ -96,7 +94,7 @@ TEST_F(CommandHelp, EveryActionThatAVerbOffersIsInItsUsage) {
   for (const auto& verb : all_verbs()) {
     const auto actions = actions_and_none(verb);
     const auto error = actions.size() > 2 ? hansa({std::string(verb.name), "nonsense"}).err : "";
-    if (error.find(mark) == std::string::npos) continue;
+    if (!error.contains(mark)) continue;
     auto offered = error.substr(0, error.find(';')).substr(error.find(mark) + mark.size());
     std::erase(offered, ' ');
     EXPECT_THAT(split(offered, ','), testing::IsSubsetOf(actions)) << verb.name;

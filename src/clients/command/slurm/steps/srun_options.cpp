@@ -146,7 +146,7 @@ Args allocation_options(const Args& args) {
   Args options{.given = args.given};
   std::erase_if(options.given, [](const auto& given) {
     return given.first == "chdir" || given.first == "clusters" || given.first == "container-workdir" ||
-           (given.first.find("container-") != std::string::npos && !is_honoured_by_jobs(given.first)) ||
+           (given.first.contains("container-") && !is_honoured_by_jobs(given.first)) ||
            find_step_option([&](const auto& option) { return option.name == given.first; }) != nullptr;
   });
   return options;

@@ -25,7 +25,7 @@ static Status check_step_mounts(const std::string& list) {
     if (text.empty()) continue;
     const auto mount = parse_pyxis_mount(text, std::filesystem::current_path(error));
     if (!mount) return mount.error();
-    if (is_left_to_host(*mount) || of_job.find("," + mount->path + ",") != std::string::npos ||
+    if (is_left_to_host(*mount) || of_job.contains("," + mount->path + ",") ||
         std::filesystem::equivalent(mount->source, mount->path, error))
       continue;
     return refusal(tr("steps have the mounts of their job: submit the job with --container-mounts={}", text));

@@ -176,7 +176,7 @@ std::uint32_t StepPlan::cores() const {
 }
 
 bool is_device_variable(std::string_view name) {
-  return name.find("_VISIBLE_") != std::string_view::npos || name == "ZE_AFFINITY_MASK" || name == "GPU_DEVICE_ORDINAL";
+  return name.contains("_VISIBLE_") || name == "ZE_AFFINITY_MASK" || name == "GPU_DEVICE_ORDINAL";
 }
 
 StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64_t step, StepVariables job) {
@@ -199,7 +199,7 @@ StepVariables task_variables(const StepPlan& plan, std::size_t task, std::uint64
 }
 
 std::string expand_step_file(const std::string& pattern, StepVariables task, std::string_view kept) {
-  if (pattern.find('\\') != std::string::npos && !kept.empty()) return pattern;
+  if (pattern.contains('\\') && !kept.empty()) return pattern;
   task.emplace("SLURM_ARRAY_JOB_ID", task["SLURM_JOB_ID"]);
   task.emplace("SLURM_ARRAY_TASK_ID", "4294967294");
   const std::map<char, const char*> variables{
@@ -210,7 +210,7 @@ std::string expand_step_file(const std::string& pattern, StepVariables task, std
   for (auto at = escaped.find('%'); at != std::string::npos; at = escaped.find('%', at + 1)) {
     const auto letter = escaped.find_first_not_of("0123456789", at + 1);
     if (letter == std::string::npos) break;
-    const bool is_kept = kept.find(escaped[letter]) != std::string_view::npos;
+    const bool is_kept = kept.contains(escaped[letter]);
     if (escaped[letter] == 'J') escaped.replace(letter, 1, "j.%s");
     if (is_kept) escaped.insert(at, "%");
     at = letter + (is_kept ? 1 : 0);

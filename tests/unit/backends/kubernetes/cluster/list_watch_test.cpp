@@ -129,7 +129,7 @@ class ViewOfCluster : public ::testing::Test {
     api.answer([all = std::move(lists), watched = std::move(watch)](const MockRequest& request) {
       const auto found = all.find(request.target.substr(0, request.target.find('?')));
       if (found == all.end()) return mock_refusal(403, "forbidden");
-      return request.target.find("watch=") == std::string::npos ? mock_list(found->second) : watched;
+      return !request.target.contains("watch=") ? mock_list(found->second) : watched;
     });
   }
 

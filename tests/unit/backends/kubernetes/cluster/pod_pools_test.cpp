@@ -11,7 +11,7 @@ class PoolsOfCluster : public ::testing::Test {
   Result<std::vector<PodPool>> find() {
     api.answer([this](const MockRequest& request) {
       if (is_down) return mock_refusal(503, "starting");
-      if (request.target.find("resourcequotas") != std::string::npos) return mock_list(quotas);
+      if (request.target.contains("resourcequotas")) return mock_list(quotas);
       if (nodes.empty()) return mock_refusal(403, "forbidden");
       return mock_list(request.target.starts_with("/api/v1/nodes") ? nodes : pods);
     });
