@@ -34,7 +34,8 @@ const Timetable& EasyPlanner::timetable(Instant now) {
   constexpr auto credit = std::chrono::milliseconds(20);
   if (std::exchange(timetable_void_, false) || (timetable_stale_ && timetables_paid_at_ <= now + credit)) {
     const auto with_closed = closed_.empty() ? std::vector<PoolLedger>() : ledgers_until(now);
-    timetable_.emplace(closed_.empty() ? ledgers_ : with_closed, line_, options_, now, std::exchange(timetable_, {}));
+    auto former = std::move(timetable_);
+    timetable_.emplace(closed_.empty() ? ledgers_ : with_closed, line_, options_, now, std::move(former));
     const auto cost = static_cast<std::int64_t>(timetable_->steps() * 1'000'000 / options_.timetable_steps_per_second);
     timetables_paid_at_ = std::max(timetables_paid_at_, now) + Duration{cost};
     timetable_stale_ = false;
