@@ -93,6 +93,17 @@ class OptimisedBuild(SmallProject):
             self.assertEqual(self.build_with_type(1), 1)
             self.assertEqual(self.build_with_type(number), number)
 
+    def test_a_new_checkout_gets_the_precompiled_header_from_the_cache_though_the_compiler_is_a_script(self):
+        self.write_programs(**{"c++": 'exec g++ "$@"'})
+        self.COMPILER = self.root / "bin/c++"
+        for checked_out_at in (1_000, 2_000):
+            os.utime(self.root / "cmake/precompiled/libraries.hpp", (checked_out_at, checked_out_at))
+            shutil.rmtree(self.root / "build")
+            self.configure()
+            self.run_here("ccache", "--zero-stats", CCACHE_DIR=str(self.root / "cache"))
+            self.build_and_run()
+        self.assertIn("\ncache_miss\t0\n", self.run_here("ccache", "--print-stats", CCACHE_DIR=str(self.root / "cache")).stdout)
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
