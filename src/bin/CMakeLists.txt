@@ -8,6 +8,7 @@ set(CMAKE_INSTALL_RPATH "$ORIGIN/lib")
 add_link_options(-Wl,--disable-new-dtags)
 # A layer's library names all that the layer uses. A program loads only those that it calls.
 add_link_options(-Wl,--as-needed)
+set(without_libstdcxx -fno-exceptions -U_GLIBCXX_ASSERTIONS -D_GLIBCXX_NO_ASSERTIONS)
 
 add_executable(hansa-shim hansa_shim.cpp)
 target_link_libraries(hansa-shim PRIVATE hansa_shim_core)
@@ -25,6 +26,7 @@ add_executable(hansa-pod hansa_pod.cpp)
 target_link_libraries(hansa-pod PRIVATE hansa_pod_core)
 add_executable(hansa-loader hansa_loader.cpp)
 target_link_libraries(hansa-loader PRIVATE sodium)
+target_compile_options(hansa-loader PRIVATE ${without_libstdcxx})  # which would take it past the 1 MiB of a ConfigMap
 if(NOT HANSA_SANITIZE)
   target_link_options(hansa-pod PRIVATE -static)
   target_link_options(hansa-loader PRIVATE -static -s -Wl,--gc-sections)
@@ -32,7 +34,7 @@ endif()
 
 # `hansa check` runs it in jobs and images. It loads the vendors' libraries, so it is dynamic, and needs libc alone.
 add_executable(hansa-probe ../node/probe/main.cpp)
-target_compile_options(hansa-probe PRIVATE -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS
+target_compile_options(hansa-probe PRIVATE ${without_libstdcxx} -fno-sanitize=all
   "$<$<CXX_COMPILER_ID:Clang>:-fno-sanitize-coverage=inline-8bit-counters$<COMMA>pc-table>")
 target_link_options(hansa-probe PRIVATE -fno-sanitize=all)
 set_target_properties(hansa-probe PROPERTIES INSTALL_RPATH "")

@@ -18,6 +18,15 @@ def make_bare_system(root):
     subprocess.run([root / "bin/busybox", "--install", root / "bin"], check=True)
 
 
+class Programs(unittest.TestCase):
+    def test_the_first_program_of_a_pod_fits_into_a_config_map(self):
+        self.assertLess(os.path.getsize(f"{PROGRAMS}/hansa-loader"), 1 << 20)
+
+    def test_the_daemon_loads_the_standard_library_that_lies_beside_it(self):
+        loaded = subprocess.check_output([f"{PROGRAMS}/hansad"], text=True, env={"LD_TRACE_LOADED_OBJECTS": "1"})
+        self.assertIn(f"libstdc++.so.6 => {os.path.realpath(PROGRAMS)}/lib/libstdc++.so.6", loaded)
+
+
 @unittest.skipUnless(os.geteuid() == 0, "mounts need root")
 class Archive(InRoot):
     @classmethod
