@@ -30,7 +30,7 @@ def main() -> int:
               for file in files if file.match("test_*.py") and not is_run(file, commands)]
     faults += [f"nothing compiles {file}: name it in its CMakeLists.txt"
                for file in files if file.match("*_test.cpp") and f'{file}"' not in compiled]
-    faults += [f"{OUTSIDE_CI} names {name}, which is no test" for name in listed(OUTSIDE_CI) if f"add_test([=[{name}]=]" not in ctests]
+    faults += [f"{OUTSIDE_CI} names {name}, which is no test" for name in listed(OUTSIDE_CI) if f'add_test("{name}"' not in ctests]
     print("\n".join(faults))
     return 1 if faults else 0
 

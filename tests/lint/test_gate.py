@@ -161,7 +161,7 @@ class Failures(Repository):
 class Registered(Repository):
     def check(self, files):
         self.write({"tests/long/parts.sh": "python3 tests/b/test_slow.py", "tests/long/outside_ci.txt": "day\n",
-                    "build/tests/CTestTestfile.cmake": 'add_test([=[day]=] "/x/tests/a/test_day.py")',
+                    "build/tests/CTestTestfile.cmake": 'add_test("day" "/x/tests/a/test_day.py")',
                     "build/compile_commands.json": "[]", "tests/a/test_day.py": "unittest.main()",
                     "tests/b/test_slow.py": "unittest.main()", **files})
         return self.run_here(LINT / "registered.py", "build")

@@ -82,7 +82,9 @@ class KeptAtHome(unittest.TestCase):
             clinic.programs = PROGRAMS
             clinic.start()
             wait_until(lambda: "vision" in clinic.hansa("budget", "list").stdout, "the budget is back")
-            wait_until(lambda: NAME in idle.hansa("job", job).stdout, "the job is back, and at the new holder")
+            wait_until(lambda: idle.hansa("job", job).returncode == 0, "the job is back, and at the new holder")
+            self.assertEqual(clinic.job(job)["name"], NAME)
+            self.assertNotIn(NAME, idle.hansa("job", job).stdout)  # it is newer than the backup, so its copy is sealed (C22)
 
 
 if __name__ == "__main__":
