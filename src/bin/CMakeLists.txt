@@ -8,17 +8,22 @@ set(CMAKE_INSTALL_RPATH "$ORIGIN/lib")
 add_link_options(-Wl,--disable-new-dtags)
 # A layer's library names all that the layer uses. A program loads only those that it calls.
 add_link_options(-Wl,--as-needed)
+# A libstdc++ that was built for an old glibc refers to these functions weakly. A static program would lack them, and crash.
+set(static create join detach once key_create key_delete getspecific setspecific mutex_lock mutex_unlock
+  cond_wait cond_signal cond_broadcast cond_destroy rwlock_rdlock rwlock_wrlock rwlock_unlock)
+list(TRANSFORM static PREPEND -Wl,--undefined=pthread_)
+list(PREPEND static -static)
 set(without_libstdcxx -fno-exceptions -U_GLIBCXX_ASSERTIONS -D_GLIBCXX_NO_ASSERTIONS)
 
 add_executable(hansa-shim hansa_shim.cpp)
 target_link_libraries(hansa-shim PRIVATE hansa_shim_core)
 if(NOT HANSA_SANITIZE)
-  target_link_options(hansa-shim PRIVATE -static)  # one per job: a static program starts more than twice as fast
+  target_link_options(hansa-shim PRIVATE ${static})  # one per job: a static program starts more than twice as fast
 endif()
 
 add_executable(hansa-launcher hansa_launcher.cpp)
 if(NOT HANSA_SANITIZE)
-  target_link_options(hansa-launcher PRIVATE -static -s -Wl,--gc-sections)
+  target_link_options(hansa-launcher PRIVATE ${static} -s -Wl,--gc-sections)
 endif()
 
 # They run in any image, so they bring all that they need.
@@ -28,7 +33,7 @@ add_executable(hansa-loader hansa_loader.cpp)
 target_link_libraries(hansa-loader PRIVATE sodium)
 target_compile_options(hansa-loader PRIVATE ${without_libstdcxx})  # which would take it past the 1 MiB of a ConfigMap
 if(NOT HANSA_SANITIZE)
-  target_link_options(hansa-pod PRIVATE -static)
+  target_link_options(hansa-pod PRIVATE ${static})
   target_link_options(hansa-loader PRIVATE -static -s -Wl,--gc-sections)
 endif()
 
@@ -50,7 +55,7 @@ target_link_libraries(hansa-oidc PRIVATE hansa_oidc)
 add_executable(hansa hansa.cpp)
 target_link_libraries(hansa PRIVATE hansa_command)
 if(NOT HANSA_SANITIZE)
-  target_link_options(hansa PRIVATE -static)  # scripts call it in loops: a static program starts three times as fast
+  target_link_options(hansa PRIVATE ${static})  # scripts call it in loops: a static program starts three times as fast
 endif()
 add_executable(hansa-init)  # beside hansa, which starts it for `hansa init`, backups and more
 hansa_units(hansa-init "hansa_init/*")
