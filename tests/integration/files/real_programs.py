@@ -10,7 +10,7 @@ from pathlib import Path
 import support  # noqa: F401
 from leaving import Leaving
 from person import Person, needs_root
-from sites import Federation
+from sites import Federation, wait_until
 
 MANUAL = Path(__file__).resolve().parents[3] / "docs/users/rendering.md"
 OWN_FONT = "mkdir ~/.fonts; perl -0777 -pe 's/DejaVu/Studio/g; s/D\\0e\\0j\\0a\\0V\\0u/S\\0t\\0u\\0d\\0i\\0o/g' " \
@@ -112,6 +112,19 @@ class Programs(Leaving):
         self.me.shell("hansa prepare --run --here --yes -- snakemake --cores 1 a; rm a")
         self.me.shell("snakemake --jobs 2 --cluster sbatch")
         self.assertEqual(self.me.read("result").split(), ["1.0", "away"] * 2)
+
+    def test_a_step_of_snakemake_that_misses_a_file_runs_again_at_home_as_sbatch_advises(self):
+        self.put("~/table", "7")
+        self.put("Snakefile", 'rule a:\n  output: "{n}"\n  run:\n    import os\n    table = "%s"[::-1] * (wildcards.n == "b")\n'
+                              '    open(output[0], "w").write(open(table).read() if os.path.exists(table) else "default")'
+                 % str(self.me.home / "table")[::-1])
+        self.me.shell("hansa prepare --run --here --yes -- snakemake --cores 1 a; rm a")
+        self.assertIn("sbatch --requeue", self.me.shell("snakemake --jobs 1 --cluster sbatch a 2>&1"))
+        self.me.shell("(snakemake --jobs 1 --cluster 'sbatch --requeue' b; touch ~/ended) >/dev/null 2>&1 &")
+        wait_until(lambda: "was stopped" in self.me.run("hansa why $(squeue --me -ho %i)").stdout, "the run is stopped")
+        self.home.hansa("resume")
+        wait_until((self.me.home / "ended").exists, "Snakemake ends")
+        self.assertEqual(self.me.read("b"), "7")
 
     def test_the_functions_of_submitit_leave(self):
         self.put("go.py", "import os, submitit\njobs = submitit.SlurmExecutor('logs').map_array(os.getenv, ['HANSA_SITE'] * 2)\n"

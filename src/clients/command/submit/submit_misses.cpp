@@ -124,6 +124,11 @@ bool SubmitMisses::sends_settings() const {
   return has_consent_ && runs_as_user_ && has_host_with({misses_label, user_mounts_label});
 }
 
+bool SubmitMisses::may_end_job() const {
+  const bool runs_again = form_.requeue || (has_consent_ && !form_.forbids_requeue);
+  return is_checked_ && !runs_again && has_host_with({misses_label});
+}
+
 bool SubmitMisses::can_replace_evidence() const {
   return runs_as_user_ && has_host_with({misses_label, user_mounts_label, systems_label}) &&
          has_published_system(context_.daemon);

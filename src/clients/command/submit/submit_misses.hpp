@@ -23,6 +23,8 @@ class SubmitMisses {
   SubmitMisses(Context& context, const Project& project, const SubmitForm& form);
 
   bool has_consent() const { return has_consent_; }
+  // Whether a missed file could end the job for good: a host would notice it, and no second run is allowed.
+  bool may_end_job() const;
   // Whether a host would run the job in the published system and list its misses. With the user's standing consent,
   // the job's installed programs then need no watched run.
   bool can_replace_evidence() const;

@@ -34,6 +34,7 @@ class NeedsOfSubmission {
     for (const auto& [name, value] : needs_.variables) job_["environment"].emplace(name, shown_as_utf8(value));
     write_findings();
     if (write_programs()) explain_lack_of_evidence(advice);
+    if (advice.empty()) advice = warning_of_unnoticed_end();
     if (advice.empty()) advice = warning_of_unwatched_parts();
     keep_out_of_differing_system();
     write_system_files();
@@ -189,6 +190,15 @@ class NeedsOfSubmission {
     const auto version = read_json(context_.daemon, "/v1/version");
     if (!version || !waits_for_evidence(context_.daemon, *version, form_)) return {};
     return tr("warning: the job {}; to see them, run: {}", unwatched, command_to_watch());
+  }
+
+  // Snakemake's --cluster learns of a step's end from a file that the step leaves. A stopped run leaves none.
+  std::string warning_of_unnoticed_end() const {
+    const bool ends_with_file = needs_.is_workflow_step && parts_.work.script.contains(".jobfailed");
+    if (!ends_with_file || !needs_.findings.empty() || !misses_.may_end_job()) return {};
+    return tr(
+        "warning: if another site stops this step for a missed file, Snakemake waits for it for ever; to have it run "
+        "again here, submit the steps with sbatch --requeue");
   }
 
   // Exports USER if a mount's path holds the name. A host sets its own USER, and /scratch/$USER would miss the mount.
