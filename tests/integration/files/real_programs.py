@@ -115,11 +115,11 @@ class Programs(Leaving):
 
     def test_a_step_of_snakemake_that_misses_a_file_runs_again_at_home_as_sbatch_advises(self):
         self.put("~/table", "7")
-        self.put("Snakefile", 'rule a:\n  output: "{n}"\n  run:\n    import os\n    table = "%s"[::-1] * (wildcards.n == "b")\n'
+        self.put("Snakefile", 'rule one:\n  output: "{n,[ab]}"\n  run:\n    import os\n    table = "%s"[::-1] * (wildcards.n == "b")\n'
                               '    open(output[0], "w").write(open(table).read() if os.path.exists(table) else "default")'
                  % str(self.me.home / "table")[::-1])
         self.me.shell("hansa prepare --run --here --yes -- snakemake --cores 1 a; rm a")
-        self.assertIn("sbatch --requeue", self.me.shell("snakemake --jobs 1 --cluster sbatch a 2>&1"))
+        self.assertIn("sbatch --requeue", self.me.shell("snakemake --jobs 1 --cluster hansa-sbatch a 2>&1"))
         self.me.shell("(snakemake --jobs 1 --cluster 'sbatch --requeue' b; touch ~/ended) >/dev/null 2>&1 &")
         wait_until(lambda: "was stopped" in self.me.run("hansa why $(squeue --me -ho %i)").stdout, "the run is stopped")
         self.home.hansa("resume")

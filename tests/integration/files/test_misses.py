@@ -52,10 +52,9 @@ class Misses(Leaving):
     def test_a_step_that_reports_its_end_by_a_file_is_told_to_allow_a_second_run(self):
         self.script("true python3 -m snakemake --mode 2 && touch 1.jobfinished || touch 1.jobfailed")
         self.me.shell("hansa prepare; hansa prepare --vouch -- snakemake")
-        self.assertIn("sbatch --requeue", self.me.shell("sbatch -W job.sh 2>&1"))
-        for options in ("--requeue", "--travel never --hold"):
-            self.assertNotIn("Snakemake waits", self.me.shell(f"sbatch {options} job.sh 2>&1"))
-        self.me.shell("scancel --me")
+        self.assertIn("sbatch --requeue", self.me.run("hansa-sbatch -W job.sh").stderr)
+        for options in ("--requeue", "--travel never"):
+            self.assertNotIn("Snakemake waits", self.me.shell(f"hansa-sbatch -H {options} job.sh 2>&1"))
 
     def test_files_that_home_lacks_too_or_hides_from_the_user_are_no_misses(self):
         (self.me.home / "closed").touch(mode=0o600)
