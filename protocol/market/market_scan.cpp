@@ -25,7 +25,8 @@ bool Market::may_ask(Instant now, const OrderGroup& group) const {
 }
 
 // A bid holds units until it is released, which changes its site's digest. If that counted as news, jobs that can't pay
-// would answer the echo of each call with the next one. A job for which money has come is fresh again.
+// would answer the echo of each call with the next one. So only a change at another site counts, and not room that the
+// last call already left aside. A job for which money has come is fresh again.
 bool Market::has_news(Instant now, const OrderGroup& group) const {
   const auto is_unpaid = [&](const auto& entry) {
     const auto asked = group.asked_in_vain.find(entry.first);
@@ -35,7 +36,9 @@ bool Market::has_news(Instant now, const OrderGroup& group) const {
   if (!group.fresh.empty() || std::ranges::none_of(group.asked_in_vain, is_unpaid)) return true;
   return std::ranges::any_of(capacity_.sites(), [&](const auto& entry) {
     const auto& site = entry.second;
-    return !is_unpaid(entry) && shows_room(now, group, site) && !why_not_asked(now, site, *group.request, nullptr);
+    const bool has_changed = std::max(site.digest_at, site.freed_at) > group.asked_at;
+    return has_changed && !is_unpaid(entry) && shows_room(now, group, site) &&
+           !why_not_asked(now, site, *group.request, nullptr);
   });
 }
 
