@@ -77,7 +77,7 @@ class Arm64(unittest.TestCase):
         console.touch()
         machine = self.enterContext(subprocess.Popen(
             f"nsenter --net --target {peer.process.pid} "
-            "qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 3072 -nodefaults -display none -no-reboot "
+            "qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 4096 -nodefaults -display none -no-reboot "
             "-netdev tap,id=lan,ifname=arm,script=no,downscript=no -device virtio-net-device,netdev=lan "
             "-serial file:console -kernel kernel -initrd ramdisk -append".split() + ["quiet panic=-1"], cwd=self.folder))
         self.addCleanup(machine.kill)
