@@ -19,7 +19,7 @@ needs_own_software = unittest.skipUnless(
 # because the C library must be of the same release as the loader.
 ENTER = """cd "$0"; mkdir -p machine; mount -n --bind -o ro /usr machine
 for folder in etc opt var/lib var/cache usr; do mount -n --bind $folder /$folder; done
-export LD_LIBRARY_PATH="$(echo /usr/lib/*-linux-gnu):$(echo "$0"/machine/lib/*-linux-gnu)"; cd /; exec "$@"
+libraries=lib/$(uname -m)-linux-gnu; export LD_LIBRARY_PATH="/usr/$libraries:$0/machine/$libraries"; cd /; exec "$@"
 """
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
 
