@@ -54,6 +54,15 @@ void Membership::exchange_views(Instant now, Effects& out) {
   }
   const auto reachable = [&](const Member& member) { return member.reachable() && has_link(member.site()); };
   for (const auto& peer : view_.pick(1, rng_, reachable)) ask_push_pull(now, peer, out);
+  if (missing_links_.empty()) return;
+  // Few neighbours may lead across a gap. Chance alone would leave news that was lost there unrepaired for many rounds.
+  const auto is_beyond = [&](const Member& member) { return member.reachable() && !has_link(member.site()); };
+  for (const auto& beyond : view_.pick(1, rng_, is_beyond)) {
+    const auto leads_there = [&](const Member& member) {
+      return reachable(member) && graph().are_linked(member.record->value, find(beyond)->record->value);
+    };
+    for (const auto& peer : view_.pick(1, rng_, leads_there)) ask_push_pull(now, peer, out);
+  }
 }
 
 // No summary shows a digest that is above its site's record. If it is of a lost life, it keeps all true ones out until

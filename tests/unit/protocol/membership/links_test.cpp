@@ -150,6 +150,18 @@ TEST(Links, ARedialIsNotAnnouncedAndALinkThatReturnsLeavesTheRecord) {
   EXPECT_EQ(all_suspicions(f), 0u);
 }
 
+TEST(Links, TheOnlyPairThatJoinsTwoRegionsComparesViewsInEveryRound) {
+  auto f = with_missing_links(11, 1, walled);
+  f.run_for(minutes(2));
+  int comparisons = 0;
+  f.on_send = [&](const SiteName& from, const SiteName& to, const Message& message) {
+    if (from == site(east_centre) && to == site(west_centre) && std::holds_alternative<PushPull>(message))
+      ++comparisons;
+  };
+  f.run_for(10 * MembershipOptions().push_pull_every);
+  EXPECT_GE(comparisons, 10);
+}
+
 TEST(Links, OneCutPairAmongTwentyFourSitesAddsLessThanATenthToTheTraffic) {
   auto whole = with_missing_links(24, 1, {});
   auto cut = with_missing_links(24, 1, [](int a, int b) { return a == 3 && b == 11; });
