@@ -3,7 +3,7 @@ find_path(MSGPACK_INCLUDE_DIR msgpack/pack.hpp REQUIRED)  # headers only; its CM
 
 # What adapters need without a controller: messages and records as bytes, and the count of early failures.
 hansa_library(hansa_wire
-  UNITS "wire/* billing/records/* billing/selling/sale_rules controller/api/early_failures"
+  UNITS "wire/* billing/records/* billing/selling/sale_rules centre/passage centre/hidden_names controller/api/early_failures"
   LINKS hansa_types)
 target_include_directories(hansa_wire PRIVATE ${MSGPACK_INCLUDE_DIR})
 
@@ -12,6 +12,7 @@ hansa_library(hansa_protocol
     "admission/* membership/*"
     "capacity/* market/*"
     "handoff/* handoff/jobs/* copies/*"
+    "centre/*"
     "billing/* billing/calls/* billing/rentals/*"
     "billing/*/*"
     "controller/* controller/custody/* controller/trust/*"

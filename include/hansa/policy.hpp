@@ -26,10 +26,10 @@ namespace hansa {
 inline constexpr std::size_t policy_bytes_max = 1U << 20U;
 inline constexpr std::size_t policy_file_bytes_max = 2 * policy_bytes_max + 2;  // an editor may save it as UTF-16
 
-// A guest's job that asks for units of one pool.
+// A guest's job that asks for units of one pool. If its request has a route, `origin` is the centre that passed it on.
 struct GuestAsk {
   const SiteName& origin;
-  const std::string& region;  // the origin's, as its signed record has it
+  const std::string& region;  // the real origin's, as its signed record has it
   const JobRequest& request;
   const Pool& pool;
   std::uint64_t units = 0;  // of this pool, that the job takes
@@ -53,6 +53,7 @@ struct SendAsk {
   const JobRequest& request;
   const SiteName& site;
   const std::string& region;
+  bool is_behind_centre = false;  // `site` is a centre, and the job would run at an unnamed site in `region`
 };
 
 struct SendRuling {
@@ -73,8 +74,9 @@ struct UserLimits {
 
 // What leaves with this site's published system, and for which sites.
 struct SystemRule {
-  std::vector<std::string> sites;  // patterns; empty: all
-  std::vector<std::string> kept;   // absolute paths
+  std::vector<std::string> sites;      // patterns; empty: all
+  std::vector<std::string> kept;       // absolute paths
+  std::vector<std::string> regions{};  // whose sites may have it through a centre; empty: all, unless `sites` names any
 
   bool operator==(const SystemRule&) const = default;
 };
@@ -88,6 +90,8 @@ class Policy {
   }
   virtual SendRuling on_send(const SendAsk&) const { return {}; }
   virtual SystemRule system_rule() const { return {}; }
+  // Whether the site deals with unnamed sites behind centres although it bans or refuses other sites by name.
+  virtual bool opts_into_centres() const { return false; }
   // Why this site does not run a job of its own user in the job's image. on_guest() covers the images of guests.
   virtual std::optional<Reason> against_own_image(const JobRequest&) const { return std::nullopt; }
   virtual UserLimits limits_of(std::string_view) const { return {}; }

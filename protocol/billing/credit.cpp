@@ -18,6 +18,7 @@ CreditView Credit::view(const SiteName& origin, const IdentityKey& key) const {
   }
   const auto live = metering_.live().find(origin);
   if (live != metering_.live().end() && keeps(MoneyRule::credit_counts_live_runs)) credit.live = live->second;
+  if (site_.passed != nullptr) credit.live += site_.passed->most_of_open_runs(origin);
   credit.live += rentals_.still_due(key);
   return credit;
 }
@@ -51,8 +52,7 @@ std::map<SiteName, WallTime> Credit::held(Now now) const {
 std::vector<CreditView> Credit::views() const {
   std::vector<CreditView> credits;
   std::set<std::pair<SiteName, IdentityKey>> origins;
-  for (const auto& origin : site_.peers.all().value_or(std::vector<SiteName>()))
-    origins.emplace(origin, site_.peers.identity_of(origin));
+  for (const auto& origin : site_.trading_peers()) origins.emplace(origin, site_.peers.identity_of(origin));
   for (const auto& [id, record] : lists_.all()) {
     if (record.list.origin != site_.self) origins.emplace(record.list.origin, record.list.origin_key);
   }

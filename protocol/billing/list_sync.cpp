@@ -31,6 +31,11 @@ bool ListSync::is_settled(const SiteName& peer) {
          reservations_.given_up_at(peer).empty();
 }
 
+bool ListSync::has_all_lists_of(const SiteName& peer) const {
+  const auto known = peers_.find(peer);
+  return complete_.contains(peer) && (known == peers_.end() || !known->second.has_more) && !recovery_.awaits(peer);
+}
+
 void ListSync::greeted(Now now, const SiteName& peer) {
   if (!keeps(MoneyRule::greeting_compares_lists)) return;
   peers_.erase(peer);
@@ -140,6 +145,7 @@ void ListSync::compare(Now now, const SiteName& from, const std::vector<ListHead
   }
   if (recovery_.awaits(from)) note_sealed(now, from, theirs);
   peer.has_more = std::any_of(theirs.begin(), theirs.end(), [](const auto& each) { return each.second.count > 0; });
+  if (!peer.has_more) complete_.insert(from);
 }
 
 std::string ListSync::legal_name_of(const SiteName& peer) const {

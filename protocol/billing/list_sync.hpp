@@ -45,6 +45,8 @@ class ListSync {
   bool is_settled(const SiteName& peer);
   // Whether the peer has yet to return the sealed records that it kept for this restored site.
   bool awaits_sealed_from(const SiteName& peer) const { return recovery_.awaits(peer) && !sealed_back_.contains(peer); }
+  // Whether this site is known to have every charge that the peer keeps of their lists.
+  bool has_all_lists_of(const SiteName& peer) const;
   // Sends what this site has written in this step.
   void send_news(Now now, Effects& out);
 
@@ -95,7 +97,8 @@ class ListSync {
   Rentals& rentals_;
   std::set<SiteName> asked_to_bill_;
   std::map<SiteName, Peer> peers_;
-  std::set<SiteName> heard_;  // peers that have sent their list heads since this daemon started
+  std::set<SiteName> heard_;     // peers that have sent their list heads since this daemon started
+  std::set<SiteName> complete_;  // those of them whose heads once showed nothing that this site lacks
   std::set<SiteName> sealed_back_;
   std::set<SiteName> put_off_;  // hosts whose charges are put off until all sealed lists have returned
   Timers<SiteName> timers_;

@@ -127,13 +127,17 @@ void ListSync::step(Now now, const SiteName& from, const AskCharges& message, Ef
                     .billed = message.leaves,
                     .tax_number = site_.options.payment.tax_number};
   for (const auto& run : message.runs) {
-    if (!metering_.is_open(run) && answer.over.size() < open_runs_max) answer.over.push_back(run);
+    const bool is_open = metering_.is_open(run) || (site_.passed != nullptr && site_.passed->may_be_charged(from, run));
+    if (!is_open && answer.over.size() < open_runs_max) answer.over.push_back(run);
   }
   // A restored origin asks for its runs from before the restore. List them only once this site has accepted the
   // origin's new store id, because until then a delayed award could still add a run.
   if (!message.restored.is_zero() && site_.peers.store_of(from) == message.restored) {
     answer.open = metering_.open_of_former_stores(from, message.restored);
-    if (answer.open.size() <= open_runs_max) answer.restored = message.restored;
+    const auto passed =
+        site_.passed != nullptr ? site_.passed->open_of_former_stores(from, message.restored) : std::vector<OpenRun>();
+    if (passed) answer.open.insert(answer.open.end(), passed->begin(), passed->end());
+    if (passed && answer.open.size() <= open_runs_max) answer.restored = message.restored;
     answer.open.resize(std::min(answer.open.size(), open_runs_max));
   }
   out.send_durable.push_back({from, std::move(answer)});

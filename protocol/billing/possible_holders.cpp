@@ -25,7 +25,9 @@ std::vector<SiteName> PossibleHolders::awaited(Instant now) const {
   if (recovery_.is_complete()) return {};
   const bool has_dialled = now >= dialled_at_.value_or(end_of_time);
   auto peers = recovery_.awaited();
+  const auto outer = site_.peers.outer();
   std::erase_if(peers, [&](const SiteName& peer) {
+    if (std::ranges::contains(outer, peer)) return true;
     return !sync_.awaits_sealed_from(peer) || (has_dialled && is_noted(peer) && !site_.peers.is_connected(peer));
   });
   return peers;

@@ -4,6 +4,7 @@
 
 #include "protocol/billing/billing.hpp"
 #include "protocol/billing/rental_host.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
 namespace hansa {
@@ -57,7 +58,9 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       health_(options_, condition_, membership_, trust_.service),
       custody_(options_.site, store_, membership_, host_, shelf_, custodian_),
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
-      tally_(options_.site) {
+      tally_(options_.site),
+      centre_(make_centre()) {
+  if (centre_) journal_.answer_from(centre_->transit());
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
   if (parts_.explains_links) trust_.checks.set_link_causes(trust_.causes);
   if (parts_.watches_files_links) trust_.checks.set_packet_checks(packet_checks_);
@@ -110,9 +113,16 @@ void Controller::restore(Now now, StoredState stored, Effects& out) {
   promises_.restore(now, stored.documents);
   stores_.restore(stored.documents);
   billing_->restore(stored.documents, out);
+  if (centre_) centre_->restore(now, stored, out);
 }
 
 SiteRecord Controller::own_record() const {
+  auto record = plain_record();
+  if (centre_) centre_->describe(record);
+  return record;
+}
+
+SiteRecord Controller::plain_record() const {
   auto pools = parts_.planner->pools();
   for (auto& pool : pools) {
     pool.price_per_unit_hour = policy_.price_of(pool);
@@ -133,10 +143,10 @@ SiteRecord Controller::own_record() const {
 }
 
 std::optional<Hello> Controller::hello() const {
-  if (!condition_.ready || !membership_.own_record()) return std::nullopt;
+  if (!condition_.ready || !membership_.own_record() || (centre_ && !centre_->greeting())) return std::nullopt;
   return Hello{.protocol = options_.protocol,
                .daemon = parts_.daemon,
-               .record = *membership_.own_record(),
+               .record = centre_ ? *centre_->greeting() : *membership_.own_record(),
                .copied_from = restored_.copied_from()};
 }
 
@@ -144,6 +154,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
   if (is_read_only()) return;
   if (up && trust_.causes.is_set_aside(peer)) return;
   trust_.causes.link(now, peer, up);
+  if (trust_.peers.is_outer(peer)) return outer_link(now, peer, up, out);
   if (up && trust_.peers.is_doubted(peer)) return trust_.admissions->greet_doubted(peer, out);
   if (parts_.watches_files_links) files_links_.set_messages(now.instant, peer, up);
   copies_.link(now, peer, up);
@@ -172,6 +183,7 @@ void Controller::link(Now now, const SiteName& peer, bool up, Effects& out) {
 void Controller::set_peers(Now now, std::vector<KnownSite> peers, Effects& out) {
   if (is_read_only()) return;
   const Tally::Watch watch(tally_, out);
+  if (!centre_) std::erase_if(peers, [](const KnownSite& peer) { return peer.is_outer; });
   trust_.peers.set_configured(now, std::move(peers), out);
   settle(now, out);
 }
@@ -185,6 +197,7 @@ void Controller::set_policy(Now now, std::shared_ptr<const Policy> policy, Effec
   billing_->site.policy = policy;
   quotas_.exchange(std::move(policy));
   host_.bidder().expire(end_of_time);
+  if (centre_) centre_->policy_changed(out);
   count_under_policy(now);
   if (policy_.lending().has_begun) queue_.put_waiting(now);
   reclaimer_.follow_all(now, out);
@@ -227,6 +240,7 @@ void Controller::tick(Now now, Effects& out) {
   const Tally::Watch watch(tally_, out);
   if (condition_.ready) membership_.tick(now, out);
   if (condition_.ready && trust_.admissions) trust_.admissions->tick(now, out);
+  if (condition_.ready && centre_) centre_->outer().tick(now, out);
   trust_.checks.tick(now, out);
   if (parts_.explains_links) trust_.news.tick(now, out);
   packet_checks_.tick(now, out);
@@ -256,7 +270,9 @@ void Controller::tick_work(Now now, Effects& out) {
     reruns_.tick(now, out);
     restored_.tick(now, out);
     billing_->sync.tick(now, out);
+    if (centre_) centre_->tick(now, out);
   }
+  condition_.silent_behind_centres.take_due(now.instant);
   for (const auto& id : placement_.home.take_due(now.instant)) origin_.look_again(id);
   for (const auto& id : placement_.deadlines.take_due(now.instant)) origin_.look_again(id);
   if (marks_.deadline().value_or(end_of_time) <= now.instant) mark_journal(now, out);
@@ -270,6 +286,7 @@ std::optional<Instant> Controller::deadline() const {
   };
   if (condition_.ready) sooner(membership_.deadline());
   if (condition_.ready && trust_.admissions) sooner(trust_.admissions->deadline());
+  if (condition_.ready && centre_) sooner(centre_->outer().deadline());
   sooner(trust_.checks.deadline());
   sooner(files_links_.deadline());
   sooner(packet_checks_.deadline());
@@ -299,7 +316,8 @@ std::optional<Instant> Controller::deadline() const {
   sooner(waiting_.deadline());
   sooner(placement_.home.deadline());
   sooner(placement_.deadlines.deadline());
-  if (condition_.ready) sooner(publisher_.deadline());
+  sooner(condition_.silent_behind_centres.next());
+  if (condition_.ready) sooner(centre_ ? centre_->deadline() : publisher_.deadline());
   return first;
 }
 
@@ -311,6 +329,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     for (const auto& peer : trust_.admissions->take_misbehaved()) heard(now, PeerMisbehaved{peer}, out);
   }
   trust_.peers.follow_admissions(now, out);
+  policy_.set_has_bans(trust_.admissions && !trust_.admissions->bans().empty());
   follow_reports_of_original();
   follow_maintenance(now);
   if (marks_.is_in_doubt()) await_marks(now, out);
@@ -343,7 +362,7 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
     placement_.quotes.hear_market(now, out);
   }
   if (!marks_.is_in_doubt() && copies_.review(now, out)) marks_.journal_changed(now);  // a new holder needs a mark
-  publish_digest(now, out);
+  centre_ ? settle_centre(now, out) : publish_digest(now, out);
   placement_.speeds.follow(now, out.staging);
   policy_.complete_starts(now, out);
   add_queue_facts(now, out);
@@ -357,17 +376,19 @@ void Controller::settle(Now now, Effects& out, bool is_gossip) {
 void Controller::add_queue_facts(Now now, Effects& out) {
   for (auto& [to, message] : out.send_durable) {
     if (to == options_.site) continue;
-    if (auto* progress = std::get_if<Progress>(&message)) {
+    if (auto* progress = std::get_if<Progress>(&message); progress && host_.find(progress->run)) {
       queue_.add_estimate(now, *progress);
       const auto* run = progress->phase == RunPhase::queued ? host_.find(progress->run) : nullptr;
       if (run == nullptr) continue;
       const auto closed = condition_.closed_pools.obstacle_to(run->record.request->resources, parts_.planner->pools());
       if (closed) progress->batch_reason = closed->why;
     }
-    if (auto* finished = std::get_if<Finished>(&message); finished && !is_closed_to_guests())
+    if (auto* finished = std::get_if<Finished>(&message);
+        finished && host_.find(finished->run) && !is_closed_to_guests())
       queue_.add_room(now, *finished);
     if (auto* award = std::get_if<Award>(&message)) {
       for (auto& task : award->tasks) {
+        if (is_alias(task.run.job.store)) continue;  // it keeps what its real origin said
         task.waited = promises_.waited(now.instant, task.run.job);
         task.load_percent = placement_.load.follow(task.run.job);
         task.share = placement_.facts.claim_for(now.instant, *task.request);

@@ -64,6 +64,7 @@
 
 namespace hansa {
 
+class Centre;
 class ChargeLookup;
 
 // What the brain is given of the outside world: pure things that only answer. They outlive it.
@@ -137,6 +138,8 @@ class Controller final {
   const std::vector<SiteName>& holders() const { return copies_.holders(); }
   const Shelf& shelf() const { return shelf_; }
   const Billing& books() const { return *billing_; }
+  // Null unless this site is a centre.
+  const Centre* centre() const { return centre_.get(); }
   // Bids of others that are held while a waiting job is taken back.
   std::size_t moves_held() const { return placement_.placer.moves_held(); }
   std::size_t calls_open() const { return placement_.market.open_calls(); }
@@ -208,6 +211,17 @@ class Controller final {
   Tally tally_;
   Uptime uptime_;
 
+  std::unique_ptr<Centre> centre_;
+
+  // controller_centre.cpp
+  std::unique_ptr<Centre> make_centre();
+  void deliver(Now now, const SiteName& from, const Message& message, Effects& out);
+  bool is_for_centre(Now now, const SiteName& from, const Message& message, Effects& out);
+  void settle_centre(Now now, Effects& out);
+  bool hears_of_hidden_host(Now now, const SiteName& from, const Progress& progress);
+  void outer_link(Now now, const SiteName& peer, bool up, Effects& out);
+  void outer_greeted(Now now, const SiteName& from, const Hello& hello, Effects& out);
+
   // Messages, one overload each: a message without one does not compile.
   void on(Now now, const SiteName& from, const Hello& m, Effects& out);
   void on(Now now, const SiteName& from, const Probe& m, Effects& out);
@@ -249,6 +263,11 @@ class Controller final {
   void on(Now now, const SiteName& from, const Charges& m, Effects& out);
   void on(Now now, const SiteName& from, const AskCharges& m, Effects& out);
   void on(Now now, const SiteName& from, const ChargesAck& m, Effects& out);
+  void on(Now now, const SiteName& from, const AskSums& m, Effects& out);
+  void on(Now now, const SiteName& from, const Sums& m, Effects& out);
+  void on(Now now, const SiteName& from, const AskPassages& m, Effects& out);
+  void on(Now now, const SiteName& from, const PassagesTold& m, Effects& out);
+  bool may_award(const SiteName& from, const AwardTask& task) const;
   void store_believed(Now now, const SiteName& site, const StoreId& store, Effects& out);
   void hear_of_own_jobs(Now now, const SiteName& from, const CustodyReport& m, Effects& out);
   void follow_reports_of_original();
@@ -352,6 +371,7 @@ class Controller final {
   void settle_sandbox_label();
   void count_under_policy(Now now);
   static void merge_awards(Effects& out);
+  SiteRecord plain_record() const;
   SiteRecord own_record() const;
 };
 

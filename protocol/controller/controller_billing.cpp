@@ -1,4 +1,5 @@
 #include "protocol/billing/calls/calls.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -13,11 +14,13 @@ std::unique_ptr<Billing> Controller::make_billing() {
     return identity ? *identity : IdentityKey{};
   };
   site.peers.store_of = [this](const SiteName& peer) { return stores_.of(peer).value_or(StoreId{}); };
-  site.peers.record_of = [this](const SiteName& peer) {
+  site.peers.record_of = [this](const SiteName& peer) -> const SiteRecord* {
+    if (trust_.peers.is_outer(peer)) return centre_->neighbours().record_of(peer);
     const auto* member = membership_.find(peer);
     return member ? &member->record->value : nullptr;
   };
   site.peers.is_connected = [this](const SiteName& peer) {
+    if (trust_.peers.is_outer(peer)) return condition_.ready && centre_->outer().is_connected(peer);
     return condition_.ready && membership_.reach(peer) == Reach::own_link;
   };
   site.peers.all = [this]() -> std::optional<std::vector<SiteName>> {
@@ -26,6 +29,11 @@ std::unique_ptr<Billing> Controller::make_billing() {
     for (const auto& peer : trust_.peers.known()) {
       if (peer.site != options_.site) peers.push_back(peer.site);
     }
+    return peers;
+  };
+  site.peers.outer = [this] {
+    std::vector<SiteName> peers;
+    for (const auto& peer : trust_.peers.outer()) peers.push_back(peer.site);
     return peers;
   };
   site.peers.holders = [this] { return copies_.holders(); };

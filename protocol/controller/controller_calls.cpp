@@ -9,6 +9,7 @@
 #include "protocol/billing/rental_views.hpp"
 #include "protocol/billing/rentals/rented_runs.hpp"
 #include "protocol/billing/things_to_do.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/api/confinement.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
@@ -97,6 +98,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ListJob
 void Controller::ask(Now now, Ticket ticket, const Caller&, const ListSites&, Effects& out) {
   auto list = site_queries_.list(now);
   if (!membership_.own_record()) list.sites.front().record.value = own_record();  // not signed yet
+  if (centre_) centre_->complete(now, list);
   reply(out, ticket, ApiAnswer{std::move(list)});
 }
 void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStatus&, Effects& out) {
@@ -107,7 +109,10 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const GetStat
   if (parts_.explains_links) trust_.news.explain(now, status.problems, out);
   billing::add_problems(now, *billing_, status.problems);
   copies_.add_problems(now, status.problems);
+  if (centre_) centre_->add_problems(now, status.problems);
   const auto separation_from = [&](const SiteName& site) {
+    if (trust_.peers.is_outer(site))
+      return centre_->neighbours().hears_of(site) ? billing::Separation::none : billing::Separation::silent;
     const bool is_reached =
         site == options_.site || (membership_.reach(site) == Reach::own_link && trust_.peers.find(site) != nullptr);
     return is_reached ? billing::Separation::none : separation_of(now, site, trust_, membership_);
@@ -124,6 +129,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller&, const GetFigures&, E
   if (parts_.explains_links) trust_.news.explain(now, figures.status.problems, out);
   billing::add_problems(now, *billing_, figures.status.problems);
   copies_.add_problems(now, figures.status.problems);
+  if (centre_) centre_->add_problems(now, figures.status.problems);
   copies_.fill(figures);
   reply(out, ticket, ApiAnswer{std::move(figures)});
 }
@@ -198,7 +204,7 @@ void Controller::ask(Now now, Ticket ticket, const Caller& caller, const ActOnSi
       case SiteAct::resume:
         return ApiAnswer{Acknowledged{.cancelled_window = site_actions_.resume(now, out)}};
       case SiteAct::forget: {
-        auto forgotten = site_actions_.forget(now, caller, call, out);
+        auto forgotten = site_actions_.forget(now, caller, call, centre_.get(), out);
         if (forgotten) restored_.excuse(call.site, out);
         if (forgotten) takeover_.excuse(call.site, out);
         if (forgotten) billing_->recovery.heard(call.site, out);

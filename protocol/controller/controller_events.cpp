@@ -2,6 +2,7 @@
 #include "messages/health.hpp"
 #include "messages/link_causes.hpp"
 #include "protocol/billing/billing.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 
@@ -33,11 +34,11 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
   if (const auto greeting = daemons_.take_greeting(now, from)) on(now, from, *greeting, out);
   if (daemons_.hears(now, from, message, out)) {
     if (marks_.is_in_doubt() && postpone(from, message)) return;
-    std::visit([&](const auto& content) { on(now, from, content, out); }, message);
+    deliver(now, from, message, out);
     if (const auto store = membership_.links().contains(from) ? stores_.take_awaited(from) : std::nullopt) {
       confirms_store(from, message, *store, out) ? store_believed(now, from, *store, out) : stores_.await_word(from);
     }
-  } else if (const auto* ask = std::get_if<AskCustody>(&message)) {
+  } else if (const auto* ask = std::get_if<AskCustody>(&message); ask && !trust_.peers.is_outer(from)) {
     refuse_second_daemon(now, from, *ask, out);
   } else if (const auto* report = std::get_if<CustodyReport>(&message); report && marks_.is_behind(report->mark)) {
     marks_.hear(now, from, report->mark, out);  // this site's own signature, whoever shows it
@@ -46,6 +47,8 @@ void Controller::step(Now now, const SiteName& from, const Message& message, Eff
 }
 
 void Controller::on(Now now, const SiteName& from, const Hello& m, Effects& out) {
+  if (centre_) centre_->greeted(from);
+  if (trust_.peers.is_outer(from)) return outer_greeted(now, from, m, out);
   membership_.step(now, from, m, out);
   if (m.record.value.site != from || !membership_.find(from)) return;
   const auto& store = m.record.value.store;
@@ -119,6 +122,7 @@ void Controller::on(Now now, const SiteName& from, const CopiesKept& m, Effects&
 }
 
 void Controller::on(Now now, const SiteName& from, const AskCustody& m, Effects& out) {
+  if (m.origin == from && m.whole && centre_ && !centre_->knows_runs_of(from)) return;  // it will ask again
   if (m.origin == from && !m.whole) marks_.renew(now, from, out);
   if (m.origin == from) return journal_.step(now, from, m, daemons_.has_another(now, from), out);
   custody_.step(now, from, m, out);
@@ -149,11 +153,22 @@ void Controller::on(Now now, const SiteName& from, const PayloadTold& m, Effects
   reruns_.step(now, from, m, out);
 }
 
+// Only a job's origin awards it: the id names the origin's store, or a centre's alias of it, and each belongs to one
+// site.
+bool Controller::may_award(const SiteName& from, const AwardTask& task) const {
+  if (!task.request->route->exists()) return stores_.of(from) == task.run.job.store;
+  const auto* identity = trust_.peers.identity_of(from);
+  return identity != nullptr && is_alias_by(task.run.job.store, *identity);
+}
+
 void Controller::on(Now now, const SiteName& from, const Award& m, Effects& out) {
-  // Only a job's origin awards it: the id names the origin's store, and a store belongs to one site.
-  const auto store = stores_.of(from);
   for (const auto& task : m.tasks) {
-    if (!store || task.run.job.store != *store || journal_.refuse_used_epoch(from, task, out)) continue;
+    if (!may_award(from, task)) continue;
+    if (centre_ && host_.find(task.run) == nullptr) {
+      centre_->step(now, from, task, out);
+      continue;
+    }
+    if (journal_.refuse_used_epoch(from, task, out)) continue;
     const bool known = host_.find(task.run) != nullptr;
     take_award(now, from, task, out);
     if (!known) policy_.note_award(from, task, host_.find(task.run) != nullptr, out);
@@ -199,6 +214,7 @@ void Controller::on(Now now, const SiteName& from, const Refused& m, Effects& ou
   origin_.step(now, from, m, out);
 }
 void Controller::on(Now now, const SiteName& from, const Progress& m, Effects& out) {
+  if (hears_of_hidden_host(now, from, m)) return;
   origin_.run_seen(now, from, m.run, out);
   promises_.hear(now, from, m);
   if (m.expected_start > Duration{0} && promises_.waiting(now.instant, m.run.job)) origin_.look_again(m.run.job);
@@ -241,11 +257,13 @@ void Controller::on(Now now, const SiteName& from, const CallForBids& m, Effects
 // it back after a restart, and the runs that this bid leads to would be revoked.
 void Controller::on(Now now, const SiteName& from, const Bid& m, Effects& out) {
   if (!stores_.has_had(from, m.store) && stores_.said(from, m.store, out)) store_believed(now, from, m.store, out);
+  if (centre_ && centre_->step(now, from, m, out)) return;
   placement_.market.step(now, from, m, out);
   waiting_.count_soon(now.instant);  // the price may leave a job waiting for money, or for a better hour
 }
 
 void Controller::on(Now now, const SiteName& from, const Decline& m, Effects& out) {
+  if (centre_ && centre_->step(now, from, m, out)) return;
   placement_.market.step(now, from, m, out);
 }
 
@@ -388,6 +406,7 @@ void Controller::heard(Now now, const RecordLearned& event, Effects& out) {
   const auto& member = *membership_.find(event.site);
   const auto& record = member.record->value;
   capacity_.learn(record);
+  if (centre_) centre_->record_learned();
   waiting_.count_soon(now.instant);
   // A record with other prices voids the digest in the view, and no new digest follows it.
   if (member.digest && member.digest->value.incarnation == record.incarnation) {
@@ -406,6 +425,7 @@ void Controller::store_believed(Now now, const SiteName& site, const StoreId& st
     if (stores_.of(site) != store) return;  // outdated while it was postponed
     origin_.host_store_changed(then, site, store, effects);
     host_.origin_store_changed(then, site, store, effects);
+    if (centre_) centre_->transit().host_store_believed(then, site, store, effects);
   });
 }
 

@@ -2,11 +2,13 @@
 //
 // may_leave() makes all checks before anything changes. After that the site shares no new job with others, so the
 // checks stay true while it waits for its peers.
+#include "messages/centres.hpp"
 #include "messages/federation.hpp"
 #include "messages/link_causes.hpp"
 #include "messages/rentals.hpp"
 #include "protocol/billing/calls/calls.hpp"
 #include "protocol/billing/rental_host.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
@@ -33,6 +35,8 @@ bool has_agreed_end(const RentalContract& contract) {
 Status Controller::may_leave(Now now, const LeaveFederation& call) const {
   if (!trust_.admissions->in_federation()) return refusal({ReasonCode::no_federation, {{"site", options_.site.value}}});
   if (call.at_once) return success();
+  if (centre_ && !centre_->transit().open_runs().empty())
+    return refusal({ReasonCode::centre_has_open_runs, {{"runs", centre_->transit().open_runs().size()}}});
   for (const auto& [id, rental] : billing_->rentals.all()) {
     if (billing::may_have_lost_days(*billing_, rental)) {
       return refusal(

@@ -1,4 +1,5 @@
 // Controller: postpones work while the journal may be an outdated copy (JournalMarks).
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/controller.hpp"
 
 namespace hansa {
@@ -7,12 +8,12 @@ namespace hansa {
 bool Controller::postpone(const SiteName& from, const Message& message) {
   constexpr std::size_t postponed_messages_max = 10'000;
   const auto tag = std::visit([](const auto& content) { return content.tag; }, message);
-  const bool moves_work = tag >= CallForBids::tag && tag <= Renewed::tag;
+  const bool moves_work = tag >= CallForBids::tag && tag <= PassagesTold::tag;
   const bool moves_money = tag >= Charges::tag && tag <= ChargesAck::tag;
   if (!moves_work && !moves_money) return false;
   if (++postponed_messages_ > postponed_messages_max) return true;
   postponed_.emplace_back([this, from, message, store = stores_.of(from)](Now now, Effects& out) {
-    if (stores_.of(from) == store) std::visit([&](const auto& content) { on(now, from, content, out); }, message);
+    if (stores_.of(from) == store) deliver(now, from, message, out);
   });
   return true;
 }
@@ -30,7 +31,8 @@ void Controller::await_marks(Now now, Effects& out) {
 }
 
 void Controller::mark_journal(Now now, Effects& out) {
-  const bool has_work = origin_.active_count() + queue_.started() + planner_.queue_length() > 0;
+  const bool has_work = origin_.active_count() + queue_.started() + planner_.queue_length() > 0 ||
+                        (centre_ && !centre_->transit().open_runs().empty());
   marks_.mark(now, copies_.holders(), has_work, out);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,6 +24,10 @@
 #include "protocol/wire/versions.hpp"
 
 namespace hansa {
+
+struct CentreOptions {
+  double margin = 0;  // what the centre adds to the prices behind it: 0.1 is a tenth
+};
 
 struct ControllerOptions {
   SiteName site;
@@ -54,6 +59,7 @@ struct ControllerOptions {
   ShelfOptions shelf;
   CustodianOptions custodian;
   BillingOptions billing;
+  std::optional<CentreOptions> centre;  // set at a centre
 
   // How long units that can start now are held for a bid: as long as a decision and an award take. Raising it keeps
   // units idle for callers that vanish; at least three round trips.

@@ -12,6 +12,7 @@
 #include "messages/health.hpp"
 #include "protocol/controller/closed_pools.hpp"
 #include "protocol/controller/maintenance_plan.hpp"
+#include "protocol/handoff/timers.hpp"
 
 namespace hansa {
 
@@ -33,6 +34,7 @@ struct SiteCondition {
   std::vector<std::string> unpriced_pools;  // pools without a price, at a site where others have one
   bool organisations_meet = false;          // several organisations could run under one account outside the sandbox
   Instant started_at{};
+  Timers<RunKey> silent_behind_centres;  // the runs whose centre has lately said that it does not hear their host
 
   bool has_failed_trial() const { return trial.code == ReasonCode::trial_failed; }
   // Whether the site's health is unknown until its first trial job ends. It takes jobs meanwhile.

@@ -77,7 +77,7 @@ std::optional<StoreId> StoreBook::take_awaited(const SiteName& site) {
 }
 
 bool StoreBook::may_have(const SiteName& site, const StoreId& store) const {
-  if (store.is_zero() || store == own_ || is_anothers(site, store)) return false;
+  if (store.is_zero() || is_alias(store) || store == own_ || is_anothers(site, store)) return false;
   if (known_.contains(store)) return true;
   const auto count =
       std::count_if(known_.begin(), known_.end(), [&](const auto& one) { return one.second.site == site; });

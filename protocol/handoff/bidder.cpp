@@ -21,7 +21,9 @@ Shared<JobRequest> Bidder::with_variant(const BidId& bid, const Shared<JobReques
   auto request = awarded;
   if (found != live_.end() && found->second.variant) {
     request = *found->second.variant;
-    request.edit().home = awarded->home;
+    auto& as_run = request.edit();
+    as_run.home = awarded->home;
+    as_run.route = awarded->route;
   } else if (awarded->system->exists()) {
     request.edit().system = {};  // the origin left it out of its call, so the job runs in this site's software
   }
@@ -41,6 +43,7 @@ bool Bidder::is_for(const BidId& bid, const JobRequest& request) const {
   auto as_called = request;
   if (called.home != request.home) as_called.home = request.home->for_bidders(called.home->has_folder());
   if (!called.system->exists()) as_called.system = {};
+  if (auto* route = as_called.route.if_set()) route->passage.clear();
   return called == as_called;
 }
 

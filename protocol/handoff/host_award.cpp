@@ -68,7 +68,8 @@ void Host::fetch_inputs(const Run& run, Effects& out) {
                                        .has_bundle = has_bundle,
                                        .makes_folder = !has_bundle || !is_waiting_task,
                                        .user = record.request->user,
-                                       .datasets = record.request->datasets});
+                                       .datasets = record.request->datasets,
+                                       .owner = record.request->route->owner});
 }
 
 void Host::accept(Now now, const SiteName& from, const AwardTask& task, Effects& out) {

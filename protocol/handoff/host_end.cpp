@@ -174,6 +174,7 @@ void Host::origin_reachable(Now now, const SiteName& origin, Effects& out) {
 void Host::origin_store_changed(Now now, const SiteName& origin, const StoreId& store, Effects& out) {
   for (auto [key, run] : runs_) {
     if (run.record.origin != origin || key.job.store == store || run.record.answered) continue;
+    if (is_alias(key.job.store)) continue;  // the real origin still waits for it, whatever its centre has lost
     if (run.record.state == RunState::accepted && run.looked && run.claim == Claim::none) revoke_waiting(now, run, out);
   }
 }

@@ -55,6 +55,8 @@ void Host::renew(Now now, const SiteName& origin, Effects& out) {
     if (!alive || !leased(run) || run.record.origin != origin) continue;
     every = std::min(every, Duration(run.record.request->lease / options_.renewals_per_lease));
     if (!run.looked) continue;
+    // Each number gets one answer, so the origins behind a centre are asked one by one.
+    if (is_alias(key.job.store) && !message.runs.empty() && message.runs.back().job.store != key.job.store) send();
     message.runs.push_back(key);
     constexpr std::size_t runs_max = 16'384;  // well within a frame
     if (message.runs.size() == runs_max) send();

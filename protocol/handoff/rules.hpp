@@ -71,6 +71,11 @@ enum class Rule : std::uint8_t {
   misses_are_checked_first,
   stopped_run_is_discarded,
   second_run_needs_consent,
+  // Centres.
+  passage_waits_for_disk,
+  acceptance_is_recorded_at_centre,
+  lost_run_is_told,
+  centre_asks_after_new_store,
 };
 
 bool rule(Rule which);

@@ -1,6 +1,7 @@
 #include "protocol/market/home_system.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "hansa/types/site_abilities.hpp"
 #include "protocol/market/admission.hpp"
@@ -27,8 +28,13 @@ bool gets_system(const MarketView& view, const JobRequest& request, const SiteRe
   auto resources = request.resources;
   keep_to_one_able_node(resources);
   resources.architectures.clear();
-  return std::ranges::any_of(site.pools, [&](const Pool& pool) { return shape_in(pool, resources).has_value(); }) &&
-         view.may_have_system(*request.system, site.site);
+  const auto can_run_it = [&](const Pool& pool) {
+    if (!shape_in(pool, resources)) return false;
+    const auto& region = pool.behind->region;
+    return !pool.behind->exists() ||
+           (view.may_have_system_in(region) && !view.why_not_sent_behind(request, site.site, region));
+  };
+  return std::ranges::any_of(site.pools, can_run_it) && view.may_have_system(*request.system, site.site);
 }
 
 Shared<JobRequest> in_home_system(Shared<JobRequest> request) {
@@ -46,7 +52,37 @@ Shared<JobRequest> in_home_system(Shared<JobRequest> request) {
   return request;
 }
 
+OpenRegions regions_behind(const MarketView& view, const JobRequest& request, const SiteRecord& centre) {
+  if (request.wishes.within > Duration{0}) return {{}, {ReasonCode::centre_passes_no, {{"option", "--within"}}}};
+  std::map<std::string, std::vector<Pool>> by_region;
+  for (const auto& pool : centre.pools) by_region[pool.behind->region].push_back(pool);
+  const bool has_system = gets_system(view, request, centre);
+  const auto there = has_system ? in_home_system(request) : Shared(request);
+  OpenRegions open{.regions = {}, .why_none = ReasonCode::centre_knows_no_region};
+  for (const auto& [region, pools] : by_region) {
+    if (has_system && !view.may_have_system_in(region)) continue;
+    auto why = view.why_not_sent_behind(request, centre.site, region);
+    if (!why) {
+      why = why_not(*there, {.site = centre.site,
+                             .region = region,
+                             .labels = centre.labels,
+                             .pools = pools,
+                             .datasets = centre.datasets});
+    }
+    if (!why) {
+      open.regions.push_back(region);
+    } else if (why->code != ReasonCode::outside_region || open.why_none.code == ReasonCode::centre_knows_no_region) {
+      open.why_none = std::move(*why);
+    }
+  }
+  return open;
+}
+
 std::optional<Reason> why_not_at(const MarketView& view, const JobRequest& request, const SiteRecord& site) {
+  if (has_centre_label(site.labels)) {
+    auto open = regions_behind(view, request, site);
+    return open.regions.empty() ? std::optional(std::move(open.why_none)) : std::nullopt;
+  }
   const SiteFacts facts{.site = site.site,
                         .region = site.region,
                         .labels = site.labels,

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "hansa/types/site.hpp"
 #include "protocol/market/view.hpp"
@@ -22,7 +24,14 @@ bool gets_system(const MarketView& view, const JobRequest& request, const SiteRe
 // Returns the same object for a job without a system.
 Shared<JobRequest> in_home_system(Shared<JobRequest> request);
 
-// why_not() for another site.
+// why_not() for another site. A centre counts if regions_behind() finds a region.
 std::optional<Reason> why_not_at(const MarketView& view, const JobRequest& request, const SiteRecord& site);
+
+struct OpenRegions {
+  std::vector<std::string> regions;
+  Reason why_none;  // the reason against the region that comes closest
+};
+// Judges each region of a centre's pools like a site. A job that gets its system there goes only where that may go.
+OpenRegions regions_behind(const MarketView& view, const JobRequest& request, const SiteRecord& centre);
 
 }  // namespace hansa

@@ -85,6 +85,7 @@ static void measure_in_pool(const CapacityView::Site* site, const JobRequest& re
   const auto pool = std::ranges::find(site->record.pools, asked.bid->pool, &Pool::name);
   const auto shape = pool == site->record.pools.end() ? std::nullopt : shape_in(*pool, request.resources);
   if (!shape) return;
+  if (pool->behind->exists()) asked.region = pool->behind->region;
   asked.units_each = shape->units(*pool);
   asked.share = share_of_pool(*pool, *shape);
   asked.looseness = looseness_in(*pool, *shape, asked.bid->gap_units);

@@ -151,6 +151,8 @@ class Market {
                  const std::optional<HomeOffer>& home, Aims& aims) const;
   void score_candidates(Instant now, const JobRequest& request, const std::optional<HomeOffer>& home,
                         Survey& survey) const;
+  std::vector<Outlook> open_outlooks(Instant now, const CapacityView::Site& site, const JobRequest& request) const;
+  Duration longest_round_trip(const Candidate& candidate) const;
   void leave_out(Survey& survey, ExplainedSite site) const;
   void keep_best(Survey& survey, std::size_t count, const OfferRank& total_max);
   Call& open_call(Now now, Call call, Survey survey, Effects& out);

@@ -43,6 +43,17 @@ std::optional<Reason> Market::why_not_asked(Instant now, const CapacityView::Sit
   return why_not_at(view_, request, record);
 }
 
+// Of a centre's pools, only those count whose region the job may enter.
+std::vector<Outlook> Market::open_outlooks(Instant now, const CapacityView::Site& site,
+                                           const JobRequest& request) const {
+  auto outlooks = capacity_.outlooks(site, request, now);
+  if (outlooks.empty() || !site.record.pools.front().behind->exists()) return outlooks;
+  const auto open = regions_behind(view_, request, site.record).regions;
+  std::erase_if(outlooks,
+                [&](const Outlook& each) { return !std::ranges::contains(open, region_of_summed_pool(each.pool)); });
+  return outlooks;
+}
+
 void Market::leave_out(Survey& survey, ExplainedSite site) const {
   if (survey.not_asked.size() >= options_.explained_sites_max) {
     ++survey.left_out;
@@ -77,17 +88,17 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
     }
     const auto link = view_.link(name);
     const auto delay = view_.expected_delay(name, now);
-    for (auto& outlook : capacity_.outlooks(site, request, now)) {
+    for (auto& outlook : open_outlooks(now, site, request)) {
+      const auto& pool = *std::ranges::find(site.record.pools, outlook.pool, &Pool::name);
       Option option{.site = name,
                     .start = outlook.start,
                     .transfer = std::max(transfer_time(request, link), time_under_caps(moment, name, request)),
                     .tflops = outlook.tflops,
                     .price_per_hour = outlook.price_per_hour,
                     .preference = outlook.preference,
-                    .rtt = link.rtt,
-                    .region = site.record.region,
+                    .rtt = link.rtt + pool.behind->round_trip,
+                    .region = pool.behind->exists() ? pool.behind->region : site.record.region,
                     .expected_delay = delay};
-      const auto& pool = *std::ranges::find(site.record.pools, outlook.pool, &Pool::name);
       option.looseness = looseness_in(pool, outlook.shape, outlook.gap_units);
       if (view_.resells(request))
         option.price_per_hour = view_.selling_price(
@@ -185,6 +196,15 @@ void Market::keep_best(Survey& survey, std::size_t count, const OfferRank& total
   survey.candidates = std::move(kept);
 }
 
+// A centre may ask sites that are farther away than the one that looks best from here.
+Duration Market::longest_round_trip(const Candidate& candidate) const {
+  constexpr Duration behind_max = std::chrono::seconds(1);
+  Duration behind{0};
+  for (const auto& pool : capacity_.find(candidate.option.site)->record.pools)
+    behind = std::max(behind, pool.behind->round_trip);
+  return view_.link(candidate.option.site).rtt + std::min(behind, behind_max);
+}
+
 Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   last_call_ = last_call_.next();
   call.id = last_call_;
@@ -193,7 +213,7 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   // A job calls again, but a quote is answered once. It holds no units, so it can wait for a busy site.
   constexpr Duration quote_answer_by = std::chrono::seconds(3);
   if (call.quote) patience = std::max(patience, quote_answer_by);
-  for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * candidate.option.rtt);
+  for (const auto& candidate : survey.candidates) patience = std::max(patience, 3 * longest_round_trip(candidate));
   const auto load_percent = view_.load_with(*call.request);
   const auto to_spare = call.compares_all ? time_to_spare(now, *call.request) : Duration{0};
   const auto share = view_.claim_for(now.instant, *call.request);
@@ -210,20 +230,23 @@ Call& Market::open_call(Now now, Call call, Survey survey, Effects& out) {
   for (const auto& candidate : survey.candidates) {
     const auto* site = capacity_.find(candidate.option.site);
     const bool has_system = site != nullptr && gets_system(view_, *request, site->record);
+    const bool is_centre = site != nullptr && has_centre_label(site->record.labels);
     call.asked.push_back(ask(candidate, call.quote ? 0 : count));
     const auto defer_max = to_spare - candidate.option.transfer - candidate.option.expected_delay;
     out.send.push_back({candidate.option.site,
                         CallForBids{.call = call.id,
                                     .request = has_system ? request : without_system,
                                     .count = count,
-                                    .answer_by = patience - candidate.option.rtt,
+                                    .answer_by = patience - view_.link(candidate.option.site).rtt,
                                     .hold = !call.quote,
                                     .load_percent = load_percent,
                                     .each_pool = candidate.pools > 1,
                                     .each_task = (call.compares_all || !request->wishes.rental.empty()) && count > 1,
                                     .defer_max = std::max(Duration{0}, defer_max),
                                     .share = share,
-                                    .hourly_prices = true}});
+                                    .hourly_prices = true,
+                                    .regions = is_centre ? regions_behind(view_, *call.request, site->record).regions
+                                                         : std::vector<std::string>()}});
   }
   call.not_asked = std::move(survey.not_asked);
   call.left_out = survey.left_out;

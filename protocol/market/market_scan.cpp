@@ -172,7 +172,7 @@ bool Market::shows_room(Instant now, const OrderGroup& group, const CapacityView
     const bool has_changed = std::max(site.digest_at, site.freed_at) > in_vain.at && free > in_vain.refused_with;
     if (!has_changed && now < in_vain.at + options_.compare_again) return false;
   }
-  const auto outlooks = capacity_.outlooks(site, *group.request, now);
+  const auto outlooks = open_outlooks(now, site, *group.request);
   return std::any_of(outlooks.begin(), outlooks.end(), [](const Outlook& outlook) { return outlook.at_once > 0; });
 }
 

@@ -67,6 +67,12 @@ class MarketView {
   // Why the job's files could not travel to the site now; nothing if they could, or if it has none.
   virtual std::optional<Reason> why_no_files(const JobRequest&, const SiteName&) const { return std::nullopt; }
   virtual bool may_have_system(const JobSystem&, const SiteName&) const { return false; }
+  // The same two for the unnamed sites of a region behind a centre.
+  virtual std::optional<Reason> why_not_sent_behind(const JobRequest&, const SiteName& /*centre*/,
+                                                    const std::string& /*region*/) const {
+    return std::nullopt;
+  }
+  virtual bool may_have_system_in(const std::string& /*region*/) const { return false; }
   // What the policy has against running the job here: its image, or the network of an organisation's job.
   virtual std::optional<Reason> against_own_job(const JobRequest&) const { return std::nullopt; }
 };

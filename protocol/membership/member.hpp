@@ -24,6 +24,7 @@ struct KnownSite {
   SiteName site;
   IdentityKey identity;
   PeerAddress address = {};  // how the transport finds it; of no concern to membership
+  bool is_outer = false;     // the centre of another federation, which is never a member
 
   bool operator==(const KnownSite&) const = default;
 };

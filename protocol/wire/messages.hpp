@@ -194,6 +194,31 @@ struct InquiryAnswer {
   bool operator==(const InquiryAnswer&) const = default;
 };
 
+// --- Between the centres of two federations -------------------------------------------------------------------------
+
+// Asked once a period. The versions are those of the receiver's sums that the sender has.
+struct AskSums {
+  static constexpr std::uint8_t tag = 14;
+  std::uint64_t sequence = 0;
+  std::uint64_t record_version = 0;
+  DigestVersion digest_version;
+
+  HANSA_FIELDS(sequence, record_version, digest_version)
+  bool operator==(const AskSums&) const = default;
+};
+
+// The sender's federation as one site. The record and the digest are left out if the asker has them.
+struct Sums {
+  static constexpr std::uint8_t tag = 15;
+  std::uint64_t sequence = 0;
+  StoreId store;
+  std::optional<SiteRecord> record{};
+  std::optional<CapacityDigest> digest{};
+
+  HANSA_FIELDS(sequence, store, record, digest)
+  bool operator==(const Sums&) const = default;
+};
+
 // --- Market ---------------------------------------------------------------------------------------------------------
 
 struct CallForBids {
@@ -211,9 +236,14 @@ struct CallForBids {
   Duration defer_max{0};   // also the best hour at which the job could start within this time
   Shared<ShareClaim> share{};
   bool hourly_prices = false;  // the caller takes terms that have them
+  // In a call to a centre: the regions in which the job may run, as the centre's pools name them, and the centres that
+  // the call has passed.
+  std::vector<std::string> regions{};
+  std::vector<CentreMark> centres{};
 
   HANSA_FIELDS(call, request, count, answer_by, hold, appended_group, load_percent, appended_group, each_pool,
-               each_task, defer_max, appended_group, share, appended_group, hourly_prices)
+               each_task, defer_max, appended_group, share, appended_group, hourly_prices, appended_group, regions,
+               centres)
   bool operator==(const CallForBids&) const = default;
 };
 
@@ -333,9 +363,10 @@ struct Progress {
   QueueFacts queue = {};             // while queued
   Duration notice_left{0};           // of a run that was told to leave
   bool has_miss_list = false;        // the origin may ask for the stream `misses`, which older releases lack
+  bool host_is_silent = false;       // from a centre that does not hear the host; only `run` counts besides
 
   HANSA_FIELDS(run, phase, since, expected_start, where, staged_bytes, checkpoint, batch_reason, queue, appended_group,
-               notice_left, appended_group, has_miss_list)
+               notice_left, appended_group, has_miss_list, appended_group, host_is_silent)
   bool operator==(const Progress&) const = default;
 };
 
@@ -423,6 +454,41 @@ struct Renewed {
 
   HANSA_FIELDS(number, runs)
   bool operator==(const Renewed&) const = default;
+};
+
+// A centre with a new store asks for the runs that it has passed on to the receiver, from behind `after`.
+struct AskPassages {
+  static constexpr std::uint8_t tag = 46;
+  StoreId store;  // the asker's
+  RunKey after;
+
+  HANSA_FIELDS(store, after)
+  bool operator==(const AskPassages&) const = default;
+};
+
+struct ToldPassage {
+  std::string passage;  // as the award had it in JobRoute
+  RunState state = RunState::accepted;
+  bool outputs_kept = false;
+  Rare<Outcome> outcome{};  // once finished
+  ReturnReason return_reason = ReturnReason::drained;
+
+  HANSA_FIELDS(passage, state, outputs_kept, outcome, return_reason)
+  bool operator==(const ToldPassage&) const = default;
+};
+
+struct PassagesTold {
+  static constexpr std::uint8_t tag = 47;
+  AskPassages asked;
+  std::vector<ToldPassage> passages{};
+  std::optional<RunKey> more_after{};
+  // The answer holds every run whose host is at most so many links from the asker. It is less than all only from a
+  // centre that is still asking itself.
+  std::uint32_t links = 0;
+  StoreId store{};  // the sender's
+
+  HANSA_FIELDS(asked, passages, more_after, links, store)
+  bool operator==(const PassagesTold&) const = default;
 };
 
 // --- Copies of job records ------------------------------------------------------------------------------------------
@@ -523,11 +589,12 @@ struct PayloadTold {
   bool operator==(const PayloadTold&) const = default;
 };
 
-#define HANSA_MESSAGES                                                                                             \
-  Hello, Probe, ProbeAck, IndirectProbe, ProbeNack, PushPull, PushPullAnswer, GossipPush, TrustSummary, TrustNews, \
-      AskRenewal, Inquiry, InquiryAnswer, CallForBids, Bid, Decline, Release, Award, Accepted, Refused, Confirm,   \
-      Progress, Finished, FinishedAck, OutputsAck, Revoke, Revoked, Return, ReturnAck, Renew, Renewed, KeepCopies, \
-      CopiesKept, AskCustody, CustodyReport, AskPayload, PayloadTold, Charges, AskCharges, ChargesAck
+#define HANSA_MESSAGES                                                                                                \
+  Hello, Probe, ProbeAck, IndirectProbe, ProbeNack, PushPull, PushPullAnswer, GossipPush, TrustSummary, TrustNews,    \
+      AskRenewal, Inquiry, InquiryAnswer, CallForBids, Bid, Decline, Release, Award, Accepted, Refused, Confirm,      \
+      Progress, Finished, FinishedAck, OutputsAck, Revoke, Revoked, Return, ReturnAck, Renew, Renewed, KeepCopies,    \
+      CopiesKept, AskCustody, CustodyReport, AskPayload, PayloadTold, Charges, AskCharges, ChargesAck, AskSums, Sums, \
+      AskPassages, PassagesTold
 
 using Message = OneOf<HANSA_MESSAGES>;
 

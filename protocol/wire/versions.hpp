@@ -14,6 +14,7 @@
 #include <cstddef>
 
 #include "hansa/types/job.hpp"
+#include "hansa/types/records.hpp"
 #include "hansa/types/run_steps.hpp"
 #include "hansa/types/site.hpp"
 #include "hansa/types/words.hpp"
@@ -57,6 +58,7 @@ static_assert(enumerator_count<MemberState> == 4);
 static_assert(enumerator_count<DeclineReason> == 12);
 static_assert(enumerator_count<ReturnReason> == 6);
 static_assert(enumerator_count<RunPhase> == 6);
+static_assert(enumerator_count<RunState> == 6);
 static_assert(enumerator_count<RevokeMode> == 2);
 static_assert(enumerator_count<FinalState> == 7);
 static_assert(enumerator_count<Prefer> == 3);

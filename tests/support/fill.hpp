@@ -106,8 +106,12 @@ class Filler {
   void fill(HomeOptions& value) { value = home_options_in(source_.text()); }
   // Counted values lack what came after release 0.3.0, so that its recordings hold byte for byte.
   void fill(JobHome& value) { fill_without(value, &value.run_cost_max); }
-  // Likewise, they lack the limits on a single job that came after release 0.5.0.
-  void fill(Pool& value) { fill_without(value, &value.time_limit_max, &value.nodes_max); }
+  // Likewise, they lack the limits on a single job that came after release 0.5.0, and everything about centres.
+  void fill(Pool& value) { fill_without(value, &value.time_limit_max, &value.nodes_max, &value.behind); }
+  void fill(JobRequest& value) { fill_without(value, &value.route); }
+  void fill(Agreement& value) { fill_without(value, &value.centre_store); }
+  void fill(CapacityDigest& value) { fill_without(value, &value.passed); }
+  void fill(CallForBids& value) { fill_without(value, &value.regions, &value.centres); }
   // Likewise, they lack the published system, which came after release 0.5.0.
   void fill(Shared<JobSystem>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<JobSystem>();
@@ -121,7 +125,7 @@ class Filler {
   // Likewise, they lack a site's missing links.
   void fill(SiteRecord& value) { fill_without(value, &value.unlinked); }
   void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }
-  void fill(Progress& value) { fill_without(value, &value.has_miss_list); }
+  void fill(Progress& value) { fill_without(value, &value.has_miss_list, &value.host_is_silent); }
   // Likewise, they lack what tests a link, and what tells why it fails.
   void fill(Inquiry& value) { fill_without(value, &value.padding); }
   void fill(InquiryAnswer& value) { fill_without(value, &value.known_as, &value.other_clock, &value.padding); }

@@ -28,6 +28,7 @@ struct FetchInputs {
   bool makes_folder = true;  // false: only fetches, so that a later command can make the folder without the origin
   std::string user{};
   Shared<JobDatasets> datasets{};  // the folders of its output data sets are read whole after the run
+  std::string owner{};             // as in JobRoute
 
   bool operator==(const FetchInputs&) const = default;
 };

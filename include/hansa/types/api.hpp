@@ -348,6 +348,7 @@ struct JobView {
   WallTime results_kept_until{};   // at least; of an array, those of its first task
   std::string blocked_by{};  // the job whose dependency can never be met: itself, a task, or one that it waits for
   Rare<MissedFiles> missed{};
+  std::optional<std::string> region_behind{};  // where the job is, if `host` is a centre; empty while that is unknown
 };
 struct JobList {
   std::vector<JobView> jobs;
@@ -373,6 +374,8 @@ struct SiteView {
   std::vector<PoolDigest> pools;
   bool lacks_link = false;  // alive, but only other sites reach it
   std::optional<std::vector<WaitingUnits>> waiting{};
+  bool is_outer = false;                    // the centre of another federation; only a centre has such peers
+  std::optional<PassedRunCounts> passed{};  // of a centre
 };
 struct SiteList {
   std::vector<SiteView> sites;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "hansa/types/bundle.hpp"
+#include "hansa/types/centres.hpp"
 #include "hansa/types/checkpoint.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/ids.hpp"
@@ -138,6 +139,7 @@ struct JobRequest {
   Shared<JobDatasets> datasets{};
   LoanWish reclaimable{};
   Shared<JobSystem> system{};  // a host that runs the job in it adds its volumes to `volumes`
+  Rare<JobRoute> route{};      // only centres set it
 
   // Its origin passes the files of each run to the next (S46). A submission folder does that by itself.
   bool hands_files_on() const { return (reclaimable.wished || !checkpoint.empty()) && !home->folder_travels(); }
@@ -148,7 +150,7 @@ struct JobRequest {
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
                begin_after, appended_group, home, appended_group, volumes, appended_group, datasets, appended_group,
-               reclaimable, appended_group, system)
+               reclaimable, appended_group, system, appended_group, route)
   bool operator==(const JobRequest&) const = default;
 };
 

@@ -37,6 +37,8 @@ class SystemGuard {
  public:
   virtual ~SystemGuard() = default;
   virtual bool may_send(const JobSystem& system, const SiteName& site) const = 0;
+  // Whether the sites of this region may have it too, behind a centre that may_send() allows.
+  virtual bool may_send_behind_centre(const std::string& /*region*/) const { return false; }
 };
 
 }  // namespace hansa

@@ -11,6 +11,7 @@
 
 #include "hansa/types/crypto.hpp"
 #include "hansa/types/fields.hpp"
+#include "hansa/types/ids.hpp"
 #include "hansa/types/lending/loan.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
@@ -138,8 +139,15 @@ struct Agreement {
   std::uint64_t family = 0;             // as in JobHome
   Signature signature;                  // the origin's signature; zero at home, and where the two sites share no list
   std::vector<CostCap> cost_caps = {};  // the caps that the run counts against, each with its job's number
+  StoreId centre_store = {};            // of the centre that awards the run, since the run's id holds only an alias
 
-  HANSA_FIELDS(terms, budget, month, family, appended_group, signature, appended_group, cost_caps)
+  // The store that the site had when it awarded `run`.
+  const StoreId& awarding_store(const RunKey& run) const {
+    return centre_store.is_zero() ? run.job.store : centre_store;
+  }
+
+  HANSA_FIELDS(terms, budget, month, family, appended_group, signature, appended_group, cost_caps, appended_group,
+               centre_store)
   bool operator==(const Agreement&) const = default;
 };
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "hansa/types/cards.hpp"
+#include "hansa/types/centres.hpp"
 #include "hansa/types/fields.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
@@ -74,6 +75,7 @@ struct Pool {
   CardFacts card = {};
   Duration time_limit_max{0};   // of one job, as the batch system demands; 0: none
   std::uint32_t nodes_max = 0;  // likewise
+  Rare<PoolBehind> behind = {};
   // Only the pool's own site knows these two. They are neither sent nor stored.
   bool is_free = false;  // its price is 0 because the operator said so
   // The pools from which Hansa split this one off, the nearest first. Their prices and rules hold for it too.
@@ -88,7 +90,7 @@ struct Pool {
 
   HANSA_FIELDS(name, model, nodes, per_node, tflops_per_unit, price_per_unit_hour, partition, lacks, time_limit_usual,
                appended_group, architecture, appended_group, watts_per_unit, appended_group, sizing, appended_group,
-               card, appended_group, time_limit_max, nodes_max)
+               card, appended_group, time_limit_max, nodes_max, appended_group, behind)
   bool operator==(const Pool&) const = default;
 };
 

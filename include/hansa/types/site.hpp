@@ -109,8 +109,9 @@ struct CapacityDigest {
   bool draining = false;  // takes no guests now
   std::vector<PoolDigest> pools;
   std::optional<std::vector<WaitingUnits>> waiting{};  // unknown at an older site
+  std::optional<PassedRunCounts> passed{};             // of a centre
 
-  HANSA_FIELDS(site, incarnation, version, draining, pools, appended_group, waiting)
+  HANSA_FIELDS(site, incarnation, version, draining, pools, appended_group, waiting, appended_group, passed)
   bool operator==(const CapacityDigest&) const = default;
 };
 

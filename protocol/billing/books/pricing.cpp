@@ -95,7 +95,7 @@ const Pool* pool_named(const std::vector<Pool>& pools, const std::string& name) 
 bool stays_in_pool(const JobRequest& request, const std::string& currency) {
   const auto& home = *request.home;
   return !currency.empty() || !home.budget.empty() || home.has_cost_limit() || request.reclaimable.holds() ||
-         request.wishes.tells_pools_apart();
+         request.wishes.tells_pools_apart() || request.route->exists();
 }
 
 std::vector<std::string> pools_for(const JobRequest& request, const Agreement& agreement,

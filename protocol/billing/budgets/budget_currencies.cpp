@@ -46,6 +46,7 @@ std::string Budgets::currency_of(const JobHome& home, std::uint64_t job) const {
 void Budgets::keep_currency(const Agreement& agreement, std::uint64_t job, Effects& out) {
   if (!site_.options.currency.empty() || agreement.terms.price.currency.empty() || agreement.terms.most().is_zero())
     return;
+  if (!agreement.centre_store.is_zero()) return;  // the job's number is another site's
   const auto currency = standard_currency(agreement.terms.price.currency);
   if (agreement.budget.empty()) {
     const auto payer = job_with_currency(agreement.family, agreement.cost_caps, job);

@@ -65,6 +65,7 @@ void Reservations::release(const RunKey& run, Effects& out) {
   budgets_.vouchers().release(gone.mapped().promised);
   unconfirmed_.erase(run);
   given_up_.erase(run);
+  if (is_alias(run.job.store)) released_aliases_.push_back(run);
   reservation_table.drop(file_name(run), out);
 }
 
@@ -106,6 +107,7 @@ void Reservations::free_cap_for(Now now, const RunKey& run, Effects& out) {
 
 std::vector<SiteName> Reservations::follow(const JobId& id, Effects& out) {
   std::vector<SiteName> hosts;
+  if (is_alias(id.store)) return hosts;
   for (const auto* each : of_job(id)) {
     if (is_rented_day(each->run)) continue;  // the rental's contract decides when a day is released
     const auto* job = origin_.find(id);
@@ -162,6 +164,7 @@ std::vector<const Reservation*> Reservations::passed_on_by(const JobRecord& job)
 
 bool Reservations::is_given_up(const Reservation& reservation) const {
   if (reservation.host.empty() || reservation.host == site_.self) return false;
+  if (is_alias(reservation.run.job.store)) return given_up_.contains(reservation.run);
   if (is_rented_day(reservation.run)) {  // a connected site with the host's name may be a different site
     return !site_.peers.is_connected(reservation.host) ||
            site_.peers.identity_of(reservation.host) != reservation.host_key;

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "protocol/billing/budgets/budgets.hpp"
@@ -36,6 +37,10 @@ class Reservations {
   // Releases the job's reservations that no charge can follow. Returns the hosts to ask about runs that it gave up.
   std::vector<SiteName> follow(const JobId& id, Effects& out);
 
+  // --- The runs that a centre has passed on have no job here, so the centre says when each has ended.
+  void give_up(const RunKey& run) { given_up_.insert(run); }
+  std::vector<RunKey> take_released_aliases() { return std::exchange(released_aliases_, {}); }
+
   const std::map<RunKey, Reservation>& all() const { return all_; }
   const Reservation* find(const RunKey& run) const;
   std::vector<const Reservation*> of_job(const JobId& id) const;
@@ -58,6 +63,7 @@ class Reservations {
   std::map<RunKey, Reservation> all_;
   std::set<RunKey> unconfirmed_;
   std::set<RunKey> given_up_;
+  std::vector<RunKey> released_aliases_;
   std::map<std::string, double> rented_;
 };
 

@@ -35,10 +35,12 @@ Signature Booking::sign_award(const Reservation& reservation) const {
 // Whether this site signed the award before a restore. Newer awards need a reservation as proof, because a host also
 // has the signatures of awards that it refused, and could charge for those.
 bool Booking::is_former_award(const AwardText& award) const {
-  return award.run.job.store != site_.store && is_awarded_by(site_.crypto.identity(), award, site_.crypto);
+  return award.agreement.awarding_store(award.run) != site_.store &&
+         is_awarded_by(site_.crypto.identity(), award, site_.crypto);
 }
 
 void Booking::reopen(const SiteName& host, const OpenRun& open, Effects& out) {
+  if (is_alias(open.run.job.store)) return;  // a centre sets money aside when the run's passage returns
   const auto key = site_.peers.identity_of(host);
   if (reservations_.find(open.run) || !is_former_award({open.run, key, open.user, *open.agreement})) return;
   if (!lists_.of_run(site_.self, open.run).empty()) return;

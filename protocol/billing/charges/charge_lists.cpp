@@ -98,8 +98,11 @@ ChargeRow ChargeLists::keep(ChargeRow row, Effects& out) {
   has_money_ = has_money_ || charge.agreement.terms.involves_money() || row.sold_on->exists();
   drop_committed();
   out.persist.emplace_back(PutCharge{recent_.emplace_back(std::make_shared<const ChargeRow>(row))});
-  if (row.origin == site_.self && charge.run.job.task != JobId::no_task && !counts_for_no_job(row))
-    of_own_tasks_.push_back(recent_.back());
+  if (row.origin == site_.self && !counts_for_no_job(row)) {
+    const bool is_passed_on = is_alias(charge.run.job.store);
+    if (is_passed_on && !charge.is_of_a_run()) corrected_aliases_.push_back(charge.run);
+    if (!is_passed_on && charge.run.job.task != JobId::no_task) of_own_tasks_.push_back(recent_.back());
+  }
   if (!charge.agreement.terms.rental.empty() && !counts_for_no_job(row)) on_rented(row, out);
   list_table.put(to_hex(charge.id.list), record, out);
   return row;

@@ -41,6 +41,8 @@ class ChargeLists {
   std::set<ListId> take_grown() { return std::exchange(grown_, {}); }
   // The rows that were added since the last call for tasks of this site's arrays.
   std::vector<std::shared_ptr<const ChargeRow>> take_of_own_tasks() { return std::exchange(of_own_tasks_, {}); }
+  // The runs that this centre has passed on, and whose hosts have corrected a charge since the last call.
+  std::vector<RunKey> take_corrected_aliases() { return std::exchange(corrected_aliases_, {}); }
 
   // Called for each new charge that names a rental.
   std::function<void(const ChargeRow&, Effects&)> on_rented = [](const ChargeRow&, Effects&) {};
@@ -75,6 +77,7 @@ class ChargeLists {
   std::deque<std::shared_ptr<const ChargeRow>> recent_;  // rows that may not be committed yet, in commit order
   std::set<ListId> grown_;
   std::vector<std::shared_ptr<const ChargeRow>> of_own_tasks_;
+  std::vector<RunKey> corrected_aliases_;
   bool has_money_ = false;
 };
 

@@ -124,8 +124,9 @@ std::vector<OpenRun> Metering::open_of_former_stores(const SiteName& origin, con
   std::vector<OpenRun> runs;
   const auto origin_key = site_.peers.identity_of(origin);
   for (const auto& [key, marks] : open_) {
-    if (marks.origin_key != origin_key || key.job.store == current) continue;
+    if (marks.origin_key != origin_key) continue;
     const auto& run = host_.find(key)->record;
+    if (run.agreement->awarding_store(key) == current) continue;
     if (!run.agreement->signature.is_zero()) runs.push_back({key, person_of(*run.request), run.agreement});
   }
   return runs;

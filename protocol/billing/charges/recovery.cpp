@@ -44,7 +44,7 @@ bool Recovery::awaits(const SiteName& peer) const {
 
 // Disconnected peers come first, because error messages name only the first, and they likely cause the wait.
 std::vector<SiteName> Recovery::awaited() const {
-  auto peers = site_.peers.all().value_or(std::vector<SiteName>());
+  auto peers = site_.trading_peers();
   std::erase_if(peers, [this](const SiteName& peer) { return !awaits(peer); });
   std::stable_partition(peers.begin(), peers.end(),
                         [this](const SiteName& peer) { return !site_.peers.is_connected(peer); });

@@ -52,7 +52,11 @@ std::optional<Terms> selling_terms(const SellingPrices& prices, const std::strin
     return terms;
   }
   if (!prices.margin && !prices.list.empty()) return std::nullopt;
-  const auto percent = discounted(prices, organisation, hundred_percent + prices.margin.value_or(Amount{}));
+  return at_percent(std::move(terms),
+                    discounted(prices, organisation, hundred_percent + prices.margin.value_or(Amount{})));
+}
+
+Terms at_percent(Terms terms, Amount percent) {
   for (auto* price : {&terms.price.amount, &terms.hours.dearest})
     *price = in_proportion(*price, percent, hundred_percent);
   for (auto& step : terms.hours.steps) step.price = in_proportion(step.price, percent, hundred_percent);

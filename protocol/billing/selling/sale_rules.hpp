@@ -20,6 +20,8 @@ Amount discounted(const SellingPrices& prices, const std::string& organisation, 
 bool sells_to(const SellingPrices& prices, const std::string& organisation);
 // The host's terms with the organisation's prices. Nothing for a model that has neither a list price nor a margin.
 std::optional<Terms> selling_terms(const SellingPrices& prices, const std::string& organisation, Terms terms);
+// The terms with each of their prices at this percentage.
+Terms at_percent(Terms terms, Amount percent);
 
 // The amounts at which a run costs its budget most. A voucher pays a share of the host's price, so under a fixed
 // selling price this assumes the host's cheapest hour.

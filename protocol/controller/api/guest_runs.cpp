@@ -28,7 +28,8 @@ std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& nam
     const auto store = at->first.job.store;
     const RunKey last{{store, name.number, any_task ? INT32_MAX : name.task}, Epoch{UINT64_MAX}};
     for (at = runs.lower_bound({.job = {store, name.number, name.task}}); at != runs.end() && at->first <= last; ++at) {
-      if (at->second.record.origin == name.site && is_shown(host, at->second.record)) found.push_back(&at->second);
+      const auto& record = at->second.record;
+      if (site_in_job_name(record.origin, store) == name.site && is_shown(host, record)) found.push_back(&at->second);
     }
     at = runs.upper_bound({{store, UINT64_MAX, INT32_MAX}, Epoch{UINT64_MAX}});
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "messages/centres.hpp"
 #include "messages/health.hpp"
 #include "messages/links.hpp"
 #include "messages/outlook.hpp"
@@ -249,6 +250,11 @@ Reason JobOutlook::of_delegated(Now now, const Origin::Job& job, const Delegated
     return next;
   }
   if (silent) return of_silence(now, job, delegated.host);
+  if (delegated.host != self_ && is_silent(job.record, delegated.host)) {
+    Reason next(ReasonCode::silent_behind_centre, {{"site", delegated.host.value}});
+    next.add(of_silence(now, job, delegated.host));
+    return next;
+  }
   const auto with_host = [&](ReasonId code) { return Reason(code, {{"site", delegated.host.value}}); };
   if (job.record.cancel_wished) return with_host(ReasonCode::next_cancelled);
   if (delegated.wish == Wish::move) return with_host(ReasonCode::next_moves);

@@ -19,6 +19,10 @@ class JobOutlook {
              const PromiseTracker& promises)
       : self_(std::move(self)), condition_(condition), origin_(origin), membership_(membership), promises_(promises) {}
 
+  // Whether nothing is heard of the job's run at another site: its host is silent, here or behind a centre.
+  bool is_silent(const JobRecord& job, const SiteName& host) const {
+    return !membership_.hears_of(host) || condition_.silent_behind_centres.all().contains(run_key(job));
+  }
   // Fills in the view's `since` and `next`. For a job that waits despite free nodes, it also fills in the reason.
   void fill(Now now, const Origin::Job& job, JobView& view) const;
   // Changes the reason of a job that waits for a file transfer with `other`, if the port for files is unreachable.

@@ -2,6 +2,7 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/platform_user.hpp"
+#include "messages/centres.hpp"
 #include "messages/jobs.hpp"
 #include "messages/limits.hpp"
 #include "messages/restore.hpp"
@@ -117,6 +118,7 @@ std::optional<Error> JobSubmission::refuse_dependencies(const Caller& caller, co
 
 std::optional<Error> JobSubmission::refuse_for_site(Now now, const JobRequest& request,
                                                     const ScriptNeeds& needs) const {
+  if (options_.centre) return refusal({ReasonCode::centre_takes_no_jobs, {{"site", options_.site.value}}});
   if (const auto& why = condition_.original; !why.empty())
     return why.code == ReasonCode::original_may_run ? overloaded(why) : refusal(why);
   if (condition_.disk_full) {

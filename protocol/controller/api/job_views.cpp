@@ -120,7 +120,7 @@ std::string_view JobViews::state_of(const Origin::Job& job, const Delegated& del
     const auto* run = host_.find(run_key(job.record));
     return run ? state_of(*run) : "PENDING";
   }
-  if (!membership_.hears_of(delegated.host)) return "UNKNOWN";
+  if (outlook_.is_silent(job.record, delegated.host)) return "UNKNOWN";
   if (const auto& progress = job.dealings->progress) return state_word((*progress)->phase, (*progress)->batch_reason);
   return delegated.started ? "RUNNING" : "PENDING";
 }
@@ -194,6 +194,8 @@ JobView JobViews::view(Now now, const Origin::Job& job) const {
   }
   if (const auto* host = request.home->folder_travels() && view.host != self_ ? membership_.find(view.host) : nullptr)
     view.host_cannot_merge = !labels_meet(host->record->value.labels, {merges_label});
+  if (const auto* host = membership_.find(view.host); host != nullptr && has_centre_label(host->record->value.labels))
+    view.region_behind = region_of_summed_pool(view.where);
   outlook_.fill(now, job, view);
   outlook_.explain_batch_system(planner_.pools(), view);
   return view;
@@ -210,7 +212,7 @@ void JobViews::view_delegated(Now now, const Origin::Job& job, const Delegated& 
   } else {
     view.started = delegated.started_at;
     if (job.dealings->progress) fill_from_progress(now, job, view);
-    if (!membership_.hears_of(delegated.host)) {
+    if (outlook_.is_silent(job.record, delegated.host)) {
       const auto code =
           membership_.missing_link(delegated.host) ? ReasonId(ReasonCode::no_link) : ReasonCode::awaiting_host;
       view.reason = {code, {{"site", delegated.host.value}}};

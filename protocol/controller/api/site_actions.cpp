@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "messages/federation.hpp"
+#include "protocol/centre/centre.hpp"
 #include "protocol/controller/hosting/guest_return.hpp"
 #include "protocol/market/aims.hpp"
 
@@ -142,24 +143,27 @@ void SiteActions::open_again() {
   placer_.look_again_at_all();
 }
 
-std::optional<Error> SiteActions::why_not_forget(const ActOnSite& call) const {
+std::optional<Error> SiteActions::why_not_forget(const ActOnSite& call, const Centre* centre) const {
   const auto& site = call.site;
   if (site == self_) return refusal({ReasonCode::site_itself, {{"site", site.value}}});
   const auto* member = membership_.find(site);
-  const bool shares = origin_.has_something_at(site) || host_.has_something_of(site);
+  const bool shares =
+      origin_.has_something_at(site) || host_.has_something_of(site) || (centre != nullptr && centre->deals_with(site));
   if (!member && !membership_.knows(site) && !shares) {
     return not_found({ReasonCode::site_not_found, {{"site", site.value}}});
   }
   const bool alive = member && member->state == MemberState::alive && !membership_.isolated();
-  if (!alive || call.even_if_alive) return std::nullopt;
+  const bool is_heard_outside = !member && centre != nullptr && centre->neighbours().hears_of(site);
+  if ((!alive && !is_heard_outside) || call.even_if_alive) return std::nullopt;
   return refusal({ReasonCode::site_alive, {{"site", site.value}}});
 }
 
-ApiReply SiteActions::forget(Now now, const Caller& caller, const ActOnSite& call, Effects& out) {
-  if (auto error = why_not_forget(call)) return std::move(*error);
+ApiReply SiteActions::forget(Now now, const Caller& caller, const ActOnSite& call, Centre* centre, Effects& out) {
+  if (auto error = why_not_forget(call, centre)) return std::move(*error);
   const auto comeback = membership_.knows(call.site) ? Comeback::possible : Comeback::excluded;
   auto forgotten = origin_.forget(now, call.site, comeback, out);
   forgotten.runs_let_go = host_.forget(now, call.site, out);
+  if (centre != nullptr) centre->forget(now, call.site, forgotten, out);
   out.events.push_back({.kind = "site_forgotten",
                         .at = now.wall,
                         .site = call.site,

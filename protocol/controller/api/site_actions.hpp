@@ -13,6 +13,8 @@
 
 namespace hansa {
 
+class Centre;
+
 class SiteActions {
  public:
   // The arguments that are passed by reference must outlive this object.
@@ -36,7 +38,8 @@ class SiteActions {
   // Begins and ends the planned drains. Call it after the daemon's start, and at each deadline().
   void follow_plan(Now now, Effects& out);
   std::optional<Instant> deadline() const { return look_again_; }
-  ApiReply forget(Now now, const Caller& caller, const ActOnSite& call, Effects& out);
+  // `centre` is null unless this site is one.
+  ApiReply forget(Now now, const Caller& caller, const ActOnSite& call, Centre* centre, Effects& out);
 
   // Refuses to leave the federation while jobs are shared with other sites, unless the call says what becomes of them.
   Status may_leave(const LeaveFederation& call) const;
@@ -50,7 +53,7 @@ class SiteActions {
   void drop_what_is_over(Now now, Effects& out);
   void announce_begun_windows(Now now, Effects& out);
   void set_draining(Now now, bool draining, Effects& out);
-  std::optional<Error> why_not_forget(const ActOnSite& call) const;
+  std::optional<Error> why_not_forget(const ActOnSite& call, const Centre* centre) const;
 
   SiteName self_;
   SiteCondition& condition_;

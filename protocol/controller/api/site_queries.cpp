@@ -50,6 +50,7 @@ SiteList SiteQueries::list(Now now) const {
       view.draining = member.digest->value.draining;
       view.pools = member.digest->value.pools;
       view.waiting = member.digest->value.waiting;
+      view.passed = member.digest->value.passed;
       view.age = now.instant - std::max(member.digest_at, member.heard_at);  // an idle site sends no new digest
     }
     list.sites.push_back(std::move(view));

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "protocol/centre/transit.hpp"
 #include "protocol/controller/custody/daemon_watch.hpp"
 #include "protocol/copies/custodian.hpp"
 
@@ -63,6 +64,12 @@ void JournalGuard::name_newest(const SiteName& from, const StoreId& store, Custo
   const auto end = last_of(store, std::numeric_limits<std::uint64_t>::max());
   const auto* run = host_.runs().last_before({.job = end});
   if (run && run->record.origin == from) report.last_run = run->record.key;
+  if (transit_ != nullptr) {
+    const auto& passages = transit_->passages();
+    const auto next = passages.lower_bound({.job = end});
+    if (next != passages.begin() && std::prev(next)->second.origin == from)
+      report.last_run = std::max(report.last_run, std::prev(next)->first);
+  }
   const auto& copies = shelf_.copies();
   const auto after = copies.lower_bound(end);
   if (after != copies.begin() && std::prev(after)->second.origin == from) report.last_copy = std::prev(after)->first;
@@ -89,6 +96,7 @@ void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyR
       report.runs.push_back(std::move(*told));
     }
   }
+  if (transit_ != nullptr) add_passages(from, m, report);
   const auto& copies = shelf_.copies();
   for (auto copy = copies.upper_bound(m.after_copy); copy != copies.end() && copy->first.store == store; ++copy) {
     if (copy->second.origin != from) continue;
@@ -101,11 +109,44 @@ void JournalGuard::hand_back(const SiteName& from, const AskCustody& m, CustodyR
   }
 }
 
+// Merges the passages into the page of runs, so that it still holds all runs up to `last_run`. A passage that is only
+// awarded is left out, since a restored origin confirms no award of its former store.
+void JournalGuard::add_passages(const SiteName& from, const AskCustody& m, CustodyReport& report) const {
+  const auto last_of_host = report.more ? std::optional(report.last_run) : std::nullopt;
+  const auto& passages = transit_->passages();
+  std::size_t added = 0;
+  for (auto at = passages.upper_bound(m.after_run); at != passages.end(); ++at) {
+    const auto& [run, passage] = *at;
+    if (run.job.store != m.after_run.job.store || (last_of_host && run > *last_of_host)) return;
+    if (passage.origin != from) continue;
+    report.last_run = std::max(report.last_run, run);
+    if (passage.state == PassageState::awarded || (passage.is_over() && passage.state != PassageState::finished))
+      continue;
+    report.runs.push_back({.run = run,
+                           .request = passage.request,
+                           .started = passage.state != PassageState::accepted,
+                           .over = passage.is_over(),
+                           .outputs_kept = passage.outputs_kept,
+                           .outcome = *passage.outcome,
+                           .accepted = passage.awarded_at});
+    if (++added < told_at_once_max) continue;
+    std::erase_if(report.runs, [&](const CustodyRun& told) { return told.run > at->first; });
+    report.last_run = run;
+    report.more = true;
+    return;
+  }
+}
+
 std::vector<StoreUse> JournalGuard::stores_used_by(Now now, const SiteName& origin, const StoreId& except) const {
   std::map<StoreId, WallTime> last;
   const auto note = [&](const StoreId& store, WallTime at) { last[store] = std::max(last[store], at); };
   for (const auto& [key, run] : host_.runs()) {
     if (run.record.origin == origin) note(key.job.store, run.record.accepted_at);
+  }
+  if (transit_ != nullptr) {
+    for (const auto& [run, passage] : transit_->passages()) {
+      if (passage.origin == origin) note(run.job.store, passage.awarded_at);
+    }
   }
   for (const auto& [job, copy] : shelf_.copies()) {
     if (copy.origin == origin && shows_work(copy.record, origin)) note(job.store, copy.as_of);

@@ -21,6 +21,8 @@
 
 namespace hansa {
 
+class Transit;
+
 class JournalGuard {
  public:
   using PayloadOfRun = std::function<std::optional<EncodedPayload>(const RunKey& run)>;
@@ -36,6 +38,9 @@ class JournalGuard {
         origin_(origin),
         host_(host),
         payload_of_run_(std::move(payload_of_run)) {}
+
+  // At a centre, the runs that it has passed on count like a host's own. `transit` must outlive this object.
+  void answer_from(const Transit& transit) { transit_ = &transit; }
 
   // --- As an origin: asks a peer for the newest job of this store that it knows, and hears the answer.
   void ask(const SiteName& peer, Effects& out) const;
@@ -55,6 +60,7 @@ class JournalGuard {
   void name_newest(const SiteName& from, const StoreId& store, CustodyReport& report) const;
   std::vector<StoreUse> stores_used_by(Now now, const SiteName& origin, const StoreId& except) const;
   void hand_back(const SiteName& from, const AskCustody& m, CustodyReport& report) const;
+  void add_passages(const SiteName& from, const AskCustody& m, CustodyReport& report) const;
   void report_other_daemon(Now now, const SiteName& from, bool counts, Effects& out);
 
   SiteName self_;
@@ -65,6 +71,7 @@ class JournalGuard {
   Origin& origin_;
   Host& host_;
   PayloadOfRun payload_of_run_;
+  const Transit* transit_ = nullptr;
   std::map<SiteName, Instant> told_;  // when a peer last said that two daemons speak for this site
   std::map<SiteName, DaemonId> daemon_of_;
   std::map<SiteName, Instant> refused_since_;  // when the peer's present daemon first refused this one

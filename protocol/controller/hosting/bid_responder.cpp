@@ -41,7 +41,7 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
   const auto decline = [&](DeclineReason reason, StatedReason text) {
     out.send.push_back({from, Decline{.call = m.call, .reason = reason, .text = std::move(text)}});
   };
-  if (const auto wait = quota_.refuse(now.instant, from)) {
+  if (const auto wait = quota_.refuse(now.instant, from, m.request->route->owner)) {
     out.send.push_back({from, Decline{.call = m.call, .reason = DeclineReason::slow_down, .retry_after = *wait}});
     return;
   }
@@ -59,6 +59,8 @@ void BidResponder::step(Now now, const SiteName& from, const CallForBids& call, 
       return decline(DeclineReason::labels,
                      Reason(ReasonCode::host_lacks_program, {{"program", cut_to_bytes(name, 255)}}));
   }
+  if (m.request->route->exists() && !policy_.takes_guests_of_centres())
+    return decline(DeclineReason::policy, policy_text("bans", ReasonCode::centres_not_opted_into));
   if (const auto why = why_not_mounted(*m.request, abilities_)) return decline(DeclineReason::policy, *why);
   if (const auto why = billing_.against_renter(now, from, *m.request)) return decline(DeclineReason::never_fits, *why);
   const auto terms = policy_.terms_for(now, from, *m.request);
@@ -107,7 +109,8 @@ std::optional<StatedReason> BidResponder::complete(const SiteName& from, const C
   const auto variant = as_run_in(as_guest_of(in_home_system(m.request), options_.labels), pool);
   for (const auto& id : bid.bids) bidder_.choose_variant(id, m.request, variant);
   const bool has_volumes = options_.volumes != nullptr && !variant->volumes.empty();
-  const auto lacking = has_volumes ? options_.volumes->estimate(from, variant->volumes) : VolumeEstimate{};
+  const auto owner = name_of_owner(from, m.request->route->owner);
+  const auto lacking = has_volumes ? options_.volumes->estimate(owner, variant->volumes) : VolumeEstimate{};
   if (!lacking) {
     for (const auto& id : bid.bids) bidder_.use_up(id, from);
     return policy_text("volumes", reason_of(lacking.error()));

@@ -45,6 +45,7 @@ std::vector<SiteName> Eligibility::sites_with(const JobRequest& request, const S
   if (needs.home) return sites;
   for (const auto& [site, other] : capacity_.sites()) {
     const auto& record = other.record;
+    if (has_centre_label(record.labels)) continue;  // a list of sites can't name those behind it
     const auto is_there = [&](const std::string& path) { return declares_path(record.labels, path); };
     if (std::ranges::all_of(needs.paths, is_there) && !why_not_there(request, site, record)) sites.push_back(site);
   }

@@ -32,7 +32,10 @@ Duration MarketFacts::expected_delay(const SiteName& site, Instant now) const {
   return promises_.reputation().expected_delay(now, site);
 }
 
+// A job never runs at a centre, so the rules judge the regions behind it instead.
 std::optional<Reason> MarketFacts::why_not_sent(const JobRequest& request, const SiteName& site) const {
+  if (const auto* member = membership_.find(site); member && has_centre_label(member->record->value.labels))
+    return std::nullopt;
   return policy_.why_not_sent(request, site);
 }
 

@@ -52,6 +52,13 @@ class MarketFacts final : public MarketView {
   bool may_have_system(const JobSystem& system, const SiteName& site) const override {
     return systems_ != nullptr && systems_->may_send(system, site);
   }
+  std::optional<Reason> why_not_sent_behind(const JobRequest& request, const SiteName& centre,
+                                            const std::string& region) const override {
+    return policy_.why_not_sent_behind(request, centre, region);
+  }
+  bool may_have_system_in(const std::string& region) const override {
+    return systems_ != nullptr && systems_->may_send_behind_centre(region);
+  }
   std::optional<Reason> why_not_paid(Now now, const Call& call, const SiteName& site, const Bid& bid) override;
   bool resells(const JobRequest& request) const override;
   double selling_price(const JobRequest& request, const HomeOffer& offer) const override;

@@ -230,7 +230,12 @@ void Placer::not_kept(Now now, const SiteName& from, const RunKey& run) {
 bool Placer::may_not_leave(Now now, const Verdict& verdict, Effects& out) {
   const auto* job = origin_.find(verdict.job);
   if (!job) return false;
-  const bool is_allowed = !policy_.why_not_sent(*job->record.request, verdict.site);
+  const auto& request = *job->record.request;
+  const auto* host = membership_.find(verdict.site);
+  const bool is_allowed =
+      host != nullptr && has_centre_label(host->record->value.labels)
+          ? !policy_.why_not_sent_behind(request, verdict.site, region_of_summed_pool(verdict.promise.pool))
+          : !policy_.why_not_sent(request, verdict.site);
   if (is_allowed && billing_.funding.covers(now, verdict.job, verdict.promise)) return false;
   out.send.push_back({verdict.site, Release{.bids = {verdict.bid}}});
   origin_.look_again(verdict.job);

@@ -95,7 +95,7 @@ GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) con
 
 GuestRuling SitePolicy::ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
                                   std::uint64_t units, Duration starts_in, std::optional<Duration> length) const {
-  const auto region = region_of(origin);
+  const auto region = region_of_guest(origin, request);
   return ruling_by(*policy_, {.origin = origin,
                               .region = region,
                               .request = request,
@@ -213,7 +213,7 @@ bool SitePolicy::lets_grow(Now now, const SiteName& origin, const JobRequest& re
   const auto wanted = nodes_wanted(request.resources);
   if (wanted > 0 && denies_cluster(origin, request)) return false;
   if (wanted == 0 || origin == self_ || !policy_) return wanted > 0;
-  const auto region = region_of(origin);
+  const auto region = region_of_guest(origin, request);
   const auto& all = planner_.pools();
   return std::all_of(all.begin(), all.end(), [&](const Pool& pool) {
     if (!pools.empty() && std::find(pools.begin(), pools.end(), pool.name) == pools.end()) return true;

@@ -77,6 +77,16 @@ class SitePolicy {
   // Why a job of this site's own user may not be sent to `site`; nothing if it may.
   std::optional<Reason> why_not_sent(const JobRequest& request, const SiteName& site) const;
 
+  // --- Centres. A site that bans others can't tell whether they are behind a centre, so it has to opt in.
+  void set_has_bans(bool has_bans) { has_bans_ = has_bans; }
+  bool takes_guests_of_centres() const { return !has_bans_ || (whole_policy_ && whole_policy_->opts_into_centres()); }
+  // Why a job may not be sent to the unnamed sites of `region`, behind `centre`; nothing if it may.
+  std::optional<Reason> why_not_sent_behind(const JobRequest& request, const SiteName& centre,
+                                            const std::string& region) const;
+  // At a centre: whether a job of `origin` may be passed on to this pool of another site.
+  GuestRuling on_passing(Now now, const SiteName& origin, const std::string& origin_region, const JobRequest& request,
+                         const Pool& pool, std::uint64_t units) const;
+
   std::optional<Reason> against_own_job(const JobRequest& request) const;
 
   // --- Pools that the batch system closes to a job's account. learn() returns true if they have changed.
@@ -116,6 +126,9 @@ class SitePolicy {
   GuestRights rights_of(const SiteName& origin, const std::string& user) const;
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
+  std::string region_of_guest(const SiteName& origin, const JobRequest& request) const {
+    return request.route->exists() ? request.route->region : region_of(origin);
+  }
   bool cuts_off_object_store(const SiteName& origin, const JobRequest& request) const;
   GuestRuling ruling_by(const Policy& policy, const GuestAsk& ask) const;
   GuestRuling ruling_on(Now now, const SiteName& origin, const JobRequest& request, const Pool& pool,
@@ -134,6 +147,7 @@ class SitePolicy {
   std::shared_ptr<const Policy> policy_;  // whole_policy_, or null if that has only [reach]
   mutable FairShares shares_{self_, policy_};
   bool requires_prices_ = false;
+  bool has_bans_ = false;
   PoolAccess access_;
   Lending lending_{.has_begun = rules().lends(), .paused = {}};
   GuestUse guests_;  // counted only while there is a policy

@@ -28,6 +28,11 @@ ShareName name_of(const SiteName& origin, const std::string& budget, const std::
           user.empty() ? "?" : cut_to_bytes(user, share_name_bytes_max)};
 }
 
+// The origins behind a centre take the place of its budgets, so that they share its turns evenly.
+const std::string& group_of(const JobRequest& request, const std::string& budget) {
+  return request.route->exists() ? request.route->owner : budget;
+}
+
 }  // namespace
 
 // --- Accounts -------------------------------------------------------------------------------------------------------
@@ -66,11 +71,12 @@ void FairShares::set_policy(std::shared_ptr<const Policy> policy) {
 }
 
 ShareId FairShares::owner_of(const SiteName& origin, const JobRequest& request) {
-  return open(name_of(origin, request.home->budget, origin == self_ ? person_of(request) : request.user));
+  return open(
+      name_of(origin, group_of(request, request.home->budget), origin == self_ ? person_of(request) : request.user));
 }
 
 ShareId FairShares::hear(Instant now, const SiteName& origin, const JobRequest& request, const ShareClaim& claim) {
-  const auto id = open(name_of(origin, claim.budget, request.user));
+  const auto id = open(name_of(origin, group_of(request, claim.budget), request.user));
   const auto take = [&](Account& told_of, const ShareFigures& told) {
     told_of.weight = told.weight;
     told_of.everywhere.raise(now, told);

@@ -60,8 +60,10 @@ PeerAddress PeerDirectory::address_of(const SiteName& site, const IdentityKey& i
 }
 
 const KnownSite* PeerDirectory::find(const SiteName& site) const {
-  const auto known = std::find_if(known_.begin(), known_.end(), [&](const auto& one) { return one.site == site; });
-  return known == known_.end() ? nullptr : &*known;
+  for (const auto* peers : {&known_, &outer_}) {
+    if (const auto found = std::ranges::find(*peers, site, &KnownSite::site); found != peers->end()) return &*found;
+  }
+  return nullptr;
 }
 
 const IdentityKey* PeerDirectory::identity_of(const SiteName& site) const {
@@ -123,6 +125,15 @@ void PeerDirectory::refresh(Now now, Effects& out) {
     }
   }
   auto roster = make_roster(known, names);
+  std::vector<KnownSite> outer;
+  for (const auto& peer : configured_) {
+    const auto found = peer.is_outer ? std::ranges::find(known, peer.site, &KnownSite::site) : known.end();
+    if (found == known.end()) continue;
+    outer.emplace_back(std::move(*found)).is_outer = true;
+    known.erase(found);
+  }
+  if (known != known_ || outer != outer_) ++version_;
+  outer_ = std::move(outer);
   for (const auto& one : known_) {
     if (names.contains(one.site)) continue;
     out.events.push_back({.kind = "site_removed", .at = now.wall, .site = one.site, .text = why_removed(one)});

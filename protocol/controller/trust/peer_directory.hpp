@@ -8,6 +8,7 @@
 // beyond what it signed under the identity that is known for it.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -50,7 +51,12 @@ class PeerDirectory {
   // False until set_configured() has been called. Until then, find() and known() may lack peers.
   bool is_configured() const { return is_configured_; }
   const std::vector<KnownSite>& configured() const { return configured_; }
+  // The members of this site's federation, and at a centre the centres of others. find() knows both kinds.
   const std::vector<KnownSite>& known() const { return known_; }
+  const std::vector<KnownSite>& outer() const { return outer_; }
+  bool is_outer(const SiteName& site) const { return std::ranges::contains(outer_, site, &KnownSite::site); }
+  // Grows whenever known() or outer() changes.
+  std::uint64_t version() const { return version_; }
   std::size_t size() const { return known_.size(); }
   // The time at which a peer was last added. A new peer needs a moment to connect before its silence means a failure.
   Instant last_added() const { return last_added_; }
@@ -68,6 +74,8 @@ class PeerDirectory {
   bool is_configured_ = false;
   std::vector<KnownSite> configured_;
   std::vector<KnownSite> known_;  // the configured and the admitted, without the banned
+  std::vector<KnownSite> outer_;
+  std::uint64_t version_ = 0;
   std::set<SiteName> doubted_;
   Instant last_added_{};
   std::optional<std::vector<PeerAddress>> roster_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "hansa/types/centres.hpp"
 #include "hansa/types/utf8.hpp"
 #include "messages/requests.hpp"
 
@@ -51,7 +52,7 @@ Result<SiteName> parse_site_name(std::string_view text) {
 }
 
 std::string format_job(const SiteName& origin, const JobId& job) {
-  return origin.value + '-' + number_text(job);
+  return site_in_job_name(origin, job.store).value + '-' + number_text(job);
 }
 
 Result<JobName> parse_job_name(std::string_view text) {

@@ -54,6 +54,7 @@ ControllerOptions controller_options(const SiteConfig& config, const SiteKeys& k
   options.labels = config.labels;
   options.labels.emplace_back(charges_label);
   options.labels.emplace_back(rentals_label);
+  options.labels.emplace_back(through_centres_label);
   if (!config.billing.currency.empty()) options.labels.push_back(std::string(currency_label) + config.billing.currency);
   if (!config.title.empty()) options.labels.push_back(std::string(title_label) + config.title);
   if (!config.contact.empty()) options.labels.push_back(std::string(contact_label) + config.contact);
