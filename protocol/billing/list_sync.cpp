@@ -20,7 +20,9 @@ bool ListSync::is_settled(const SiteName& peer) {
   if (!rentals_.is_settled(peer) || asked_to_bill_.contains(peer)) return false;
   // Ask each peer at least once per start. This site may have lost its disk, and the peer may not notice that if a
   // delayed message from before the loss has told it that their lists are equal.
-  if (!heard_.contains(peer) && site_.peers.is_connected(peer) && site_.keeps_charges(peer)) return false;
+  // A centre passes charges on only when it has all of the peer's lists, so it asks until then.
+  const auto& asked_enough = site_.passed != nullptr ? complete_ : heard_;
+  if (!asked_enough.contains(peer) && site_.peers.is_connected(peer) && site_.keeps_charges(peer)) return false;
   if (booking_.has_doubles(site_.peers.identity_of(peer))) return false;
   for (const auto& own : heads_for(peer)) {
     const auto& theirs = peers_[peer].copies[own.list].head;

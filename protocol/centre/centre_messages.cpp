@@ -2,6 +2,7 @@
 //
 // The centre denies a run without a passage only when every site that could have the run has been heard.
 #include "protocol/centre/centre.hpp"
+#include "protocol/handoff/rules.hpp"
 
 namespace hansa {
 
@@ -53,7 +54,8 @@ void Centre::step(Now now, const SiteName& from, const AwardTask& task, Effects&
 void Centre::pass_award_on(const Passage& passage, const AwardTask& task, Effects& out) const {
   auto passed = task;
   passed.request = pseudonyms_.passed_on(*task.request, passage.origin_key, neighbours_.region_of(passage.origin));
-  passed.request.edit().route.edit().passage = of_.signatures.seal(encode(as_awarded(passage)));
+  if (rule(Rule::award_carries_its_passage))
+    passed.request.edit().route.edit().passage = of_.signatures.seal(encode(as_awarded(passage)));
   passed.payload = without_addresses(task.payload);
   passed.share = ShareClaim{.user = task.share->user, .budget = {}, .of_budget = {}};
   transit_.award(passage, std::move(passed), out);

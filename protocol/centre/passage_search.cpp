@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "protocol/handoff/rules.hpp"
+
 namespace hansa {
 namespace {
 
@@ -106,7 +108,7 @@ std::uint32_t PassageSearch::links_of(const SiteName& site) const {
 }
 
 std::uint32_t PassageSearch::links_known(CentreSide hosts) const {
-  if (is_complete_) return all_links;
+  if (is_complete_ || !rule(Rule::centre_awaits_its_hosts)) return all_links;
   auto links = knows_its_peers_ ? all_links : 0;
   for (const auto& peer : neighbours_.on(hosts)) links = std::min(links, links_of(peer.site));
   return links;

@@ -68,12 +68,13 @@ Shared<JobRequest> Pseudonyms::passed_on(const JobRequest& request, const Identi
 }
 
 EncodedPayload without_addresses(const EncodedPayload& payload) {
-  auto decoded = decode<JobPayload>(*payload);
+  const auto decoded = decode<JobPayload>(*payload);
   if (!decoded) return payload;  // the host will refuse to start it
-  auto& options = decoded->passed_through;
-  if (!options.mail_user && !options.account && !options.qos) return payload;
-  options.mail_user = options.account = options.qos = std::nullopt;
-  return encode(*decoded);
+  if (const auto& given = decoded->passed_through; !given.mail_user && !given.account && !given.qos) return payload;
+  auto passed = *decoded;
+  auto& options = passed.passed_through;
+  for (auto* option : {&options.mail_user, &options.account, &options.qos}) option->reset();
+  return encode(passed);
 }
 
 }  // namespace hansa

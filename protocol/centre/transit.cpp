@@ -124,7 +124,6 @@ void Transit::give_up(Now now, Passage& passage, Effects& out) {
 
 // Nobody acknowledges Revoked, and the origin may not be asking. So the loss is told as an end that is acknowledged.
 void Transit::report_lost(Now now, Passage& passage, Effects& out) {
-  if (!rule(Rule::lost_run_is_told)) return give_up(now, passage, out);
   const Reason why(ReasonCode::lost_behind_centre, {{"region", region_of_summed_pool(passage.pool)}});
   passage.is_given_up = true;
   if (passage.state == PassageState::started) {

@@ -25,7 +25,7 @@ bool Transit::step(Now now, const SiteName& from, const Revoke& message, Effects
   if (passage->is_given_up || (passage->is_over() && !message.wants_outputs)) say_end(*passage, out);
   if (passage->is_given_up) return true;
   // An origin that does not know the run asks only once, and the host does not repeat Revoked.
-  if (passage->state == PassageState::accepted) ask(now, *passage, PassageQuestion::take_back, out);
+  if (passage->state <= PassageState::accepted) ask(now, *passage, PassageQuestion::take_back, out);
   auto passed = message;
   if (!passed.bid.is_zero()) passed.bid = passage->bid;
   to_host(*passage, passed, out);

@@ -68,7 +68,8 @@ bool Host::answer_after_restore(Now now, Run& run, const Revoke& message, Effect
   if (record.state == RunState::revoked && !record.answered && has_given_up) settle(now, run, out);
   if (!message.after_restore) return false;
   if (record.state == RunState::started && message.mode == RevokeMode::always) {
-    ask_to_go_on(now, run, out);
+    // A run that was found ended is not on disk as started. Its Finished answers, once its outputs are collected.
+    if (run.stored == RunState::started) ask_to_go_on(now, run, out);
     return true;
   }
   const bool has_let_go = record.state == RunState::finished && record.answered && !record.outputs_kept;

@@ -71,10 +71,11 @@ enum class Rule : std::uint8_t {
   misses_are_checked_first,
   stopped_run_is_discarded,
   second_run_needs_consent,
-  // Centres.
+  // Centres. These are taken out by tests/model/whole.
   passage_waits_for_disk,
   acceptance_is_recorded_at_centre,
-  lost_run_is_told,
+  award_carries_its_passage,
+  centre_awaits_its_hosts,
   centre_asks_after_new_store,
 };
 

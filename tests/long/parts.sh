@@ -174,12 +174,14 @@ long_arm64() { setup qemu-system-arm qemu-user; package --arm64; try_archive "$a
 # the alert rules for Prometheus
 long_monitoring() { monitoring; }
 
-# 20,000 new seeds of the simulation, 3,000 with restored sites, 3,000 with missing links, 1,000 with a copied site
+# 20,000 new seeds of the simulation, 3,000 with restored sites, 3,000 with missing links, 2,000 with centres, 1,000 with a copied site
 long_seeds() {
   build_optimised sim_seeds sim_test
   run_seeds 1 3000 --restores
   run_seeds 1 2000 --missing-links
   run_seeds 2001 1000 --missing-links --restores --money
+  run_seeds 1 1000 --centres --restores
+  run_seeds 1001 1000 --centres --restores --money
   run_seeds "$(date +%s%6N)" 20000
   HANSA_CLONE_SEEDS=1000 "$build_dir/tests/sim_test" --gtest_filter='ClonedSite.*'
   HANSA_CLONE_SEEDS=200 "$build_dir/tests/sim_test" --gtest_filter='FencedSite.*'

@@ -1,7 +1,8 @@
 # Simulated users and faults, and the invariants that must hold under both.
 hansa_library(sim_checks
-  UNITS "chaos checked_federation clone coverage coverage_counting coverage_gaps coverage_table invariant_checker
-    invariant_checker_messages money_checker* owners rental_checker renters restores scenario topology workload"
+  UNITS "aliases chaos checked_federation clone coverage coverage_counting coverage_gaps coverage_table
+    invariant_checker invariant_checker_centres invariant_checker_messages money_checker* owners regions rental_checker
+    renters restores scenario topology workload"
   LINKS hansa_simulation)
 
 # Seeded runs of a whole federation in one thread. A failing seed prints the command that repeats it.
@@ -12,6 +13,7 @@ set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINA
 
 hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sales_* wish* LINKS hansa_bills sim_checks
   LABELS unit SCALE LendingSeeds.* SalesSeeds.* WishSeeds.*)
+hansa_test(sim_centres_test SOURCES centres/*_test LINKS sim_checks LABELS unit)
 hansa_test(sim_test SOURCES *_test LINKS hansa_backends sim_checks LABELS unit TIMEOUT 1800
   SCALE ClonedSite.* HostileMember* Faults.ALease* Coverage.AStormy*)
 
@@ -28,6 +30,7 @@ endfunction()
 # Fixed seeds, and some that nobody ran before. Without optimisation, which is many times slower, a few have to do.
 if(NOT HANSA_OPTIMISED)
   hansa_add_test(sim.seeds sim_seeds --seeds 10 --from 1)
+  hansa_add_test(sim.centres sim_seeds --seeds 4 --from 1 --centres --restores --money)
   hansa_add_test(sim.older_stores sim_test --gtest_filter=HostileMemberAmongOlderStores.*)
   set_tests_properties(sim.older_stores PROPERTIES LABELS "long;more" TIMEOUT 1800)
 else()
@@ -38,6 +41,7 @@ else()
   seeds_test(lending 60 --restores --money --lending)
   seeds_test(missing_links 150 --missing-links)
   seeds_test(missing_links_and_money 75 --missing-links --restores --money)
+  seeds_test(centres 60 --centres --restores --money)
   hansa_add_test(sim.fresh sim_seeds --seeds 60 --fresh)
   # Seeds that once broke a promise: a record of a site's earlier life outranked what it said of its store itself, or made
   # its true store pass for an old one.
@@ -63,6 +67,7 @@ else()
   hansa_add_test(sim.a_bid_tells_of_a_new_store sim_seeds --seeds 1 --from 14721 --restores --money)
   hansa_add_test(sim.a_record_alone_revokes_nothing sim_seeds --seeds 1 --from 14968 --restores --money)
   hansa_add_test(sim.an_empty_site_asks_for_its_lists sim_seeds --seeds 1 --from 15042 --restores --money)
+  hansa_add_test(sim.a_run_found_ended_is_not_taken_up sim_seeds --seeds 1 --from 79 --centres --restores --money)
   set_tests_properties(sim.fresh sim.an_outdated_store_revokes_nothing sim.a_lost_hello_blocks_no_budget
     sim.a_late_hello_hides_no_new_store sim.a_late_hello_brings_no_old_store_back
     sim.a_bid_tells_of_a_new_store sim.a_record_alone_revokes_nothing sim.an_empty_site_asks_for_its_lists

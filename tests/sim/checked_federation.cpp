@@ -1,6 +1,8 @@
 #include "tests/sim/checked_federation.hpp"
 
+#include "protocol/centre/centre.hpp"
 #include "src/simulator/engine/event_text.hpp"
+#include "src/simulator/engine/fake_signatures.hpp"
 
 namespace hansa::sim {
 namespace {
@@ -32,7 +34,7 @@ std::string fault_in_view(const Controller& viewer, const Controller& seen, cons
   if (!member->digest) return "no digest";
   if (member->digest->value != told->value)
     return "digest " + rank_of(member->digest->value) + ", not its own " + rank_of(told->value);
-  if (told->value.pools != pools) return "other capacity than it has";
+  if (seen.centre() == nullptr && told->value.pools != pools) return "other capacity than it has";
   if (told->value.draining != seen.is_closed_to_guests()) return "open where it is closed, or the reverse";
   const auto* placed_by = viewer.capacity().find(record->value.site);
   if (!placed_by || placed_by->digest != member->digest->value) return "jobs are placed by another digest";
@@ -47,29 +49,64 @@ MoneyChecker& CheckedFederation::check_money() {
 }
 
 void CheckedFederation::on_durable(const SiteName& at, const StoreRecord& record) {
+  if (const auto passage = passage_in(record)) {
+    aliases_.learn(*passage);
+    checker_.passed(at, aliases_.at_origin(passage->run), *passage);
+    if (money_) money_->passed(at, *passage);
+  }
   // A snapshot spares the runs that it lacks before a peer can tell it that it is one. It must not go on with them.
   const auto* run = std::get_if<PutRun>(&record);
-  if (run == nullptr || !run->record.unconfirmed || !rolled_back_.contains(at)) checker_.durable(at, record);
+  if (run == nullptr || !run->record.unconfirmed || !rolled_back_.contains(at))
+    checker_.durable(at, aliases_.at_origin(record));
   loans_.durable(record);
   if (money_) money_->durable(at, record);
   rentals_->durable(at, record);
 }
 
 void CheckedFederation::on_send(const SiteName& from, const Send& send) {
-  checker_.leaves(from, send);
+  if (site(from).is_centre()) {
+    checker_.leaves_centre(from, aliases_.at_origin(send));
+  } else {
+    checker_.leaves(from, aliases_.at_origin(send));
+  }
   if (money_) money_->leaves(from, send);
+  if (!site(from).options().federation.empty()) check_link(site(from), send);
+}
+
+// Searches the bytes that cross an outer link for the names and keys of sites that are no centres. A store's id holds a
+// part of its site's key.
+void CheckedFederation::check_link(const SimSite& from, const Send& send) {
+  const auto& to = site(send.to);
+  if (from.is_member_with(to)) return;
+  const auto said = from.name().value + " said " + brief(send.message) + " to " + to.name().value;
+  if (!from.is_peer_of(to)) return checker_.broken(said + ", which is not its peer");
+  const auto bytes = encode_frame(spoken_versions.newest, {send.message});
+  for (const auto& member : sites()) {
+    if (member->is_centre()) continue;
+    const auto key = FakeSignatures::identity_of(member->name().value).bytes;
+    const auto store = member->disk().id().bytes;
+    if (bytes.contains(member->name().value) || bytes.contains(std::string(key.begin(), key.begin() + 6)) ||
+        bytes.contains(std::string(store.begin(), store.end())))
+      checker_.broken(said + ", and gave " + member->name().value + " away");
+  }
 }
 
 void CheckedFederation::on_run_started(const SimSite& at, const StartRun& command) {
-  checker_.started(at.name(), command, at.pools());
-  if (money_) money_->started(command.run);
+  auto as_submitted = command;
+  as_submitted.run = aliases_.at_origin(command.run);
+  checker_.started(at.name(), as_submitted, at.pools());
+  for (const auto& name : aliases_.names_of(command.run)) {
+    if (money_) money_->started(name);
+  }
   rentals_->started(at.name(), command);
 }
 
 void CheckedFederation::on_run_ended(const SiteName& at, const RunKey& run) {
-  checker_.ended(at, run);
+  checker_.ended(at, aliases_.at_origin(run));
   loans_.ended(site(at).machine(), run);
-  if (money_) money_->ended(run);
+  for (const auto& name : aliases_.names_of(run)) {
+    if (money_) money_->ended(name);
+  }
 }
 
 void CheckedFederation::on_impairment(Impairment impairment, const SimSite& from, const SimSite& to,
@@ -149,7 +186,8 @@ std::vector<std::string> CheckedFederation::wrong_views() const {
     auto pools = seen->planner().clone()->digest(timeline().now());
     if (seen->controller().is_closed_to_guests()) count_idle_units_as_unavailable(seen->planner().pools(), pools);
     for (const auto& viewer : sites()) {
-      const auto fault = viewer == seen ? "" : fault_in_view(viewer->controller(), seen->controller(), pools);
+      if (viewer == seen || !viewer->is_member_with(*seen)) continue;
+      const auto fault = fault_in_view(viewer->controller(), seen->controller(), pools);
       if (!fault.empty())
         found.push_back("at rest, " + viewer->name().value + " sees " + seen->name().value + ": " + fault);
     }
@@ -173,6 +211,18 @@ void CheckedFederation::leftovers(const SimSite& site, std::vector<std::string>&
   }
   leftover_runs(site, found);
   leftover_units(site, found);
+  if (site.is_centre()) leftover_passages(site, found);
+}
+
+void CheckedFederation::leftover_passages(const SimSite& site, std::vector<std::string>& found) {
+  const auto& centre = *site.controller().centre();
+  for (const auto& [run, passage] : centre.transit().passages()) {
+    const auto what = site.name().value + " has the passage of " + brief(run);
+    if (!passage.is_over()) found.push_back(what + " open");
+    if (passage.is_over() && !passage.is_answered) found.push_back(what + " unanswered");
+    if (passage.owes_charge) found.push_back(what + " not charged");
+  }
+  if (!centre.broker().is_idle()) found.push_back(site.name().value + " has calls or bids out");
 }
 
 void CheckedFederation::leftover_runs(const SimSite& site, std::vector<std::string>& found) const {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "src/simulator/engine/federation.hpp"
+#include "tests/sim/aliases.hpp"
 #include "tests/sim/coverage_counting.hpp"
 #include "tests/sim/invariant_checker.hpp"
 #include "tests/sim/loan_checker.hpp"
@@ -51,12 +52,15 @@ class CheckedFederation final : public Federation {
   }
   bool is_stopped() const override { return checker_.violation().has_value(); }
 
+  void check_link(const SimSite& from, const Send& send);
   void count_crash(const SimSite& site, void (SimSite::*how)(), const Coverage& struck);
   std::vector<std::string> wrong_views() const;
   void leftovers(const SimSite& site, std::vector<std::string>& found) const;
   void leftover_runs(const SimSite& site, std::vector<std::string>& found) const;
+  static void leftover_passages(const SimSite& site, std::vector<std::string>& found);
   void leftover_units(const SimSite& site, std::vector<std::string>& found) const;
 
+  Aliases aliases_;
   InvariantChecker checker_;
   LoanChecker loans_{checker_};
   std::unique_ptr<MoneyChecker> money_;

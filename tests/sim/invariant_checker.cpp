@@ -1,6 +1,8 @@
 // InvariantChecker: what becomes durable, and what really runs.
 #include "tests/sim/invariant_checker.hpp"
 
+#include <algorithm>
+
 #include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
@@ -189,10 +191,13 @@ void InvariantChecker::started(const SiteName& at, const StartRun& command, cons
   const bool orphan = lost_stores_.contains(job.store);
   if (++starts_[run] > 1) broken("run " + name + " started twice");
   check_first_name(command, name);
-  if (!delegated_.contains({run, at})) broken("run " + name + " started, and its origin had not delegated it there");
+  const auto way = delegated_way(run, at);
+  if (way.empty()) broken("run " + name + " started, and its origin had not delegated it there");
   const bool stray = !runs_.contains({at, run});
   if (stray && !blurred_.contains(job)) broken("run " + name + " started without a record on disk");
-  if (over_.contains({at, run})) broken("run " + name + " started after its host had said that it does not run there");
+  if (std::ranges::any_of(way, [&](const SiteName& site) { return over_.contains({site, run}); }))
+    broken("run " + name + " started after its host had said that it does not run there");
+  if (way.size() > 1) saw("runs through " + std::to_string(way.size() - 1) + " centres");
   auto& alive = alive_[job];
   const JobId whole_array{.store = job.store, .number = job.number};
   const bool by_hand = reran_.contains(job) || reran_.contains(whole_array);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "hansa/invariant.hpp"
+#include "protocol/centre/passage.hpp"
 #include "protocol/effects.hpp"
 #include "src/simulator/engine/timeline.hpp"
 
@@ -41,6 +42,9 @@ class InvariantChecker {
   void leaves(const SiteName& from, const Send& send);
   void started(const SiteName& at, const StartRun& command, const std::vector<Pool>& pools);
   void ended(const SiteName& at, const RunKey& run);
+  // Of centres (invariant_checker_centres.cpp).
+  void passed(const SiteName& centre, const RunKey& run, const Passage& passage);
+  void leaves_centre(const SiteName& centre, const Send& send);
   // A site failed an invariant of its own.
   void failed(const SiteName& at, const InvariantFailed& failure) {
     broken(at.value + " failed an invariant: " + failure.what() + " (" + failure.where + ")");
@@ -64,6 +68,10 @@ class InvariantChecker {
     RunState last = RunState::accepted;
     std::set<RunState> states;
     std::optional<std::uint64_t> crashes_before_drop;  // of its host; set while the record is dropped
+  };
+  struct PassageFacts {
+    SiteName host;
+    bool was_accepted = false;
   };
   struct JobFacts {
     Epoch epoch;
@@ -95,6 +103,10 @@ class InvariantChecker {
   // As the job was called when it was submitted, however often its site was restored.
   JobId first_name(JobId job) const;
   void check_first_name(const StartRun& command, const std::string& name);
+  // The site, and each site to which the run was passed on from there.
+  std::vector<SiteName> way_from(const SiteName& site, const RunKey& run) const;
+  // The way that leads through this site from one to which the origin has delegated the run; empty if there is none.
+  std::vector<SiteName> delegated_way(const RunKey& run, const SiteName& site) const;
   bool has(const SiteName& site, const RunKey& run, RunState state) const;
   void over(const SiteName& at, const RunKey& run, const char* said);
   bool is_current(const JobId& job, const Epoch& epoch, const SiteName& host) const;
@@ -113,6 +125,7 @@ class InvariantChecker {
   std::set<JobId> lost_at_guests_;  // ran at another site that then lost its disk
   std::map<JobId, JobFacts> jobs_;
   std::map<At, RunFacts> runs_;
+  std::map<At, PassageFacts> passages_;
   std::set<std::pair<RunKey, SiteName>> awarded_;
   std::set<std::pair<RunKey, SiteName>> delegated_;
   std::set<RunKey> wished_;      // a wish or a duty for this epoch was durable

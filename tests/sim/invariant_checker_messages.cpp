@@ -24,7 +24,7 @@ void InvariantChecker::check(const SiteName& from, const SiteName&, const Accept
 
 void InvariantChecker::check(const SiteName&, const SiteName& to, const Confirm& message) {
   if (message.anew) confirmed_anew_.insert({to, message.run});
-  if (!delegated_.contains({message.run, to})) {
+  if (delegated_way(message.run, to).empty()) {
     broken("Confirm " + brief(message.run) + " left before Delegated(" + to.value + ") was durable");
   }
 }
@@ -36,7 +36,7 @@ void InvariantChecker::check(const SiteName& from, const SiteName&, const Progre
 // From now on this epoch does not run there.
 void InvariantChecker::over(const SiteName& at, const RunKey& run, const char* said) {
   const auto alive = alive_.find(run.job);
-  if (alive != alive_.end() && alive->second.contains({at, run})) {
+  if (alive != alive_.end() && alive->second.contains({way_from(at, run).back(), run})) {
     broken(std::string(said) + " " + brief(run) + " left " + at.value + " while the run was alive");
   }
   over_.insert({at, run});

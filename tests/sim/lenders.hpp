@@ -42,7 +42,7 @@ class Lenders {
     federation_.timeline().after(some_seconds(1, 15), [this, until] {
       if (federation_.timeline().now() >= until) return;
       auto& site = *federation_.sites()[rng_.below(federation_.sites().size())];
-      order(site, site.pools()[rng_.below(site.pools().size())], some_seconds(0, 10));
+      if (!site.is_centre()) order(site, site.pools()[rng_.below(site.pools().size())], some_seconds(0, 10));
       act_until(until);
     });
   }

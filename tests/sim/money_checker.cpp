@@ -20,6 +20,8 @@ double millionths_for(const Terms& terms, Duration time) {
          hansa::seconds(time) / 3600;
 }
 
+}  // namespace
+
 Amount unpaid_by(const SiteName& origin, const Disk& host) {
   Amount unpaid;
   for (const auto& [id, rows] : host.charges().lists()) {
@@ -32,8 +34,6 @@ Amount unpaid_by(const SiteName& origin, const Disk& host) {
   }
   return unpaid;
 }
-
-}  // namespace
 
 Amount booked_to_budget(const Disk& disk) {
   Amount sum;
@@ -107,7 +107,7 @@ void MoneyChecker::started(const RunKey& key) {
   for (const auto& [reference, amount] : origin.entries) left += amount;
   for (const auto& [other_key, other] : runs_) {
     if (other.origin != run.origin || !other.started || !other.agreed || other.agreed->budget.empty()) continue;
-    if (other.written_off || is_lost(other) || sites_[other.host].lies) continue;
+    if (other.written_off || is_lost(other) || is_lied_about(other)) continue;
     left -= other.cost.value_or(other.agreed->terms.most());
   }
   expect(left >= Amount{} || origin.was_wiped, 1, key, "starts, and the runs of its budget may cost more than it has");
@@ -205,7 +205,7 @@ void MoneyChecker::check_booked(const ChargeRow& row, const RunFacts& run) {
   const auto booked = static_cast<double>(row.booked.amount.millionths);
   expect(booked < due + 1, 4, charge.run, "is booked beyond its terms");
   if (row.fault != ChargeFault::none) ++seen_["money: objected as " + std::string(billing::word_of(row.fault))];
-  if (sites_[run.host].lies || (is_lost(run) && row.fault == ChargeFault::not_awarded)) return;
+  if (is_lied_about(run) || (is_lost(run) && row.fault == ChargeFault::not_awarded)) return;
   if (is_lost(run) && row.fault == ChargeFault::charged_twice) return;  // at rest, it must be withdrawn
   expect(booked > due - 1 && row.fault == ChargeFault::none && row.budget == run.agreed->budget, 3, charge.run,
          "has a true charge that is not booked to its budget");

@@ -27,6 +27,7 @@ class MoneyChecker {
 
   void durable(const SiteName& at, const StoreRecord& record);
   void leaves(const SiteName& from, const Send& send);
+  void passed(const SiteName& centre, const Passage& passage);
   void started(const RunKey& key);
   void ended(const RunKey& key) { runs_[key].ended = federation_.timeline().now(); }
 
@@ -52,10 +53,15 @@ class MoneyChecker {
     std::optional<Instant> started, ended;
     std::optional<Amount> cost;  // its charge, less refunds
     bool written_off = false;
+    std::optional<RunKey> passed_as;  // if its host is a centre
   };
 
   const Disk& disk_of(const SiteName& site) { return federation_.site(site).disk(); }
-  bool is_lost(const RunFacts& run) { return sites_[run.host].losses != run.host_losses; }
+  bool has_lost_disk(const RunFacts& run) { return sites_[run.host].losses != run.host_losses; }
+  bool is_lost(const RunFacts& run) { return has_lost_disk(run) || (run.passed_as && is_lost(runs_[*run.passed_as])); }
+  bool is_lied_about(const RunFacts& run) {
+    return sites_[run.host].lies || (run.passed_as && is_lied_about(runs_[*run.passed_as]));
+  }
   void expect(bool holds, int invariant, const RunKey& run, std::string_view otherwise);
 
   void on(const SiteName& at, const PutDocument& document);
@@ -64,6 +70,7 @@ class MoneyChecker {
   void on(const SiteName& at, const ChargeRow& row);
   void check_budget(const SiteName& origin, const RunKey& awarded);
   void check_credit(const SiteName& host, const RunRecord& accepted);
+  void check_credit_at_centre(const SiteName& centre, const Passage& passage);
   void check_moves(const SiteName& origin, const std::string& released);
   void check_sent(const SiteName& from, const Charges& message);
   void check_time(const Charge& charge, const RunFacts& run);
@@ -72,6 +79,7 @@ class MoneyChecker {
   using Findings = std::vector<std::string>;
   void compare_copies(const SiteName& at, const billing::ListRecord& record, Findings& found);
   void count_charges(const RunKey& key, const RunFacts& run, Findings& found);
+  void balance(const RunKey& key, const RunFacts& run, Findings& found);
   void find_sealed(const SiteName& at, Findings& found);
 
   Federation& federation_;
@@ -84,5 +92,8 @@ class MoneyChecker {
 
 // The sum of the charges on this disk that its budget paid.
 Amount booked_to_budget(const Disk& disk);
+Amount unpaid_by(const SiteName& origin, const Disk& host);
+// A run's charge with its corrections.
+std::vector<ChargeRow> lines_of_run(const Disk& disk, const SiteName& origin, const RunKey& run);
 
 }  // namespace hansa::sim

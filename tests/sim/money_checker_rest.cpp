@@ -8,14 +8,14 @@
 #include "src/simulator/engine/fake_signatures.hpp"
 
 namespace hansa::sim {
-namespace {
 
-// With its corrections.
 std::vector<ChargeRow> lines_of_run(const Disk& disk, const SiteName& origin, const RunKey& run) {
   auto rows = disk.charges().of_job({origin, run.job.number, run.job.task});
   std::erase_if(rows, [&](const ChargeRow& row) { return row.charge.value.run != run; });
   return rows;
 }
+
+namespace {
 
 std::vector<std::string_view> lines_of_list(const Disk& disk, const ListId& id) {
   std::vector<std::string_view> lines;
@@ -43,6 +43,7 @@ std::vector<std::string> MoneyChecker::unrest() {
   Findings found;
   for (const auto& [key, run] : runs_) {
     if (run.started) count_charges(key, run, found);
+    if (run.started && run.passed_as) balance(key, run, found);
   }
   for (const auto& site : federation_.sites()) {
     const auto& disk = site->disk();

@@ -4,6 +4,7 @@
 #include "tests/sim/checked_federation.hpp"
 #include "tests/sim/lenders.hpp"
 #include "tests/sim/owners.hpp"
+#include "tests/sim/regions.hpp"
 #include "tests/sim/renters.hpp"
 #include "tests/sim/restores.hpp"
 #include "tests/sim/topology.hpp"
@@ -110,11 +111,13 @@ class Run {
                           .backend_delay = draw_backend_delay(rng_),
                           .nameless_stores = (options_.seed + i) % 4 == 0};
       site.spares_runs = options_.restores && (options_.seed + i) % 3 != 0;
+      if (options_.centres) put_into_region(site, i);
       if (options_.money) owners_.equip(site, owners_.draw_finances());
       if (options_.lending) lenders_.equip(site);
       if (options_.rentals) site.controller.labels.emplace_back(rentals_label);
       federation_.add(std::move(site));
     }
+    if (options_.centres) add_centres();
     if (options_.missing_links)
       remove_links(federation_, static_cast<Topology>(options_.seed % topology_count), Rng{options_.seed ^ 0x70b0});
     for (auto& site : federation_.sites()) federation_.start(*site);
@@ -134,6 +137,30 @@ class Run {
   }
 
  private:
+  Layout layout() const { return static_cast<Layout>(options_.seed % layout_count); }
+
+  // Only the first region has accelerators, so many jobs must cross. A centre that loses its disk can charge only for
+  // the runs that their hosts still keep.
+  void put_into_region(SimSiteOptions& site, std::size_t index) const {
+    const auto region = index % regions_of(layout());
+    make_member(site, region_name(region));
+    if (region > 0) site.pools.resize(1);
+    if (options_.money) site.controller.host.retention = std::chrono::hours(24);
+  }
+
+  void add_centres() {
+    for (const auto& plan : centres_of(layout())) {
+      SimSiteOptions site{.controller = draw_options(0, rng_), .pools = {}, .seed = rng_.next()};
+      make_centre(site, plan, 0.02 * static_cast<double>(rng_.below(4)));
+      if (options_.money) {
+        site.controller.host.retention = std::chrono::hours(24);
+        owners_.equip(
+            site, {.budget = {}, .credit_limit = rng_.below(3) == 0 ? std::optional(2 + rng_.unit()) : std::nullopt});
+      }
+      federation_.add(std::move(site));
+    }
+  }
+
   // Liveness: no fault any more, and all must settle.
   void come_to_rest() {
     const auto healed = federation_.timeline().now();

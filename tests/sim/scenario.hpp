@@ -25,6 +25,7 @@ struct ScenarioOptions {
   bool lending = false;        // besides, sites lend to half of the jobs, and take their machines back
   bool rentals = false;        // besides, sites rent nodes to each other, and days pass
   bool missing_links = false;  // besides, some pairs of sites have no link, also once all faults have ended
+  bool centres = false;        // the sites are in regions that only centres join
   bool trace = false;
   std::function<std::unique_ptr<Signatures>(const SiteName& site)> signatures;
 };

@@ -25,6 +25,7 @@ struct Asked {
   bool lending = false;
   bool rentals = false;
   bool missing_links = false;
+  bool centres = false;
   bool fresh = false;
   bool coverage = false;
   bool no_gaps = false;
@@ -40,6 +41,7 @@ sim::ScenarioResult run(const Asked& asked, std::uint64_t seed, bool trace) {
        .lending = asked.lending,
        .rentals = asked.rentals,
        .missing_links = asked.missing_links,
+       .centres = asked.centres,
        .trace = trace,
        .signatures = [](const SiteName& site) { return std::make_unique<sim::FakeSignatures>(site.value); }});
 }
@@ -54,10 +56,11 @@ void check_repeats(const Asked& asked, sim::ScenarioResult& result) {
 void tell(const Asked& asked, const sim::ScenarioResult& result) {
   std::printf("seed %llu FAILED\n", static_cast<unsigned long long>(result.seed));
   for (const auto& problem : result.problems) std::printf("  %s\n", problem.c_str());
-  std::printf("  to see it again: build/tests/sim_seeds --seeds 1 --from %llu --trace%s%s%s%s%s%s\n",
+  std::printf("  to see it again: build/tests/sim_seeds --seeds 1 --from %llu --trace%s%s%s%s%s%s%s\n",
               static_cast<unsigned long long>(result.seed), asked.calm ? " --calm" : "",
               asked.restores ? " --restores" : "", asked.money ? " --money" : "", asked.lending ? " --lending" : "",
-              asked.rentals ? " --rentals" : "", asked.missing_links ? " --missing-links" : "");
+              asked.rentals ? " --rentals" : "", asked.missing_links ? " --missing-links" : "",
+              asked.centres ? " --centres" : "");
 }
 
 // Seeds that nobody ran before, as far as a clock can promise that.
@@ -118,6 +121,8 @@ int main(int argc, char** argv) {
   app.add_flag("--lending", asked.lending, "with reclaimable jobs, and owners who take their machines back");
   app.add_flag("--rentals", asked.rentals, "with nodes that are rented by the day")->needs("--money");
   app.add_flag("--missing-links", asked.missing_links, "in two regions, a star, or with random links missing for good");
+  app.add_flag("--centres", asked.centres, "in regions that only centres join")
+      ->excludes("--missing-links", "--rentals");
   app.add_flag("--fresh", asked.fresh, "begins at a seed that nobody ran before");
   app.add_flag("--coverage", asked.coverage, "prints how often each fault struck each state");
   app.add_flag("--no-gaps", asked.no_gaps, "fails when a fault never struck a state, unless a reason is known");

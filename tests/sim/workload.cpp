@@ -15,8 +15,9 @@ const Caller user{.user = "mei"};
 }  // namespace
 
 void Workload::plan(std::size_t jobs, Duration during) {
+  const auto centres = std::ranges::count_if(federation_.sites(), &SimSite::is_centre);  // they are added last
   for (std::size_t i = 0; i < jobs; ++i) {
-    const auto site = rng_.below(federation_.sites().size());
+    const auto site = rng_.below(federation_.sites().size() - static_cast<std::size_t>(centres));
     federation_.timeline().after(some_time(seconds(2), during), [this, i, site] {
       submit({.key = "key-" + std::to_string(i), .site = site, .submission = draw(site)});
     });

@@ -162,7 +162,8 @@ std::string brief(const BackendEvent& event) {
 bool is_about_members(const Message& message) {
   constexpr auto gossip_push = 7;  // Hello … GossipPush come first in the variant
   static_assert(std::is_same_v<std::variant_alternative_t<gossip_push, Message>, GossipPush>);
-  return message.index() <= gossip_push;
+  return message.index() <= gossip_push || std::holds_alternative<AskSums>(message) ||
+         std::holds_alternative<Sums>(message);
 }
 
 }  // namespace hansa::sim

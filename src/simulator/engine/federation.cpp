@@ -1,7 +1,5 @@
 #include "src/simulator/engine/federation.hpp"
 
-#include <algorithm>
-
 #include "src/simulator/engine/event_text.hpp"
 
 namespace hansa::sim {
@@ -22,8 +20,7 @@ Federation::Federation(FederationOptions options)
           }) {}
 
 SimSite* Federation::find(const SiteName& name) {
-  const auto found = std::find_if(sites_.begin(), sites_.end(), [&](const auto& site) { return site->name() == name; });
-  return found->get();
+  return by_name_.at(name);
 }
 
 void Federation::pass_on(const SiteName& from, const SiteName& to, Message message) {
@@ -55,14 +52,22 @@ SimSite& Federation::add(SimSiteOptions options) {
           .invariant_failed = [this](const SiteName& at,
                                      const InvariantFailed& failure) { on_invariant_failed(at, failure); },
           .falls = [this](const SiteName& at, void (SimSite::*how)()) { fall(*find(at), how); }}));
-  return *sites_.back();
+  auto& added = *sites_.back();
+  by_name_.emplace(name, &added);
+  for (const auto& other : sites_) {
+    if (!added.is_peer_of(*other)) network_.remove_link(name, other->name());
+  }
+  return added;
 }
 
 void Federation::start(SimSite& site) {
   if (site.is_up()) return;
   std::vector<KnownSite> peers;
   for (std::size_t i = 0; i < sites_.size(); ++i) {
-    if (sites_[i].get() != &site) peers.push_back({sites_[i]->name(), signatures_[i]->identity()});
+    const auto& other = *sites_[i];
+    if (&other == &site || !site.is_peer_of(other)) continue;
+    peers.push_back(
+        {.site = other.name(), .identity = signatures_[i]->identity(), .is_outer = !site.is_member_with(other)});
   }
   site.start(peers);
   for (auto& other : sites_) {
@@ -80,7 +85,7 @@ void Federation::fall(SimSite& site, void (SimSite::*how)()) {
 void Federation::crash(SimSite& site, void (SimSite::*how)()) {
   (site.*how)();
   for (auto& other : sites_) {
-    if (other.get() != &site) other->link(site.name(), false);
+    if (other.get() != &site && other->is_peer_of(site)) other->link(site.name(), false);
   }
 }
 

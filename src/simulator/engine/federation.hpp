@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -73,6 +74,7 @@ class Federation {
   Network network_;
   std::vector<std::unique_ptr<Signatures>> signatures_;
   std::vector<std::unique_ptr<SimSite>> sites_;
+  std::map<SiteName, SimSite*> by_name_;
 };
 
 }  // namespace hansa::sim

@@ -5,6 +5,7 @@
 // one timer armed. crash() ends the daemon at any point between two events; start() makes a new one of what is durable.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -59,6 +60,9 @@ struct SimSiteOptions {
   EasyOptions planner{.short_first = true};
   bool is_logged = true;
   bool spares_runs = false;  // as a site with Slurm
+  // Its peers are the sites of the same federation. A centre also has the centres of others.
+  std::string federation{};
+  std::vector<SiteName> outer_peers{};
 };
 
 class SimSite;
@@ -141,6 +145,12 @@ class SimSite {
   FileTransfers& transfers() { return transfers_; }
 
   const SiteName& name() const { return options_.controller.site; }
+  const SimSiteOptions& options() const { return options_; }
+  bool is_centre() const { return options_.controller.centre.has_value(); }
+  bool is_member_with(const SimSite& other) const { return options_.federation == other.options_.federation; }
+  bool is_peer_of(const SimSite& other) const {
+    return is_member_with(other) || std::ranges::contains(options_.outer_peers, other.name());
+  }
   const Controller& controller() const { return *controller_; }
   const Disk& disk() const { return disk_; }
   const Machine& machine() const { return machine_; }

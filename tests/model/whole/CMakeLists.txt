@@ -10,6 +10,7 @@ endif()
 hansa_add_test(model.whole model_whole --twists 1)
 hansa_add_test(model.planted_money model_whole --planted)
 hansa_add_test(model.planted_lending model_whole --planted-lending)
+hansa_add_test(model.planted_centres model_whole --planted-centres)
 set_tests_properties(model.whole model.planted_money PROPERTIES LABELS long TIMEOUT 3600 COST 100)
 # CI has time for three of those stories: a handoff, a loan, and a restore with money.
 foreach(scene IN ITEMS away reclaim forgotten)

@@ -2,7 +2,7 @@
 //
 //   model_whole [--scene NAME] [--twists N] [--every K [--offset J]]
 //   model_whole --scene NAME --with kill:1:17 --with lose:0:3 [--trace]
-//   model_whole --planted | --planted-lending
+//   model_whole --planted | --planted-lending | --planted-centres
 //
 // A run goes on to its end whatever its twists, so the bound is on what goes otherwise and not on how far it goes.
 #include <CLI/CLI.hpp>
@@ -12,6 +12,7 @@
 #include <unordered_set>
 
 #include "tests/model/taken_out.hpp"
+#include "tests/model/whole/centre_faults.hpp"
 #include "tests/model/whole/lending_faults.hpp"
 #include "tests/model/whole/money_faults.hpp"
 #include "tests/model/whole/story.hpp"
@@ -29,6 +30,7 @@ struct Options {
   bool trace = false;
   bool planted = false;
   bool planted_lending = false;
+  bool planted_centres = false;
 };
 
 // A lost disk or machine loses work, and a drained or full host starts nothing.
@@ -36,8 +38,32 @@ bool keeps_promises_of_lending(TwistKind kind) {
   return kind == TwistKind::owner || kind == TwistKind::kill || kind == TwistKind::cut || is_of_message(kind);
 }
 
+// Sites 2 and 3 are the centres. A cut parts a site from the next one on the job's way.
+std::vector<std::uint8_t> sites_with_centres(TwistKind kind) {
+  switch (kind) {
+    case TwistKind::owner:
+    case TwistKind::snapshot:
+    case TwistKind::clone:
+      return {};
+    case TwistKind::kill:
+    case TwistKind::kill_in_write:
+    case TwistKind::power_cut:
+    case TwistKind::fill_disk:
+    case TwistKind::lose_disk:
+    case TwistKind::drain:
+      return {1, 2, 3};
+    case TwistKind::cut:
+    case TwistKind::back_up:
+    case TwistKind::restore:
+      return {0, 2, 3};
+    default:
+      return {0};
+  }
+}
+
 // Kinds whose site matters, and which: the disk of an origin is outside of what is promised to its users.
 std::vector<std::uint8_t> sites_of(TwistKind kind, const Scene& scene) {
+  if (scene.has_centres) return sites_with_centres(kind);
   if (scene.owners_job ? !keeps_promises_of_lending(kind) : kind == TwistKind::owner) return {};
   if (!scene.finances.empty() && (kind == TwistKind::back_up || kind == TwistKind::restore)) return {0, 1};
   switch (kind) {
@@ -117,10 +143,10 @@ class Search {
     }
   }
 
-  // Stories with money or loans have millions of pairs. Their restored sites have waiting jobs, and no mark at a peer
-  // yet by which a copy could be noticed.
+  // Stories with money, loans or centres have millions of pairs. Their restored sites have waiting jobs, and no mark at
+  // a peer yet by which a copy could be noticed.
   bool is_tried(const std::vector<Twist>& twists) {
-    if (scene_.finances.empty() && !scene_.owners_job) return is_next_in_sample(options_.every);
+    if (scene_.finances.empty() && !scene_.owners_job && !scene_.has_centres) return is_next_in_sample(options_.every);
     const auto has = [&](TwistKind kind) {
       return std::any_of(twists.begin(), twists.end(), [kind](const Twist& each) { return each.kind == kind; });
     };
@@ -160,7 +186,7 @@ int show(const Scene& scene, const Options& options) {
   std::vector<Twist> twists;
   for (const auto& text : options.with) {
     const auto twist = twist_from(text);
-    if (!twist || twist->site >= scene.cores.size()) {
+    if (!twist || twist->site >= scene.cores.size() + (scene.has_centres ? 2 : 0)) {
       std::fprintf(stderr, "'%s' is no twist; one is KIND:SITE:AT, as in kill:1:17\n", text.c_str());
       return 2;
     }
@@ -196,6 +222,15 @@ int find_lending_faults(const Options& options) {
   return all_found ? 0 : 1;
 }
 
+int find_centre_faults(const Options& options) {
+  bool all_found = true;
+  for (const auto& fault : centre_faults) {
+    hansa::taken_out.of_handoff = fault.rule;
+    all_found &= is_found(fault.name, "centres", fault.breaks, options);
+  }
+  return all_found ? 0 : 1;
+}
+
 int run(const Options& options) {
   bool known = false, kept = true;
   for (const auto& scene : all_scenes()) {
@@ -227,7 +262,9 @@ int main(int count, char** words) {
   app.add_flag("--trace", options.trace, "print all that happens in it");
   app.add_flag("--planted", options.planted, "take out each rule of billing, and expect a broken invariant");
   app.add_flag("--planted-lending", options.planted_lending, "the same for the rules of reclaiming");
+  app.add_flag("--planted-centres", options.planted_centres, "the same for the rules of centres");
   CLI11_PARSE(app, count, words);
+  if (options.planted_centres) return find_centre_faults(options);
   if (options.planted_lending) return find_lending_faults(options);
   return options.planted ? find_money_faults(options) : run(options);
 }

@@ -146,6 +146,18 @@ const std::vector<Scene>& all_scenes() {
        .cores = {1, 4},
        .story = {job(4)},
        .finances = {{.budget = 3}, {.lies = true}}},
+      {.name = "centres",
+       .about = "a job that fits only in another region, behind two centres",
+       .cores = {1, 4},
+       .story = {job(4)},
+       .has_centres = true},
+      {.name = "centres-paid",
+       .about = "a job with a budget behind two centres, which runs for longer than its lease",
+       .cores = {1, 4},
+       .story = {job(4, seconds(20))},
+       .run_times = {seconds(25)},
+       .finances = {{.budget = 9}, {}},
+       .has_centres = true},
   };
   return scenes;
 }

@@ -73,6 +73,7 @@ struct Scene {
   bool rents = false;                       // the first site, from the second
   bool has_slurm = false;                   // at both sites: runs outlive a restore
   std::optional<Submission> owners_job;     // of the second site, which lends; it comes within the least run
+  bool has_centres = false;                 // the sites are in two regions, and sites 2 and 3 are their centres
 };
 
 const std::vector<Scene>& all_scenes();

@@ -1,11 +1,14 @@
 #include "tests/model/whole/story.hpp"
 
 #include <algorithm>
+#include <array>
 
+#include "protocol/centre/centre.hpp"
 #include "src/simulator/engine/event_text.hpp"
 #include "src/simulator/engine/fake_signatures.hpp"
 #include "tests/model/whole/lender.hpp"
 #include "tests/sim/clone.hpp"
+#include "tests/sim/regions.hpp"
 #include "tests/sim/renters.hpp"
 #include "tests/sim/restores.hpp"
 
@@ -115,6 +118,10 @@ class Story {
                                 .pools = {{.name = "cpu", .nodes = 1, .per_node = {.cores = scene_.cores[index]}}},
                                 .seed = 10 + index};
     options.spares_runs = scene_.has_slurm;
+    if (scene_.has_centres) {
+      options.controller.site = {index == 0 ? "origin-site" : "host-site"};  // outer links are searched for names
+      sim::make_member(options, sim::region_name(index));
+    }
     if (scene_.owners_job) options.equip = Lender::equip;
     if (scene_.finances.empty()) return options;
     options.pools.front().price_per_unit_hour = 36;
@@ -123,13 +130,25 @@ class Story {
     return options;
   }
 
+  void add_centres() {
+    for (const auto& plan : sim::centres_of(sim::Layout::two_regions)) {
+      sim::SimSiteOptions options{.controller = options_of(0), .pools = {}, .seed = 10 + federation_.sites().size()};
+      sim::make_centre(options, plan, 0.1);
+      if (!scene_.finances.empty()) owners_.equip(options, {});
+      federation_.add(std::move(options));
+    }
+  }
+  // The next site on the way from the first site to the second.
+  SimSite& next_after(std::size_t index) { return site(scene_.has_centres ? std::array{2U, 3U, 3U, 1U}.at(index) : 1); }
+
   // Both sites know each other before the story begins.
   void open() {
     for (std::size_t i = 0; i < scene_.cores.size(); ++i) federation_.add(site_options(i));
+    if (scene_.has_centres) add_centres();
     for (auto& each : federation_.sites()) federation_.start(*each);
     federation_.run_until(Instant{} + seconds(3));
     owners_.make_budgets();
-    federation_.run_until(Instant{} + seconds(6));
+    federation_.run_until(Instant{} + seconds(scene_.has_centres ? 30 : 6));
     federation_.network().set_fate([this](const auto&, const auto&, const Message& m) { return fate_of(m); });
     for (auto& each : federation_.sites()) backups_[each->name()] = each->back_up();
     first_line_ = federation_.log().lines();
@@ -283,8 +302,10 @@ class Story {
         at.set_full_disk(true);
         return passes(seconds(4), [&at] { at.set_full_disk(false); });
       case TwistKind::cut:
-        federation_.network().cut(site(0).name(), site(1).name());
-        return passes(seconds(30), [this] { federation_.network().heal(site(0).name(), site(1).name()); });
+        federation_.network().cut(at.name(), next_after(twist.site).name());
+        return passes(seconds(30), [this, &at, from = twist.site] {
+          federation_.network().heal(at.name(), next_after(from).name());
+        });
       case TwistKind::lose_all:
         return federation_.network().lose_all();
       case TwistKind::drain:
@@ -322,6 +343,10 @@ class Story {
   }
 
   bool loses_no_run() const {
+    const auto kills_runs = [](const Twist& twist) {
+      return twist.site == 1 && (twist.kind == TwistKind::power_cut || twist.kind == TwistKind::lose_disk);
+    };
+    if (scene_.has_centres) return std::ranges::none_of(twists_, kills_runs);
     if (!scene_.has_slurm || twists_.size() != 1) return false;
     return twists_.front().kind != TwistKind::power_cut && twists_.front().kind != TwistKind::lose_disk;
   }
@@ -363,6 +388,10 @@ class Story {
   static void add_memory(Hash& hash, const Controller& controller) {
     for (const auto& [id, job] : controller.origin().jobs()) {
       hash.add(sim::brief(StoreRecord{PutJob{job.record}}) + std::to_string(job.dealings->tries));
+    }
+    if (const auto* centre = controller.centre()) {
+      for (const auto& [run, passage] : centre->transit().passages())
+        hash.add(sim::brief(run) + std::to_string(static_cast<int>(passage.state)));
     }
     for (const auto& [key, run] : controller.host().runs()) {
       hash.add(sim::brief(StoreRecord{PutRun{run.record}}) + std::to_string(run.tries));
