@@ -210,7 +210,7 @@ LogStyle log_style_of(const SiteConfig& config) {
 
 std::vector<KnownSite> known_sites(const std::vector<PeerConfig>& peers) {
   std::vector<KnownSite> known;
-  for (const auto& peer : peers) known.push_back({peer.address.site, peer.identity, peer.address});
+  for (const auto& peer : peers) known.push_back({peer.address.site, peer.identity, peer.address, peer.is_outer});
   return known;
 }
 

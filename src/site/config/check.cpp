@@ -1,7 +1,9 @@
 #include "src/site/config/check.hpp"
 
+#include <algorithm>
 #include <set>
 
+#include "messages/centres.hpp"
 #include "messages/config.hpp"
 #include "src/site/config/addresses.hpp"
 
@@ -133,6 +135,17 @@ Status check_tables(const SiteConfig& config) {
   return success();
 }
 
+Status check_centre(const SiteConfig& config) {
+  if (!config.centre_margin) {
+    const auto outer = std::ranges::find_if(config.peers, &PeerConfig::is_outer);
+    if (outer == config.peers.end()) return success();
+    return usage_error({ReasonCode::outer_peer_needs_centre, {{"name", outer->address.site.value}}});
+  }
+  if (!config.pools.empty()) return usage_error({ReasonCode::centre_has_pool, {{"pool", config.pools.front().name}}});
+  if (config.backend.traits().pools_from.empty()) return success();
+  return usage_error({ReasonCode::centre_has_cluster, {{"backend", config.backend.kind}}});
+}
+
 }  // namespace
 
 Status complete_and_check(SiteConfig& config, const LeftOut& left_out) {
@@ -140,6 +153,7 @@ Status complete_and_check(SiteConfig& config, const LeftOut& left_out) {
   if (auto status = complete(config, left_out); !status) return status;
   if (auto status = check_addresses(config); !status) return status;
   if (auto status = check_times(config); !status) return status;
+  if (auto status = check_centre(config); !status) return status;
   return check_tables(config);
 }
 

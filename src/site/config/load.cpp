@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "hansa/types/utf8.hpp"
+#include "messages/centres.hpp"
 #include "messages/config.hpp"
 #include "messages/site_files.hpp"
 #include "src/base/os/file_start.hpp"
@@ -26,6 +27,8 @@ class Reader {
   Result<SiteConfig> read(const toml::table& root) {
     config_ = default_config(fs::path(path_).parent_path().string());
     if (auto status = read_table(root, ""); !status) return status.error();
+    if (const auto* centre = root.get("centre"); centre != nullptr && !config_.centre_margin)
+      return wrong(centre->source().begin, ReasonCode::centre_needs_margin).error();
     const LeftOut left_out{.bulk_listen = !root.contains("bulk_listen"),
                            .advertise = !root.contains("advertise"),
                            .bulk_advertise = !root.contains("bulk_advertise")};

@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "messages/centres.hpp"
 #include "messages/config.hpp"
 #include "src/base/keys/key_text.hpp"
 #include "src/site/config/addresses.hpp"
@@ -9,7 +10,7 @@
 namespace hansa {
 namespace {
 
-constexpr std::string_view known_keys = "name, endpoints, bulk_endpoints, transport_key, identity_key";
+constexpr std::string_view known_keys = "name, endpoints, bulk_endpoints, transport_key, identity_key, outer";
 
 Status put_endpoint(std::vector<std::string>& endpoints, const std::string& text) {
   const auto endpoint = parse_endpoint(text);
@@ -33,6 +34,7 @@ Status put(PeerConfig& peer, std::string_view key, const std::string& value) {
   if (key == "bulk_endpoints") return put_endpoint(peer.address.bulk_endpoints, value);
   if (key == "transport_key") return put_key(peer.address.key, value);
   if (key == "identity_key") return put_key(peer.identity, value);
+  if (key == "outer") return usage_error(ReasonCode::outer_only_in_table);
   if (key != "name") return usage_error({ReasonCode::key_unknown, {{"key", key}, {"known", known_keys}}});
   auto name = parse_site_name(value);
   if (!name) return name.error();
@@ -56,7 +58,14 @@ bool is_list(std::string_view key) {
   return key == "endpoints" || key == "bulk_endpoints";
 }
 
+Status put_outer(PeerConfig& peer, std::optional<bool> is_outer) {
+  if (!is_outer) return usage_error(ReasonCode::outer_must_be_switch);
+  peer.is_outer = *is_outer;
+  return success();
+}
+
 Status put_node(PeerConfig& peer, std::string_view key, const toml::node& node) {
+  if (key == "outer") return put_outer(peer, node.value_exact<bool>());
   if (!is_list(key)) {
     const auto text = node.value_exact<std::string>();
     return text ? put(peer, key, *text) : usage_error({ReasonCode::key_must_be_string, {{"key", key}}});
@@ -99,7 +108,8 @@ std::string peer_table(const PeerConfig& peer) {
          "\nendpoints = " + toml_list(peer.address.endpoints) +
          "\nbulk_endpoints = " + toml_list(peer.address.bulk_endpoints) +
          "\ntransport_key = " + toml_text(key_text(peer.address.key)) +
-         "\nidentity_key = " + toml_text(key_text(peer.identity)) + '\n';
+         "\nidentity_key = " + toml_text(key_text(peer.identity)) + '\n' +
+         (peer.is_outer ? "outer = true  # for the centre of another federation; a member deletes this line\n" : "");
 }
 
 Result<PeerConfig> parse_peer(std::string_view text) {
@@ -118,12 +128,15 @@ Result<PeerConfig> parse_peer(std::string_view text) {
   return peer;
 }
 
+// A centre's table says `outer`. A member that keeps the line gets an error, whereas another centre that forgot to add
+// it would tell all its members' names.
 PeerConfig as_peer(const SiteConfig& config, const SiteKeys& keys) {
   return {.address = {.site = config.site,
                       .key = keys.transport,
                       .endpoints = config.advertise,
                       .bulk_endpoints = config.bulk_advertise},
-          .identity = keys.identity};
+          .identity = keys.identity,
+          .is_outer = config.centre_margin.has_value()};
 }
 
 }  // namespace hansa

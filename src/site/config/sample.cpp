@@ -34,7 +34,15 @@ constexpr std::string_view peer_words =
     "\n# Other sites that this site knows without a federation, one [[peer]] table each. Its keys:\n"
     "#   name, transport_key, identity_key\n"
     "#   endpoints, bulk_endpoints: where to connect to it; both empty if the peer only dials out\n"
+    "#   outer = true: the peer is the centre of another federation; only a centre has such peers\n"
     "# 'hansad --peer' with this file prints the table of this site for other operators.\n";
+
+// The table itself makes a site a centre, so other sites get it only as a comment.
+constexpr std::string_view centre_example =
+    "\n# A centre joins its federation to others. It has no pools, and adds a margin to the price of each job that it\n"
+    "# passes on: from 0 to 1, where 0.1 is a tenth. These two lines make a site a centre at its next start:\n"
+    "#   [centre]\n"
+    "#   margin = 0.1\n";
 
 std::string table_words(const std::string& table) {
   if (table == "billing")
@@ -49,6 +57,7 @@ std::string table_words(const std::string& table) {
   if (table == "volumes") return "\n# Volumes: the images, environments and data sets that jobs bring.\n[volumes]\n";
   if (table == "backup") return "\n# Automatic backups. hansa reload takes up these keys.\n[backup]\n";
   if (table == "gossip") return "\n# Gossip: how sites learn of each other and detect failures.\n[gossip]\n";
+  if (table == "centre") return "\n# This site is a centre: it joins its federation to others.\n[centre]\n";
   if (table == "link") return "\n# Connections to other sites.\n[link]\n";
   if (table == "placement")
     return "\n# How this site chooses where its jobs run, and how it bids for jobs of others.\n[placement]\n";
@@ -89,6 +98,7 @@ std::string sample_config(const SiteConfig& config) {
   std::string text(sample_head);
   std::string table;
   for (const auto& setting : all_settings()) {
+    if (setting.table == "centre" && !config.centre_margin) continue;
     if (setting.table != table) {
       text += table_words(setting.table);
     } else {
@@ -99,6 +109,7 @@ std::string sample_config(const SiteConfig& config) {
   }
   text += pool_words;
   for (const auto& pool : config.pools) text += '\n' + write_pool(pool);
+  if (!config.centre_margin) text += centre_example;
   text += dataset_words;
   for (const auto& dataset : config.datasets) text += write_dataset(dataset);
   text += peer_words;

@@ -23,7 +23,7 @@ const std::vector<Setting>& all_settings() {
   static const auto settings = [] {
     auto all = site_settings();
     for (auto part : {settings_of_backends(), image_settings(), tuning_settings(), limit_settings(), backup_settings(),
-                      billing_settings(), platform_settings()}) {
+                      billing_settings(), platform_settings(), centre_settings()}) {
       all.insert(all.end(), std::make_move_iterator(part.begin()), std::make_move_iterator(part.end()));
     }
     return all;

@@ -49,6 +49,7 @@ std::vector<Setting> limit_settings();
 std::vector<Setting> backup_settings();
 std::vector<Setting> billing_settings();
 std::vector<Setting> platform_settings();
+std::vector<Setting> centre_settings();
 
 // Where a setting stands and what it means; `allowed` and the rest come from its kind.
 struct About {

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,7 @@ namespace hansa {
 struct PeerConfig {
   PeerAddress address;
   IdentityKey identity;
+  bool is_outer = false;  // the centre of another federation
 
   bool operator==(const PeerConfig&) const = default;
 };
@@ -214,6 +216,7 @@ struct SiteConfig {
   LimitsConfig limits;
   VolumesConfig volumes;
   BackupConfig backup;
+  std::optional<double> centre_margin;  // set at a centre
   std::vector<Pool> pools;
   std::vector<DatasetConfig> datasets;
   std::vector<PeerConfig> peers;

@@ -35,6 +35,7 @@ inline ControllerOptions tuned_controller(const SiteConfig& config) {
                      .warn_percent = config.billing.warn_percent,
                      .carbon_by_hour = config.billing.carbon_by_hour,
                      .payment = config.billing.payment};
+  if (config.centre_margin) options.centre = CentreOptions{.margin = *config.centre_margin};
   options.fair_shares = config.placement.fair_shares && config.placement.order != "fifo";
   options.jobs_max = config.limits.queue_length_max;
   options.disk_free_min = config.limits.disk_free_bytes_min;
