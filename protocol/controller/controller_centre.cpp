@@ -11,7 +11,7 @@ concept AnyOf = (std::same_as<Said, Kinds> || ...);
 // The only messages that count from an outer peer. It gets no gossip, takes no copy and has no vote.
 template <class Said>
 constexpr bool crosses_outer_link = (Said::tag >= AskSums::tag && Said::tag <= PassagesTold::tag) ||
-                                    AnyOf<Said, Hello, Charges, AskCharges, ChargesAck>;
+                                    AnyOf<Said, Hello, InquiryAnswer, Charges, AskCharges, ChargesAck>;
 
 }  // namespace
 

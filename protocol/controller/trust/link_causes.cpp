@@ -47,6 +47,8 @@ const char* step_of(const Reason& cause) {
 
 void LinkCauses::link(Now now, const SiteName& peer, bool up) {
   reports_.link(peer, up);
+  outer_links_.erase(peer);
+  if (up && peers_.is_outer(peer)) outer_links_.insert(peer);
   const auto found = failures_.find(peer);
   if (found == failures_.end()) return;
   auto& failure = found->second;
@@ -93,7 +95,7 @@ Reason LinkCauses::of(Now now, const SiteName& site) const {
 }
 
 Reason LinkCauses::of_peer(Now now, const KnownSite& peer) const {
-  if (links_.contains(peer.site)) return of_linked(now, peer.site);
+  if (is_linked(peer.site)) return of_linked(now, peer.site);
   const auto found = failures_.find(peer.site);
   const auto failure = found == failures_.end() ? Failure{} : found->second;
   if (!failure.objection.empty()) return failure.objection;
@@ -142,7 +144,7 @@ bool LinkCauses::is_cut_off(Now now, const SiteName& site) const {
 
 bool LinkCauses::is_worth_dialling(Now now, const SiteName& site) const {
   const auto* peer = peers_.find(site);
-  return peer != nullptr && !peer->address.endpoints.empty() && !links_.contains(site) && !is_set_aside(site) &&
+  return peer != nullptr && !peer->address.endpoints.empty() && !is_linked(site) && !is_set_aside(site) &&
          !is_cut_off(now, site);
 }
 
@@ -159,8 +161,10 @@ std::map<SiteName, Reason> LinkCauses::of_all(Now now) const {
   const auto add = [&](const SiteName& site) {
     if (auto why = of(now, site); !why.empty() && why.code != own_cause) causes[site] = std::move(why);
   };
-  for (const auto& peer : peers_.known()) {
-    if (!links_.contains(peer.site) || !of_linked(now, peer.site).empty()) add(peer.site);
+  for (const auto* side : {&peers_.known(), &peers_.outer()}) {
+    for (const auto& peer : *side) {
+      if (!is_linked(peer.site) || !of_linked(now, peer.site).empty()) add(peer.site);
+    }
   }
   if (admissions_ == nullptr) return causes;
   for (const auto& [site, certificate] : admissions_->early_certificates()) {

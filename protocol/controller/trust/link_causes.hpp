@@ -42,6 +42,8 @@ class LinkCauses {
   const PeerReports& reports() const { return reports_; }
 
   // --- Views.
+  // Whether a member or an outer peer has a working link.
+  bool is_linked(const SiteName& site) const { return links_.contains(site) || outer_links_.contains(site); }
   // Why this site can't work with that one, or may soon be unable to; empty if nothing is known against the link.
   Reason of(Now now, const SiteName& site) const;
   // The causes of all links that have one, apart from those that lie with this site.
@@ -77,6 +79,7 @@ class LinkCauses {
   const PeerDirectory& peers_;
   const TrustService& trust_;
   const std::set<SiteName>& links_;
+  std::set<SiteName> outer_links_;  // `links_` has only members
   PeerReports reports_{self_, skew_};
   std::map<SiteName, Failure> failures_;
   Failure of_unknown_key_;

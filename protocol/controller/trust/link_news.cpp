@@ -37,7 +37,7 @@ void LinkNews::look(Now now, Effects& out) {
   std::erase_if(outages_, [&](const auto& entry) {
     const auto& [site, outage] = entry;
     if (current.contains(site)) return false;
-    if (!outage.told.empty() && links_.contains(site))
+    if (!outage.told.empty() && causes_.is_linked(site))
       out.events.push_back({.kind = "link_restored", .at = now.wall, .site = site});
     return true;
   });
@@ -91,7 +91,7 @@ void LinkNews::add_problem(Now now, const SiteName& site, const Outage& outage,
     return;
   }
   const Reason missing(ReasonCode::link_missing, {{"site", site.value}, {"why", why}});
-  problems.push_back({.what = links_.contains(site) ? why : missing, .since = since, .is_warning = true});
+  problems.push_back({.what = causes_.is_linked(site) ? why : missing, .since = since, .is_warning = true});
 }
 
 }  // namespace hansa

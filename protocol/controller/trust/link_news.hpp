@@ -18,9 +18,8 @@ class LinkNews {
  public:
   static constexpr Duration patience = std::chrono::seconds(2);
 
-  // `links`: the sites with a working link. The references must outlive this object.
-  LinkNews(SiteName self, LinkCauses& causes, const std::set<SiteName>& links)
-      : self_(std::move(self)), causes_(causes), links_(links) {}
+  // `causes` must outlive this object.
+  LinkNews(SiteName self, LinkCauses& causes) : self_(std::move(self)), causes_(causes) {}
 
   // It needs no timer of its own, since the membership's probes wake the controller in every period.
   void tick(Now now, Effects& out);
@@ -40,7 +39,6 @@ class LinkNews {
 
   SiteName self_;
   LinkCauses& causes_;
-  const std::set<SiteName>& links_;
   std::map<SiteName, Outage> outages_;  // under this site's name: the cause that lies with it
   std::optional<Instant> looked_at_;
 };

@@ -38,7 +38,7 @@ std::optional<SiteCheck> SiteChecks::check_here(const SiteName& site) const {
     return broken(site, "certificate",
                   {ReasonCode::check_certificate_invalid, {{"site", name}, {"state", to_word(member->second.kind)}}});
   }
-  if (links_.contains(site)) return std::nullopt;
+  if (links_.contains(site) || (causes_ != nullptr && causes_->is_linked(site))) return std::nullopt;
   auto check = broken(site, "route", {ReasonCode::check_not_connected, {{"site", name}}});
   check.endpoints = known->address.endpoints;
   return check;

@@ -35,7 +35,7 @@ bool SiteChecks::dial(Now now, Ticket ticket, const SiteName& site, Effects& out
 
 void SiteChecks::follow_dialling(Now now, Effects& out) {
   for (auto& each : std::exchange(dialling_, {})) {
-    const bool has_ended = links_.contains(each.site) || causes_->failure_count(each.site) != each.failures_before;
+    const bool has_ended = causes_->is_linked(each.site) || causes_->failure_count(each.site) != each.failures_before;
     if (now.instant >= each.until || (has_ended && !each.is_for_files))
       inquire(now, each.ticket, each.site, out);
     else

@@ -25,7 +25,7 @@ struct Trust {
         peers(options.site, options.transport_key, admissions.get(), membership),
         service(options.site, signatures.identity(), admissions.get(), peers, ids, reputation, std::move(site)),
         causes(options.site, options.admission.skew, admissions.get(), peers, service, links),
-        news(options.site, causes, links),
+        news(options.site, causes),
         checks(options.site, admissions.get(), peers, links, membership) {}
   Trust(const Trust&) = delete;
   Trust& operator=(const Trust&) = delete;
