@@ -5,6 +5,7 @@
 #include "protocol/wire/codec.hpp"
 #include "protocol/wire/files_probe.hpp"
 #include "protocol/wire/urgency.hpp"
+#include "src/site/centre/passage_index.hpp"
 #include "src/site/store/payload_lookup.hpp"
 
 namespace hansa {
@@ -94,11 +95,13 @@ void Outbox::World::probe_files(const SiteName& peer) {
 }
 
 void Outbox::World::admit(std::vector<PeerAddress> roster) {
+  if (box.ports_.passages != nullptr) box.ports_.passages->note_peers(roster);
   box.addresses_->tell(Role::link, LetIn{std::move(roster)});
 }
 
 void Outbox::World::commit(BatchNumber batch, std::vector<StoreRecord> records) {
   box.ports_.directory->note(records);
+  if (box.ports_.passages != nullptr) box.ports_.passages->note(records);
   box.committer_->append(batch, std::move(records));
 }
 

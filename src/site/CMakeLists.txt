@@ -9,6 +9,7 @@ hansa_library(hansa_site_services LIGHT
 hansa_library(hansa_site
   UNITS
     "transport/* staging/transfer/bulk_lane"
+    "centre/*"
     "requests/* systems/* backup/peer_copies/* backup/peer_copies/*/* history/metrics history/period history/re* history/spending"
   LINKS hansa_log hansa_site_config hansa_site_services
   PRIVATE_LINKS PkgConfig::ZMQ sodium)

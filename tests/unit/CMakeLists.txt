@@ -11,6 +11,7 @@ unit_test(scheduling_test SOURCES scheduling/*/* LINKS hansa_scheduling rapidche
 unit_test(kubernetes_test SOURCES backends/kubernetes/* backends/kubernetes/*/* LINKS hansa_backends hansa_pod_core OpenSSL::SSL)
 unit_test(backends_test SOURCES node/* backends/* backends/*/* LINKS hansa_backends hansa_pod_core PkgConfig::SYSTEMD)
 unit_test(staging_test SOURCES site/staging/* LINKS hansa_site)
+unit_test(centre_relay_test SOURCES site/centre/* LINKS hansa_site)
 unit_test(site_test SOURCES site/*/* site/*/*/* LINKS failing_sync hansa_site hansa_toml SQLite3::SQLite3)
 unit_test(platform_test SOURCES platform/*/* LINKS hansa_gateway)
 

@@ -107,6 +107,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                   .backend = backend.get(),
                   .staging = staging.get(),
                   .directory = directory.get(),
+                  .passages = passages.get(),
                   .failed_invariants = failed_invariants.get(),
                   .disk_free = [folder = config.state] { return writable_bytes(folder); },
                   .disk_free_min = config.limits.disk_free_bytes_min,

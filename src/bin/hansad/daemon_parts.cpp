@@ -70,6 +70,7 @@ Status Daemon::Parts::open(StoredState& stored) {
   counted_store = std::make_unique<CountedStore>(*store, metrics);
   directory = std::make_unique<RunIndex>(config.site, *store);
   directory->load(stored);
+  if (config.centre_margin) passages = std::make_unique<PassageIndex>(config.region, stored.documents);
   failed_invariants = std::make_unique<FailedInvariants>(config.state + "/failed_invariants", hansa_version);
   return success();
 }
@@ -236,6 +237,22 @@ Status Daemon::Parts::open_staging(const StoredState& stored) {
   return success();
 }
 
+// Returns the transport's handler. At a centre that is the relay, which passes the site's own frames on.
+TransportHandler& Daemon::Parts::open_centre_relay() {
+  if (!passages) return *job_streams;
+  const auto is_own = [this](const RunKey& run) {
+    return directory->find(run.job) || !directory->origin_of(run).empty();
+  };
+  centre_relay = std::make_unique<CentreRelay>(CentreRelay::Parts{.site = config.site,
+                                                                  .adapters = *runtime,
+                                                                  .passages = *passages,
+                                                                  .transport = transport,
+                                                                  .bulk = bulk,
+                                                                  .own = *job_streams,
+                                                                  .is_own = is_own});
+  return *centre_relay;
+}
+
 Status Daemon::Parts::open_transport() {
   auto options = transport_options(config, keys);
   proxies = proxies_of(config);
@@ -266,7 +283,7 @@ Status Daemon::Parts::open_transport() {
                            .policy = [this] { return policy.policy(); },
                            .audit = [this](AuditNote note) { audit->note(std::move(note)); },
                            .limits = {config.limits.port_connections_max, config.limits.port_connections_per_job_max}});
-  auto started = ZmqTransport::start(std::move(options), *job_streams);
+  auto started = ZmqTransport::start(std::move(options), open_centre_relay());
   if (!started) return started.error();
   transport = std::move(*started);
   cap_bandwidth(policy.policy());

@@ -30,6 +30,7 @@
 #include "src/site/audit/audit_log.hpp"
 #include "src/site/backup/backup_schedule.hpp"
 #include "src/site/backup/peer_copies/sealed_changes.hpp"
+#include "src/site/centre/centre_relay.hpp"
 #include "src/site/config/active_policy.hpp"
 #include "src/site/config/config_changes.hpp"
 #include "src/site/config/site_watch.hpp"
@@ -99,6 +100,8 @@ struct Daemon::Parts {
   RateLimitedLog strangers{10};  // whoever reaches a port can provoke a line
   Proxies proxies;
   std::unique_ptr<StreamService> job_streams;
+  std::unique_ptr<PassageIndex> passages;     // null: this site is no centre
+  std::unique_ptr<CentreRelay> centre_relay;  // likewise
   std::unique_ptr<ZmqTransport> transport;
   BulkLane bulk{transport};
   FolderAccess user_folders;
@@ -138,6 +141,7 @@ struct Daemon::Parts {
   void open_systems();
   Status open_volumes(const StoredState& stored);
   Status open_staging(const StoredState& stored);
+  TransportHandler& open_centre_relay();
   Status open_transport();
   void cap_bandwidth(const std::shared_ptr<const Policy>& rules);
   SettleHome open_home();
