@@ -235,6 +235,7 @@ constexpr JsonField<JobView> fields_of_job[] = {
     {"origin", [](Viewed job) -> Json { return name_or_null(job.origin); }},
     {"host", [](Viewed job) -> Json { return name_or_null(job.host); }},
     {"host_is_final", [](Viewed job) -> Json { return job.host_is_final; }},
+    {"region_behind", [](Viewed job) -> Json { return job.region_behind ? Json(*job.region_behind) : Json(); }, true},
     {"where", [](Viewed job) -> Json { return job.where; }},
     {"resources", [](Viewed job) -> Json { return job.resources; }},
     {"time_limit_s", [](Viewed job) -> Json { return seconds(job.time_limit); }},

@@ -6,6 +6,7 @@
 #include "hansa/types/site_abilities.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_views.hpp"
+#include "src/api/json/summed_pools.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -65,6 +66,7 @@ Json pool_json(const Pool& pool, const PoolDigest* digest) {
     shown["units_reclaimable"] = digest->lent.units;
     shown["notice_s"] = digest->lent.notice_s;
   }
+  if (pool.behind->exists()) shown["region"] = pool.behind->region;
   return shown;
 }
 
@@ -83,6 +85,14 @@ Json closed_port_json(const ClosedPort& port) {
           {"endpoint", port.endpoint},
           {"since", time_json(port.since)},
           {"stalled", port.is_stalled}};
+}
+
+void add_passed_runs(const SiteView& site, Json& view) {
+  if (!site.passed) return;
+  view["passed"] = {{"outward", site.passed->outward},
+                    {"inward", site.passed->inward},
+                    {"outward_open", site.passed->outward_open},
+                    {"inward_open", site.passed->inward_open}};
 }
 
 Json site_json(const SiteView& site) {
@@ -122,6 +132,9 @@ Json site_json(const SiteView& site) {
       view["labels"].push_back(label);
     }
   }
+  if (is_centre(site)) view["is_centre"] = true;
+  if (site.is_outer) view["is_outer"] = true;
+  add_passed_runs(site, view);
   auto& pools = view["pools"] = Json::array();
   for (const auto& pool : record.pools) pools.push_back(pool_json(pool, digest_of(site, pool.name)));
   return view;
@@ -143,16 +156,10 @@ struct ModelSum {
   std::uint64_t units_free = 0;
 };
 
-// What can be reached counts: a failed site's accelerators are nobody's.
-bool counts(const SiteView& site) {
-  if (site.lacks_link) return false;
-  return site.self || site.state == MemberState::alive || site.state == MemberState::suspect;
-}
-
 Json models_json(const SiteList& list) {
   std::map<std::string, ModelSum> models;
   for (const auto& site : list.sites) {
-    if (!counts(site)) continue;
+    if (!is_in_reach(site) || is_centre(site)) continue;
     for (const auto& pool : site.record.value.pools) {
       auto& sum = models[pool.model];
       const auto* digest = digest_of(site, pool.name);
@@ -168,6 +175,21 @@ Json models_json(const SiteList& list) {
   return rows;
 }
 
+Json capacity_row(const SiteView& site, const Pool& pool) {
+  Json row{{"site", site.record.value.site.value},
+           {"state", to_word(site.state)},
+           {"draining", site.draining},
+           {"age_s", seconds(site.age)},
+           {"self", site.self},
+           {"features", features_json(site.record.value.labels, pool)},
+           {"time_limit_usual_s", seconds(pool.time_limit_usual)}};
+  if (site.lacks_link) row["no_link"] = true;
+  if (pool.time_limit_max > Duration{0}) row["time_limit_max_s"] = seconds(pool.time_limit_max);
+  if (pool.nodes_max > 0) row["nodes_max"] = pool.nodes_max;
+  row.update(pool_json(pool, digest_of(site, pool.name)));
+  return row;
+}
+
 }  // namespace
 
 Json site_list_json(const SiteList& list) {
@@ -176,28 +198,21 @@ Json site_list_json(const SiteList& list) {
   Json view{{"sites", std::move(sites)}};
   for (const auto& site : list.not_heard) view["not_heard"].push_back(site.value);
   if (list.expects_news) view["expects_news"] = true;
+  if (auto regions = other_regions_json(list); !regions.empty()) view["other_regions"] = std::move(regions);
   return view;
 }
 
 Json capacity_json(const SiteList& list) {
-  auto pools = Json::array();
+  Json view{{"models", models_json(list)}, {"pools", Json::array()}};
   for (const auto& site : list.sites) {
-    for (const auto& pool : site.record.value.pools) {
-      Json row{{"site", site.record.value.site.value},
-               {"state", to_word(site.state)},
-               {"draining", site.draining},
-               {"age_s", seconds(site.age)},
-               {"self", site.self},
-               {"features", features_json(site.record.value.labels, pool)},
-               {"time_limit_usual_s", seconds(pool.time_limit_usual)}};
-      if (site.lacks_link) row["no_link"] = true;
-      if (pool.time_limit_max > Duration{0}) row["time_limit_max_s"] = seconds(pool.time_limit_max);
-      if (pool.nodes_max > 0) row["nodes_max"] = pool.nodes_max;
-      row.update(pool_json(pool, digest_of(site, pool.name)));
-      pools.push_back(std::move(row));
+    if (!is_centre(site)) {
+      for (const auto& pool : site.record.value.pools) view["pools"].push_back(capacity_row(site, pool));
+    } else if (!site.is_outer) {
+      add_passed_runs(site, view["centres"].emplace_back(Json{{"site", site.record.value.site.value}}));
     }
   }
-  return {{"models", models_json(list)}, {"pools", std::move(pools)}};
+  for (const auto& summed : summed_pools(list)) view["pools"].push_back(capacity_row(*summed.centre, *summed.pool));
+  return view;
 }
 
 Json problems_json(const SiteStatus& status) {

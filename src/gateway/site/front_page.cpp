@@ -5,6 +5,7 @@
 
 #include "messages/gateway.hpp"
 #include "src/api/json/json_common.hpp"
+#include "src/api/json/summed_pools.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
 
@@ -40,9 +41,11 @@ std::string label_behind(const SiteView& site, std::string_view prefix, const st
   return otherwise;
 }
 
+// A centre's sums are other regions' machines, whose owners have not agreed to appear on this page.
 std::vector<const SiteView*> sites_in_reach(const SiteList& list) {
   std::vector<const SiteView*> sites;
   for (const auto& site : list.sites) {
+    if (is_centre(site)) continue;
     const bool answers = site.connected && (site.state == MemberState::alive || site.state == MemberState::suspect);
     if (site.self || answers) sites.insert(site.self ? sites.begin() : sites.end(), &site);
   }
