@@ -71,7 +71,7 @@ std::size_t HistoryStore::enter(const Series& series) {
 
 // Returns the series' index. Models without units get at most half of a site's series, as users can invent any number.
 std::size_t HistoryStore::place_of(const Series& series, const Figures& figures) {
-  constexpr std::size_t series_max = 256;
+  const std::size_t series_max = series.is_of_other_region() ? 4'096 : 256;
   if (const auto known = places_.find(series); known != places_.end()) return known->second;
   if (series_of_site_[series.site] < (figures.units > 0 ? series_max : series_max / 2)) return enter(series);
   const Series rest{.site = series.site, .model = std::string(series.model.empty() ? "" : other_model)};

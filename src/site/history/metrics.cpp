@@ -33,7 +33,7 @@ void put_demand(const Sample& sample, MetricText& out) {
   MetricText::Counts shortages;
   out.gauge("hansa_federation_units_waiting", "Units for which the jobs that were submitted at a site wait.");
   for (const auto& [series, figures] : sample) {
-    if (series.model.empty()) continue;
+    if (series.model.empty() || series.is_of_other_region()) continue;
     shortages[series.model] += figures.shortage > 0 ? 1 : 0;
     if (!series.site.empty() && sample.at({series.site, series.region, "", series.currency}).tells_waiting > 0)
       out.sample(labels_of(series), figures.waiting);
@@ -49,7 +49,8 @@ std::string capacity_metrics(const Sample& sample) {
   for (const auto& gauge : gauges) {
     out.gauge(gauge.name, gauge.help);
     for (const auto& [series, figures] : sample) {
-      if (figures.*gauge.needs > 0) out.sample(labels_of(series), figures.*gauge.value * gauge.factor);
+      if (figures.*gauge.needs > 0 && !series.is_of_other_region())
+        out.sample(labels_of(series), figures.*gauge.value * gauge.factor);
     }
   }
   put_demand(sample, out);
@@ -62,7 +63,7 @@ std::string money_metrics(const Sample& sample, const SpentAt& spent_by_region) 
   for (const auto& [series, figures] : sample) {
     auto labels = labels_of(series);
     labels["currency"] = series.currency;
-    if (figures.list_price > 0) out.sample(labels, figures.list_price / figures.units);
+    if (figures.list_price > 0 && !series.is_of_other_region()) out.sample(labels, figures.list_price / figures.units);
   }
   const auto put = [&](const char* name, const char* help, double Spent::*value) {
     out.gauge(name, help);

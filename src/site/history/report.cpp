@@ -15,10 +15,17 @@ class ReportMaker {
  public:
   ReportMaker(const std::vector<Series>& series, const Question& question, Report& report)
       : series_(series), report_(report) {
-    for (const auto& each : series) is_wanted_.push_back(is_asked_for(each, question));
+    for (const auto& each : series) {
+      const bool is_asked = is_asked_for(each, question);
+      is_wanted_.push_back(is_asked && !each.is_of_other_region());
+      is_wanted_elsewhere_.push_back(is_asked && each.is_of_other_region());
+    }
   }
 
   void add_step(std::int64_t start_s, const Sums& step) {
+    for (const auto& [place, sums] : step) {
+      if (is_wanted_elsewhere_[place]) elsewhere_[series_[place]].add(sums);
+    }
     auto sites = sites_in(step);
     if (sites.empty()) return;
     auto& point = report_.points[start_s];
@@ -45,6 +52,11 @@ class ReportMaker {
       if (series.model != cores_model) add_to(report_.total, series, sums, site);
     }
     for (const auto& [start_s, point] : report_.points) add_shortages(point);
+    for (const auto& [series, sums] : elsewhere_) {
+      const auto region = elsewhere_.find({series.site, series.region});
+      if (series.model.empty() || region == elsewhere_.end()) continue;
+      add_to(report_.other_regions[{.region = series.region, .model = series.model}], series, sums, region->second);
+    }
   }
 
   SpentAt use_at_list_prices() const {
@@ -93,20 +105,23 @@ class ReportMaker {
 
   const std::vector<Series>& series_;
   Report& report_;
-  std::vector<bool> is_wanted_;
+  std::vector<bool> is_wanted_, is_wanted_elsewhere_;
   Sums whole_;
+  std::map<Series, Figures> elsewhere_;  // the sums of other regions
 };
 
 }  // namespace
 
 SpentAt by_region(const SpentAt& spent, const std::vector<Series>& known, const Question& question) {
   std::map<std::string, std::string> regions;
+  std::set<std::string_view> other_regions;
   for (const auto& series : known) {
+    if (series.is_of_other_region()) other_regions.insert(series.region);
     if (!series.region.empty()) regions[series.site] = series.region;
   }
   SpentAt sums;
   for (const auto& [at, sum] : spent) {
-    const auto& region = regions[at.site];
+    const auto& region = !at.region.empty() && other_regions.contains(at.region) ? at.region : regions[at.site];
     if (is_asked_for({at.site, region, at.model}, question))
       sums[{.region = region, .model = at.model, .currency = at.currency}].add(sum);
   }

@@ -33,6 +33,7 @@ struct Report {
   bool is_simulated = false;
   Row total;  // over all accelerators, without CPU cores
   std::map<Series, Row> models, regions, sites;
+  std::map<Series, Row> other_regions;  // behind centres, by region and model; no other figure includes them
   std::map<std::int64_t, Point> points;
   SpentAt spending;  // by region, model and currency
   bool hides_spending = false;
@@ -42,6 +43,7 @@ struct Report {
 Result<Report> make_report(HistoryStore& store, const Period& period, const Question& question, const SpentAt& spent);
 
 // Sums the spending by the region of each host. A host's region is that of its last series in `known`.
+// What was bought through a centre counts for the region that ran it, if `known` has that region.
 SpentAt by_region(const SpentAt& spent, const std::vector<Series>& known, const Question& question = {});
 
 }  // namespace hansa::history

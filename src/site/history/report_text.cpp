@@ -145,6 +145,7 @@ Json json_of(const Report& report) {
   shown["sites"] = rows_json(report, report.sites);
   shown["total"] = total_json(report);
   shown["models"] = models_json(report);
+  if (!report.other_regions.empty()) shown["other_regions"] = rows_json(report, report.other_regions);
   return shown;
 }
 
@@ -197,8 +198,11 @@ std::string report_csv(const Report& report) {
   std::vector<std::string> head{"kind", "source", "from", "until"};
   head.insert(head.end(), csv_columns.begin(), csv_columns.end());
   auto text = csv_line(head) + csv_row(report, "total", shown["total"]);
-  for (const auto& [kind, list] :
-       {std::pair("model", "models"), {"region", "regions"}, {"site", "sites"}, {"spending", "spending"}}) {
+  for (const auto& [kind, list] : {std::pair("model", "models"),
+                                   {"region", "regions"},
+                                   {"site", "sites"},
+                                   {"other_region", "other_regions"},
+                                   {"spending", "spending"}}) {
     for (const auto& row : shown[list]) text += csv_row(report, kind, row);
   }
   for (auto& model : shown["models"]) {

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "hansa/types/utf8.hpp"
+#include "src/api/json/summed_pools.hpp"
 
 namespace hansa::history {
 namespace {
@@ -51,6 +52,15 @@ void add_site(const SiteView& site, Sample& sample) {
     of_model(each.model).waiting += plausible(static_cast<double>(each.units));
 }
 
+// A region is seen while a centre that shows it is seen. Centres do not tell what waits there.
+void add_other_region(const SummedPool& summed, Sample& sample) {
+  Series series{.site = behind_centres, .region = bounded_name(summed.pool->behind->region)};
+  sample[series].seen = 1;
+  series.model = bounded_name(counted_model(*summed.pool));
+  series.currency = currency_in(summed.centre->record.value);
+  sample[series].add(figures_of(*summed.pool, summed.centre->pools));
+}
+
 // Shortage is decided for each sample, because a day's means would hide a shortage of some hours.
 void add_shortages(Sample& sample) {
   std::map<std::string, Figures> models;
@@ -73,13 +83,18 @@ void Figures::add(const Figures& other, double factor) {
 // An isolated site marks no peer as failed, so its list is stale. It then samples only itself.
 Sample sample_of(const SiteList& list) {
   const bool hears_others =
-      std::ranges::any_of(list.sites, [](const auto& site) { return site.connected && !site.self; });
+      std::ranges::any_of(list.sites, [](const auto& site) { return site.connected && !site.self && !site.is_outer; });
+  const auto is_seen = [&](const SiteView& site) {
+    return site.self || (hears_others && site.state == MemberState::alive);
+  };
   Sample sample;
   for (const auto& site : list.sites) {
-    const bool is_seen = site.self || (hears_others && site.state == MemberState::alive);
-    if (is_seen && !site.record.value.site.empty()) add_site(site, sample);
+    if (is_seen(site) && !is_centre(site) && !site.record.value.site.empty()) add_site(site, sample);
   }
-  add_shortages(sample);
+  add_shortages(sample);  // before other regions are added, whose idle units would hide the federation's shortage
+  for (const auto& summed : summed_pools(list)) {
+    if (is_seen(*summed.centre)) add_other_region(summed, sample);
+  }
   return sample;
 }
 

@@ -9,10 +9,14 @@
 
 namespace hansa::history {
 
+// The site of every series about a region behind a centre. No real site can have this name.
+inline constexpr const char* behind_centres = "*";
+
 // Without a model, a series is about the site itself. Without a site, it is about the whole federation.
 struct Series {
   std::string site = {}, region = {}, model = {}, currency = {};
 
+  bool is_of_other_region() const { return site == behind_centres; }
   auto operator<=>(const Series&) const = default;
 };
 

@@ -10,10 +10,12 @@ void add_charge(const ChargeRow& row, SpentAt& spent) {
   const auto& charge = row.charge.value;
   if (charge.is_for_storage()) return;
   const auto& model = charge.agreement.terms.model;
+  const auto& pool = charge.agreement.terms.pool;
   const auto hours = charge.usage.unit_hours;
   const bool counts_hours = charge.is_of_a_run() && row.fault != ChargeFault::not_awarded &&
                             row.fault != ChargeFault::charged_twice && hours > 0 && hours < 1e12;
   const Series series{.site = row.host.value,
+                      .region = pool.contains(':') ? region_of_summed_pool(pool) : "",
                       .model = model.empty() ? std::string(cores_model) : model,
                       .currency = standard_currency(row.booked.currency)};
   spent[series].add({static_cast<double>(row.paid().millionths) / one_million, counts_hours ? hours : 0});

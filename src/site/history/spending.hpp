@@ -31,7 +31,7 @@ class Spending {
            const std::atomic<bool>& stopping)
       : charges_(charges), site_(std::move(site)), utc_offset_minutes_(utc_offset_minutes), stopping_(stopping) {}
 
-  // The series in the result have an empty region: see by_region().
+  // A series in the result has a region only if it is that of a summed pool: see by_region().
   SpentAt in(const Period& period);
   SpentAt in_all();
 

@@ -57,7 +57,7 @@ void LoadHistory::take_sample() {
 void LoadHistory::add(const SiteList& sites, const SiteStatus& status) {
   LoadSample sample{.at = clock_(), .waiting = status.jobs_pending};
   for (const auto& site : sites.sites) {
-    if (!site.self) continue;
+    if (!site.self || has_centre_label(site.record.value.labels)) continue;  // a centre's pools are not its own
     for (const auto& pool : site.record.value.pools) {
       auto& busy = pool.per_node.accelerators > 0 ? sample.accelerators_busy : sample.cores_busy;
       for (const auto& digest : site.pools) {
