@@ -42,6 +42,7 @@ nlohmann::json JobAnonymiser::operator()(const nlohmann::json& job) {
 nlohmann::json anonymous_sites(const nlohmann::json& answer) {
   auto sites = nlohmann::json::array();
   for (const auto& site : list_of(answer, "sites")) {
+    if (flag_of(site, "is_centre")) continue;  // a replay would take its sums for one site's machines
     sites.push_back(only_fields(site, {"site", "region", "state", "currency"}));
     auto& pools = sites.back()["pools"] = nlohmann::json::array();
     for (const auto& pool : list_of(site, "pools")) {

@@ -142,7 +142,7 @@ class PoolLines {
   static std::string default_of(const nlohmann::json& pools) {
     std::string name;
     for (const auto& pool : pools) {
-      if (!flag_of(pool, "self")) continue;
+      if (!flag_of(pool, "self") || pool.contains("region")) continue;
       if (number_of(pool, "accelerators_per_node") == 0) return text_of(pool, "pool");
       if (name.empty()) name = text_of(pool, "pool");
     }
@@ -164,7 +164,8 @@ class PoolLines {
     const auto& pool = *line.groups.front().pool;
     if (!is_strict_ && args_.has("summarize")) return {text_of(pool, "site"), text_of(pool, "pool")};
     if (!is_strict_ || by_node_) return {std::to_string(place)};
-    std::vector<std::string> key;
+    // Other regions never share a line with this federation's nodes.
+    std::vector<std::string> key{pool.contains("region") ? ":" + text_of(pool, "region") : ""};
     // A job runs at one site, so a partition's size must not add up over sites.
     if (shows_one_of(listing_, "ACDF") && (shows_one_of(listing_, "PR") || args_.has("partition")))
       key.push_back(text_of(pool, "site"));

@@ -8,6 +8,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/clients/command/submit/service_text.hpp"
 #include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/text/centre_text.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/offer_text.hpp"
 #include "src/clients/command/text/output.hpp"
@@ -92,8 +93,8 @@ std::vector<Cell> cost_row(const nlohmann::json& line) {
   };
   const auto offered = [&](const std::string& text) { return Cell::number(flag_of(line, "offers") ? text : "-"); };
   const auto start_s = number_of(line, "start_s");
-  return {text_of(line, "site"),
-          text_of(line, "pool"),
+  return {place_of_offer(line),
+          pool_of_offer(line),
           text_of(line, "model"),
           offered(start_s > 0 ? format_span(start_s) : tr("now")),
           offered(price_text(line)),
@@ -126,7 +127,7 @@ Result<int> print_quote(const std::string& body, bool json, bool coloured) {
     }
     const auto model = text_of(line, "model");
     const auto start_s = number_of(line, "start_s");
-    table.rows.push_back({text_of(line, "site"), text_of(line, "pool"), model.empty() ? "cpu" : model,
+    table.rows.push_back({place_of_offer(line), pool_of_offer(line), model.empty() ? "cpu" : model,
                           Cell::number(start_s > 0 ? format_span(start_s) : tr("now")), Cell::number(price_text(line)),
                           Cell::number(decimal(number_of(line, "tflops"), "%.0f")), cost_remark(line)});
   }

@@ -60,6 +60,11 @@ Table capacity_history_table(const nlohmann::json& report, const std::string& by
   return table;
 }
 
+void print_history_of_other_regions(const nlohmann::json& report, bool coloured) {
+  const auto table = capacity_history_table({{"regions", list_of(report, "other_regions")}}, "region");
+  if (!table.rows.empty()) print("\n" + tr("Other regions, as sums:") + "\n" + table.text(coloured));
+}
+
 void print_capacity_spending(const nlohmann::json& report, bool coloured) {
   Table table{.header = {N_("REGION"), N_("MODEL"), N_("UNIT-HOURS"), N_("COST")}, .rows = {}};
   for (const auto& row : list_of(report, "spending")) {
@@ -90,6 +95,7 @@ void print_capacity_report(const nlohmann::json& report, const std::string& by, 
   print(tr("Means from {} to {}:", moment("from_ms"), moment("until_ms")) + "\n");
   if (!table.rows.empty()) table.rows.push_back(capacity_history_row(object_of(report, "total"), by));
   print(table.text(coloured));
+  print_history_of_other_regions(report, coloured);
   print_capacity_spending(report, coloured);
 }
 

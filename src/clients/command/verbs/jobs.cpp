@@ -18,6 +18,7 @@
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/shared/local_users.hpp"
 #include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/text/centre_text.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/listed_period.hpp"
 #include "src/clients/command/text/offer_text.hpp"
@@ -38,8 +39,8 @@ std::string elapsed_of(const nlohmann::json& job, double now_s) {
 }
 
 std::string site_of(const nlohmann::json& job) {
-  const auto host = text_of(job, "host");
-  return host.empty() ? "-" : host;
+  const auto place = place_of_job(job);
+  return place.empty() ? "-" : place;
 }
 
 // Of a host that is silent it matters since when.
@@ -224,6 +225,14 @@ std::string brought_text(const nlohmann::json& volume) {
   return tr(text_of(volume, "kind")) + " " + name + version + " (" + format_bytes(number_of(volume, "bytes")) + ")";
 }
 
+std::string host_and_pool(const nlohmann::json& job) {
+  const auto host = text_of(job, "host");
+  const auto where = text_of(job, "where");
+  if (const auto way = way_to_job(job); !way.empty())
+    return tr("a site {}, {}", way, where.substr(where.rfind(':') + 1));
+  return host + (host.empty() || where.empty() ? "" : ", ") + where;
+}
+
 std::string job_text(const nlohmann::json& job, bool coloured) {
   const auto state = text_of(job, "state");
   Table table;
@@ -235,9 +244,7 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
   add_line(table, N_("since"), show_time(text_of(job, "since"), ""));
   add_line(table, N_("next"), text_of(job, "next"));
   add_line(table, N_("submitted at"), text_of(job, "origin"));
-  const auto host = text_of(job, "host");
-  const auto where = text_of(job, "where");
-  add_line(table, N_("runs at"), host + (host.empty() || where.empty() ? "" : ", ") + where);
+  add_line(table, N_("runs at"), host_and_pool(job));
   if (number_of(job, "staged_bytes") > 0) add_line(table, N_("files"), staged_text(job));
   for (const auto& volume : list_of(object_of(job, "request"), "volumes"))
     add_line(table, N_("brings"), brought_text(volume));
@@ -313,8 +320,8 @@ Outcome run_queue(Context& context, const Args& args) {
                    {JobPhase::live,
                     {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("REASON"), N_("SITE"), N_("TIME"),
                      N_("LIMIT"), N_("RESOURCES")},
-                    "id,name,user,state,reason,reason_code,reason_values,since,host,started,outcome.elapsed_s,time_"
-                    "limit_s,resources",
+                    "id,name,user,state,reason,reason_code,reason_values,since,host,region_behind,started,"
+                    "outcome.elapsed_s,time_limit_s,resources",
                     queue_row});
 }
 
@@ -323,8 +330,8 @@ Outcome run_history(Context& context, const Args& args) {
                    {JobPhase::ended,
                     {N_("JOBID"), N_("NAME"), N_("USER"), N_("STATE"), N_("EXIT"), N_("SITE"), N_("TIME"),
                      N_("SUBMITTED"), N_("ENDED"), N_("REASON")},
-                    "id,name,user,state,reason,host,submitted,ended,outcome.started,outcome.elapsed_s,outcome.exit_"
-                    "code,cost.amount,cost.currency",
+                    "id,name,user,state,reason,host,region_behind,submitted,ended,outcome.started,"
+                    "outcome.elapsed_s,outcome.exit_code,cost.amount,cost.currency",
                     history_row});
 }
 

@@ -7,6 +7,7 @@
 #include "src/clients/command/jobs/anonymous.hpp"
 #include "src/clients/command/submit/quote_table.hpp"
 #include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/text/centre_text.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/state_words.hpp"
 #include "src/clients/command/text/table.hpp"
@@ -36,6 +37,7 @@ std::string span_or(const nlohmann::json& object, const char* field, const char*
 
 // "a100 16/48, cpu 3/64": free of all units.
 std::string pools_text(const nlohmann::json& site) {
+  if (flag_of(site, "is_centre")) return flag_of(site, "is_outer") ? tr("(outer centre)") : tr("(centre)");
   std::string text;
   for (const auto& pool : list_of(site, "pools")) {
     text += (text.empty() ? "" : ", ") + text_of(pool, "pool") + " " + known(pool, "units_free") + "/" +
@@ -154,6 +156,36 @@ struct Listing {
   std::vector<Cell> (*row)(const nlohmann::json&);
 };
 
+Table table_of(const nlohmann::json& items, const Listing& listing, bool has_header) {
+  Table table{.header = has_header ? listing.header : std::vector<std::string>{}, .rows = {}};
+  for (const auto& item : items) table.rows.push_back(listing.row(item));
+  add_card_facts(items, table);
+  return table;
+}
+
+// Moves the summed pools out of the answer of /v1/capacity.
+nlohmann::json take_summed_pools(nlohmann::json& answer) {
+  auto own = nlohmann::json::array(), summed = nlohmann::json::array();
+  for (const auto& pool : list_of(answer, "pools")) (pool.contains("region") ? summed : own).push_back(pool);
+  answer["pools"] = std::move(own);
+  return summed;
+}
+
+void print_with_tiers(nlohmann::json answer, const Listing& listing, bool has_header, bool coloured) {
+  const auto summed = has_header ? take_summed_pools(answer) : nlohmann::json::array();
+  auto table = table_of(list_of(answer, listing.list), listing, has_header);
+  for (const auto& site : list_of(answer, "not_heard")) table.rows.push_back(unheard_row(site));
+  print(table.text(coloured));
+  if (!has_header) return;  // a script gets one table
+  if (!summed.empty()) {
+    table = table_of(summed, listing, true);
+    table.header.front() = N_("THROUGH");
+    print("\n" + tr("Other regions, as sums:") + "\n" + table.text(coloured));
+  }
+  print(other_regions_text(list_of(answer, "other_regions"), coloured));
+  print(passed_runs_text(list_of(answer, answer.contains("sites") ? "sites" : "centres"), coloured));
+}
+
 Outcome show(Context& context, const Args& args, const Listing& listing) {
   if (!args.words.empty()) return usage_error(tr("unexpected argument '{}'", args.words.front()));
   if (args.has("json") && !args.has("anonymous")) {
@@ -163,11 +195,7 @@ Outcome show(Context& context, const Args& args, const Listing& listing) {
   const auto answer = ask_settled(context.daemon, listing.target);
   if (!answer) return answer.error();
   if (args.has("anonymous")) return print(anonymous_sites(*answer).dump() + "\n"), 0;
-  Table table{.header = args.has("noheader") ? std::vector<std::string>{} : listing.header, .rows = {}};
-  for (const auto& item : list_of(*answer, listing.list)) table.rows.push_back(listing.row(item));
-  add_card_facts(list_of(*answer, listing.list), table);
-  for (const auto& site : list_of(*answer, "not_heard")) table.rows.push_back(unheard_row(site));
-  print(table.text(context.coloured));
+  print_with_tiers(*answer, listing, !args.has("noheader"), context.coloured);
   if (const auto rows = list_of(*answer, listing.list); !rows.empty() && flag_of(rows.front(), "price_hidden"))
     remark(why_prices_are_hidden());
   for (const auto& item : list_of(*answer, listing.list)) complain_of_closed_port(item);

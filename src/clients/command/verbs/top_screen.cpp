@@ -8,6 +8,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/clients/command/jobs/job_pages.hpp"
 #include "src/clients/command/shared/helper.hpp"
+#include "src/clients/command/text/centre_text.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/text_width.hpp"
 #include "src/clients/command/text/times.hpp"
@@ -30,12 +31,13 @@ std::string state_in_top(const nlohmann::json& site) {
 // The free and the total number of units, by model.
 struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> {
   void add(const nlohmann::json& site) {
-    if (state_in_top(site) != "alive") return;
-    for (const auto& pool : list_of(site, "pools")) {
-      auto& [free, all] = (*this)[text_of(pool, "model").empty() ? "cpu" : text_of(pool, "model")];
-      free += static_cast<std::int64_t>(number_of(pool, "units_free"));
-      all += static_cast<std::int64_t>(number_of(pool, "units"));
-    }
+    if (state_in_top(site) != "alive" || flag_of(site, "is_centre")) return;
+    for (const auto& pool : list_of(site, "pools")) add_units(pool);
+  }
+  void add_units(const nlohmann::json& row) {
+    auto& [free, all] = (*this)[text_of(row, "model").empty() ? "cpu" : text_of(row, "model")];
+    free += static_cast<std::int64_t>(number_of(row, "units_free"));
+    all += static_cast<std::int64_t>(number_of(row, "units"));
   }
   std::string text() const {
     std::string line;
@@ -44,6 +46,13 @@ struct FreeUnits : std::map<std::string, std::pair<std::int64_t, std::int64_t>> 
     return line;
   }
 };
+
+std::string passed_in_top(const nlohmann::json& centre) {
+  const auto passed = object_of(centre, "passed");
+  const auto kind = flag_of(centre, "is_outer") ? tr("(outer centre)") : tr("(centre)");
+  if (passed.empty()) return kind;
+  return kind + " " + tr("runs: {} sent out, {} taken in", text_of(passed, "outward"), text_of(passed, "inward"));
+}
 
 Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
   const auto rank = [](const auto& site) { return std::pair(!flag_of(site, "self"), state_in_top(site) == "alive"); };
@@ -54,7 +63,8 @@ Table top_sites(nlohmann::json sites, std::size_t first, std::size_t count) {
     FreeUnits free;
     free.add(sites[at]);
     table.rows.push_back({text_of(sites[at], "site") + " " + text_of(sites[at], "title"),
-                          Cell(state, colour_of_state(state)), free.text()});
+                          Cell(state, colour_of_state(state)),
+                          flag_of(sites[at], "is_centre") ? passed_in_top(sites[at]) : free.text()});
   }
   return table;
 }
@@ -68,7 +78,7 @@ Table top_jobs(const nlohmann::json& jobs, bool is_narrow) {
   for (const auto& job : jobs) {
     const auto state = text_of(job, "state");
     table.rows.push_back({text_of(job, "id"), Cell(state, colour_of_state(state)), text_of(job, "name"),
-                          text_of(job, "user"), text_of(job, "host"),
+                          text_of(job, "user"), place_of_job(job),
                           text_of(job, "reason") + " " + show_time(text_of(job, "expected_start"), "")});
     narrow(table.rows.back());
   }
@@ -91,14 +101,16 @@ void add_to_screen(Table table, std::size_t column_width_max, TopScreen& screen)
   screen.lines.insert(screen.lines.end(), rows.begin(), rows.end());
 }
 
-TopScreen top_summary(const nlohmann::json& status, const nlohmann::json& sites) {
-  FreeUnits free;
-  for (const auto& site : sites) free.add(site);
+TopScreen top_summary(const nlohmann::json& status, const nlohmann::json& known) {
+  FreeUnits free, elsewhere;
+  for (const auto& site : list_of(known, "sites")) free.add(site);
+  for (const auto& region : list_of(known, "other_regions")) elsewhere.add_units(region);
   TopScreen screen;
   screen.lines.push_back(
       {Cell(text_of(status, "site") + "  ", flag_of(status, "well") ? Colour::good : Colour::bad),
        tr("{} pending, {} running anywhere", text_of(status, "jobs_pending"), text_of(status, "jobs_running"))});
   screen.lines.push_back({Cell(tr("FREE") + "  ", Colour::faint), free.text()});
+  if (!elsewhere.empty()) screen.lines.push_back({Cell(tr("OTHER REGIONS") + "  ", Colour::faint), elsewhere.text()});
   if (const auto problems = list_of(status, "problems"); !problems.empty())
     screen.lines.push_back({Cell(text_of(problems[0], "text"), Colour::bad)});
   return screen;
@@ -111,7 +123,7 @@ Result<TopScreen> read_top_screen(Daemon& daemon, const TopView& view) {
   const auto known = status ? ask_for_top(daemon, "/v1/sites") : status;
   if (!known) return known.error();
   const auto sites = list_of(*known, "sites");
-  auto screen = top_summary(*status, sites);
+  auto screen = top_summary(*status, *known);
   const auto room = [&] { return std::max(view.height, screen.lines.size() + 4) - screen.lines.size() - 3; };
   const auto column_width_max = std::max<std::size_t>(20, view.width / 3);
   if (view.part == TopView::Part::sites) {
@@ -125,8 +137,8 @@ Result<TopScreen> read_top_screen(Daemon& daemon, const TopView& view) {
   JobSelector selector{.folds_arrays = true};
   if (view.only_own) selector.users = {text_of(*me, "user")};
   const auto rows = "&order=attention&limit=" + std::to_string(room()) + "&offset=" + std::to_string(view.first_row);
-  const auto page =
-      read_job_page(daemon, selector_query(selector) + rows, "id,state,name,user,host,reason,expected_start");
+  const auto page = read_job_page(daemon, selector_query(selector) + rows,
+                                  "id,state,name,user,host,region_behind,reason,expected_start");
   if (!page) return page.error();
   screen.first_row_max = page->total - std::min(page->total, room());
   add_to_screen(top_jobs(page->jobs, view.width < 70), column_width_max, screen);

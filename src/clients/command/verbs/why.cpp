@@ -8,6 +8,7 @@
 #include "src/clients/command/jobs/missed_files.hpp"
 #include "src/clients/command/jobs/missing_report.hpp"
 #include "src/clients/command/text/amounts.hpp"
+#include "src/clients/command/text/centre_text.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/offer_text.hpp"
 #include "src/clients/command/text/state_words.hpp"
@@ -74,8 +75,8 @@ std::string offers_text(const nlohmann::json& sites, bool coloured) {
     if (!made_offer(site)) continue;
     offers.push_back(site);
     const bool won = number_of(site, "chosen") > 0;
-    table.rows.push_back({Cell(text_of(site, "site") + (won ? " <-" : ""), won ? Colour::good : Colour::none),
-                          text_of(site, "pool"), text_of(site, "model").empty() ? "cpu" : text_of(site, "model"),
+    table.rows.push_back({Cell(place_of_offer(site) + (won ? " <-" : ""), won ? Colour::good : Colour::none),
+                          pool_of_offer(site), text_of(site, "model").empty() ? "cpu" : text_of(site, "model"),
                           Cell::number(span_or(number_of(site, "start"), tr("now"))),
                           Cell::number(span_or(number_of(site, "transfer"), "-")),
                           Cell::number(decimal_or_dash(number_of(site, "tflops"))),
@@ -132,6 +133,13 @@ std::string unasked_text(const nlohmann::json& job, const std::string& named) {
                      : tr("no site has been chosen for it yet\n");
 }
 
+std::string state_and_place(const nlohmann::json& job) {
+  const auto id = text_of(job, "id"), host = text_of(job, "host"), reason = text_of(job, "reason");
+  const auto state = state_in_words(text_of(job, "state")) + (reason.empty() ? "" : " (" + reason + ")");
+  if (const auto way = way_to_job(job); !way.empty()) return tr("{} is {} {}\n", id, state, harmless(way));
+  return host.empty() ? tr("{} is {}\n", id, state) : tr("{} is {} at {}\n", id, state, host);
+}
+
 // The job's reason may hold the advice already.
 void print_missed(Daemon& daemon, const nlohmann::json& job) {
   const auto missed = files_missed_by(daemon, job);
@@ -155,11 +163,7 @@ Outcome run_why(Context& context, const Args& args) {
   if (!answer) return answer.error();
   const auto job = answer->contains("job") ? (*answer)["job"] : nlohmann::json();
   const auto note = answer->contains("note") ? (*answer)["note"] : nlohmann::json();
-  const auto host = text_of(job, "host");
-  const auto state = state_in_words(text_of(job, "state")) +
-                     (text_of(job, "reason").empty() ? "" : " (" + text_of(job, "reason") + ")");
-  print(host.empty() ? tr("{} is {}\n", text_of(job, "id"), state)
-                     : tr("{} is {} at {}\n", text_of(job, "id"), state, host));
+  print(state_and_place(job));
   if (const auto next = text_of(job, "next"); !next.empty()) print(tr("next: ") + next + "\n");
   const auto dependency = text_of(object_of(job, "submission"), "dependency");
   if (!dependency.empty() && text_of(job, "state") == "PENDING") print(tr("depends on: {}\n", dependency));
