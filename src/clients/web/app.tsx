@@ -22,7 +22,7 @@ import "./styles/money.css";
 import "./styles/pictures.css";
 import "./styles/planning.css";
 import { language, siteName, span, speak, t } from "./text";
-import type { Front, Me, Site } from "./types";
+import type { Front, Me, RegionSum, Site } from "./types";
 
 function Age() {
   const [, tick] = useState(0);
@@ -71,12 +71,13 @@ function switchTheme(): void {
 
 async function readSite(token: string): Promise<void> {
   const me = await get<Me>("me");
-  const sites = roleOf(me) === "newcomer" ? [] : (await get<{ sites: Site[] }>("sites")).sites;
+  const known = roleOf(me) === "newcomer" ? null : await get<{ sites: Site[]; other_regions?: RegionSum[] }>("sites");
+  const sites = known?.sites ?? [];
   // An isolated site marks no peer as failed, so show an "alive" peer without a connection as unreached.
   for (const site of sites) if (site.state === "alive" && !site.self && !site.connected) site.state = "unreached";
   if (token !== state.token) return;
   state.me = me;
-  setSites(sites);
+  setSites(sites, known?.other_regions);
 }
 
 function showHeading(): void {

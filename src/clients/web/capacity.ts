@@ -24,6 +24,14 @@ export function openPools(sites = [...state.sites.values()]): Pool[] {
   return sites.filter(takesJobs).flatMap((site) => site.pools);
 }
 
+// The pools in which a job can run, by site: the federation's own, and each summed pool once.
+export function poolsOnOffer(): Pick<Site, "pools" | "currency">[] {
+  const shown = new Set<string>();
+  const isNew = ({ pool }: Pool) => !shown.has(pool) && shown.add(pool);
+  const open = [...state.sites.values()].filter((site) => takesJobs(site) && !site.is_outer);
+  return open.map(({ pools, summed, currency }) => ({ pools: summed?.filter(isNew) ?? pools, currency }));
+}
+
 export function reportedPools(sites?: Site[]): Pool[] {
   return openPools(sites).filter((pool) => pool.units_free !== null);
 }

@@ -1,7 +1,6 @@
 // What one can rent: a card or a core, with the share of its node that its price includes.
-import { takesJobs } from "./capacity";
+import { poolsOnOffer } from "./capacity";
 import { option } from "./script";
-import { state } from "./state";
 import type { Pool } from "./types";
 
 export interface Card {
@@ -44,7 +43,7 @@ function gigabytesOf({ pool, model, accelerator_gb }: Pool): string | undefined 
 // Lists accelerators before cores, and within each group the cheapest first.
 export function cardsOnOffer(): Card[] {
   const cards = new Map<string, Card>();
-  for (const { pools, currency } of [...state.sites.values()].filter(takesJobs)) {
+  for (const { pools, currency } of poolsOnOffer()) {
     for (const pool of pools.filter((each) => each.units > 0)) {
       const { model, price_per_unit_hour: price } = pool;
       const perNode = pool.accelerators_per_node || pool.cores_per_node;

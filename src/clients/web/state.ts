@@ -1,5 +1,5 @@
 // The state that all screens share. Code that changes it must call redraw().
-import type { Front, Me, News, Site } from "./types";
+import type { Front, Me, News, RegionSum, Site } from "./types";
 
 // The token is stored by path, since a proxy may serve several sites on one host. The terminal shares the page's token.
 export const tokenKey = `token ${location.pathname.replace(/terminal$/, "")}`;
@@ -9,6 +9,7 @@ export const state = {
   me: null as Me | null,
   front: null as Front | null,
   sites: new Map<string, Site>(),
+  otherRegions: [] as RegionSum[],
   sharedTitles: new Set<string>(),
   events: [] as News[],
   heard: Date.now(), // when the site last answered
@@ -50,11 +51,13 @@ export function adoptToken(token: string | null): void {
   redraw();
 }
 
-export function setSites(sites: Site[]): void {
+// A centre's pools are other regions' machines. They are kept apart, so that no sum over the federation includes them.
+export function setSites(sites: Site[], otherRegions: RegionSum[] = []): void {
   const seen = new Set(sites.map((site) => site.site));
   state.sharedTitles = new Set();
   for (const { site, title } of sites) (seen.has(title) && title !== site ? state.sharedTitles : seen).add(title);
-  state.sites = new Map(sites.map((site) => [site.site, site]));
+  state.sites = new Map(sites.map((site) => [site.site, site.is_centre ? { ...site, pools: [], summed: site.pools } : site]));
+  state.otherRegions = otherRegions;
 }
 
 // Parses the URL's fragment, such as "#/jobs?state=FAILED".

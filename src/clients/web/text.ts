@@ -163,6 +163,11 @@ export function siteName(site: string | null): string {
   return site && title !== site && state.sharedTitles.has(title) ? t("withRemark", title, site) : title;
 }
 
+// A site, or for a centre the region behind it: "cn/west/gansu through wujiang".
+export function placeName(site: string | null, region?: string): string {
+  return region ? t("regionThrough", region, siteName(site)) : siteName(site);
+}
+
 // The name to show for an organisation's budget, which is given as "3fa91c07:vision" or as "vision".
 export function budgetName(budget: string): string {
   const name = budget.split(":").at(-1)!;

@@ -33,8 +33,11 @@ export type Quote = With<Schemas["Quotes"], "ranked_by">;
 export type Reason = { code: string; values: Values };
 export type Resources = With<Schemas["Resources"], "nodes" | "cores_per_node">;
 export type Sample = Reply<"get_history">["samples"][number];
-export type Site = Omit<Schemas["Sites"]["sites"][number], "state"> & { state: string }; // the page adds "unreached"
-export type Pool = Site["pools"][number];
+type ListedSite = Schemas["Sites"]["sites"][number];
+export type Pool = ListedSite["pools"][number];
+// The page adds the state "unreached", and moves a centre's pools to `summed`.
+export type Site = Omit<ListedSite, "state"> & { state: string; summed?: Pool[] };
+export type RegionSum = Schemas["RegionSum"];
 export type Usage = Omit<Schemas["Usage"], "usage"> & { usage: Required<Schemas["UsageSum"]>[] };
 export type Values = Schemas["ReasonValues"];
 

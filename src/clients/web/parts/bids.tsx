@@ -1,6 +1,6 @@
 // The offers for a job in the site's order, and folded below them the sites that made none.
 import { State, Table } from ".";
-import { amount, bytes, cost, sentence, siteName, span, t, wait } from "../text";
+import { amount, bytes, cost, placeName, sentence, siteName, span, t, wait } from "../text";
 import type { Bid } from "../types";
 import { energyColumns } from "./energy";
 import { loanText } from "./lending";
@@ -26,10 +26,15 @@ function Remark({ bid }: { bid: Bid }) {
   );
 }
 
+// A centre names its pools like "cn/west/gansu:nvidia-a100x8".
+function regionOf({ pool = "" }: Bid): string {
+  return pool.match(/^(.*):[^:]*x\d[^:]*$/)?.[1] ?? "";
+}
+
 // The offer's model, such as "nvidia-a100". The pool is added if the site offers that model in several pools.
 function whatOf(bid: Bid, offers: Bid[]): string {
   const model = bid.model || t("cores");
-  const hasTwin = offers.some((each) => each.site === bid.site && each.model === bid.model && each.pool !== bid.pool);
+  const hasTwin = offers.some((each) => each.site === bid.site && regionOf(each) === regionOf(bid) && each.model === bid.model && each.pool !== bid.pool);
   return hasTwin ? t("withRemark", model, bid.pool!) : model;
 }
 
@@ -40,7 +45,7 @@ export function Bids({ bids, unfolds }: { bids: Bid[]; unfolds?: boolean }) {
   const energy = energyColumns(offers);
   const hasSpeed = offers.some((bid) => bid.at_most && bid.speed !== 1); // else cost and maximum are equal
   const cells = (bid: Bid) => [
-    siteName(bid.site),
+    placeName(bid.site, regionOf(bid)),
     whatOf(bid, offers),
     wait(bid.start_s!),
     cost(String(bid.price_per_hour), bid.currency),

@@ -151,7 +151,7 @@ export function Federation() {
   const live = useLiveJobs();
   const self = state.sites.get(state.me!.site);
   if (!self) return null;
-  const others = [...state.sites.values()].filter((site) => !site.self && site.state !== "left");
+  const others = [...state.sites.values()].filter((site) => !site.self && !site.is_outer && site.state !== "left");
   const moved = live?.jobs.filter((job) => job.host && job.host !== job.origin) ?? [];
   return (
     <Panel title="federation">

@@ -19,7 +19,7 @@ export function isHub(): boolean {
 }
 
 export function HubFigures() {
-  const sites = [...state.sites.values()].filter((site) => ["alive", "suspect"].includes(site.state));
+  const sites = [...state.sites.values()].filter((site) => !site.is_centre && ["alive", "suspect"].includes(site.state));
   const { count, units } = loadOf(sites);
   const hasCards = sites.some((site) => site.pools.some((pool) => pool.accelerators_per_node > 0));
   const waiting = sites.flatMap((site) => site.waiting ?? []).filter((each) => (each.model !== "cpu") === hasCards);

@@ -8,7 +8,7 @@ import { loanText } from "../parts/lending";
 import { ManualLink } from "../parts/manual_link";
 import { imageOf } from "../script";
 import { state } from "../state";
-import { amount, budgetName, bytes, cost, moment, payersParts, retold, sentence, siteName, span, t, word } from "../text";
+import { amount, budgetName, bytes, cost, moment, payersParts, placeName, retold, sentence, span, t, word } from "../text";
 import type { Bid, Job, Why } from "../types";
 import { Actions, isMine } from "./actions";
 import { JobTable, Notify, whyOf } from "./jobs";
@@ -36,7 +36,7 @@ function Facts({ job }: { job: Job }) {
       <Figure label="user">
         <UserName of={job.user} />
       </Figure>
-      {job.host && <Figure label="host">{`${siteName(job.host)} ${job.where}`}</Figure>}
+      {job.host && <Figure label="host">{`${placeName(job.host, job.region_behind)} ${job.region_behind ? job.where.split(":").at(-1) : job.where}`}</Figure>}
       {request.nodes > 1 && <Figure label="nodes">{amount(request.nodes)}</Figure>}
       {gpus > 0 && <Figure label="gpus">{`${amount(gpus)} ${request.models.join(" / ")}`}</Figure>}
       <Figure label="cores">{amount(request.nodes * request.cores_per_node)}</Figure>

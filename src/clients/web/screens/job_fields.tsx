@@ -1,6 +1,6 @@
 // The fields of the form for a job. Each edits one #HANSA line of the script. To add one: a line in a list below.
 import { useState } from "preact/hooks";
-import { openPools } from "../capacity";
+import { poolsOnOffer } from "../capacity";
 import { Choice, Field } from "../parts";
 import { TimeField } from "../parts/time_field";
 import { option, withOptions, type Reading } from "../script";
@@ -19,7 +19,7 @@ export interface JobField {
 }
 
 function models(chosen: string): string[][] {
-  const known = new Set([chosen, ...openPools().map((pool) => pool.model)]);
+  const known = new Set([chosen, ...poolsOnOffer().flatMap(({ pools }) => pools.map((pool) => pool.model))]);
   return [["", t("anyModel")], ...[...known].filter(Boolean).map((model) => [model, model])];
 }
 

@@ -6,7 +6,7 @@ import { Choice, Field, pageSize, Pages, Pending, State, Table } from "../parts"
 import { filter, filtersInAddress, queryOf } from "../parts/filters";
 import { UserName } from "../parts/user_name";
 import { redraw, state } from "../state";
-import { amount, cost, counts, moment, sentence, siteName, t, word } from "../text";
+import { amount, cost, counts, moment, placeName, sentence, t, word } from "../text";
 import type { Job, JobList } from "../types";
 import { Actions, mayCancel } from "./actions";
 import { Capacity } from "./sites";
@@ -70,7 +70,7 @@ export function JobTable(props: { filters: Record<string, string | number>; belo
     <State of={job.state} />,
     whyOf(job),
     ...(showsSizes ? [sizeOf(job)] : []),
-    ...(filters.only_guests ? [] : [siteName(job.host)]),
+    ...(filters.only_guests ? [] : [placeName(job.host, job.region_behind)]),
     moment(job.submitted),
     job.cost ? cost(job.cost.amount, job.cost.currency) : "",
   ];

@@ -6,6 +6,7 @@ import { Chart } from "../parts/chart";
 import { state } from "../state";
 import { amount, bytes, moment, sentence, siteName, t, type Text, word } from "../text";
 import type { JobList, Organisation, Reason, Sample, Status, Trust } from "../types";
+import { OtherRegions, PassedRuns } from "./centres";
 import { Federation } from "./federation";
 import { HubDay, HubFigures, isHub } from "./hub_load";
 import { Drain, Maintenance } from "./maintenance";
@@ -135,6 +136,8 @@ export function Overview() {
       </dl>
       <NeedsYou status={status} trust={trust} unknown={unknown.total} />
       <Federation />
+      <OtherRegions />
+      <PassedRuns />
       {isHub() && <HubDay />}
       {showsOwnLoad && (
         <Panel title="day">

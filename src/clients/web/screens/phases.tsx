@@ -1,6 +1,6 @@
 // How far a job has come, and where it stopped.
 import { sum } from "../capacity";
-import { amount, counted, moment, siteName, t, word } from "../text";
+import { amount, counted, moment, placeName, t, word } from "../text";
 import type { Job } from "../types";
 
 type Mark = "done" | "current" | "stopped" | "open";
@@ -20,7 +20,7 @@ function phasesOf(job: Job): { name: string; detail: string; mark: Mark }[] {
   const missing = job.outcome?.missing.count ?? 0;
   const phases: [name: string, isDone: unknown, detail: string][] = [
     [t("phaseSubmitted"), true, moment(job.submitted)],
-    [t("placed"), job.host, siteName(job.host)],
+    [t("placed"), job.host, placeName(job.host, job.region_behind)],
     [t("filesTravel"), hasFiles, ""],
     [t("started"), hasStarted, moment(job.started)],
     [t("finished"), job.outcome?.state === "COMPLETED", moment(job.ended)],

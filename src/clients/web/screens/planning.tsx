@@ -9,6 +9,7 @@ import { monthsUpTo } from "../parts/money";
 import { ShortageStrip, SupplyChart } from "../parts/timeline";
 import { state } from "../state";
 import { amount, cost, listed, siteName, span, t } from "../text";
+import { PassedRuns } from "./centres";
 
 const otherModels = new Map([["cpu", "cores"], ["any", "planAnyModel"], ["other", "planOtherModels"]] as const);
 
@@ -26,6 +27,10 @@ function sizeOf(row: Row, measure: Measure): string {
 function costOf(spending: Report["spending"]): string {
   const sums = grouped(spending, (each) => each.currency);
   return listed(sums.map(([currency, all]) => cost(String(sum(all, (each) => each.cost)), currency))) || "–";
+}
+
+function listPrice({ list_price, currency }: Row): string {
+  return list_price === null ? "–" : cost(String(list_price), currency);
 }
 
 function shortModels({ models }: Report): Row[] {
@@ -76,7 +81,7 @@ function Models({ models }: Report) {
     modelOf(row),
     ...[row.units, row.pflops, row.unavailable].map((value) => (row.units ? figure(value) : "–")),
     figure(row.waiting),
-    row.list_price === null ? "–" : cost(String(row.list_price), row.currency),
+    listPrice(row),
     row.units ? <Use {...row} /> : "–",
   ];
   return (
@@ -113,6 +118,19 @@ function Places({ report, measure }: { report: Report; measure: Measure }) {
           ))}
         </div>
       ))}
+    </Panel>
+  );
+}
+
+function OtherRegions({ rows, measure }: { rows: Row[]; measure: Measure }) {
+  return (
+    <Panel title="planElsewhere" tools={<small>{t("planElsewhereHelp")}</small>}>
+      <Table
+        whole
+        heads={["region", "model", "planCapacity", "planListPrice", "planUsed"]}
+        rows={rows}
+        cells={(row) => [row.region || "–", modelOf(row), sizeOf(row, measure), listPrice(row), <Use {...row} />]}
+      />
     </Panel>
   );
 }
@@ -159,7 +177,7 @@ export function Simulated({ simulated }: Report) {
 }
 
 function Answers({ report, measure }: { report: Report; measure: Measure }) {
-  if (report.models.length + report.spending.length === 0) return <Empty text="planNothing" />;
+  if (report.models.length + report.spending.length === 0 && !report.other_regions) return <Empty text="planNothing" />;
   const short = shortModels(report);
   return (
     <div class="planning">
@@ -178,6 +196,8 @@ function Answers({ report, measure }: { report: Report; measure: Measure }) {
       <Models {...report} />
       <Spending {...report} />
       <Places report={report} measure={measure} />
+      {report.other_regions && <OtherRegions rows={report.other_regions} measure={measure} />}
+      <PassedRuns />
     </div>
   );
 }

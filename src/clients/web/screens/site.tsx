@@ -86,8 +86,8 @@ function Pools({ site }: { site: Site }) {
     unitPrice(pool.price_per_unit_hour, site.currency),
   ];
   return (
-    <Panel title="pools">
-      <Table heads={["pool", "model", "nodes", "units", "usualWait", "price"]} rows={site.pools} cells={cells} />
+    <Panel title={site.summed ? "summedPools" : "pools"}>
+      <Table heads={["pool", "model", "nodes", "units", "usualWait", "price"]} rows={site.summed ?? site.pools} cells={cells} />
       <details>
         <summary>{t("softwareAndData")}</summary>
         <p>{listed([...site.labels, ...site.datasets]) || t("none")}</p>

@@ -6,6 +6,7 @@ import { PoolUse } from "../parts/pool_use";
 import { state } from "../state";
 import { amount, listed, siteName, span, t, unitPrice, wait } from "../text";
 import type { Pool, Site } from "../types";
+import { OtherRegions, PassedRuns } from "./centres";
 import { Federation } from "./federation";
 
 // The lowest price of the model in each currency.
@@ -62,7 +63,7 @@ export function SiteTable() {
     <State of={stateOf(site)} />,
     site.region,
     site.self ? t("thisSite") : site.rtt_s && t("milliseconds", amount(site.rtt_s * 1000, 1)),
-    takesJobs(site) && listed(site.pools.map(busyOfAll)),
+    site.is_centre ? t(site.is_outer ? "outerCentre" : "centre") : takesJobs(site) && listed(site.pools.map(busyOfAll)),
     !site.self && span(site.age_s),
   ];
   return (
@@ -77,6 +78,8 @@ export function Sites() {
     <>
       <Federation />
       <Capacity />
+      <OtherRegions />
+      <PassedRuns />
       <SiteTable />
     </>
   );

@@ -1,4 +1,5 @@
 // The texts of single areas. A key stands in one file only; common words are in english.ts and chinese.ts.
+import centres from "./centres";
 import operating from "./console";
 import finance from "./finance";
 import lending from "./lending";
@@ -15,6 +16,7 @@ import signIn from "./sign_in";
 import tasks from "./tasks";
 
 export const areaTexts = {
+  ...centres,
   ...operating,
   ...finance,
   ...lending,
