@@ -56,7 +56,8 @@ std::vector<CentrePlan> centres_of(Layout layout) {
 
 void make_member(SimSiteOptions& site, const std::string& region) {
   site.federation = site.controller.region = region;
-  for (const auto* label : {through_centres_label, charges_label}) site.controller.labels.emplace_back(label);
+  site.controller.labels.emplace_back(through_centres_label);
+  site.controller.labels.emplace_back(charges_label);
 }
 
 void make_centre(SimSiteOptions& site, const CentrePlan& plan, double margin) {
