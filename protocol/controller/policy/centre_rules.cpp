@@ -22,4 +22,24 @@ GuestRuling SitePolicy::on_passing(Now now, const SiteName& origin, const std::s
       {.origin = origin, .region = region, .request = request, .pool = pool, .units = units, .at = now.wall});
 }
 
+// For `hansa policy test`: one line for each region behind the centre, such as "wujiang:cn/west".
+std::vector<PolicyLine> SitePolicy::lines_behind(const Policy& policy, const JobRequest& request,
+                                                 const SiteRecord& centre, bool opts_in) const {
+  if (centre.pools.empty()) return {{.place = centre.site.value, .why = ReasonCode::centre_knows_no_region}};
+  if (has_bans_ && !opts_in)
+    return {{.place = centre.site.value, .rule = "bans", .why = ReasonCode::centres_not_opted_into}};
+  std::set<std::string> regions;
+  for (const auto& pool : centre.pools) regions.insert(pool.behind->region);
+  std::vector<PolicyLine> lines;
+  for (const auto& region : regions) {
+    const auto ruling =
+        policy.on_send({.request = request, .site = centre.site, .region = region, .is_behind_centre = true});
+    lines.push_back({.place = centre.site.value + ':' + region,
+                     .accepted = ruling.allowed,
+                     .rule = ruling.rule,
+                     .why = ruling.why});
+  }
+  return lines;
+}
+
 }  // namespace hansa

@@ -15,8 +15,8 @@ const PoolAccess::Closed* SitePolicy::closed_to(const SiteName& origin, const Jo
   if (all.empty()) return nullptr;
   std::string account;
   if (policy_ && (origin != self_ || is_platform_user(request.user)))
-    account = policy_->account_of(origin, request.user);
-  if (abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
+    account = policy_->account_of(name_for_rules(origin, request), request.user);
+  if (abilities_.gives_account_to(request.user, rights_of(origin, request)))
     account = abilities_.organisation_accounts.front();  // all these accounts should have equal pool access
   if (origin == self_ && request.home->runs_as_account) account = request.home->account;
   auto found = all.find({origin.value, account});
@@ -29,8 +29,8 @@ const Policy& SitePolicy::rules() const {
   return whole_policy_ ? *whole_policy_ : defaults;
 }
 
-GuestRights SitePolicy::rights_of(const SiteName& origin, const std::string& user) const {
-  auto rights = rules().rights_of(origin, user);
+GuestRights SitePolicy::rights_of(const SiteName& origin, const JobRequest& request) const {
+  auto rights = rules().rights_of(name_for_rules(origin, request), request.user);
   if (!abilities_.organisation_accounts.empty()) rights.may_use_cluster = rights.may_use_cluster_apart;
   return rights;
 }
@@ -43,15 +43,16 @@ bool SitePolicy::lets_organisations_meet() const {
 bool SitePolicy::denies_cluster(const SiteName& origin, const JobRequest& request) const {
   return abilities_.guards_cluster &&
          (origin != self_ || is_platform_user(request.user) || request.home->family_only) &&
-         !rights_of(origin, request.user).may_use_cluster;
+         !rights_of(origin, request).may_use_cluster;
 }
 
 std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& origin, const JobRequest& request) const {
-  if (std::ranges::count(request.resources.labels, reach_label) > 0 && !rules().may_reach(origin, request.user))
+  if (std::ranges::count(request.resources.labels, reach_label) > 0 &&
+      !rules().may_reach(name_for_rules(origin, request), request.user))
     return ReasonCode::reach_not_allowed;
   if (const auto& holders = access_.account_holders;
       holders && !holders->contains(account_holder(origin, request.user)) &&
-      abilities_.gives_account_to(request.user, rights_of(origin, request.user)))
+      abilities_.gives_account_to(request.user, rights_of(origin, request)))
     return ReasonCode::organisation_accounts_taken;
   const auto* closed = closed_to(origin, request);
   const bool lacks_cluster = denies_cluster(origin, request);
@@ -82,7 +83,8 @@ std::optional<Reason> SitePolicy::keep_open(PoolNames& names, const SiteName& or
 // Whether the job needs an object store, but would have no network here. A sandbox needs `outbound` for any network.
 bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest& request) const {
   if (std::ranges::count(request.wishes.host_labels, object_stores_label) == 0) return false;
-  const auto network = rules().network_of(origin, request.user).value_or(abilities_.usual_network);
+  const auto network =
+      rules().network_of(name_for_rules(origin, request), request.user).value_or(abilities_.usual_network);
   return network == GuestNetwork::none || (network != GuestNetwork::host && !abilities_.offers(GuestNetwork::outbound));
 }
 
@@ -94,7 +96,7 @@ static const char* rule_that_says(const Reason& why) {
 GuestTerms SitePolicy::terms_for(Now now, const SiteName& origin, const JobRequest& request) const {
   auto terms = terms_of_policy(now, origin, request);
   if (terms.accepted && std::ranges::count(request.wishes.host_labels, apptainer_label) > 0 &&
-      abilities_.filters_calls && !rules().rights_of(origin, request.user).unfiltered)
+      abilities_.filters_calls && !rules().rights_of(name_for_rules(origin, request), request.user).unfiltered)
     return {.accepted = false, .pools = {}, .rule = "sandbox", .why = ReasonCode::apptainer_filtered};
   if (terms.accepted && cuts_off_object_store(origin, request))
     return {.accepted = false, .pools = {}, .rule = "network", .why = ReasonCode::object_store_cut_off};

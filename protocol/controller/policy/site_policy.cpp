@@ -1,6 +1,7 @@
 #include "protocol/controller/policy/site_policy.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "hansa/types/platform_user.hpp"
 #include "hansa/types/pod_images.hpp"
@@ -87,9 +88,9 @@ GuestRuling SitePolicy::ruling_by(const Policy& policy, const GuestAsk& ask) con
             .why = {ReasonCode::pool_has_no_price, {{"pool", ask.pool.name}}},
             .price_per_unit_hour = ruling.price_per_unit_hour};
   }
-  if (!ruling.accepted ||
-      abilities_.offers(policy.network_of(ask.origin, ask.request.user).value_or(GuestNetwork::host)))
-    return ruling;
+  if (!ruling.accepted) return ruling;
+  const auto network = policy.network_of(name_for_rules(ask.origin, ask.request), ask.request.user);
+  if (abilities_.offers(network.value_or(GuestNetwork::host))) return ruling;
   return {.accepted = false, .rule = "network", .why = ReasonCode::network_not_available};
 }
 
@@ -235,9 +236,10 @@ void SitePolicy::complete_starts(Now now, Effects& out) const {
                       lets_grow(now, start->origin, request, {start->allocation.pool});
     const bool is_foreign = start->is_foreign_at(self_);
     if (!is_foreign && (!start->is_guest_at(self_) || abilities_.usual_network == GuestNetwork::host)) continue;
-    if (is_foreign) start->account = rules().account_of(start->origin, request.user);
-    start->network = rules().network_of(start->origin, request.user).value_or(abilities_.usual_network);
-    start->rights = rights_of(start->origin, request.user);
+    const auto name = name_for_rules(start->origin, request);
+    if (is_foreign) start->account = rules().account_of(name, request.user);
+    start->network = rules().network_of(name, request.user).value_or(abilities_.usual_network);
+    start->rights = rights_of(start->origin, request);
   }
 }
 
@@ -270,10 +272,10 @@ PolicyAnswer SitePolicy::test(Now now, const TestPolicy& call, const CapacityVie
   const Now at{.instant = now.instant, .wall = call.at.known() ? call.at : now.wall};
   PolicyAnswer answer;
   if (call.origin == self_) {
-    answer.lines = sending_lines(policy, *call.request, capacity);
+    answer.lines = sending_lines(policy, call, capacity);
   } else {
     answer.lines = guest_lines(policy, at, call);
-    answer.account = policy.account_of(call.origin, call.request->user);
+    answer.account = policy.account_of(name_for_rules(call.origin, *call.request), call.request->user);
   }
   answer.accepted =
       std::any_of(answer.lines.begin(), answer.lines.end(), [](const PolicyLine& line) { return line.accepted; });
@@ -310,12 +312,18 @@ std::vector<PolicyLine> SitePolicy::guest_lines(const Policy& policy, Now at, co
   return lines;
 }
 
-std::vector<PolicyLine> SitePolicy::sending_lines(const Policy& policy, const JobRequest& request,
+std::vector<PolicyLine> SitePolicy::sending_lines(const Policy& policy, const TestPolicy& call,
                                                   const CapacityView& capacity) const {
+  const auto& request = *call.request;
+  const bool opts_in = (call.draft ? *call.draft : rules()).opts_into_centres();
   std::vector<PolicyLine> lines;
   for (const auto& [name, site] : capacity.sites()) {
     const auto ruling = policy.on_send({.request = request, .site = name, .region = site.record.region});
-    lines.push_back({.place = name.value, .accepted = ruling.allowed, .rule = ruling.rule, .why = ruling.why});
+    if (ruling.allowed && has_centre_label(site.record.labels)) {
+      std::ranges::move(lines_behind(policy, request, site.record, opts_in), std::back_inserter(lines));
+    } else {
+      lines.push_back({.place = name.value, .accepted = ruling.allowed, .rule = ruling.rule, .why = ruling.why});
+    }
   }
   return lines;
 }

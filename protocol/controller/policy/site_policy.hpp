@@ -123,7 +123,11 @@ class SitePolicy {
   bool is_closed_for_lack_of_price(const Policy& policy, const Pool& pool, const JobRequest& request) const;
   bool is_free_by_accident(const Policy& policy, const GuestAsk& ask) const;
   const Policy& rules() const;  // the policy, or the defaults if the site has none
-  GuestRights rights_of(const SiteName& origin, const std::string& user) const;
+  GuestRights rights_of(const SiteName& origin, const JobRequest& request) const;
+  // The name under which the policy's hooks are asked. It tells them that a guest is behind a centre.
+  static SiteName name_for_rules(const SiteName& origin, const JobRequest& request) {
+    return name_of_owner(origin, request.route->owner);
+  }
   bool denies_cluster(const SiteName& origin, const JobRequest& request) const;
   std::string region_of(const SiteName& site) const;
   std::string region_of_guest(const SiteName& origin, const JobRequest& request) const {
@@ -135,8 +139,10 @@ class SitePolicy {
                         std::uint64_t units, Duration starts_in = {}, std::optional<Duration> length = {}) const;
   std::uint64_t units_in(const std::string& pool, const Shape& shape) const;
   std::vector<PolicyLine> guest_lines(const Policy& policy, Now at, const TestPolicy& call) const;
-  std::vector<PolicyLine> sending_lines(const Policy& policy, const JobRequest& request,
+  std::vector<PolicyLine> sending_lines(const Policy& policy, const TestPolicy& call,
                                         const CapacityView& capacity) const;
+  std::vector<PolicyLine> lines_behind(const Policy& policy, const JobRequest& request, const SiteRecord& centre,
+                                       bool opts_in) const;
 
   SiteName self_;
   std::string region_;

@@ -4,6 +4,7 @@
 
 #include "hansa/types/utf8.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/scheduling/policy/party.hpp"
 
 namespace hansa {
 namespace {
@@ -35,11 +36,11 @@ bool takes_repository(const ImageRules& rules, const std::string& repository) {
 }  // namespace
 
 std::optional<Reason> against_images(const ImageRules& rules, const std::vector<Volume>& volumes,
-                                     const SiteName* origin) {
+                                     const GuestAsk* guest) {
   for (const auto& image : volumes) {
     if (image.kind != VolumeKind::image) continue;
-    if (origin != nullptr && !is_meant(rules.origins, origin->value))
-      return Reason(ReasonCode::image_origin_declined, {{"site", origin->value}});
+    if (guest != nullptr && !Party(*guest).is_allowed_by(rules.origins))
+      return Reason(ReasonCode::image_origin_declined, {{"site", guest->origin.value}});
     if (const auto repository = repository_in(image.name); !takes_repository(rules, repository))
       return Reason(ReasonCode::image_repository_declined, {{"repository", cut_to_bytes(repository, 255)}});
     if (rules.bytes_max && image.bytes > *rules.bytes_max)

@@ -9,9 +9,9 @@
 
 namespace hansa {
 
-// Why the site does not run one of the images among these volumes. `origin` is null for its own users.
+// Why the site does not run one of the images among these volumes. `guest` is null for its own users.
 std::optional<Reason> against_images(const ImageRules& rules, const std::vector<Volume>& volumes,
-                                     const SiteName* origin);
+                                     const GuestAsk* guest);
 
 // Where the daemon fetches a repository: its registry, or a mirror. Nothing unless the operator lists the registry.
 std::optional<std::string> repository_to_fetch(const ImageRules& rules, const std::string& repository);

@@ -7,6 +7,7 @@
 #include "hansa/types/site.hpp"
 #include "src/scheduling/policy/image_rules.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/scheduling/policy/party.hpp"
 #include "src/scheduling/policy/prices.hpp"
 
 namespace hansa {
@@ -27,10 +28,25 @@ std::uint64_t nodes_of(const GuestAsk& ask) {
   return shape ? shape->nodes : ask.request.resources.nodes;
 }
 
+Meant named_by(const GuestRule& rule, const GuestAsk& ask) {
+  const Party party(ask);
+  const auto& user = ask.request.user;
+  if (!rule.accept) return std::min(party.is_refused_by(rule.sites), party.is_user_refused_by(rule.users, user));
+  const bool has_regions = !rule.regions.empty();
+  const bool is_allowed =
+      party.is_allowed_by(rule.sites, has_regions) && party.is_user_allowed_by(rule.users, user, has_regions);
+  return is_allowed ? Meant::yes : Meant::no;
+}
+
+Meant named_by(const SendRule& rule, const SendAsk& ask) {
+  const Party party(ask.site, ask.is_behind_centre);
+  if (!rule.allow) return party.is_refused_by(rule.sites);
+  return party.is_allowed_by(rule.sites, !rule.regions.empty()) ? Meant::yes : Meant::no;
+}
+
 // Whether the rule speaks of this guest at all.
-bool is_about(const GuestRule& rule, const GuestAsk& ask, const Lineage& pool) {
-  return is_meant(rule.sites, ask.origin.value) && lies_in(rule.regions, ask.region) &&
-         is_user_meant(rule.users, ask.request.user, ask.origin.value) && pool.is_meant_by(rule.pools);
+bool is_about(const GuestRule& rule, const GuestAsk& ask, const Lineage& pool, const PolicyRules& rules) {
+  return rule_applies(named_by(rule, ask), rules) && lies_in(rule.regions, ask.region) && pool.is_meant_by(rule.pools);
 }
 
 // The first of its other conditions that does not hold; empty when all do.
@@ -59,7 +75,7 @@ Reason what_fails(const GuestRule& rule, const GuestAsk& ask, std::int32_t utc_o
 Lineage lineage_for(const GuestAsk& ask, const PolicyRules& rules) {
   Lineage pool(ask.pool);
   for (const auto& rule : rules.guests) {
-    if (pool.size() > 1 && is_about(rule, ask, pool) &&
+    if (pool.size() > 1 && is_about(rule, ask, pool, rules) &&
         (rule.accept || what_fails(rule, ask, rules.utc_offset_minutes).empty()))
       pool.yield_to(rule.pools);
   }
@@ -74,12 +90,12 @@ double kept_in(const Lineage& pool, const PolicyRules& rules) {
   return rules.kept_for_own_users;
 }
 
-Reason against_volume(const PolicyRules& rules, const Volume& volume, const SiteName& origin) {
+Reason against_volume(const PolicyRules& rules, const Volume& volume, const GuestAsk& ask) {
   if (volume.kind == VolumeKind::image) return {};
   const auto& rule = volume.kind == VolumeKind::dataset ? rules.datasets : rules.environments;
   const auto kind = to_word(volume.kind);
-  if (!rule.accept || !is_meant(rule.sites, origin.value))
-    return {ReasonCode::volume_not_taken, {{"kind", kind}, {"site", origin.value}}};
+  if (!rule.accept || !Party(ask).is_allowed_by(rule.sites))
+    return {ReasonCode::volume_not_taken, {{"kind", kind}, {"site", ask.origin.value}}};
   if (!rule.bytes_max || volume.bytes <= *rule.bytes_max) return {};
   return {ReasonCode::volume_above_policy, {{"kind", kind}, {"bytes", volume.bytes}, {"most_bytes", *rule.bytes_max}}};
 }
@@ -91,17 +107,17 @@ std::uint64_t part_of(std::uint64_t units, double share) {
 }  // namespace
 
 GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
-  if (auto why = against_images(rules_.images, ask.request.volumes, &ask.origin))
+  if (auto why = against_images(rules_.images, ask.request.volumes, &ask))
     return {.accepted = false, .rule = "images", .why = std::move(*why)};
   for (const auto& volume : ask.request.volumes) {
-    if (auto why = against_volume(rules_, volume, ask.origin); !why.empty())
+    if (auto why = against_volume(rules_, volume, ask); !why.empty())
       return {.accepted = false, .rule = std::string(to_word(volume.kind)) + "s", .why = std::move(why)};
   }
   const auto pool = lineage_for(ask, rules_);
   // A rental's contract takes the place of prices, shares and limits. A rule against named users still holds.
   if (!ask.request.wishes.rental.empty()) {
     const auto about_user = std::ranges::find_if(rules_.guests, [&](const GuestRule& rule) {
-      return !rule.users.empty() && is_about(rule, ask, pool) &&
+      return !rule.users.empty() && is_about(rule, ask, pool, rules_) &&
              (rule.accept || what_fails(rule, ask, offset_at(rules_, ask.at)).empty());
     });
     return about_user == rules_.guests.end() || about_user->accept ? GuestRuling{.rule = "rental"}
@@ -110,7 +126,7 @@ GuestRuling RulePolicy::on_guest(const GuestAsk& ask) const {
   const GuestRule* closest = nullptr;
   Reason failed;
   for (const auto& rule : rules_.guests) {
-    if (!is_about(rule, ask, pool)) continue;
+    if (!is_about(rule, ask, pool, rules_)) continue;
     auto fails = what_fails(rule, ask, offset_at(rules_, ask.at));
     if (fails.empty()) return ruling_of(rule, ask);
     if (closest == nullptr && rule.accept) {
@@ -132,6 +148,7 @@ GuestRuling RulePolicy::ruling_of(const GuestRule& rule, const GuestAsk& ask) co
       .rule = rule.name,
       .why = rule.accept ? ReasonCode::accepted_by_rule : ReasonCode::declined_by_rule,
       .price_per_unit_hour = loan_factor(ask) * rule.price.value_or(usual * rule.price_factor.value_or(1))};
+  if (named_by(rule, ask) == Meant::perhaps) ruling.why = ReasonCode::centres_not_opted_into;
   if (ruling.accepted) hold_to_shares(ask, &rule, ruling);
   return ruling;
 }
@@ -182,10 +199,13 @@ double RulePolicy::loan_factor(const GuestAsk& ask) const {
 SendRuling RulePolicy::on_send(const SendAsk& ask) const {
   for (const auto& rule : rules_.send) {
     const bool has_files = ask.request.has_inputs(false);
+    const auto named = named_by(rule, ask);
     const bool holds = is_meant(rule.users, ask.request.user) && is_meant(rule.names, ask.request.name) &&
-                       is_meant(rule.sites, ask.site.value) && lies_in(rule.regions, ask.region) &&
+                       rule_applies(named, rules_) && lies_in(rule.regions, ask.region) &&
                        (!rule.with_files || *rule.with_files == has_files);
     if (!holds) continue;
+    if (named == Meant::perhaps)
+      return {.allowed = false, .rule = rule.name, .why = ReasonCode::centres_not_opted_into};
     return {.allowed = rule.allow,
             .rule = rule.name,
             .why = rule.allow ? Reason(ReasonCode::may_leave)
@@ -216,74 +236,12 @@ UserLimits RulePolicy::limits_of(std::string_view user) const {
   return rules_.users_otherwise;
 }
 
-std::string RulePolicy::account_of(const SiteName& origin, std::string_view user) const {
-  for (const auto& rule : rules_.accounts) {
-    if (is_user_meant({rule.guest}, user, origin.value)) return rule.account;
-  }
-  return rules_.account_otherwise;
-}
-
-bool RulePolicy::may_reach(const SiteName& origin, std::string_view user) const {
-  const auto is_among = [&](const auto& users) { return !users.empty() && is_user_meant(users, user, origin.value); };
-  return is_among(rules_.reach_users) && !is_among(rules_.reach_except);
-}
-
 bool RulePolicy::rules_only_reach() const {
   return rules_ == PolicyRules{.utc_offset_minutes = rules_.utc_offset_minutes,
                                .time_zone = rules_.time_zone,
                                .reach_users = rules_.reach_users,
-                               .reach_except = rules_.reach_except};
-}
-
-// The id of the only organisation whose members a pattern can match; empty if there is no such one.
-static std::string_view organisation_named_by(std::string_view pattern) {
-  const auto id = pattern.starts_with("org:") ? pattern.substr(4, organisation_id_size) : "";
-  return id.size() == organisation_id_size && id.find_first_of("*?[@") == id.npos ? id : "";
-}
-
-static bool may_match_organisations(std::string_view pattern) {
-  const auto literal = pattern.substr(0, pattern.find_first_of("*?["));
-  return literal.starts_with("org:") || (literal != pattern && std::string_view("org:").starts_with(literal));
-}
-
-static bool is_account_of_one_organisation(const PolicyRules& rules, const std::string& account, std::string_view id) {
-  return !id.empty() && account != rules.account_otherwise &&
-         std::ranges::all_of(rules.accounts, [&](const auto& rule) {
-           return rule.account != account || organisation_named_by(rule.guest) == id;
-         });
-}
-
-// A pattern stands in for the users that it matches: a rule of [accounts] that matches its text matches them too.
-bool RulePolicy::lets_organisations_share_account() const {
-  return rules_.cluster && std::ranges::any_of(*rules_.cluster, [&](const std::string& pattern) {
-           const auto at = pattern.find('@');
-           const auto account =
-               account_of({at == std::string::npos ? "*" : pattern.substr(at + 1)}, pattern.substr(0, at));
-           return may_match_organisations(pattern) &&
-                  !is_account_of_one_organisation(rules_, account, organisation_named_by(pattern));
-         });
-}
-
-// The cluster's network is more than `none` or `outbound` allow.
-GuestRights RulePolicy::rights_of(const SiteName& origin, std::string_view user) const {
-  const auto is_among = [&](const auto& guests) {
-    return !guests.empty() && is_user_meant(guests, user, origin.value);
-  };
-  const auto network = network_of(origin, user);
-  const bool is_restricted = network == GuestNetwork::none || network == GuestNetwork::outbound;
-  return {
-      .reachable = rules_.reachable,
-      .unfiltered = is_among(rules_.unfiltered),
-      .may_use_cluster = !is_restricted && (rules_.cluster ? is_among(*rules_.cluster) : !is_platform_user(user)),
-      .may_use_cluster_apart = !is_restricted && (!rules_.cluster || is_among(*rules_.cluster)),
-      .has_own_account = is_account_of_one_organisation(rules_, account_of(origin, user), organisation_named_by(user))};
-}
-
-std::optional<GuestNetwork> RulePolicy::network_of(const SiteName& origin, std::string_view user) const {
-  for (const auto& rule : rules_.networks) {
-    if (is_user_meant({rule.guest}, user, origin.value)) return rule.network;
-  }
-  return rules_.network_otherwise;
+                               .reach_except = rules_.reach_except,
+                               .through_centres = rules_.through_centres};
 }
 
 double RulePolicy::price_of(const Pool& pool) const {

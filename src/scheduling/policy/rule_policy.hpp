@@ -19,6 +19,7 @@ class RulePolicy final : public Policy {
   GuestRuling on_guest(const GuestAsk& ask) const override;
   SendRuling on_send(const SendAsk& ask) const override;
   SystemRule system_rule() const override { return rules_.system; }
+  bool opts_into_centres() const override { return rules_.through_centres; }
   std::optional<Reason> against_own_image(const JobRequest& request) const override;
   UserLimits limits_of(std::string_view user) const override;
   double weight_of(ShareKind kind, std::string_view name) const override;

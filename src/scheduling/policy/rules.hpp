@@ -182,6 +182,7 @@ struct PolicyRules {
   UserLimits users_otherwise;
   std::vector<WeightRule> weights;  // the first of its kind that matches
   std::vector<LendRule> lend;       // the first for the pool whose notice the job takes
+  bool through_centres = false;     // a refusal by name does not refuse the unnamed sites behind centres
 
   bool operator==(const PolicyRules&) const = default;
 };

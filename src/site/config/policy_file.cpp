@@ -42,7 +42,7 @@ class PolicyReader {
     for (const auto& [word, node] : root) {
       const auto name = std::string(word.str());
       const auto* table = node.as_table();
-      if (name == "time_zone") continue;
+      if (name == "time_zone" || name == "through_centres") continue;
       if (name == "lend") {
         if (auto status = keys::read_lend_rules(node, file_, rules_.lend); !status) return status.error();
         continue;
@@ -55,6 +55,7 @@ class PolicyReader {
       if (auto status = read_table(name, *table); !status) return explained(status.error(), name, *table);
     }
     if (auto status = read_zone(root); !status) return status.error();
+    if (auto status = read_opt_in(root); !status) return status.error();
     return std::move(rules_);
   }
 
@@ -94,6 +95,13 @@ class PolicyReader {
     if (!zone) return keys::mistake(file_, *node, reason_of(zone.error()));
     rules_.time_zone = std::move(*zone);
     return success();
+  }
+
+  Status read_opt_in(const toml::table& root) {
+    const auto* node = root.get("through_centres");
+    if (node == nullptr) return success();
+    rules_.through_centres = node->value_or(false);
+    return node->is_boolean() ? success() : keys::mistake(file_, *node, ReasonCode::through_centres_invalid);
   }
 
   Status read_table(const std::string& name, const toml::table& table) {

@@ -17,6 +17,10 @@ std::string_view sample_policy() {
 # hansad.toml, or a fixed offset under [guests], such as utc_offset = "+08:00". This line must stand above all tables.
 #time_zone = "Europe/Berlin"
 
+# A centre hides the sites behind it. So a site that bans or refuses any site by name deals with none of them, unless
+# it has this line. It must also stand above all tables.
+#through_centres = true
+
 #[guests]
 #otherwise = "accept"           # or "decline": for guests that match no rule
 #kept_for_own_users = 0.25      # the share of each pool that guests never get
@@ -116,6 +120,7 @@ users = ["*"]
 # Which sites may have the system that hansa system publish publishes, and what stays here.
 #[system]
 #sites = ["wujiang", "tai*"]    # without it, all sites to which jobs may go
+#regions = ["cn/west"]          # whose sites may have it through a centre; without it, all unless sites names any
 #keep = ["/usr/local/MATLAB"]   # licensed software; for modules, see backend.modules_kept in hansad.toml
 
 # Which container images run here, if images.enabled is on in hansad.toml.

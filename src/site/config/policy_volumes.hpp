@@ -23,7 +23,7 @@ inline Status read_volume_rule(const toml::table& table, const std::string& file
 inline Status read_system_rule(const toml::table& table, const std::string& file, SystemRule& rule) {
   const auto is_absolute = [](std::string_view text) { return text.size() > 1 && text.starts_with('/'); };
   return read_keys(table, file, "[system]",
-                   {patterns_key("sites", rule.sites),
+                   {patterns_key("sites", rule.sites), regions_key("regions", rule.regions),
                     texts_key("keep", ReasonCode::allows_absolute_paths, rule.kept, is_absolute)});
 }
 

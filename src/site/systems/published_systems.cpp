@@ -4,11 +4,13 @@
 #include <nlohmann/json.hpp>
 
 #include "hansa/types/architecture.hpp"
+#include "hansa/types/site.hpp"
 #include "messages/cards.hpp"
 #include "messages/systems.hpp"
 #include "src/base/os/replace_file.hpp"
 #include "src/files/files.hpp"
 #include "src/scheduling/policy/matching.hpp"
+#include "src/scheduling/policy/party.hpp"
 #include "src/site/systems/system_choice.hpp"
 
 namespace hansa {
@@ -162,6 +164,12 @@ bool PublishedSystems::may_send(const JobSystem& system, const SiteName& site) c
   return is_meant(rule().sites, site.value) && std::ranges::any_of(all(), [&](const auto& each) {
            return each.second->series == system.series && newly_kept(*each.second).empty();
          });
+}
+
+bool PublishedSystems::may_send_behind_centre(const std::string& region) const {
+  const auto allowed = rule();
+  if (allowed.regions.empty()) return allowed.sites.empty() || std::ranges::any_of(allowed.sites, is_for_everybody);
+  return std::ranges::any_of(allowed.regions, [&](const auto& wanted) { return within_region(region, wanted); });
 }
 
 }  // namespace hansa

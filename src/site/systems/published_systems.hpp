@@ -42,6 +42,7 @@ class PublishedSystems final : public SystemGuard {
   // Gives a new job the present version of its pool's system, if it can run in that.
   void add_to(JobRequest& request, const JobPayload& payload, ScriptNeeds& needs) const;
   bool may_send(const JobSystem& system, const SiteName& site) const override;
+  bool may_send_behind_centre(const std::string& region) const override;
 
  private:
   // A path or a module that is kept back now, but was not when the system was read; empty if there is none.

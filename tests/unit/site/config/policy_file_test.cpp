@@ -177,5 +177,19 @@ TEST(PolicyFile, PoolsThatAreNotThereAreNamed) {
   EXPECT_FALSE(unknown_pools_in({.prices = {{"h800", 1}}}, pools).empty());
 }
 
+TEST(PolicyFile, OptingIntoCentresIsAPolicyThatJudgesNoGuest) {
+  const auto policy = make_policy(*parse_policy("through_centres = true", "policy.toml"));
+  ASSERT_NE(policy, nullptr);
+  EXPECT_TRUE(policy->opts_into_centres());
+  EXPECT_TRUE(policy->rules_only_reach());
+  EXPECT_THAT(why("through_centres = 1"), testing::HasSubstr("through_centres must be true or false"));
+  EXPECT_THAT(why("[send]\nthrough_centres = true"), testing::HasSubstr("above"));
+}
+
+TEST(PolicyFile, ThePublishedSystemMayNameRegions) {
+  const auto rules = parse_policy("[system]\nregions = [\"cn/west\"]", "policy.toml");
+  EXPECT_THAT(rules->system.regions, testing::ElementsAre("cn/west"));
+}
+
 }  // namespace
 }  // namespace hansa

@@ -180,5 +180,16 @@ TEST_F(PublishedSystemsTest, ASystemOutlastsARestartAndADamagedFileIsReported) {
   EXPECT_THAT(problems_of(damaged), ElementsAre(ReasonCode::system_damaged));
 }
 
+TEST_F(PublishedSystemsTest, BehindACentreOnlyNamedRegionsMayHaveItOnceThePolicyNamesSites) {
+  EXPECT_TRUE(systems.may_send_behind_centre("cn/west"));
+  rule.sites = {"*"};
+  EXPECT_TRUE(systems.may_send_behind_centre("cn/west"));
+  rule.sites = {"wujiang"};
+  EXPECT_FALSE(systems.may_send_behind_centre("cn/west"));
+  rule.regions = {"cn/west"};
+  EXPECT_TRUE(systems.may_send_behind_centre("cn/west/gansu"));
+  EXPECT_FALSE(systems.may_send_behind_centre("cn/north"));
+}
+
 }  // namespace
 }  // namespace hansa
