@@ -39,7 +39,8 @@ caf::behavior BackendActor::make_behavior() {
 void BackendActor::perform(BackendCommand& command) const {
   std::visit([this](auto& content) { attach_payload(ports_, content); }, command);
   if (auto* start = std::get_if<StartRun>(&command); start != nullptr && !start->request->volumes.empty())
-    start->volumes = ports_.staging->volumes()->staged(start->origin, start->request->volumes);
+    start->volumes = ports_.staging->volumes()->staged(name_of_owner(start->origin, start->request->route->owner),
+                                                       start->request->volumes);
   ports_.backend->perform(command);
 }
 

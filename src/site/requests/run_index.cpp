@@ -183,6 +183,7 @@ void RunIndex::put(const RunRecord& record) {
   waiting_runs_.erase(run);
   if (record.state == RunState::accepted || record.state == RunState::confirmed) waiting_runs_.insert(run);
   runs_[run] = {.origin = number_of(record.origin),
+                .owner = number_of(name_of_owner(record.origin, record.request->route->owner)),
                 .user_hash = staging::hash_of_party(record.request->user),
                 .person_hash = static_cast<std::uint32_t>(std::hash<std::string>{}(record.request->user)),
                 .life = over ? staging::RunLife::ended : staging::RunLife::alive,
@@ -313,7 +314,7 @@ std::string RunIndex::user_of(const RunKey& run) {
   const std::lock_guard lock(mutex_);
   if (const auto* own = entry_of(run.job)) return party_of(person_of(*own->request));
   const auto* here = run_of(run);
-  return here == nullptr ? "" : staging::guest_party(here->user_hash, sites_[here->origin]);
+  return here == nullptr ? "" : staging::guest_party(here->user_hash, sites_[here->owner]);
 }
 
 ShareHolder RunIndex::holder_of_run(const RunKey& run) {
@@ -321,8 +322,16 @@ ShareHolder RunIndex::holder_of_run(const RunKey& run) {
   if (const auto* own = entry_of(run.job)) return holder_of(*own->request);
   const auto* here = run_of(run);
   if (here == nullptr) return {};
+  if (here->owner != here->origin)
+    return staging::holder_behind_centre(sites_[here->origin], sites_[here->owner], here->user_hash);
   return staging::holder_of_guest(here->user_hash, here->is_of_organisation ? std::to_string(here->person_hash) : "",
                                   sites_[here->origin]);
+}
+
+SiteName RunIndex::owner_name_of(const RunKey& run, const SiteName& peer) {
+  const std::lock_guard lock(mutex_);
+  const auto* here = run_of(run);
+  return here != nullptr && sites_[here->origin] == peer ? sites_[here->owner] : peer;
 }
 
 // An array's own record ends when its last task is made, and its tasks may still wait for its files.

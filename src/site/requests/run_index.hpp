@@ -71,6 +71,7 @@ class RunIndex final : public staging::StagingDirectory {
   std::optional<staging::ChunkOwner> owner_of(const JobId& job) override;
   std::string user_of(const RunKey& run) override;
   ShareHolder holder_of_run(const RunKey& run) override;
+  SiteName owner_name_of(const RunKey& run, const SiteName& peer) override;
   bool has_ended(const JobId& job) override;
   std::optional<staging::ChunkOwner> party_of_run(const RunKey& run) override;
   // What the files of a run at this host are still needed for.
@@ -98,6 +99,7 @@ class RunIndex final : public staging::StagingDirectory {
   };
   struct RunHere {
     SiteNumber origin = 0;
+    SiteNumber owner = 0;         // its name_of_owner()
     std::uint32_t user_hash = 0;  // of its party
     std::uint32_t person_hash = 0;
     staging::RunLife life = staging::RunLife::alive;

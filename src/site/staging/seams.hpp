@@ -45,6 +45,15 @@ inline ShareHolder holder_of_guest(std::uint32_t party_hash, std::string person,
   return {.party = "guest " + std::to_string(party_hash), .person = std::move(person), .site = origin.value};
 }
 
+// A centre counts as one site, so that it gains nothing by naming more origins. The origins behind it are its parties.
+inline ShareHolder holder_behind_centre(const SiteName& centre, const SiteName& owner, std::uint32_t party_hash) {
+  return {.party = "guest " + owner.value, .person = std::to_string(party_hash), .site = centre.value};
+}
+// The name under which the host keeps the files of the run's origin.
+inline SiteName owner_name_in(const FetchInputs& command) {
+  return name_of_owner(command.origin, command.owner);
+}
+
 // Who may read what, from the records of the handoff.
 class StagingDirectory {
  public:
@@ -66,6 +75,8 @@ class StagingDirectory {
   virtual std::string user_of(const RunKey& run) = 0;
   // Whose share of workers and links the run takes.
   virtual ShareHolder holder_of_run(const RunKey& run) { return {.party = user_of(run)}; }
+  // For a run that came to this host through the centre `peer`, the result of name_of_owner(). Else `peer`.
+  virtual SiteName owner_name_of(const RunKey&, const SiteName& peer) { return peer; }
   // Whether a job of this origin has ended, for example because it was cancelled.
   virtual bool has_ended(const JobId&) { return false; }
   // Whose share of the disk it takes. Only an organisation has a `group`.

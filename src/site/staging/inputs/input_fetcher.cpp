@@ -16,8 +16,8 @@ namespace {
 
 constexpr int rounds_max = 5;
 
-std::vector<ContentHash> missing_in_order(const Manifest& manifest, const SiteName& origin, const Context& context) {
-  const auto sorted = context.missing_for(origin, chunks_of(manifest));
+std::vector<ContentHash> missing_in_order(const Manifest& manifest, const SiteName& owner, const Context& context) {
+  const auto sorted = context.missing_for(owner, chunks_of(manifest));
   std::set<ContentHash> absent(sorted.begin(), sorted.end());
   std::vector<ContentHash> missing;
   for (const auto& entry : manifest.entries) {
@@ -69,7 +69,7 @@ Result<InputFetcher::Missing> InputFetcher::plan(Fetch& fetch) const {
   fetch.is_folder_copy =
       decoded->changes_only || decoded->passed_through.hands_on || std::ranges::any_of(manifest.entries, is_of_mounts);
   if (const auto* list = list_in(manifest)) {  // a checkpoint's list must be fetched before its files
-    if (auto absent = context_.missing_for(fetch.command.origin, list->chunks); !absent.empty()) return absent;
+    if (auto absent = context_.missing_for(owner_name_in(fetch.command), list->chunks); !absent.empty()) return absent;
     const auto files = read_list(*list, context_.chunks);
     if (!files.ok()) return files.error();
     std::erase_if(manifest.entries, [](const ManifestEntry& entry) { return entry.path == list_entry; });
@@ -90,7 +90,7 @@ Result<InputFetcher::Missing> InputFetcher::hold(Fetch& fetch) const {
   if (fetch.command.origin != context_.options.self) {  // a job of this site already holds its inputs
     if (auto held = context_.bundles.put(run_inputs_holder(fetch.run), needed); !held.ok()) return held.error();
   }
-  auto missing = missing_in_order(needed, fetch.command.origin, context_);
+  auto missing = missing_in_order(needed, owner_name_in(fetch.command), context_);
   if (auto fits = reserve_inputs(context_, fetch.command, needed, missing); !fits.ok()) return fits.error();
   fetch.progress.bytes_here = total_bytes(fetch.command.volumes) + bytes_without(fetch.manifest, missing);
   return missing;
@@ -98,9 +98,8 @@ Result<InputFetcher::Missing> InputFetcher::hold(Fetch& fetch) const {
 
 void InputFetcher::fetch_or_lay_out(const Op& op, const Missing& missing) {
   if (missing.empty()) return lay_out(op);
-  const auto& origin = op->command.origin;
-  if (origin != context_.options.self)
-    return downloads_.want(op->transfer(), origin, missing, chunk_sizes_of(op->manifest),
+  if (op->command.origin != context_.options.self)
+    return downloads_.want(op->transfer(), owner_name_in(op->command), missing, chunk_sizes_of(op->manifest),
                            context_.seams.directory.holder_of_run(op->run));
   fail(op, {ReasonCode::chunks_missing, {{"count", missing.size()}}});
 }
@@ -147,7 +146,7 @@ Result<bool> InputFetcher::unpack(const Op& op, bool all_came) {
   if (!folder.ok()) return folder.error();
   if (folder->empty()) return all_came;  // a backend that lays files out itself
   if (op->shared && !all_came) return false;
-  StoreSource source(context_, op->command.origin, *op, [this, op](const ContentHash& hash) {
+  StoreSource source(context_, owner_name_in(op->command), *op, [this, op](const ContentHash& hash) {
     context_.workers.post([this, op, hash] {
       op->read.insert(hash);
       if (op->unread.erase(hash) > 0) count_backlog(op);
@@ -200,7 +199,7 @@ void InputFetcher::laid_out(const Op& op, const Result<bool>& done) {
 
 // A chunk found damaged on our own disk was thrown away, and is fetched again.
 void InputFetcher::lay_out_again(const Op& op, const Reason& problem) {
-  const auto missing = missing_in_order(op->manifest, op->command.origin, context_);
+  const auto missing = missing_in_order(op->manifest, owner_name_in(op->command), context_);
   if (missing.empty() || ++op->rounds >= rounds_max) return fail(op, problem);
   fetch_or_lay_out(op, missing);
 }
@@ -216,7 +215,7 @@ void InputFetcher::finish(const Op& op) {
   if (workspace == nullptr || !op->command.makes_folder) return tell(success());
   const auto copy = [this, op, workspace]() -> Status {
     const auto work = context_.seams.folders.folder_of(op->run);
-    const auto cached = context_.seams.volumes->staged(op->command.origin, {*workspace}).front().folder;
+    const auto cached = context_.seams.volumes->staged(owner_name_in(op->command), {*workspace}).front().folder;
     return work ? lay_out_workspace(*workspace, cached, *work, op->run, op->cancelled) : work.error();
   };
   fetches_.in_background(op, context_.file_workers(op->run), copy, tell);

@@ -30,7 +30,7 @@ Status admit_inputs(const Context& context, const FetchInputs& command, const Ma
   }
   if (auto sound = check_manifest(inputs, limits_of_inputs(limits, command), BundleUse::inputs); !sound.ok())
     return sound;
-  const auto bytes_here = bytes_without(state, context.missing_for(command.origin, chunks_of(state)));
+  const auto bytes_here = bytes_without(state, context.missing_for(owner_name_in(command), chunks_of(state)));
   return context.make_room_for_checkpoint(checkpoint_state_holders(command.run)[0], command.run, state.size_bytes(),
                                           state.size_bytes() - bytes_here);
 }

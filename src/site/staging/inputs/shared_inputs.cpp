@@ -61,7 +61,7 @@ SharedInputs::SharedInputs(const Context& context, const FetchInputs& command, I
   auto& directory = context.seams.directory;
   options_.marks_files = split_.may_overlay;
   const auto kind = std::string(options_.exact_modes ? "exact" : "plain") + (options_.marks_files ? " marked" : "");
-  wish_ = {.origin = command.origin,
+  wish_ = {.origin = owner_name_in(command),
            .hash = chunk_hash(party_of(command.user) + '\0' + kind + '\0' + encode(split_.layer)),
            .organisation = directory.organisation_of_run(command.run) ? directory.user_of(command.run) : "",
            .bytes = split_.layer.size_bytes() + split_.layer.entries.size() * file_overhead_bytes,

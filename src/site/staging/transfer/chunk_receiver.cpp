@@ -5,6 +5,7 @@
 
 #include "src/files/chunk.hpp"
 #include "src/site/staging/clock.hpp"
+#include "src/site/staging/transfer/owner_names.hpp"
 
 namespace hansa::staging {
 namespace {
@@ -18,7 +19,7 @@ std::uint64_t queued_bytes_max(const DownloadOptions& options) {
 
 Instant ChunkReceiver::tick(Instant now) {
   for (const auto& ask : downloads_.due(now, std::bind_front(&BulkSender::is_receiving_from, &context_.seams.sender))) {
-    if (!context_.seams.sender.send(ask.peer, ask.get)) downloads_.not_sent(ask, now);
+    if (!context_.seams.sender.send(peer_of_owner(ask.peer), ask.get)) downloads_.not_sent(ask, now);
   }
   return std::min(store_gathered(now), downloads_.deadline().value_or(end_of_time));
 }
@@ -33,16 +34,18 @@ void ChunkReceiver::on_data(const SiteName& from, ChunkData data) {
 }
 
 void ChunkReceiver::on_missing(const SiteName& from, const ChunkMissing& missing) {
-  const auto transfer = downloads_.answered(from, missing.hash, boot_now(), 0);
+  const auto peer = downloads_.peer_asked(from, missing.hash, missing.request);
+  const auto transfer = downloads_.answered(peer, missing.hash, boot_now(), 0);
   if (transfer) listener_of_(*transfer).on_lost(transfer->run, missing.hash, missing.reason.why());
 }
 
 void ChunkReceiver::take(const SiteName& from, const std::shared_ptr<ChunkData>& data) {
-  if (!downloads_.answered(from, data->hash, boot_now(), data->zstd.size())) {
+  const auto peer = downloads_.peer_asked(from, data->hash, data->request);
+  if (!downloads_.answered(peer, data->hash, boot_now(), data->zstd.size())) {
     queued_bytes_ -= data->zstd.size();
     return;
   }
-  Fetched chunk{.from = from, .data = data, .readers = readers_of({from, data->hash})};
+  Fetched chunk{.from = peer, .data = data, .readers = readers_of({peer, data->hash})};
   if (!opens_quicker_with_others(data->zstd)) return store({std::move(chunk)});
   if (gathered_.empty()) gathered_since_ = boot_now();
   gathered_.push_back(std::move(chunk));

@@ -35,7 +35,8 @@ void ChunkServer::answer(const SiteName& peer, const ChunkGet& get) {
     frame = frame_at(*place, context_.chunks);
   }
   if (frame.ok()) {
-    if (!place->is_part()) context_.owners.grant(ChunkOwner::site(peer), {get.hash});
+    const auto owner = context_.seams.directory.owner_name_of(get.run, peer);
+    if (!place->is_part()) context_.owners.grant(ChunkOwner::site(owner), {get.hash});
     sender.send(peer, ChunkData{get.request, get.hash, std::move(frame).value()});
   } else if (frame.error().kind != ErrorKind::internal) {
     sender.send(peer, ChunkMissing{get.request, get.hash, reason_of(frame.error())});

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "src/site/staging/transfer/owner_names.hpp"
+
 namespace hansa::staging {
 
 void Downloads::want(const TransferKey& key, const SiteName& peer, const std::vector<ContentHash>& missing,
@@ -71,7 +73,22 @@ void Downloads::resize_window(Peer& peer, std::size_t wire_bytes, Duration took)
     peer.window_extra = std::min(peer.window_extra + 3 * wire_bytes, options_.window_per_peer * chunk_bytes_max);
 }
 
-void Downloads::link(const SiteName& name, bool up, Instant now) {
+// A centre can name any number of origins, so all of those together leave a quarter of the total window to other peers.
+bool Downloads::has_room_behind_centres() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [name, peer] : peers_) bytes += is_behind_centre(name) ? peer.bytes : 0;
+  return bytes < options_.window_total * chunk_bytes_max * 3 / 4;
+}
+
+void Downloads::link(const SiteName& peer, bool up, Instant now) {
+  std::vector<SiteName> names;
+  for (const auto& each : peers_) {
+    if (peer_of_owner(each.first) == peer) names.push_back(each.first);
+  }
+  for (const auto& name : names) link_of_peer(name, up, now);
+}
+
+void Downloads::link_of_peer(const SiteName& name, bool up, Instant now) {
   const auto found = peers_.find(name);
   if (found == peers_.end()) return;
   std::vector<PeerChunk> lost;
@@ -117,6 +134,7 @@ void Downloads::fill(Peer& peer, Instant now, std::vector<Ask>& asks) {
 
 bool Downloads::ask_for_one(const TransferKey& key, Peer& peer, Instant now, std::vector<Ask>& asks) {
   auto& transfer = transfers_.at(key);
+  if (is_behind_centre(transfer.peer) && !has_room_behind_centres()) return false;
   const bool may_ask = (has_room_for(peer) || transfer.backlog == 0) && fits_link(peer, transfer);
   const auto hash = may_ask ? next_chunk(key, transfer) : std::nullopt;
   if (!hash) return false;
@@ -150,6 +168,13 @@ void Downloads::not_sent(const Ask& ask, Instant now) {
   if (const auto peer = peers_.find(ask.peer); peer != peers_.end() && !peer->second.paused) {
     back_off(peer->second, now);
   }
+}
+
+SiteName Downloads::peer_asked(const SiteName& from, const ContentHash& hash, std::uint64_t request) const {
+  for (const auto& [id, flight] : in_flight_) {
+    if (flight.request == request && id.hash == hash && peer_of_owner(id.peer) == from) return id.peer;
+  }
+  return from;
 }
 
 std::optional<TransferKey> Downloads::answered(const SiteName& from, const ContentHash& hash, Instant now,
@@ -263,7 +288,7 @@ void Downloads::take_back_lost(Instant now, const IsReceiving& is_receiving) {
   std::set<SiteName> silent;
   for (auto& [id, flight] : in_flight_) {
     if (flight.storing || flight.asked + flight.excused + answer_within(peers_.at(id.peer)) > now) continue;
-    if (now - flight.asked < options_.answer_within_max && is_receiving && is_receiving(id.peer)) {
+    if (now - flight.asked < options_.answer_within_max && is_receiving && is_receiving(peer_of_owner(id.peer))) {
       flight.excused = now - flight.asked;
       continue;
     }

@@ -12,6 +12,9 @@
 // follows what it answers in a second. Each transfer may have one small chunk in flight beyond it. Invariants: no more
 // than `window_total` whole chunks' bytes are in flight or being stored; a chunk is in flight at most once from each
 // peer; a transfer is complete exactly once, or dropped.
+//
+// Each origin behind a centre is a peer of its own here, under its name_of_owner(). So it gets no chunk that another
+// origin sends, and its silence pauses no other.
 #pragma once
 
 #include <deque>
@@ -91,6 +94,8 @@ class Downloads {
   std::vector<Ask> due(Instant now, const IsReceiving& is_receiving = {});
   void not_sent(const Ask& ask, Instant now);
 
+  // The peer that an answer of `from` is from. For a centre, that is the origin behind it which got the request.
+  SiteName peer_asked(const SiteName& from, const ContentHash& hash, std::uint64_t request) const;
   // An answer came: nothing if it was not asked of this peer (it may be late: any request number will do). The chunk
   // stays in flight until arrived(), again(), later() or give_up().
   std::optional<TransferKey> answered(const SiteName& from, const ContentHash& hash, Instant now,
@@ -150,6 +155,8 @@ class Downloads {
     bool paused = false;  // nothing is asked before resume_at
   };
 
+  void link_of_peer(const SiteName& name, bool up, Instant now);
+  bool has_room_behind_centres() const;
   void fill(Peer& peer, Instant now, std::vector<Ask>& asks);
   bool ask_for_one(const TransferKey& key, Peer& peer, Instant now, std::vector<Ask>& asks);
   std::optional<ContentHash> next_chunk(const TransferKey& key, Transfer& transfer);

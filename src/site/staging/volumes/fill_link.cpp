@@ -96,7 +96,7 @@ class LinkFiller : private VolumeFill {
     words.insert(words.begin() + 1, {"--quiet", "--files-from-raw=names", rclone_place(link_.address)});
     bool has_room = true;
     const auto ran = options.run_rclone(
-        origin, user,
+        owner_name(), user,
         {.words = std::move(words),
          .environment = rclone_variables({link_.address, key_}),
          .folder = folder_,

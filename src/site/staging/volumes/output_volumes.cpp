@@ -64,7 +64,8 @@ void OutputVolumes::copy_to_cache(const CollectOutputs& command, const Volume& v
                     .volume = volume,
                     .on_progress = stop_if_cancelled,
                     .organisation = directory.organisation_of_run(command.run) ? directory.user_of(command.run) : "",
-                    .is_in_store = true});
+                    .is_in_store = true,
+                    .owner = command.completed->route->owner});
 }
 
 void OutputVolumes::keep(const RunKey& run, const Volume& volume) {

@@ -11,6 +11,7 @@
 #include "hansa/types/utf8.hpp"
 #include "src/base/os/replace_file.hpp"
 #include "src/files/files.hpp"
+#include "src/site/staging/transfer/owner_names.hpp"
 #include "src/site/staging/volumes/disk_space.hpp"
 
 namespace hansa::staging {
@@ -72,9 +73,15 @@ std::shared_ptr<const ChunkPlaces> places_of_whole(const VolumeCache::Entry& ent
 Status write_about(const VolumeCache::Entry& entry, const std::string& whole_in, std::uint64_t file_bytes,
                    bool is_synced) {
   std::ostringstream text;
-  text << entry.origin << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes
-       << ' ' << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << ' ' << std::quoted(entry.base)
-       << ' ' << entry.shared_bytes << ' ' << entry.is_layer << '\n';
+  // A centre chooses a part of an owner's name, which must not pass for further fields.
+  if (is_behind_centre({entry.origin})) {
+    text << std::quoted(entry.origin);
+  } else {
+    text << entry.origin;
+  }
+  text << ' ' << to_hex(entry.hash) << ' ' << entry.is_image << ' ' << whole_in << ' ' << file_bytes << ' '
+       << std::quoted(entry.name) << ' ' << std::quoted(entry.organisation) << ' ' << std::quoted(entry.base) << ' '
+       << entry.shared_bytes << ' ' << entry.is_layer << '\n';
   if (replace_file(entry.folder + "/about", text.str(), {.is_synced = is_synced})) return success();
   return file_error(ReasonCode::path_not_written, "about", errno);
 }
@@ -95,7 +102,8 @@ void VolumeCache::take_up(const std::string& folder) {
   auto entry = std::make_shared<Entry>();
   std::ifstream about(folder + "/about");
   std::string hex;
-  about >> entry->origin >> hex >> entry->is_image >> entry->whole_in >> entry->file_bytes >> std::quoted(entry->name);
+  about >> std::quoted(entry->origin) >> hex >> entry->is_image >> entry->whole_in >> entry->file_bytes >>
+      std::quoted(entry->name);
   const auto hash = parse_hash(hex);
   if (!about || !hash) return remove_volume_tree(folder);
   about >> std::quoted(entry->organisation) >> std::quoted(entry->base) >> entry->shared_bytes >>
@@ -181,7 +189,7 @@ Result<VolumeEstimate> VolumeCache::estimate(const SiteName& origin, const std::
     room += laid_out_bytes(volume);
   }
   if (room > options_.cache_bytes_max) return no_room();
-  if (const auto speed = speeds_.find(origin); speed != speeds_.end())
+  if (const auto speed = speeds_.find(peer_of_owner(origin)); speed != speeds_.end())
     sum.bytes_per_second = static_cast<std::uint64_t>(speed->second);
   return sum;
 }

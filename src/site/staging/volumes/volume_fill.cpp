@@ -23,9 +23,10 @@ static Result<std::uint64_t> fill_entry(const VolumeFill& fill, VolumeCache::Ent
 }
 
 Status fill_cache(const VolumeFill& fill) {
-  if (!fill.cache.folder_of(fill.origin, fill.volume).empty()) return success();
-  if (auto fits = fill.cache.estimate(fill.origin, {fill.volume}); !fits) return overloaded(reason_of(fits.error()));
-  const auto entry = fill.cache.begin(fill.origin, fill.volume, fill.organisation);
+  if (!fill.cache.folder_of(fill.owner_name(), fill.volume).empty()) return success();
+  if (auto fits = fill.cache.estimate(fill.owner_name(), {fill.volume}); !fits)
+    return overloaded(reason_of(fits.error()));
+  const auto entry = fill.cache.begin(fill.owner_name(), fill.volume, fill.organisation);
   if (!entry) return entry.error();
   const auto bytes = fill_entry(fill, **entry);
   auto filled = bytes ? fill.cache.complete(**entry, *bytes) : bytes.error();

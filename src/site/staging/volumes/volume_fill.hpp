@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "hansa/types/centres.hpp"
 #include "src/site/staging/volumes/volume_cache.hpp"
 #include "src/site/staging/volumes/volume_download.hpp"
 #include "src/site/staging/volumes/volume_store.hpp"
@@ -20,6 +21,9 @@ struct VolumeFill {
   std::string organisation{};
   bool is_in_store = false;  // read it from this site's store: a guest of that origin made it here
   std::string user{};        // the user whose run waits for it; empty if the origin offered it
+  std::string owner{};       // as in JobRoute
+
+  SiteName owner_name() const { return name_of_owner(origin, owner); }
 };
 
 // Blocks until done. An error of the kind `refused` or `corrupt` means that the volume itself is bad.

@@ -10,7 +10,8 @@ VolumeStager::VolumeStager(const VolumeOptions& options, VolumeStore& store, Vol
     : options_(options), store_(store), cache_(cache), sender_(sender) {}
 
 void VolumeStager::stage(Order order) {
-  while (!order.volumes.empty() && !cache_.folder_of(order.origin, order.volumes.back()).empty()) {
+  const auto owner = name_of_owner(order.origin, order.owner);
+  while (!order.volumes.empty() && !cache_.folder_of(owner, order.volumes.back()).empty()) {
     order.bytes_done += order.volumes.back().bytes;
     order.volumes.pop_back();
   }
@@ -23,14 +24,15 @@ void VolumeStager::join_transfer(Order order) {
   if (is_stopping_) return;
   const auto& volume = order.volumes.back();
   for (auto& [number, transfer] : transfers_) {
-    if (transfer.origin == order.origin && transfer.volume.hash == volume.hash && transfer.volume.kind == volume.kind)
+    if (transfer.origin == order.origin && transfer.owner == order.owner && transfer.volume.hash == volume.hash &&
+        transfer.volume.kind == volume.kind)
       return transfer.waiting.push_back(std::move(order));
   }
   const auto number = ++last_number_;
   const VolumeGet pattern{.request = number, .run = order.run, .volume = volume.hash};
   auto& transfer = transfers_[number] = {
-      order.origin,       volume,    order.run, std::make_shared<VolumeDownload>(sender_, order.origin, pattern),
-      order.organisation, order.user};
+      order.origin,       volume,     order.run,  std::make_shared<VolumeDownload>(sender_, order.origin, pattern),
+      order.organisation, order.user, order.owner};
   const auto queue = order.origin == options_.self ? own_.of(root_as_operator(order.holder))
                                                    : guests_.of(order.holder.at(order.origin));
   transfer.waiting.push_back(std::move(order));
@@ -40,9 +42,9 @@ void VolumeStager::join_transfer(Order order) {
 // Runs the transfer, and then continues or fails the orders that wait for it. An order tries again if the transfer was
 // stopped, or if it was made in the name of another run, which has lost access to the volume.
 void VolumeStager::carry_out(std::uint64_t number, Transfer& transfer) {
-  const auto filled =
-      fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,
-                  [&](std::uint64_t bytes) { report(transfer, bytes); }, transfer.organisation, false, transfer.user});
+  const auto filled = fill_cache({options_, store_, cache_, *transfer.download, transfer.origin, transfer.volume,
+                                  [&](std::uint64_t bytes) { report(transfer, bytes); }, transfer.organisation, false,
+                                  transfer.user, transfer.owner});
   std::unique_lock lock(mutex_);
   const auto ended = transfers_.extract(number);
   lock.unlock();

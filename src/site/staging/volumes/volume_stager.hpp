@@ -30,6 +30,7 @@ class VolumeStager {
     std::function<void(const Status&)> on_end;
     std::string organisation{};  // whose share of the cache it takes; empty: none
     std::string user{};
+    std::string owner{};  // as in JobRoute
     std::uint64_t bytes_done = 0;
   };
 
@@ -52,6 +53,7 @@ class VolumeStager {
     std::shared_ptr<VolumeDownload> download;
     std::string organisation;
     std::string user;
+    std::string owner;
     std::list<Order> waiting{};
   };
   void join_transfer(Order order);

@@ -108,7 +108,8 @@ void Volumes::stage(const FetchInputs& command, Done done) {
                      },
                  .on_end = std::move(on_end),
                  .organisation = seams_.directory.organisation_of_run(run) ? seams_.directory.user_of(run) : "",
-                 .user = command.user});
+                 .user = command.user,
+                 .owner = command.owner});
 }
 
 std::vector<StagedVolume> Volumes::staged(const SiteName& origin, const std::vector<Volume>& volumes) {

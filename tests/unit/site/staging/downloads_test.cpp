@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "hansa/types/centres.hpp"
 #include "src/files/chunk.hpp"
 #include "src/site/staging/transfer/downloads.hpp"
 
@@ -273,6 +274,36 @@ TEST_F(Asking, PausesAPeerWhenThereIsNoRoom) {
   EXPECT_EQ(*downloads.deadline(), now + seconds(5));
   now += seconds(5);
   EXPECT_EQ(downloads.due(now).size(), 1u);
+}
+
+// --- The origins behind the centre `a`
+
+const SiteName first_owner = name_of_owner(a, "1"), second_owner = name_of_owner(a, "2");
+
+TEST_F(Asking, AChunkFromBehindACentreArrivesOnlyForTheOriginThatWasAsked) {
+  downloads.want(inputs(1), first_owner, {chunk(0)});
+  downloads.want(inputs(2), second_owner, {chunk(0)});
+  const auto asks = downloads.due(now);
+  ASSERT_EQ(asks.size(), 2u);
+  for (const auto& ask : asks) EXPECT_EQ(downloads.peer_asked(a, chunk(0), ask.get.request), ask.peer);
+  EXPECT_EQ(downloads.peer_asked(b, chunk(0), asks[0].get.request), b);
+  answer(asks[0]);
+  EXPECT_NE(downloads.has(inputs(1)), downloads.has(inputs(2)));
+}
+
+TEST_F(Asking, TheOriginsBehindACentreAreAskedAgainWhenItsLinkReturns) {
+  downloads.want(inputs(1), first_owner, {chunk(0)});
+  ASSERT_EQ(downloads.due(now).size(), 1u);
+  downloads.link(a, true, now);
+  EXPECT_EQ(downloads.due(now).size(), 1u);
+}
+
+TEST_F(Asking, ACentreThatNamesManyOriginsLeavesRoomToOtherPeers) {
+  for (int job = 1; job <= 9; ++job)
+    downloads.want(inputs(job), name_of_owner(a, std::to_string(job)), chunks(10 * job, 10 * job + 9));
+  downloads.due(now);
+  downloads.want(inputs(99), b, chunks(0, 9));
+  EXPECT_EQ(downloads.due(now).at(0).peer, b);
 }
 
 }  // namespace

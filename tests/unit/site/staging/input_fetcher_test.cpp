@@ -71,5 +71,21 @@ TEST_F(FetchingInputs, HoldsTheChunksUntilTheRunIsDropped) {
   EXPECT_TRUE(bundles->holders().empty());
 }
 
+TEST_F(FetchingInputs, AnOriginBehindACentreMustSendAChunkThatAnotherOneHasSent) {
+  const auto fetch_for = [&](const std::string& owner, std::uint64_t job) {
+    fetcher.start({.run = {.job = {.number = job}},
+                   .origin = peer,
+                   .payload = EncodedPayload(encode(JobPayload{.inputs = inputs})),
+                   .makes_folder = false,
+                   .owner = owner});
+    next<InputsReady>();
+    return std::exchange(asked, {}).size();
+  };
+  EXPECT_EQ(fetch_for("first", 1), 2u);
+  EXPECT_EQ(fetch_for("first", 2), 0u);
+  EXPECT_EQ(fetch_for("second", 3), 2u);
+  EXPECT_EQ(fetch_for("", 4), 2u);
+}
+
 }  // namespace
 }  // namespace hansa::staging

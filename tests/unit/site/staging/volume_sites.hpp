@@ -63,10 +63,10 @@ class VolumeSites : public ::testing::Test,
     return {.kind = kind, .hash = chunk_hash(index), .files = part.entries.size()};
   }
 
-  Staging begin_staging(const Volume& volume, std::uint64_t job) {
+  Staging begin_staging(const Volume& volume, std::uint64_t job, const std::string& owner = "") {
     const auto ended = std::make_shared<std::promise<std::optional<InputsFailed>>>();
     auto end = ended->get_future();
-    host_->stage({.run = {.job = {.number = job}}, .origin = {"origin"}, .volumes = {volume}},
+    host_->stage({.run = {.job = {.number = job}}, .origin = {"origin"}, .volumes = {volume}, .owner = owner},
                  [ended](auto failure) { ended->set_value(std::move(failure)); });
     return end;
   }

@@ -185,5 +185,26 @@ TEST_F(VolumeSites, TheQuotaIsFreeAgainOnlyWhenNothingNeedsTheVolume) {
   EXPECT_FALSE(ana().has(first.hash));
 }
 
+TEST_F(VolumeSites, AnOriginBehindACentreNeitherGetsNorNoticesTheVolumeOfAnother) {
+  const auto volume = upload_noise(1);
+  ASSERT_FALSE(begin_staging(volume, 1, "first").get());
+  EXPECT_EQ(lacking(volume, "origin.first"), 0u);
+  for (const auto* other : {"origin.second", "origin"}) {
+    EXPECT_EQ(cached(volume, other), "");
+    EXPECT_EQ(lacking(volume, other), volume.bytes);
+  }
+  EXPECT_GT(host_->cache().estimate({"origin.second"}, {})->bytes_per_second, 0u) << "the link is the centre's";
+  sent_bytes_ = 0;
+  ASSERT_FALSE(begin_staging(volume, 2, "second").get());
+  EXPECT_GT(sent_bytes_, mebibyte);
+}
+
+TEST_F(VolumeSites, AVolumeKeepsItsOwnerOverARestartWhateverACentreCallsThatOwner) {
+  const auto volume = upload_noise(1);
+  ASSERT_FALSE(begin_staging(volume, 1, "two words").get());
+  restart();
+  EXPECT_NE(cached(volume, "origin.two words"), "");
+}
+
 }  // namespace
 }  // namespace hansa::staging
