@@ -176,16 +176,21 @@ bool StreamService::is_current(const StreamRoute& route) {
   return placed && !placed->ended && placed->host == route.peer && placed->epoch == route.run.epoch;
 }
 
+ShareHolder StreamService::holder_of_guest(const StreamRoute& route) {
+  const bool is_behind_centre = parts_.directory.owner_name_of(route.run, route.peer) != route.peer;
+  return is_behind_centre ? parts_.directory.holder_of_run(route.run) : StreamWorld::holder_of_guest(route);
+}
+
 // Only a run's origin may open a stream into it, so a host can't reach jobs at the sites that send it guests.
 ReasonId StreamService::objection_to(const StreamRoute& route) {
   auto& runs = parts_.directory;
-  const bool is_its_user =
-      route.peer == parts_.site ||
-      runs.user_of(route.run) == staging::guest_party(staging::hash_of_party(route.user), route.peer);
+  const auto owner = runs.owner_name_of(route.run, route.peer);
+  const bool is_its_user = route.peer == parts_.site ||
+                           runs.user_of(route.run) == staging::guest_party(staging::hash_of_party(route.user), owner);
   if (runs.origin_of(route.run) != route.peer || !is_its_user || runs.life_of(route.run) != staging::RunLife::alive)
     return ReasonCode::stream_job_not_running;
   const auto policy = parts_.policy();
-  return policy && policy->may_reach(route.peer, route.user) ? ReasonCode::none : ReasonCode::stream_not_allowed;
+  return policy && policy->may_reach(owner, route.user) ? ReasonCode::none : ReasonCode::stream_not_allowed;
 }
 
 }  // namespace hansa

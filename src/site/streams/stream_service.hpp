@@ -60,6 +60,7 @@ class StreamService final : public StreamAccess, public TransportHandler, privat
   void watch(int socket, Handle stream, std::uint32_t events) override;
   void open_exec(const streams::StreamRoute& route, Handle stream) override;
   bool is_current(const streams::StreamRoute& route) override;
+  ShareHolder holder_of_guest(const streams::StreamRoute& route) override;
   ReasonId objection_to(const streams::StreamRoute& route) override;
   void audit(AuditNote note) override { parts_.audit(std::move(note)); }
 

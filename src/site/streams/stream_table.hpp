@@ -39,6 +39,8 @@ class StreamWorld {
   virtual bool is_current(const StreamRoute& route) = 0;
   // As host: why that site may not enter the run for that user; ReasonCode::none if it may.
   virtual ReasonId objection_to(const StreamRoute& route) = 0;
+  // As host: whose share of the streams it takes.
+  virtual ShareHolder holder_of_guest(const StreamRoute& route) { return holder_of_user(route.user).at(route.peer); }
   virtual void audit(AuditNote note) = 0;
 };
 

@@ -15,8 +15,7 @@ void StreamTable::host(const SiteName& origin, const LaneMessage& message) {
   auto objection = run && request ? world_.objection_to(route) : ReasonCode::stream_malformed;
   // Audit only requests for real runs, because a peer could fill the audit log with made-up runs and names.
   if (request && run && objection != ReasonCode::stream_job_not_running) stream.purpose = request->purpose();
-  const auto share =
-      of_guests_.take(holder_of_user(route.user).at(origin), route.run, request && !request->port.empty());
+  const auto share = of_guests_.take(world_.holder_of_guest(route), route.run, request && !request->port.empty());
   if (objection == ReasonCode::none && !share) objection = ReasonCode::stream_too_many;
   if (objection == ReasonCode::none) {
     stream.share = share;
