@@ -18,6 +18,7 @@
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
+#include "src/backends/shared/environment/shown_names.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/mount_settings.hpp"
 #include "src/backends/shared/run_miss_list.hpp"
@@ -139,8 +140,10 @@ void show_logs_in_copy(const StartRun& command, const JobPayload& payload, const
   const auto roots = staging::roots_of(home);
   const auto start =
       std::filesystem::path(home.folder) / (home.start_folder.empty() ? payload.workdir : home.start_folder);
+  const staging::StreamFacts facts{command.run.job, request.name, shown_user(command, payload),
+                                   shown_host(command, site)};
   const auto place = [&](const std::string& pattern) {
-    const auto name = staging::expand_stream_path(pattern, {command.run.job, request.name, request.user, site.value});
+    const auto name = staging::expand_stream_path(pattern, facts);
     const std::string file = (start / name).lexically_normal();
     const auto* root = name.empty() ? nullptr : staging::root_holding(roots, file);
     return root != nullptr && root->mount.writable ? staging::join_paths(root->place, root->relative(file)) : "";

@@ -44,6 +44,12 @@ std::string no_link_between(const SiteName& host, const SiteName& origin) {
                      ", where it was submitted: try again later");
 }
 
+// Does not name the host, because the job may print this into its log.
+std::string no_way_through(const SiteName& centre) {
+  return failed_call("the site where this job was submitted does not answer through the centre " + centre.value +
+                     ": try again later");
+}
+
 Duration time_between_looks(const Fd& changes, const std::string& folder, bool other_machines) {
   const bool is_told = ::inotify_add_watch(changes.get(), folder.c_str(), IN_MOVED_TO) >= 0 && !other_machines;
   return std::chrono::milliseconds(is_told ? 5'000 : 250);
@@ -123,23 +129,27 @@ void CallRelay::take(const Fd& file, const std::string& name, uid_t owner) {
       spec && !spec->secret.empty() && staging::chunk_hash(spec->secret) == staging::chunk_hash(call->find("secret"));
   const auto origin = runs_.origin_of(*run);
   if (!knows_secret || origin.empty()) return write_response(file, failed_call("this run is not known here"));
+  const bool is_behind_centre = is_alias(run->job.store);
   ApiGet get{.run = *run, .http = std::string(call->find("request"))};
   fill_random(reinterpret_cast<std::uint8_t*>(&get.request), sizeof get.request);
   {
     const std::lock_guard lock(mutex_);
     auto share = as_host_.take(runs_.holder_of_run(*run).at(origin), get.http);
     if (!share) return write_response(file, too_many_calls());
-    calls_[get.request] = {name, owner, std::move(share), origin, std::chrono::steady_clock::now() + arrival_patience};
+    calls_[get.request] = {
+        name, owner, std::move(share), origin, std::chrono::steady_clock::now() + arrival_patience, is_behind_centre};
   }
   if (origin == self_) return on_get(self_, std::move(get));
-  if (!sender_.send(origin, get)) on_data(origin, {get.request, no_link_between(self_, origin)});
+  if (sender_.send(origin, get)) return;
+  on_data(origin, {get.request, is_behind_centre ? no_way_through(origin) : no_link_between(self_, origin)});
 }
 
 void CallRelay::give_up_late_calls() {
   const std::lock_guard lock(mutex_);
   std::erase_if(calls_, [this](const auto& each) {
     if (std::chrono::steady_clock::now() < each.second.until) return false;
-    answer(each.second, silence_of(each.second.origin));
+    const auto& call = each.second;
+    answer(call, call.is_behind_centre ? no_way_through(call.origin) : silence_of(call.origin));
     return true;
   });
 }

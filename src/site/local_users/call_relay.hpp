@@ -46,6 +46,7 @@ class CallRelay final : public staging::RunCalls {
     Share share;
     SiteName origin;
     std::chrono::steady_clock::time_point until;
+    bool is_behind_centre = false;  // `origin` is the centre
   };
   void look_soon();
   void look();

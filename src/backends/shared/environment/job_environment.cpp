@@ -6,6 +6,7 @@
 #include "hansa/types/datasets.hpp"
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
+#include "src/backends/shared/environment/shown_names.hpp"
 #include "src/backends/shared/environment/slurm_environment.hpp"
 #include "src/base/os/slurm_commands.hpp"
 #include "src/base/os/step_log.hpp"
@@ -30,7 +31,7 @@ static void drop_submitters_job(std::map<std::string, std::string>& out) {
   std::erase_if(out, [](const auto& variable) {
     const auto& name = variable.first;
     return name == export_variable || name == "HANSA_ARRAY_TASK_ID" || name == "HANSA_CHECKPOINT" ||
-           name == "HANSA_NOTICE" || name == "HANSA_IMAGE" || name == "HANSA_GPU_IDS" ||
+           name == "HANSA_CENTRE" || name == "HANSA_NOTICE" || name == "HANSA_IMAGE" || name == "HANSA_GPU_IDS" ||
            name == "SLURM_HANSA_NODE_CARDS" || name == "SLURM_STEP_ID" || name == "SLURM_STEPID" ||
            name.starts_with("HANSA_DATASET_") || name.starts_with("HANSA_SLURM_") || name.starts_with("HANSA_FOLDER") ||
            name.starts_with("HANSA_STEP") || name.starts_with("HANSA_POD_") ||
@@ -60,14 +61,16 @@ static void add_checkpoint(const StartRun& start, const JobPayload& payload, con
   if (source.exists()) out["HANSA_CHECKPOINT_FROM"] = source_text(source);
 }
 
-static void add_job(const StartRun& start, const JobPlace& place, std::map<std::string, std::string>& out) {
+static void add_job(const StartRun& start, const JobPayload& payload, const JobPlace& place,
+                    std::map<std::string, std::string>& out) {
   const auto& task = start.run.job.task;
   out["HANSA_JOB_ID"] = start.job_name;
-  out["HANSA_JOB_USER"] = start.request->user;
+  out["HANSA_JOB_USER"] = shown_user(start, payload);
   out["HANSA_JOB_NAME"] = start.request->name;
   if (task != JobId::no_task) out["HANSA_ARRAY_TASK_ID"] = std::to_string(task);
-  out["HANSA_SITE"] = place.site.value;
-  out["HANSA_ORIGIN"] = start.origin.value;
+  out["HANSA_SITE"] = shown_host(start, place.site);
+  out["HANSA_ORIGIN"] = shown_origin(start);
+  if (start.request->route->exists()) out["HANSA_CENTRE"] = start.origin.value;
   out[std::string(run_mark)] = place.run;
 }
 
@@ -181,7 +184,7 @@ std::map<std::string, std::string> job_environment(const StartRun& start, const 
   add_volumes(start, place, out);
   install_into_workspace(out);
   add_commands(*start.request->home, place, out);
-  add_job(start, place, out);
+  add_job(start, payload, place, out);
   add_checkpoint(start, payload, place, out);
   add_allocation(start.allocation, out);
   add_accelerators(start, place, out);

@@ -9,6 +9,7 @@
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
+#include "src/backends/shared/environment/shown_names.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
 #include "src/backends/shared/environment/user_mounts.hpp"
 #include "src/backends/shared/mount_settings.hpp"
@@ -58,7 +59,7 @@ class MountChoice {
     if (auto added = add_workspace(); !added) return added;
     if (!has_mounts()) return success();
     mounts_.user = place_.account.user;
-    if (keeps_users_name()) place_.account.user = command_.request->user;
+    if (keeps_users_name()) place_.account.user = shown_user(command_, payload_);
     const bool in_place = !spec_.submit_folder.empty();
     mounts_.start =
         in_place ? spec_.submit_folder : place_.work_folder + spec_.start_folder.substr(spec_.work_folder.size());
@@ -84,7 +85,7 @@ class MountChoice {
   bool keeps_users_name() const {
     const auto& request = *command_.request;
     return request.home->misses->are_checked && own_.lists_misses && is_sandboxed(settings_, command_) &&
-           may_name_guest(request.user);
+           may_name_guest(shown_user(command_, payload_));
   }
 
   bool depends_on_path() const {
@@ -150,7 +151,7 @@ class MountChoice {
     if (mounts_.image.empty()) return success();
     mounts_.is_system = true;
     // Programs build paths such as /scratch/$USER. With another name they would seek files that no site has.
-    if (may_name_guest(command_.request->user)) place_.account.user = command_.request->user;
+    if (may_name_guest(shown_user(command_, payload_))) place_.account.user = shown_user(command_, payload_);
     mounts_.cpu_level = system.cpu_level;
     spec_.preparation = preparation_in_system(system, payload_.script);
     show_folders_of_site();

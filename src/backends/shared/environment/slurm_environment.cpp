@@ -6,6 +6,7 @@
 #include "hansa/types/job_number.hpp"
 #include "src/backends/shared/environment/allocation_text.hpp"
 #include "src/backends/shared/environment/option_variables.hpp"
+#include "src/backends/shared/environment/shown_names.hpp"
 
 namespace hansa {
 
@@ -39,18 +40,18 @@ static void add_if(const std::string& name, const std::string& value, Variables&
   if (!value.empty()) out[name] = value;
 }
 
-static void add_names(const StartRun& start, const JobPlace& place, Variables& out) {
+static void add_names(const StartRun& start, const JobPayload& payload, const JobPlace& place, Variables& out) {
   const auto& job = start.run.job;
   const auto id = std::to_string(slurm_number(job));
   out["SLURM_JOB_ID"] = out["SLURM_JOBID"] = id;
   out["SLURM_JOB_NAME"] = start.request->name;
-  out["SLURM_JOB_USER"] = start.request->user;
+  out["SLURM_JOB_USER"] = shown_user(start, payload);
   out["SLURM_JOB_PARTITION"] = start.allocation.pool;
-  out["SLURM_CLUSTER_NAME"] = place.site.value;
+  out["SLURM_CLUSTER_NAME"] = shown_host(start, place.site);
   out["SLURM_SUBMIT_DIR"] = place.submit_folder.empty() ? place.work_folder : place.submit_folder;
   if (const auto restarts = start.request->home->restarts; restarts > 0)
     out["SLURM_RESTART_COUNT"] = std::to_string(restarts);
-  out["SLURM_SUBMIT_HOST"] = start.origin.value;
+  out["SLURM_SUBMIT_HOST"] = shown_origin(start);
   if (job.task == JobId::no_task) return;
   out["SLURM_ARRAY_JOB_ID"] = std::to_string(job.number);
   out["SLURM_ARRAY_TASK_ID"] = std::to_string(job.task);
@@ -123,7 +124,7 @@ static void add_gpus(const StartRun& start, Variables& out) {
 }
 
 void add_slurm_variables(const StartRun& start, const JobPayload& payload, const JobPlace& place, Variables& out) {
-  add_names(start, place, out);
+  add_names(start, payload, place, out);
   add_nodes(start, place, out);
   const auto& passed = payload.passed_through;
   add_tasks(start, passed, out);

@@ -89,10 +89,11 @@ std::string user_name() {
 }
 
 std::string user_name_at(Daemon& daemon) {
-  if (daemon.address().token.empty()) return user_name();
+  const bool may_be_pseudonym = std::getenv("HANSA_CENTRE") != nullptr;
+  if (daemon.address().token.empty() && !may_be_pseudonym) return user_name();
   const auto reply = daemon.ask({.target = "/v1/me"});
   const auto me = reply ? parse_answer(reply->body) : reply.error();
-  return me && me->contains("person") ? text_of(*me, "user") : user_name();
+  return me && (may_be_pseudonym || me->contains("person")) ? text_of(*me, "user") : user_name();
 }
 
 }  // namespace hansa::client

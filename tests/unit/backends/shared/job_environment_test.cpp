@@ -124,5 +124,29 @@ TEST(SearchPaths, APathThatHasNothingLeftIsTheDefault) {
   EXPECT_EQ(environment, std::vector<std::string>{"PATH=/usr/local/bin:/usr/bin:/bin"});
 }
 
+// Of task 3 of job 7, which came from the region cn/east to the host qingyang through the centre gansu.
+Variables environment_behind_centre(const Variables& sent) {
+  StartRun start{.run = {.job = {.number = 7, .task = 3}}, .job_name = "gansu-3fa9c1-7_3", .origin = {"gansu"}};
+  start.request = JobRequest{.user = "u12ab", .route = JobRoute{.owner = "0f", .region = "cn/east"}};
+  start.allocation = {.pool = "cpu", .per_node = {.cores = 1}, .nodes = {{.node = 0}}};
+  return job_environment(start, {.environment = sent}, {.site = {"qingyang"}, .account = {.user = "nobody"}});
+}
+
+TEST(JobEnvironment, BehindACentreItNamesTheCentreAndTheOriginsRegionButNotTheHost) {
+  const auto found = environment_behind_centre(session);
+  for (const auto* name : {"HANSA_SITE", "HANSA_CENTRE", "SLURM_CLUSTER_NAME"}) EXPECT_EQ(found.at(name), "gansu");
+  for (const auto* name : {"HANSA_ORIGIN", "SLURM_SUBMIT_HOST"}) EXPECT_EQ(found.at(name), "cn/east");
+  for (const auto& [name, value] : found) EXPECT_FALSE(value.contains("qingyang")) << name;
+  EXPECT_FALSE(environment_at("taihu", found).contains("HANSA_CENTRE")) << "a child job does not inherit it";
+}
+
+TEST(JobEnvironment, BehindACentreTheUserHasTheNameInTheJobsOwnVariables) {
+  for (const auto* name : {"HANSA_JOB_USER", "SLURM_JOB_USER"}) {
+    EXPECT_EQ(environment_behind_centre(session).at(name), "ana");
+    EXPECT_EQ(environment_behind_centre({}).at(name), "u12ab");
+  }
+  EXPECT_EQ(environment_behind_centre(session).at("USER"), "nobody");
+}
+
 }  // namespace
 }  // namespace hansa
