@@ -17,10 +17,26 @@ Status check_books_returned(const Billing& books) {
   return overloaded({ReasonCode::charges_awaited, {{"site", awaited.front().value}}});
 }
 
+// A job from behind a centre has a name such as "gansu-3fa9c1-17". "gansu-17" means it only while no other job fits.
+std::vector<ChargeRow> rows_of_job(const Billing& books, const SiteName& site, const JobId& id) {
+  const auto site_of = [](const ChargeRow& row) {
+    return site_in_job_name(row.origin, row.charge.value.run.job.store);
+  };
+  const auto is_of_other_job = [&](const ChargeRow& row) { return site_of(row) != site; };
+  auto rows = books.lists.of_job(site, id);
+  if (rows.empty()) {
+    rows = books.lists.of_job({site.value.substr(0, site.value.rfind('-'))}, id);
+  } else if (std::ranges::all_of(rows, [&](const ChargeRow& row) { return site_of(row) == site_of(rows.front()); })) {
+    return rows;
+  }
+  std::erase_if(rows, is_of_other_job);
+  return rows;
+}
+
 // The job's charges that this site can refund: those it wrote as the host, in the currency of the last one.
 Result<std::vector<ChargeRow>> refundable_rows(const Billing& books, const JobName& name) {
   const JobId id{.number = name.number, .task = name.task};
-  auto rows = books.lists.of_job(name.site, id);
+  auto rows = rows_of_job(books, name.site, id);
   if (rows.empty()) return not_found({ReasonCode::refund_no_charge, {{"job", format_job(name.site, id)}}});
   const auto host = rows.back().host;
   std::erase_if(rows, [&](const ChargeRow& row) { return row.host != books.site.self; });

@@ -9,7 +9,8 @@ namespace hansa::billing {
 void add_charge(const ChargeRow& row, const JobId& job, WallTime submitted, JobCost& cost) {
   if (row.sold_on->exists()) return add_charge(as_sold(row), job, submitted, cost);
   const auto& charge = row.charge.value;
-  if (charge.run.job.store != job.store && charge.started < submitted) return;
+  // The origins behind a centre share its name and use the same numbers. Only their aliases tell their jobs apart.
+  if (charge.run.job.store != job.store && (is_alias(job.store) || charge.started < submitted)) return;
   cost.charged += row.booked.amount;
   cost.voucher_part += row.subsidy.amount;
   if (!charge.is_of_a_run()) return;

@@ -168,7 +168,9 @@ JobList JobSelection::page() {
 
 std::vector<JobName> JobSelection::names() const {
   std::vector<JobName> names;
-  const auto add = [&](const SiteName& origin, const JobId& id) { names.push_back({origin, id.number, id.task}); };
+  const auto add = [&](const SiteName& origin, const JobId& id) {
+    names.push_back({site_in_job_name(origin, id.store), id.number, id.task});
+  };
   for (const auto& row : rows_) {
     if (const auto* job = std::get_if<const Origin::Job*>(&row.source)) add(in_.self, (*job)->record.id);
     if (const auto* run = std::get_if<const Host::Run*>(&row.source))

@@ -3,6 +3,7 @@
 #include <map>
 #include <tuple>
 
+#include "hansa/types/centres.hpp"
 #include "protocol/billing/records/codec.hpp"
 
 namespace hansa {
@@ -64,11 +65,23 @@ std::vector<ChargeRow> ChargeQueries::of_job(const JobName& job) const {
 }
 
 ChargePage ChargeQueries::find(const ChargeQuery& query) const {
+  const auto job = query.job.value_or(JobName{});
+  auto page = find_of_origin(query, job.site);
+  if (!page.rows.empty() || !job.site.value.contains('-')) return page;
+  // The charges of a job such as "gansu-3fa9c1-17" name the centre gansu as their origin.
+  page = find_of_origin(query, {job.site.value.substr(0, job.site.value.rfind('-'))});
+  std::erase_if(page.rows, [&](const ChargeRow& row) {
+    return site_in_job_name(row.origin, row.charge.value.run.job.store) != job.site;
+  });
+  return page;
+}
+
+ChargePage ChargeQueries::find_of_origin(const ChargeQuery& query, const SiteName& origin) const {
   ChargePage page;
   const auto job = query.job.value_or(JobName{});
   readers_.select(sql_of(query), [&](sqlite::Statement& rows) {
-    query_filtered(rows, query.filter, query.from.unix_ms, query.until.unix_ms, sqlite::Text{job.site.value},
-                   job.number, std::int64_t{job.task}, query.cursor, std::uint64_t{query.limit});
+    query_filtered(rows, query.filter, query.from.unix_ms, query.until.unix_ms, sqlite::Text{origin.value}, job.number,
+                   std::int64_t{job.task}, query.cursor, std::uint64_t{query.limit});
     return read_charges(rows, page);
   });
   if (page.rows.size() < query.limit) page.next = 0;

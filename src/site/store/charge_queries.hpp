@@ -17,6 +17,8 @@ class ChargeQueries final : public ChargeReader {
   std::vector<UsageSum> usage(const ChargeFilter& filter, const UsageGroups& groups) const override;
 
  private:
+  ChargePage find_of_origin(const ChargeQuery& query, const SiteName& origin) const;
+
   PayloadReaders& readers_;
 };
 
