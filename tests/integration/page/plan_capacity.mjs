@@ -71,4 +71,27 @@ await run({
     await sees("25%", ".ring");
     await sees("2 / 80 free6 unavailable", "td");
   },
+  async "other regions are sums beside the federation's figures, with the work that went through each centre"() {
+    const [answer, report] = [await api("sites"), await api("capacity/history?since=30d")];
+    const member = answer.sites.find((site) => !site.self);
+    const [region, model] = ["cn/west/qinghai", "nvidia-a100"];
+    const pools = [{ ...member.pools[0], pool: `${region}:${model}x8`, region, units: 4096 }];
+    const passed = { outward: 712, outward_open: 3, inward: 45, inward_open: 0 };
+    answer.sites.push({ ...member, site: "jiangsu", title: "", is_centre: true, passed, pools });
+    answer.other_regions = [{ region, model, through: ["jiangsu"], units: 4096, units_free: 96, tflops: 4096 * 312 }];
+    report.other_regions = [{ ...report.regions.find((row) => row.model === model), region, units: 4096, pflops: 1278 }];
+    await page.route("**/v1/sites", (route) => route.fulfill({ json: answer }));
+    await page.route("**/v1/capacity/history*", (route) => route.fulfill({ json: report }));
+    await navigate("Overview");
+    await page.reload();
+    await sees(/qinghai.*96 \/ 4,096.*jiangsu/, "tr");
+    await sees("jiangsu7123450", "tr");
+    await sees(/In use at all sites\d \/ 8\D/, ".cards");
+    await examine("centres-en");
+    await navigate("Supply and demand");
+    await sees(/qinghai.*1,278 PFLOPS/, "tr");
+    await press("中文");
+    await sees("经调度中心转交的任务");
+    await examine("centres-plan-zh");
+  },
 });

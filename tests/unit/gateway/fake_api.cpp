@@ -90,6 +90,23 @@ void FakeApi::set_note(std::string note) {
   note_ = std::move(note);
 }
 
+void FakeApi::set_sites(SiteList sites) {
+  const std::lock_guard lock(mutex_);
+  sites_ = std::move(sites);
+}
+
+void FakeApi::place_behind(std::uint64_t number, const SiteName& centre, const std::string& pool) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [id, job] : jobs_) {
+    if (id.number != number) continue;
+    job.view.state = "RUNNING";
+    job.view.reason = {};
+    job.view.host = centre;
+    job.view.where = pool;
+    job.view.region_behind = region_of_summed_pool(pool);
+  }
+}
+
 void FakeApi::set_ready(bool ready) {
   const std::lock_guard lock(mutex_);
   ready_ = ready;
@@ -293,6 +310,7 @@ ApiReply FakeApi::reply(const Caller& caller, const ApiCall& asked) {
   if (std::holds_alternative<GetShares>(asked))
     return ApiAnswer{ShareList{.site = here, .enabled = true, .shares = {{.name = {here, "lab", "ana"}, .usage = 60}}}};
   if (std::holds_alternative<ListSites>(asked)) {
+    if (sites_) return ApiAnswer(*sites_);
     return ApiAnswer(SiteList{{view_of("wujiang", true, 16), view_of("taihu", false, 3)}, {{"gcl"}}});
   }
   if (std::holds_alternative<GetFigures>(asked)) {

@@ -39,6 +39,9 @@ class FakeApi final : public ApiHandler {
   void release_answers();
   void set_note(std::string note);
   void set_ready(bool ready);
+  void set_sites(SiteList sites);
+  // The job runs at a hidden site, in this summed pool of the centre.
+  void place_behind(std::uint64_t number, const SiteName& centre, const std::string& pool);
 
   // --- What tests ask ---
   std::vector<Submission> submissions() const;
@@ -108,6 +111,7 @@ class FakeApi final : public ApiHandler {
   std::map<ContentHash, std::string> chunks_;
   std::string note_ = R"({"how":"fastest"})";
   bool ready_ = true;
+  std::optional<SiteList> sites_;
   std::thread thread_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "src/site/history/metrics.hpp"
 #include "src/site/history/report_text.hpp"
+#include "tests/unit/gateway/centre_views.hpp"
 
 namespace hansa::history {
 namespace {
@@ -67,6 +68,29 @@ TEST_F(History, AHubWithoutMachinesSeesAFullMemberAndTheWorkThatWaitsForIt) {
     EXPECT_EQ(a100["short_hours"], 6);
     EXPECT_EQ(a100["list_price"], 6);
   }
+}
+
+TEST_F(History, OtherRegionsCountOnceAndApartFromTheFederation) {
+  pass(6, {hub_waiting_for(8), with_cards("taihu", 72), centre_view("jiangsu"), centre_view("wuxi")});
+  pass(18, {hub_waiting_for(8), with_cards("taihu", 72)});
+  auto shown = report({.since = "1d"});
+  EXPECT_EQ(shown["total"]["units"], 72);
+  EXPECT_EQ(shown["regions"].size(), 1u);
+  EXPECT_EQ(shown["models"][0]["short_hours"], 24);
+  ASSERT_EQ(shown["other_regions"].size(), 1u);
+  EXPECT_EQ(shown["other_regions"][0]["region"], "cn/west/gansu");
+  EXPECT_EQ(shown["other_regions"][0]["units"], 96);
+  EXPECT_EQ(shown["other_regions"][0]["used_unit_hours"], 6 * 16);
+  EXPECT_EQ(shown["other_regions"][0]["seen"], 0.25);
+  EXPECT_FALSE(report({.region = "cn/east"}).contains("other_regions"));
+  EXPECT_THAT(capacity_metrics(sample_of({{hub_waiting_for(0), centre_view("jiangsu")}})), Not(HasSubstr("gansu")));
+}
+
+TEST_F(History, WorkBoughtThroughACentreCountsForTheRegionThatRanIt) {
+  pass(1, {with_cards("taihu", 0), centre_view("jiangsu")});
+  const SpentAt spent{{{"jiangsu", "cn/west/gansu", "nvidia-a100", "CNY"}, {15, 3}},
+                      {{"taihu", "", "nvidia-a100", "CNY"}, {6, 1}}};
+  EXPECT_EQ(report({.sees_spending = true}, spent)["west_share"], 0.75);
 }
 
 TEST_F(History, TimeInWhichASiteWasNotSeenIsAGapAndLowersNoMean) {
