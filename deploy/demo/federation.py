@@ -128,6 +128,7 @@ class Federation:
     def __init__(self, scenario, programs: Path):
         self.folder = Path(tempfile.mkdtemp(prefix=PREFIX))
         self.folder.chmod(0o755)  # jobs run as another user when this is root
+        self.programs = programs
         self.sites = {plan.name: Site(plan, self.folder / plan.name, programs) for plan in scenario.sites}
 
     def make(self):
@@ -147,14 +148,15 @@ class Federation:
     def running(self):
         return [site for site in self.sites.values() if site.process]
 
-    def open(self, names, wait, join=None):
-        """Starts these sites; returns when every running site sees every other one."""
+    def open(self, names, wait, join=None, apart=False):
+        """Starts these sites; returns when all members see each other. With `apart`, they are a federation of their own."""
         for name in names:
             self.sites[name].start()
-        wanted = {site.name for site in self.running()}
+        members = [site for site in self.running() if site.name in names or not apart]
+        wanted = {site.name for site in members}
         wait(READY_S, lambda: all(site.is_ready() for site in self.running()), "every daemon to be ready")
         (join or self.join)(names)
-        wait(READY_S, lambda: all(site.sees() >= wanted for site in self.running()), "all sites to see each other")
+        wait(READY_S, lambda: all(site.sees() >= wanted for site in members), "all sites to see each other")
 
     def end(self):
         """Ends the daemons, then what they left running, then the folder."""

@@ -20,6 +20,11 @@ def pool_text(pool, width):
     return f"{model_of(pool)[:6]:<6} {bar(used / units if units else 0, room, style)} {count:>9}"
 
 
+def centre_text(site):
+    passed = site.get("passed", {})
+    return f"centre: {passed.get('outward', 0)} runs sent out, {passed.get('inward', 0)} taken in"
+
+
 class LiveView:
     def __init__(self, watch):
         self.watch, self.screen = watch, Screen()
@@ -61,7 +66,7 @@ class LiveView:
             if not site or (not site["self"] and site["state"] not in ("alive", "suspect")):
                 lines.append(styled(f"{name:<9}", "dim") + styled("not open yet" if not site else site["state"], "dim"))
                 continue
-            pools = [pool_text(pool, width - 2) for pool in site["pools"]]
+            pools = [centre_text(site)] if site.get("is_centre") else [pool_text(pool, width - 2) for pool in site["pools"]]
             lines.append(styled(f"{name:<9}", "bold") + "  ".join(pools))
         return lines
 
@@ -102,7 +107,7 @@ def is_array(job, jobs):
 def job_line(job):
     style = FINAL.get(job["state"], "bold" if job["state"] == "RUNNING" else "dim")
     away = job["host"] and job["host"] != job["origin"]
-    way = styled(f"→ {job['host']:<9}", "cyan") if away else f"  {job['host'] or '':<9}"
+    way = styled(f"→ {job.get('region_behind') or job['host']:<9}", "cyan") if away else f"  {job['host'] or '':<9}"
     reason = job["reason"] if job["state"] not in FINAL else ""
     tasks = f"{job['array_tasks_waiting']} tasks wait" if job["array_tasks_waiting"] else ""
     return f"{job['id']:<14} {job['name'][:11]:<11} {way} {styled(job['state'].ljust(11), style)} {tasks or reason or job['where']}"

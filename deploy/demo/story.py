@@ -14,6 +14,11 @@ PACE_S = 0.2
 FINAL = {"COMPLETED", "FAILED", "CANCELLED", "TIMEOUT", "OUT_OF_MEMORY", "NODE_FAIL", "PREEMPTED"}
 
 
+def place_of(row):
+    """A job's host, or the region if a centre hides the host."""
+    return row.get("region_behind") or row["host"] or "-"
+
+
 class Stopped(Exception):
     """The user has had enough."""
 
@@ -206,8 +211,8 @@ class Story:
         for row in rows:
             if row["state"] != job.ends:
                 job.trouble.append(f"{row['id']} ended {row['state']} ({row['reason']}), not {job.ends}")
-            if job.hosts and row["host"] not in job.hosts:
-                job.trouble.append(f"{row['id']} ran at {row['host']}, not at {' or '.join(sorted(job.hosts))}")
+            if job.hosts and place_of(row) not in job.hosts:
+                job.trouble.append(f"{row['id']} ran at {place_of(row)}, not at {' or '.join(sorted(job.hosts))}")
         try:
             job.verdict = job.check(self.fetch(job))
         except CheckFailed as failed:

@@ -3,7 +3,7 @@ import shutil
 import textwrap
 from datetime import datetime
 
-from story import FINAL
+from story import FINAL, place_of
 
 COLUMNS = ("JOB", "ORIGIN", "HOST", "WAIT S", "RUN S", "WHY THERE")
 WHY_WIDTH_MIN = 44
@@ -29,7 +29,7 @@ def hosts_of(rows):
     """How many tasks ran where, most first."""
     counts = {}
     for row in rows:
-        counts[row["host"] or "-"] = counts.get(row["host"] or "-", 0) + 1
+        counts[place_of(row)] = counts.get(place_of(row), 0) + 1
     return sorted(counts.items(), key=lambda item: (-item[1], item[0]))
 
 

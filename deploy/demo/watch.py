@@ -18,6 +18,7 @@ class Watch:
     def __init__(self, federation):
         self.federation = federation
         self.sites = {}              # name -> its row of /v1/sites, as the first site sees it
+        self.also_asks = set()       # a member of each federation that the first site does not see
         self.jobs = {}               # id -> row of /v1/jobs at its origin
         self.events = deque(maxlen=500)
         self.happened = 0            # events so far
@@ -57,14 +58,14 @@ class Watch:
                     self.listening.add(site.name)
                     threading.Thread(target=self.listen, args=(site,), daemon=True).start()
                 self.ask_jobs(site)
-            if running:
-                self.ask_sites(running[0])
+            for site in running[:1] + [site for site in running if site.name in self.also_asks]:
+                self.ask_sites(site)
 
     def ask_sites(self, site):
         answer = site.get("/v1/sites")
         if answer:
             with self.lock:
-                self.sites = {row["site"]: row for row in answer["sites"]}
+                self.sites.update({row["site"]: row for row in answer["sites"]})
 
     def ask_jobs(self, site):
         """Those that wait or run first, then those that are over: a job that ends in between is not missed."""
