@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "messages/access.hpp"
+#include "messages/centres.hpp"
 #include "messages/datasets.hpp"
 #include "messages/federation.hpp"
 #include "messages/notes.hpp"
@@ -184,6 +185,8 @@ Status VolumeService::may_send(const SiteName& site, const VolumeOffer& offer) c
   const auto answer = ask_policy(self(), offer);
   if (!answer) return answer.error();
   for (const auto& line : answer->lines) {
+    if (line.place.starts_with(site.value + ':'))  // a region behind it
+      return refusal({ReasonCode::centre_takes_no_copies, {{"site", site.value}}});
     if (line.place != site.value) continue;
     return line.accepted ? success() : refusal({ReasonCode::kept_here, {{"rule", line.rule}, {"why", line.why}}});
   }
