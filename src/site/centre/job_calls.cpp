@@ -153,7 +153,7 @@ std::string JobCalls::response_for_host(std::string_view request, std::string_vi
 // The origin's name and the names of its jobs stay usable in further calls. Other names become the region.
 std::string JobCalls::text_for_host(std::string_view text) const {
   if (text == at_origin_) return at_host_;
-  if (text == centre_) return centre_;
+  if (text == centre_ || text == route_.origin.site.value) return centre_;  // the latter is the centre before this one
   const HiddenNames hidden(names_, route_.origin.region);
   const auto is_digit_at = [&](std::size_t at) { return at < text.size() && text[at] >= '0' && text[at] <= '9'; };
   const auto job = at_origin_ + '-';
