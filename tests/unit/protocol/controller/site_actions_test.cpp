@@ -29,10 +29,10 @@ TEST_F(SiteActionsTest, JobsThatWaitAreLookedAtAgainWhenTheSiteResumes) {
 }
 
 TEST_F(SiteActionsTest, ALivingSiteIsForgottenOnlyWhenTheOperatorInsists) {
-  EXPECT_FALSE(actions.forget(now, root, {.site = wujiang}, out));
-  EXPECT_TRUE(actions.forget(now, root, {.site = wujiang, .even_if_alive = true}, out));
-  EXPECT_FALSE(actions.forget(now, root, {.site = taihu}, out));
-  EXPECT_FALSE(actions.forget(now, root, {.site = {"nowhere"}}, out));
+  EXPECT_FALSE(actions.forget(now, root, {.site = wujiang}, nullptr, out));
+  EXPECT_TRUE(actions.forget(now, root, {.site = wujiang, .even_if_alive = true}, nullptr, out));
+  EXPECT_FALSE(actions.forget(now, root, {.site = taihu}, nullptr, out));
+  EXPECT_FALSE(actions.forget(now, root, {.site = {"nowhere"}}, nullptr, out));
 }
 
 TEST_F(SiteActionsTest, ASiteIsReadyToLeaveWhenNoJobIsSharedWithOthers) {
