@@ -116,6 +116,22 @@ TEST(Golden, AJobsMissesAreWrittenAsRecorded) {
   expect_golden(1, "JobRecord.misses", encode(record));
 }
 
+TEST(Golden, WhatCentresAddIsWrittenAsRecorded) {
+  auto record = test::counted<SiteRecord>();
+  record.pools.front().behind = test::counted<PoolBehind>();
+  expect_golden(1, "SiteRecord.behind", encode(record));
+  auto digest = test::counted<CapacityDigest>();
+  digest.passed = test::counted<PassedRunCounts>();
+  expect_golden(1, "CapacityDigest.passed", encode(digest));
+  auto run = test::counted<RunRecord>();
+  run.request.edit().route = test::counted<JobRoute>();
+  run.agreement.edit().centre_store = test::counted<StoreId>();
+  expect_golden(1, "RunRecord.route", encode(run));
+  const CallForBids call{.call = {}, .request = {}, .regions = {"cn/west"}, .centres = {1, 2}};
+  expect_golden(3, "CallForBids.centres", encode_frame(3, {Message{call}}));
+  expect_golden(3, "Progress.silent", encode_frame(3, {Message{Progress{.run = {}, .host_is_silent = true}}}));
+}
+
 TEST(Golden, PaddingIsWrittenAsRecorded) {
   expect_golden(3, "Inquiry.padding", encode_frame(3, {Message{Inquiry{.number = 1, .padding = "..."}}}));
   expect_golden(3, "InquiryAnswer.padding", encode_frame(3, {Message{InquiryAnswer{.number = 1, .padding = "..."}}}));
