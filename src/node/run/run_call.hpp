@@ -10,7 +10,9 @@
 namespace hansa {
 
 inline constexpr std::size_t call_bytes_max = (4u << 20) + (32u << 10);  // a chunk with its headers
-inline constexpr std::chrono::seconds call_patience{330};                // a long poll lasts 300 s
+// A centre adds this header to each call that it passes on, so the job's host can't leave it out.
+inline constexpr std::string_view through_centre_header = "\r\nHansa-Through-Centre: 1";
+inline constexpr std::chrono::seconds call_patience{330};  // a long poll lasts 300 s
 
 // Builds an HTTP error response with a problem+json body. `text` is not escaped, so it must be safe in a JSON string.
 inline std::string call_problem(const std::string& status, const std::string& kind, const std::string& text) {

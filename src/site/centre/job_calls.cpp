@@ -133,6 +133,7 @@ std::string JobCalls::request_for_origin(std::string_view request) const {
   for (const auto& user : {route_.host.user, percent_encoded(route_.host.user)})
     http.head = with_replaced(http.head, user, percent_encoded(route_.origin.user));
   if (http.is_json()) http.set_body(with_replaced(http.body, at_host_, at_origin_));
+  http.head += through_centre_header;
   return http.text();
 }
 

@@ -188,7 +188,9 @@ void CallRelay::on_get(const SiteName& from, ApiGet get) {
   lock.unlock();
   if (!is_serving || !share) return reply(from, {get.request, is_serving ? too_many_calls() : silence_of(self_)});
   reply(from, {get.request, ""});
-  serve_(caller_of_run(runs_.present_id(get.run.job), *job->request, place_of(from)), std::move(get.http),
+  // Trust in a centre is no trust in the hosts behind it.
+  const auto place = from != self_ && get.http.contains(through_centre_header) ? CallFrom::other_host : place_of(from);
+  serve_(caller_of_run(runs_.present_id(get.run.job), *job->request, place), std::move(get.http),
          [this, from, share, request = get.request](std::string response) {
            reply(from, {request, std::move(response)});
          });

@@ -34,6 +34,7 @@ class Region:
         self.sites = [*self.members, self.centre]
         for member in self.members:
             member.write_policy(OPEN_TO_ALL)
+            edit_config(member, lambda text: f'trusted_hosts = ["{centre}"]\n{text}')
         edit_config(self.centre, lambda text: re.sub(r"(?m)^\[\[pool\]\]\n(.+\n)+", "", text) + f"\n[centre]\nmargin = {margin}\n")
 
     def make(self, machines, name):

@@ -46,6 +46,13 @@ class OriginsApart(unittest.TestCase):
         seen = self.output_at(self.origins[0], "echo $HANSA_SITE $HANSA_ORIGIN; env | grep -c '^\\(HANSA\\|SLURM\\)_[A-Z_]*=qingyang' || true")
         self.assertEqual(seen, ["gansu", "cn/east", "0"])
 
+    def test_trust_in_the_centre_is_no_trust_in_the_host_behind_it(self):
+        me = Person(self.origins[0])
+        other = me.sbatch("true", "--hold")
+        job = me.sbatch(f"#HANSA --region cn/west\nscancel {other}; echo tried")
+        self.assertIn("tried", me.log(job))
+        self.assertEqual(answer(self.origins[0], "job", f"taihu-{other}")["state"], "PENDING")
+
     def test_slurms_commands_work_inside_a_job(self):
         me = Person(self.origins[1])
         script = """#HANSA --region cn/west

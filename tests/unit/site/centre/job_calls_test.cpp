@@ -5,9 +5,9 @@
 namespace hansa::centre {
 namespace {
 
-std::string with_json(const std::string& first_line, const std::string& body) {
+std::string with_json(const std::string& first_line, const std::string& body, const std::string& more_headers = "") {
   return first_line + "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) +
-         "\r\n\r\n" + body;
+         more_headers + "\r\n\r\n" + body;
 }
 
 class PassedCalls : public test::OnePassage {
@@ -25,7 +25,8 @@ class PassedCalls : public test::OnePassage {
 TEST_F(PassedCalls, TheOriginGetsTheNamesThatItKnows) {
   EXPECT_EQ(calls_.request_for_origin(with_json("POST /v1/jobs/jiangsu-000000-17/update?user=u0123456789 HTTP/1.1",
                                                 R"({"after":"jiangsu-000000-16"})")),
-            with_json("POST /v1/jobs/taihu-17/update?user=ana HTTP/1.1", R"({"after":"taihu-16"})"));
+            with_json("POST /v1/jobs/taihu-17/update?user=ana HTTP/1.1", R"({"after":"taihu-16"})",
+                      "\r\nHansa-Through-Centre: 1"));
 }
 
 TEST_F(PassedCalls, TheJobGetsNamesThatItCanUseAgainAndNoOthers) {
