@@ -50,13 +50,17 @@ int say(const std::string& site, const std::string& text, bool well) {
   return well ? 0 : 1;
 }
 
+// A centre neither sends nor runs a job of its own.
+bool is_either_a_centre(const Json& sites, const std::string& site) {
+  return std::ranges::any_of(list_of(sites, "sites"), [&](const Json& each) {
+    return flag_of(each, "is_centre") && (flag_of(each, "self") || text_of(each, "site") == site);
+  });
+}
+
 // A job without accelerators runs in a pool with them only if it names the pool. Many sites have no other.
-Result<Json> pools_to_name(Daemon& daemon, const std::string& site) {
-  const auto reply = daemon.ask({.target = "/v1/sites"});
-  const auto answer = reply ? parse_answer(reply->body) : reply.error();
-  if (!answer) return answer.error();
+Json pools_to_name(const Json& sites, const std::string& site) {
   auto names = Json::array();
-  for (const auto& each : list_of(*answer, "sites")) {
+  for (const auto& each : list_of(sites, "sites")) {
     if (text_of(each, "site") != site) continue;
     for (const auto& pool : list_of(each, "pools")) {
       if (number_of(pool, "accelerators_per_node") == 0) return Json::array();
@@ -155,9 +159,11 @@ Outcome run_site_check(Context& context, const Args& args) {
     return say(site, to_local_text(why), false);
   }
   if (args.has("short")) return say(site, retold(text), true);
-  const auto pools = pools_to_name(context.daemon, site);
-  if (!pools) return pools.error();
-  auto job = canary(site, *pools);
+  const auto listed = context.daemon.ask({.target = "/v1/sites"});
+  const auto sites = listed ? parse_answer(listed->body) : listed.error();
+  if (!sites) return sites.error();
+  if (is_either_a_centre(*sites, site)) return say(site, retold(text), true);
+  auto job = canary(site, pools_to_name(*sites, site));
   if (has_published_system(context.daemon)) job["needs"]["host_software"] = true;  // sending it would take minutes
   const auto why = no_bid(context.daemon, site, job);
   if (!why) return say(site, tr("bid") + ": " + why.error().text, false);
