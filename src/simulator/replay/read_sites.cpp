@@ -87,7 +87,7 @@ void sites_of_federation(const TextFile& file, std::vector<TraceSite>& sites) {
   if (!answer.contains("sites"))
     throw BadInput(tr("{} is cut short, or not what hansa sites --json prints", file.name));
   for (const auto& site : list_of(answer, "sites")) {
-    if (text_of(site, "state") == "left") continue;
+    if (text_of(site, "state") == "left" || flag_of(site, "is_centre")) continue;
     add_pool(sites, text_of(site, "site"), {}).region = text_of(site, "region");  // a platform may have no pools
     for (const auto& pool : list_of(site, "pools")) {
       const NodeResources node{whole(number_of(pool, "accelerators_per_node"), node_gpus_max),
