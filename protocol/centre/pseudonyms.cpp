@@ -6,6 +6,8 @@
 namespace hansa {
 namespace {
 
+constexpr std::size_t pseudonym_digits = 16;
+
 // Lists what hosts need, so that a new field of JobHome stays at home until somebody adds it here.
 JobHome home_for_hosts(const JobHome& home) {
   return {.folder = home.folder,
@@ -31,6 +33,10 @@ CentreMark mark_of(const IdentityKey& centre) {
   return mark;
 }
 
+bool is_pseudonym_of_owner(std::string_view text) {
+  return text.size() == pseudonym_digits && text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
 // Ed25519 signs the same bytes always alike, and this signature never leaves the daemon.
 Pseudonyms::Pseudonyms(const Signatures& signatures) : signatures_(signatures) {
   const auto signature = signatures.sign("hansa/centre-secret/1:", "");
@@ -54,15 +60,15 @@ std::string Pseudonyms::user_of(const std::string& owner, const std::string& use
 
 Shared<JobRequest> Pseudonyms::passed_on(const JobRequest& request, const IdentityKey& origin_key,
                                          const std::string& origin_region) const {
-  constexpr std::size_t digits = 16;
-  const auto owner = hex_of("owner " + to_hex(origin_key) + request.route->owner, digits);
+  const auto owner = hex_of("owner " + to_hex(origin_key) + request.route->owner, pseudonym_digits);
   auto passed = request;
   passed.route = JobRoute{.owner = owner, .region = request.route->exists() ? request.route->region : origin_region};
   passed.user = user_of(owner, request.user);
   passed.dependencies.clear();
   passed.wishes.excluded.clear();
   auto home = home_for_hosts(*request.home);
-  if (!request.home->budget.empty()) home.budget = "b" + hex_of("budget " + owner + request.home->budget, digits);
+  if (!request.home->budget.empty())
+    home.budget = "b" + hex_of("budget " + owner + request.home->budget, pseudonym_digits);
   passed.home = std::move(home);
   return passed;
 }
@@ -70,11 +76,15 @@ Shared<JobRequest> Pseudonyms::passed_on(const JobRequest& request, const Identi
 EncodedPayload without_addresses(const EncodedPayload& payload) {
   const auto decoded = decode<JobPayload>(*payload);
   if (!decoded) return payload;  // the host will refuse to start it
-  if (const auto& given = decoded->passed_through; !given.mail_user && !given.account && !given.qos) return payload;
   auto passed = *decoded;
   auto& options = passed.passed_through;
   for (auto* option : {&options.mail_user, &options.account, &options.qos}) option->reset();
-  return encode(passed);
+  // A job that was submitted from inside another job has that job's variables. The host sets them anew.
+  for (const auto* name : {"HANSA_SITE", "HANSA_ORIGIN", "HANSA_CENTRE", "HANSA_JOB_ID", "HANSA_JOB_USER", "HANSA_RUN",
+                           "HANSA_CHECKPOINT_FROM"})
+    passed.environment.erase(name);
+  if (passed.checkpoint.source.exists()) passed.checkpoint.source.site = {"elsewhere"};
+  return passed == *decoded ? payload : EncodedPayload(encode(passed));
 }
 
 }  // namespace hansa

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "hansa/ports/signatures.hpp"
 #include "hansa/types/job.hpp"
@@ -12,6 +13,7 @@
 namespace hansa {
 
 CentreMark mark_of(const IdentityKey& centre);
+bool is_pseudonym_of_owner(std::string_view text);
 
 class Pseudonyms {
  public:
@@ -31,7 +33,7 @@ class Pseudonyms {
   std::string secret_;
 };
 
-// The payload without the options that name a person or an account at the job's own site.
+// The payload without what Hansa has written into it about persons, accounts and sites.
 EncodedPayload without_addresses(const EncodedPayload& payload);
 
 }  // namespace hansa

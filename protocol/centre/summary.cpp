@@ -144,6 +144,9 @@ Summary::Sum Summary::part_of(Instant now, const CapacityView::Site& site, std::
                     ? as_it_stands(*told, now - site.digest_at, site.taken[pool_index])
                     : with_nothing_free(pool, told);
   part.digest.pool = part.pool.name;
+  // Room that Finished has told of may be in the digest already.
+  part.digest.units_free = std::min(part.digest.units_free, pool.units());
+  part.digest.largest_nodes = std::min(part.digest.largest_nodes, pool.nodes);
   return part;
 }
 

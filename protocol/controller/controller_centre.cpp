@@ -13,6 +13,18 @@ template <class Said>
 constexpr bool crosses_outer_link = (Said::tag >= AskSums::tag && Said::tag <= PassagesTold::tag) ||
                                     AnyOf<Said, Hello, InquiryAnswer, Charges, AskCharges, ChargesAck>;
 
+// Hosts name folders after a route's owner, and their rules about a site do not reach the origins behind it. So only a
+// centre may give a job a route.
+bool has_false_route(const Message& message, bool is_from_centre) {
+  const auto is_false = [&](const auto& each) {
+    const auto& route = *each.request->route;
+    return route.exists() && (!is_from_centre || !is_pseudonym_of_owner(route.owner));
+  };
+  if (const auto* call = std::get_if<CallForBids>(&message)) return is_false(*call);
+  const auto* award = std::get_if<Award>(&message);
+  return award != nullptr && std::ranges::any_of(award->tasks, is_false);
+}
+
 }  // namespace
 
 std::unique_ptr<Centre> Controller::make_centre() {
@@ -34,6 +46,12 @@ std::unique_ptr<Centre> Controller::make_centre() {
 }
 
 void Controller::deliver(Now now, const SiteName& from, const Message& message, Effects& out) {
+  if (std::holds_alternative<CallForBids>(message) || std::holds_alternative<Award>(message)) {
+    const auto* sender = capacity_.find(from);
+    if (has_false_route(message,
+                        trust_.peers.is_outer(from) || (sender != nullptr && has_centre_label(sender->record.labels))))
+      return;
+  }
   if (centre_ && is_for_centre(now, from, message, out)) return;
   std::visit([&](const auto& content) { on(now, from, content, out); }, message);
 }
@@ -105,8 +123,12 @@ bool Controller::hears_of_hidden_host(Now now, const SiteName& from, const Progr
   return true;
 }
 
-void Controller::on(Now, const SiteName& from, const AskSums& m, Effects& out) {
-  if (centre_) centre_->outer().step(from, m, out);
+// A centre that has just started would show an empty region, whose jobs the other side would then refuse.
+void Controller::on(Now now, const SiteName& from, const AskSums& m, Effects& out) {
+  const auto has_told = [&](const KnownSite& member) { return capacity_.find(member.site) != nullptr; };
+  const bool knows_members = now.instant >= condition_.started_at + options_.know_peers_within ||
+                             std::ranges::all_of(trust_.peers.known(), has_told);
+  if (centre_ && knows_members) centre_->outer().step(from, m, out);
 }
 
 // The answer names the peer's store, in case its Hello was lost.

@@ -174,7 +174,7 @@ long_arm64() { setup qemu-system-arm qemu-user; package --arm64; try_archive "$a
 # the alert rules for Prometheus
 long_monitoring() { monitoring; }
 
-# 20,000 new seeds of the simulation, 3,000 with restored sites, 3,000 with missing links, 2,000 with centres, 1,000 with a copied site
+# 20,000 new seeds of the simulation, and 9,000 with restored sites, missing links, centres or a copied site
 long_seeds() {
   build_optimised sim_seeds sim_test
   run_seeds 1 3000 --restores

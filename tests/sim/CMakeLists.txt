@@ -11,6 +11,9 @@ target_link_libraries(sim_seeds PRIVATE sim_checks)
 hansa_compile(light sim_seeds)
 set_target_properties(sim_seeds PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
+add_executable(centres_figures EXCLUDE_FROM_ALL centres/figures.cpp)
+target_link_libraries(centres_figures PRIVATE sim_checks)
+
 hansa_test(sim_market_test SOURCES hourly_prices_test lending_* max_cost_test sales_* wish* LINKS hansa_bills sim_checks
   LABELS unit SCALE LendingSeeds.* SalesSeeds.* WishSeeds.*)
 hansa_test(sim_centres_test SOURCES centres/*_test LINKS sim_checks LABELS unit)

@@ -39,7 +39,8 @@ void MoneyChecker::balance(const RunKey& key, const RunFacts& run, Findings& fou
     if (!charge.is_of_a_run() && charge.text != "corrected behind the centre") return;  // by the centre's operator
     price += static_cast<double>(charge.amount.millionths);
   }
-  if (has_lost_disk(run) && is_lost(behind)) return;  // T30
+  // See T30. A centre with a new disk also can't tell what it had allowed of a false charge.
+  if (has_lost_disk(run) && (is_lost(behind) || is_lied_about(behind))) return;
   const auto margin = federation_.site(run.host).options().controller.centre->margin;
   // Each line is rounded to a millionth, and a correction is in proportion to a charge that was rounded.
   const auto first = bought.empty() ? 0.0 : static_cast<double>(bought.front().booked.amount.millionths);

@@ -143,6 +143,12 @@ std::optional<Error> Eligibility::refuse(Now now, const JobRequest& request) con
   if (fits_somewhere(request)) return std::nullopt;
   const bool knows_all = capacity_.sites().size() >= peers_.size();
   if (!knows_all && now.instant < peers_.last_added() + options_.know_peers_within) return std::nullopt;
+  // A centre that has started anew shows no region until its outer peers have answered.
+  const auto awaits_regions = [&](const auto& other) {
+    return why_not_there(request, other.first, other.second.record).value_or(Reason()).code ==
+           ReasonCode::centre_knows_no_region;
+  };
+  if (std::ranges::any_of(capacity_.sites(), awaits_regions)) return std::nullopt;
   return refusal(
       {ReasonCode::no_site_can, {{"resources", describe(request.resources)}, {"why", reasons_against(request)}}});
 }

@@ -35,9 +35,7 @@ class ThroughCentres:
                 self.assertEqual(at, -1, frames[max(at - 300, 0):at + 100])
 
     def send(self, script, *words):
-        """Tries again, since a centre that has just started shows no pools for a moment."""
-        line = ["submit", "--parsable", "--time", "5m", "--region", "cn/west", "--wrap", script, *words]
-        return wait_until(lambda: self.home.hansa(*line).stdout.strip(), f"{self.home.name} takes {line}")
+        return must(self.home, "submit", "--parsable", "--time", "5m", "--region", "cn/west", "--wrap", script, *words).strip()
 
     def start(self, mark, script="true", *words):
         job = self.send(self.sites.witnessed(mark, f"{script}; {self.sites.until_released(mark)}; echo done"), *words)
@@ -59,7 +57,8 @@ class ThroughCentres:
     def test_only_the_centres_cross_the_firewall_and_their_link_is_well(self):
         self.assertFalse(self.regions.can_connect(self.home, self.west.centre))
         self.assertFalse(self.regions.can_connect(self.east.centre, self.west.members[0]))
-        self.assertIn("gansu: OK", must(self.east.centre, "site", "check", "gansu", "--short"))
+        self.assertIn("gansu: OK", must(self.east.centre, "site", "check", "gansu"))
+        self.assertIn("jiangsu: OK", must(self.home, "site", "check", "jiangsu"))
         self.assertNotIn("gansu", json.dumps(answer(self.east.centre, "status")["problems"]))
 
     def test_a_job_gets_its_folder_and_its_changes_come_back(self):

@@ -59,6 +59,18 @@ TEST_F(PseudonymsTest, UsersOfOneSiteShareAnOwnerAndNamesakesAtTwoSitesShareNoth
   EXPECT_NE(passed("taihu", "mei")->user, passed("huqiu", "mei")->user);
 }
 
+TEST_F(PseudonymsTest, APayloadLosesTheNamesThatHansaWroteIntoItAndKeepsTheUsersOwn) {
+  JobPayload payload;
+  payload.environment = {{"HANSA_JOB_ID", "taihu-17"}, {"HANSA_SITE", "taihu"}, {"SAMPLE", "7"}};
+  payload.checkpoint.source.site = {"taihu"};
+  payload.passed_through.mail_user = "mei@taihu.example";
+  const auto bytes = without_addresses(encode(payload));
+  EXPECT_FALSE(bytes->contains("taihu"));
+  const auto passed = decode<JobPayload>(*bytes);
+  EXPECT_EQ(passed->environment.at("SAMPLE"), "7");
+  EXPECT_TRUE(passed->checkpoint.source.exists());
+}
+
 TEST_F(PseudonymsTest, ColleaguesStayInOneOrganisationUnderAnotherId) {
   const std::string organisation(organisation_id_size, 'a');
   const auto one = passed("taihu", platform_user(organisation, std::string(person_id_size, '1')))->user;

@@ -2,6 +2,7 @@
 // outer link for the members' names and keys.
 #include <gtest/gtest.h>
 
+#include "tests/sim/centres/idle_regions.hpp"
 #include "tests/sim/centres/regional.hpp"
 
 namespace hansa::sim {
@@ -109,6 +110,38 @@ TEST_F(Regions, AJobThatExcludesAnUnknownSiteGoesThroughNoCentre) {
   EXPECT_EQ(seen("passages"), 0U);
 }
 
+TEST_F(Regions, AJobIsNotRefusedWhileEitherCentreStartsAnew) {
+  found(Layout::two_regions);
+  for (const auto* name : {"centre-0a", "centre-1a"}) {
+    federation.crash(named(name), &SimSite::crash);
+    federation.start(named(name));
+    for (int tenth = 0; tenth < 50; ++tenth) EXPECT_FALSE(is_refused(request())) << name << ' ' << tenth;
+  }
+}
+
+TEST_F(Regions, AHostBidsForAJobWithAnOwnerOnlyIfACentreCallsAndTheOwnerIsAPseudonym) {
+  found(Layout::two_regions, {{"gansu", 1}, {"ningxia", 1}});
+  const auto bids_after = [&](const std::string& caller, const std::string& owner) {
+    auto wanted = request();
+    wanted.route = JobRoute{.owner = owner, .region = "cn/r0"};
+    named("gansu").receive(
+        {caller}, CallForBids{.call = {1}, .request = wanted, .count = 1, .answer_by = seconds(1), .hold = true});
+    return named("gansu").controller().host().bidder().live_count();
+  };
+  EXPECT_EQ(bids_after("ningxia", "0123456789abcdef"), 0U);
+  EXPECT_EQ(bids_after("centre-1a", "../../../../../x"), 0U);
+  EXPECT_EQ(bids_after("centre-1a", "0123456789abcdef"), 1U);
+}
+
+TEST_F(Regions, ASumNeverShowsMoreFreeUnitsThanItHas) {
+  found(Layout::two_regions, {{"gansu", 1, 2}});
+  for (int i = 0; i < 4; ++i) submit(0, request());
+  for (int tenth = 0; tenth < 300; ++tenth) {
+    pass(std::chrono::milliseconds(100));
+    ASSERT_LE(named("centre-0a").controller().membership().own_digest()->value.pools.at(0).units_free, 8U);
+  }
+}
+
 TEST_F(Regions, ADeadCentreDelaysOnlyItsOwnRuns) {
   found(Layout::rivals, {{"gansu", 1, 2}});
   const auto first = submit(0, request());
@@ -166,6 +199,15 @@ TEST_F(Tiers, ARegionThatHasGoneLeavesNoFreeUnitsInTheRing) {
     for (const auto& pool : site(0).controller().capacity().find(SiteName{centre})->digest->pools)
       EXPECT_EQ(pool.units_free, pool.pool.starts_with("cn/r2:") ? 0U : 4U) << centre << ' ' << pool.pool;
   }
+}
+
+TEST(IdleMembers, TrafficDoesNotGrowWithTheSizeOfAnotherRegion) {
+  const auto small = IdleRegions({3, 3}).measure(seconds(120), seconds(300));
+  const auto large = IdleRegions({3, 24}).measure(seconds(120), seconds(300));
+  EXPECT_EQ(small.pools_seen, 4U);
+  EXPECT_EQ(large.pools_seen, 4U);
+  EXPECT_LT(large.of_member, 1.1 * small.of_member);
+  EXPECT_LT(large.on_outer_link, 1.1 * small.on_outer_link);
 }
 
 }  // namespace
