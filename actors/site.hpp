@@ -67,7 +67,7 @@ struct SitePorts {
   Backend* backend = nullptr;
   staging::StagingService* staging = nullptr;
   RunIndex* directory = nullptr;
-  PassageIndex* passages = nullptr;  // null: this site is no centre
+  PassageIndex* passages = nullptr;                     // null: this site is no centre
   const FailedInvariants* failed_invariants = nullptr;  // without it no failure is remembered
   // Bytes free where the state is kept, and how many must stay free for new work to be taken in.
   std::function<std::uint64_t()> disk_free = [] { return ~std::uint64_t{0}; };
