@@ -84,6 +84,13 @@ PoolDigest as_it_stands(PoolDigest digest, Duration age, std::uint64_t taken) {
   return digest;
 }
 
+bool are_alike_but_for_round_trips(const std::vector<Pool>& pools, const std::vector<Pool>& others) {
+  return std::ranges::equal(pools, others, [](Pool pool, const Pool& other) {
+    pool.behind.edit().round_trip = other.behind->round_trip;
+    return pool == other;
+  });
+}
+
 std::vector<std::string> first_of(const std::set<std::string>& names) {
   return {names.begin(),
           std::next(names.begin(), static_cast<std::ptrdiff_t>(std::min(names.size(), summed_names_max)))};
@@ -203,10 +210,13 @@ Summary::News Summary::review(Instant now, bool is_closed) {
     pools.push_back(std::move(sum.pool));
     digests_.push_back(std::move(sum.digest));
   }
-  News news{.record = !std::exchange(is_published_, true) || pools != pools_};
+  const bool can_wait = now < round_trips_wait_until_ && are_alike_but_for_round_trips(pools, pools_);
+  News news{.record = !std::exchange(is_published_, true) || (!can_wait && pools != pools_)};
   if (std::exchange(are_labels_old_, false) && collect_labels()) news.record = true;
   if (news.record) {
     pools_ = std::move(pools);
+    // With many regions, some round trip is always changing, and each change sends the whole record to every member.
+    round_trips_wait_until_ = now + std::chrono::seconds(std::ssize(pools_));
     publisher_ = DigestPublisher(pools_, options_);
   }
   news.digest = publisher_.offer(now, is_closed, digests_);

@@ -65,6 +65,7 @@ class Summary {
   bool are_labels_old_ = true;
   bool is_published_ = false;
   std::map<SiteName, Duration> round_trips_;
+  Instant round_trips_wait_until_{};
 };
 
 }  // namespace hansa
