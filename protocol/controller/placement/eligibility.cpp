@@ -129,7 +129,8 @@ std::vector<Reason> Eligibility::reasons_against(const JobRequest& request) cons
     plain.resources.time_limit = {};
     if (plain.resources.per_node.accelerators > 0) std::erase(plain.resources.labels, mounts_images_label);
     for (const auto& [site, other] : capacity_.sites()) {
-      if (reasons.size() == 2 && !why_not_there(plain, site, other.record))
+      // A centre stands for whole regions, so the rule that closes the way there is worth telling.
+      if (reasons.size() == 2 && (has_centre_label(other.record.labels) || !why_not_there(plain, site, other.record)))
         reasons.push_back(reason_against(request, site));
     }
     return reasons;

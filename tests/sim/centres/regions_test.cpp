@@ -178,6 +178,16 @@ TEST_F(Tiers, AKeepRuleJudgesTheRegionWhereTheJobWouldRun) {
   EXPECT_EQ(seen("runs through 4 centres"), 3U);
 }
 
+TEST_F(Tiers, ARefusalNamesTheCentreThroughWhichARuleLetsNoJob) {
+  found(Layout::tiers);
+  site(0).set_policy(std::make_shared<KeptOutOf>("cn/r1"));
+  std::string refusal;
+  site(0).call({.user = "mei"}, SubmitJobs{{{.request = request()}}},
+               [&](const ApiReply& reply) { refusal = reply.error().text; });
+  pass(seconds(1));
+  EXPECT_TRUE(refusal.contains("centre-0a")) << refusal;
+}
+
 TEST_F(Tiers, InARingNoRegionSeesItselfAndNoJobComesBack) {
   found(Layout::ring, {{"taihu", 0}, {"gansu", 1}, {"guizhou", 2}});
   for (const auto* centre : {"centre-0a", "centre-0b"}) {
