@@ -2,6 +2,7 @@
 import json
 import random
 import re
+import subprocess
 import sys
 import unittest
 from decimal import Decimal
@@ -10,7 +11,7 @@ import support  # noqa: F401
 from paying_sites import answer, charge_of, charges, must
 from person import Person
 from regions import TwoRegions, edit_config
-from sites import wait_until
+from sites import PROGRAMS, wait_until
 
 from namespaces import probe  # linked_sites has added its folder to the path
 
@@ -94,6 +95,19 @@ class ThroughCentres:
         earned, = [Decimal(row["amount"]) for host in self.west.members for row in charges(host) if row["job"].endswith(f"-{number}")]
         self.assertGreater(earned, 1)
         self.assertAlmostEqual(paid, earned * Decimal("1.05") * Decimal("1.10"), delta=Decimal("0.02"))
+
+    def test_srun_can_ask_for_the_other_region(self):
+        self.assertEqual(Person(self.home).shell("hansa-srun --region cn/west -t 2 printenv HANSA_ORIGIN"), "cn/east")
+
+    def test_a_drained_centre_waits_for_the_runs_that_it_has_passed_on(self):
+        job = self.start("drained")
+        self.addCleanup(must, self.east.centre, "resume")
+        with subprocess.Popen([f"{PROGRAMS}/hansa", "drain", "--wait"], env={"HANSA_SOCKET": f"{self.east.centre.folder}/hansa.sock"},
+                              text=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as drain:
+            said = drain.stderr.readline()
+            self.check_ran_once(job, "drained")
+        self.assertIn("waiting until no job runs", said)
+        self.assertEqual(drain.returncode, 0)
 
     def test_a_job_starts_once_though_a_centre_is_killed(self):
         job = self.start("killed")

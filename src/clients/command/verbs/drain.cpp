@@ -69,12 +69,24 @@ void tell_own_runs(Daemon& daemon) {
     complain(tr("jobs of this site that still run here: {}; hansa queue lists them", std::to_string(count)));
 }
 
+// The runs that this site has passed on as a centre, and that have not ended.
+Result<double> count_passed_runs(Daemon& daemon) {
+  const auto sites = read_json(daemon, "/v1/sites");
+  if (!sites) return sites.error();
+  for (const auto& site : list_of(*sites, "sites")) {
+    const auto passed = object_of(site, "passed");
+    if (flag_of(site, "self")) return number_of(passed, "outward_open") + number_of(passed, "inward_open");
+  }
+  return 0.0;
+}
+
 // The site's status counts only runs that hold nodes. So also look for jobs that fetch inputs or store results.
 Result<double> count_jobs_at_work(Daemon& daemon, const nlohmann::json& status) {
   if (const auto runs = number_of(status, "runs_here"); runs > 0) return runs;
   const JobSelector here{.states = {"CONFIGURING", "RUNNING", "COMPLETING"}, .hosts = {text_of(status, "site")}};
   const auto jobs = list_jobs(daemon, {here, "id"});
   if (!jobs) return jobs.error();
+  if (jobs->empty()) return count_passed_runs(daemon);
   return static_cast<double>(jobs->size());
 }
 

@@ -47,8 +47,11 @@ constexpr SbatchOption step_options[] = {
 };
 
 // Options that Slurm lacks. They apply to the allocation, not to the step.
-constexpr SbatchOption session_options[] = {
-    {"idle", 0, SbatchValue::needed}, {"travel", 0, SbatchValue::needed}, {"workspace", 0, SbatchValue::needed}};
+constexpr SbatchOption session_options[] = {{"idle", 0, SbatchValue::needed},
+                                            {"max-cost", 0, SbatchValue::needed},
+                                            {"region", 0, SbatchValue::needed},
+                                            {"travel", 0, SbatchValue::needed},
+                                            {"workspace", 0, SbatchValue::needed}};
 
 template <class Matches>
 const SbatchOption* find_step_option(Matches matches) {
