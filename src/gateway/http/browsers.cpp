@@ -20,7 +20,7 @@ bool accepts_gzip(std::string_view header) {
 
 bool gzip(std::string& text, int level) {
   constexpr int with_gzip_header = 16;
-  constexpr int memory_level = 7;  // below zlib's default: shorter blocks compress the page's mixed languages better
+  constexpr int memory_level = 6;  // below zlib's default: shorter blocks compress the page's mixed languages better
   z_stream stream{};
   if (deflateInit2(&stream, level, Z_DEFLATED, MAX_WBITS + with_gzip_header, memory_level, Z_DEFAULT_STRATEGY) != Z_OK)
     return false;

@@ -3,6 +3,8 @@
 
 #include "hansa/types/utf8.hpp"
 #include "messages/allowed.hpp"
+#include "messages/centres.hpp"
+#include "messages/cluster.hpp"
 #include "messages/config.hpp"
 #include "messages/copies.hpp"
 #include "messages/gateway.hpp"
@@ -60,8 +62,8 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
 }
 
 static bool is_about_setup(ReasonId code) {
-  const auto areas = {allowed_messages, config_messages,  joining_messages, link_causes_messages,
-                      copies_messages,  restore_messages, policy_messages,  site_files_messages};
+  const auto areas = {allowed_messages, config_messages, joining_messages,    link_causes_messages, copies_messages,
+                      restore_messages, policy_messages, site_files_messages, centres_messages,     cluster_messages};
   return std::ranges::any_of(areas, [&](const MessageArea& area) {
     return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
   });

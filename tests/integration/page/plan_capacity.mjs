@@ -85,7 +85,7 @@ await run({
     await navigate("Overview");
     await page.reload();
     await sees(/qinghai.*96 \/ 4,096.*jiangsu/, "tr");
-    await sees("jiangsu7123450", "tr");
+    await sees(/jiangsu712 \(3\)45 \(0\)/, "tr");
     await sees(/In use at all sites\d \/ 8\D/, ".cards");
     await examine("centres-en");
     await navigate("Supply and demand");

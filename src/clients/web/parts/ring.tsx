@@ -8,7 +8,7 @@ export const ringRadius = 22;
 // The caption of a ring: a load such as "6/8 GPUs", or the reason why the load is not known.
 export function ringCaption(sites: Site[]): string {
   if (!sites.some(takesJobs)) return word(stateOf(sites[0]));
-  if (sites.every((site) => site.is_centre)) return t(sites[0].is_outer ? "outerCentre" : "centre");
+  if (sites.every((site) => site.is_centre)) return t("centre");
   const { units, text } = loadOf(sites);
   return units > 0 ? text : t(sites.some((site) => site.pools.length > 0) ? "loadUnknown" : "noMachines");
 }

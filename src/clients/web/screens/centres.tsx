@@ -15,27 +15,23 @@ export function OtherRegions() {
     listed(row.through.map(siteName)),
   ];
   return (
-    <Panel title="otherRegions" tools={<small>{t("otherRegionsHelp")}</small>}>
-      <Table heads={["region", "model", "freeOfAll", "planPflops", "through"]} rows={state.otherRegions} cells={cells} />
+    <Panel title="otherRegions">
+      <Table heads={["region", "model", "freeOfAll", "planPflops", "centre"]} rows={state.otherRegions} cells={cells} />
     </Panel>
   );
 }
 
 export function PassedRuns() {
-  const centres = [...state.sites.values()].filter((site) => site.passed);
+  const centres = [...state.sites.values()].filter((site) => site.passed && !site.is_outer);
   if (centres.length === 0) return null;
-  const cells = ({ site, is_outer, passed }: Site) => [
-    is_outer ? t("withRemark", siteName(site), t("outerCentre")) : siteName(site),
-    ...[passed!.outward, passed!.outward_open, passed!.inward, passed!.inward_open].map((count) => amount(count)),
+  const cells = ({ site, passed }: Site) => [
+    siteName(site),
+    t("withRemark", amount(passed!.outward), amount(passed!.outward_open)),
+    t("withRemark", amount(passed!.inward), amount(passed!.inward_open)),
   ];
   return (
-    <Panel title="passedRuns" tools={<small>{t("passedRunsHelp")}</small>}>
-      <Table
-        whole
-        heads={["centre", "passedOutward", "passedOutwardOpen", "passedInward", "passedInwardOpen"]}
-        rows={centres}
-        cells={cells}
-      />
+    <Panel title="passedRuns">
+      <Table whole heads={["centre", "passedOutward", "passedInward"]} rows={centres} cells={cells} />
     </Panel>
   );
 }

@@ -124,7 +124,7 @@ function Places({ report, measure }: { report: Report; measure: Measure }) {
 
 function OtherRegions({ rows, measure }: { rows: Row[]; measure: Measure }) {
   return (
-    <Panel title="planElsewhere" tools={<small>{t("planElsewhereHelp")}</small>}>
+    <Panel title="otherRegions">
       <Table
         whole
         heads={["region", "model", "planCapacity", "planListPrice", "planUsed"]}

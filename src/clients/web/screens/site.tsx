@@ -86,7 +86,7 @@ function Pools({ site }: { site: Site }) {
     unitPrice(pool.price_per_unit_hour, site.currency),
   ];
   return (
-    <Panel title={site.summed ? "summedPools" : "pools"}>
+    <Panel title="pools">
       <Table heads={["pool", "model", "nodes", "units", "usualWait", "price"]} rows={site.summed ?? site.pools} cells={cells} />
       <details>
         <summary>{t("softwareAndData")}</summary>

@@ -63,7 +63,7 @@ export function SiteTable() {
     <State of={stateOf(site)} />,
     site.region,
     site.self ? t("thisSite") : site.rtt_s && t("milliseconds", amount(site.rtt_s * 1000, 1)),
-    site.is_centre ? t(site.is_outer ? "outerCentre" : "centre") : takesJobs(site) && listed(site.pools.map(busyOfAll)),
+    site.is_centre ? t("centre") : takesJobs(site) && listed(site.pools.map(busyOfAll)),
     !site.self && span(site.age_s),
   ];
   return (
