@@ -43,6 +43,8 @@ class Block:
 
     def put_into(self, text):
         tables = re.split(r"(?m)^(?=\[)", text)
+        if deleted := re.search(r"delete the `(\S+)` tables", self.instruction):
+            tables = [table for table in tables if not table.startswith(deleted[1])]
         headers = [table.partition("\n")[0] for table in tables]
         if below := re.search(r"below the line `(\S+)`", self.instruction):
             at = headers.index(below[1])
