@@ -20,7 +20,7 @@ std::uint32_t word(std::span<const unsigned char> bytes, std::size_t offset) {
   return at(0) << 24 | at(1) << 16 | at(2) << 8 | at(3);
 }
 
-struct Sums {
+struct Checksums {
   std::uint32_t first = 0;
   std::uint32_t second = 0;
 
@@ -34,7 +34,7 @@ struct Sums {
       second += next(i + 4) + first;
     }
   }
-  bool operator==(const Sums&) const = default;
+  bool operator==(const Checksums&) const = default;
 };
 
 // What all frames of one filling of the log have in common; SQLite starts each filling with salts of its own.
@@ -42,7 +42,7 @@ struct LogHeader {
   bool big_endian = false;
   std::uint32_t page_bytes = 0;
   std::array<std::uint32_t, 2> salts{};
-  Sums sums{};
+  Checksums sums{};
 
   explicit LogHeader(std::span<const unsigned char> bytes)
       : big_endian((word(bytes, 0) & 1) != 0),
@@ -51,7 +51,7 @@ struct LogHeader {
         sums{word(bytes, 24), word(bytes, 28)} {}
 
   bool is_whole(std::span<const unsigned char> bytes) const {
-    Sums expected;
+    Checksums expected;
     expected.add(bytes.first(24), big_endian);
     return (word(bytes, 0) & ~1u) == magic && expected == sums && page_bytes >= 512 && page_bytes <= 65'536;
   }
@@ -81,7 +81,7 @@ class FrameWalk {
 
  private:
   const LogHeader& header_;
-  Sums before_;  // as the frame before says
+  Checksums before_;  // as the frame before says
   bool has_commits_ = false;
   bool torn_ = false;
   bool torn_commit_ended_ = false;
