@@ -10,12 +10,24 @@ namespace {
 
 JobRequest passed_on_guest() {
   auto request = PolicySite::nodes(1);
-  request.route = JobRoute{.owner = "0f", .region = "cn/west"};
+  request.route = JobRoute{.owner = "0123456789abcdef", .region = "cn/west"};
   return request;
+}
+
+void greet_as_centre(PolicySite& site) {
+  const sim::FakeSignatures centre("wujiang");
+  SiteRecord record{.site = wujiang, .incarnation = {2}, .store = store_of(1), .identity = centre.identity()};
+  record.labels = {centre_label, through_centres_label};
+  for (const std::string region : {"cn/north", "cn/west"}) {
+    record.pools.push_back({.name = region + ":cpu", .nodes = 4, .per_node = {.cores = 4}});
+    record.pools.back().behind = PoolBehind{.region = region, .centres = {1}};
+  }
+  site.hear(Hello{.daemon = daemon_of(7), .record = centre.sign(record)});
 }
 
 TEST(GuestsOfACentre, StartWithoutTheAccountAndRightsThatThePolicyGivesToTheCentre) {
   PolicySite site({.accounts = {{"*@wujiang", "partner"}}, .account_otherwise = "guest", .unfiltered = {"*@wujiang"}});
+  greet_as_centre(site);
   const auto bid = std::get<Bid>(site.call(passed_on_guest()));
   const RunKey run{{.store = make_alias(sim::FakeSignatures("wujiang").identity(), {}), .number = 17}, {1}};
   site.hear(Award{.tasks = {{.bid = bid.bids.front(), .run = run, .request = passed_on_guest(), .payload = {}}}});
@@ -28,14 +40,7 @@ TEST(GuestsOfACentre, StartWithoutTheAccountAndRightsThatThePolicyGivesToTheCent
 
 TEST(ATestOfPolicy, ListsEachRegionBehindACentre) {
   PolicySite site({.send = {{.name = "not-north", .allow = false, .regions = {"cn/north"}}}});
-  const sim::FakeSignatures centre("wujiang");
-  SiteRecord record{.site = wujiang, .incarnation = {2}, .store = store_of(1), .identity = centre.identity()};
-  record.labels = {centre_label, through_centres_label};
-  for (const std::string region : {"cn/north", "cn/west"}) {
-    record.pools.push_back({.name = region + ":cpu", .nodes = 4, .per_node = {.cores = 4}});
-    record.pools.back().behind = PoolBehind{.region = region, .centres = {1}};
-  }
-  site.hear(Hello{.daemon = daemon_of(7), .record = centre.sign(record)});
+  greet_as_centre(site);
   const auto answer = site.ask<PolicyAnswer>(mei, TestPolicy{.origin = taihu, .request = PolicySite::nodes(1)});
   ASSERT_TRUE(answer);
   std::map<std::string, bool> allowed;
