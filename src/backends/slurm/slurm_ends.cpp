@@ -208,7 +208,9 @@ void SlurmSupervisor::settle(const RunKey& key, SlurmRun& run, RunStatus status,
     verdict.used_s = job->used_s;
   }
   const bool is_asked = run.stop != StopRequest::by_hand;
-  if (verdict.state == "CANCELLED" && !is_asked && !run.asked_up_since) return ask_up_since(key, run);
+  const bool may_be_by_restart =
+      verdict.state == "CANCELLED" || (!verdict.state.empty() && status.ending == RunEnding::wrapper_killed);
+  if (may_be_by_restart && !is_asked && !run.asked_up_since) return ask_up_since(key, run);
   if (lines.empty() && may_have_missed_notice(key)) verdict.state = "PREEMPTED";
   settle_status(status, verdict);
   if (is_asked && status.ending == RunEnding::wrapper_killed) {

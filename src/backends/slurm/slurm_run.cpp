@@ -53,13 +53,22 @@ static bool was_cancelled_by_mistake(const RunStatus& status, const SlurmVerdict
   return started_again || (began_then && lived_ms > -clocks_ms && lived_ms < life_ms);
 }
 
+// A controller that was killed before it had saved a job's start comes up with the job in its queue. It has the node
+// kill the job, and starts it again. The second wrapper finds the claim taken, so Slurm's last word is FAILED.
+static bool was_start_forgotten(const RunStatus& status, const SlurmVerdict& verdict) {
+  if (status.ending != RunEnding::wrapper_killed || !verdict.up_since_s) return false;
+  return status.started_ms < *verdict.up_since_s * 1'000 &&
+         (verdict.state == "PENDING" || verdict.start_s >= *verdict.up_since_s);
+}
+
 // Takes over what Slurm did to the job, if its state says that it did anything.
 static bool was_ended_by_slurm(RunStatus& status, const SlurmVerdict& verdict) {
   const auto state = verdict.state;
   if (state == "TIMEOUT" || state == "DEADLINE") {
     status.ending = RunEnding::time_limit;
     status.reason = {};
-  } else if (state == "CANCELLED" && verdict.up_since_s && was_cancelled_by_mistake(status, verdict)) {
+  } else if (was_start_forgotten(status, verdict) ||
+             (state == "CANCELLED" && verdict.up_since_s && was_cancelled_by_mistake(status, verdict))) {
     status.ending = RunEnding::machine_restarted;
     status.reason = ReasonCode::slurm_restarted;
   } else if (state == "CANCELLED") {

@@ -57,7 +57,7 @@ class Outage(ClusterTest):
         for job in (here, there):
             self.site.wait_for(job, "RUNNING")
         self.site.stop()
-        self.shell(f"{TESTBED}/daemon slurm kill alpha.slurmctld")
+        self.shell(f"{TESTBED}/daemon slurm stop alpha.slurmctld")  # a killed one may forget that the job has started
         self.site.start().sees(self.other)
         self.assertIn("Slurm does not answer", self.site.hansa("status").stdout)
         self.assertRegex(self.site.log(), "event=cluster_unavailable .*Slurm does not answer")
@@ -73,6 +73,7 @@ class Outage(ClusterTest):
                                 for line in conf.read_text(encoding="utf-8").splitlines(True)), encoding="utf-8")
         self.shell(f"{TESTBED}/daemon slurm start alpha.slurmctld")
         self.other.wait_for(waiting, "COMPLETED")
+        self.assertEqual(self.shell("squeue --noheader --format %T"), "RUNNING")
         self.assertEqual(self.site.state(here), "RUNNING")
         split = {"a100": (9.5, 128000), "a100-2": (9.5, 96000)}
         sites.wait_until(lambda: split.items() <= self.prices().items(), f"the pools are {split}")

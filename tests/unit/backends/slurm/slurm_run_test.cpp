@@ -71,6 +71,20 @@ TEST(SlurmEnds, ABusyNodeThatComesLateToAJobDoesNotMakeItsCancelAWish) {
   EXPECT_EQ(cancelled_when(950, 999), RunEnding::stopped);
 }
 
+TEST(SlurmEnds, AJobThatWasKilledSinceSlurmForgotItsStartIsTheMachinesFailure) {
+  const auto killed_when = [](const SlurmVerdict& verdict) {
+    RunStatus status{.ending = RunEnding::wrapper_killed, .code = 137, .signal = 9};
+    status.started_ms = 1'000'000;
+    status.ended_ms = 1'010'000;
+    settle_status(status, verdict);
+    return status.ending;
+  };
+  EXPECT_EQ(killed_when({.state = "PENDING", .up_since_s = 1'002}), RunEnding::machine_restarted);
+  EXPECT_EQ(killed_when({.state = "FAILED", .start_s = 1'007, .up_since_s = 1'002}), RunEnding::machine_restarted);
+  EXPECT_EQ(killed_when({.state = "FAILED", .start_s = 1'000, .up_since_s = 1'002}), RunEnding::wrapper_killed);
+  EXPECT_EQ(killed_when({.state = "FAILED", .start_s = 1'000, .up_since_s = 900}), RunEnding::wrapper_killed);
+}
+
 TEST(SlurmEnds, WhatSlurmStartedAgainWhileItRanWasCancelledByNobody) {
   EXPECT_EQ(cancelled_when(1'300, 1'400), RunEnding::machine_restarted);
   EXPECT_EQ(cancelled_when(1'300, 999), RunEnding::stopped);
