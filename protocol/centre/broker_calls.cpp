@@ -39,7 +39,7 @@ std::optional<Decline> Broker::why_not_repeated(Now now, const SiteName& from, c
   if (request.route->exists() && !of_.policy.takes_guests_of_centres())
     return by_rule(ReasonCode::centres_not_opted_into);
   if (calls_.size() >= of_.options.bids_max || bidder_.live_count() >= of_.options.bids_max ||
-      bidder_.live_count_of(from) >= of_.options.bids_per_caller_max)
+      bidder_.is_at_limit(from, request, of_.options.bids_per_caller_max))
     return Decline{.reason = DeclineReason::overloaded, .text = code_of(DeclineReason::overloaded)};
   return std::nullopt;
 }

@@ -6,6 +6,7 @@ BidId Bidder::mint(IdSource& ids, const SiteName& caller, const Shared<JobReques
   const BidId bid{ids.draw()};
   live_.emplace(bid, LiveBid{caller, request});
   ++per_caller_[caller];
+  if (request->route->exists()) ++per_caller_[name_of_owner(caller, request->route->owner)];
   expiry_.set(bid, valid_until);
   return bid;
 }
@@ -64,9 +65,18 @@ std::size_t Bidder::live_count_of(const SiteName& caller) const {
   return found == per_caller_.end() ? 0 : found->second;
 }
 
+bool Bidder::is_at_limit(const SiteName& caller, const JobRequest& request, std::size_t most) const {
+  return live_count_of(caller) >= most ||
+         (request.route->exists() && 4 * live_count_of(name_of_owner(caller, request.route->owner)) >= most);
+}
+
 void Bidder::kill(std::map<BidId, LiveBid>::iterator bid) {
-  const auto count = per_caller_.find(bid->second.caller);
-  if (--count->second == 0) per_caller_.erase(count);
+  const auto count_down = [this](const SiteName& name) {
+    if (--per_caller_.at(name) == 0) per_caller_.erase(name);
+  };
+  const auto& live = bid->second;
+  count_down(live.caller);
+  if (live.request->route->exists()) count_down(name_of_owner(live.caller, live.request->route->owner));
   expiry_.clear(bid->first);
   dead_.push_back(bid->first);
   live_.erase(bid);

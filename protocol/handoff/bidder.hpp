@@ -49,13 +49,15 @@ class Bidder {
   std::vector<BidId> take_dead() { return std::exchange(dead_, {}); }
   std::size_t live_count() const { return live_.size(); }
   std::size_t live_count_of(const SiteName& caller) const;
+  // Whether the caller has `most` live bids. An origin behind a centre may have a quarter of the centre's.
+  bool is_at_limit(const SiteName& caller, const JobRequest& request, std::size_t most) const;
 
   bool operator==(const Bidder&) const = default;
 
  private:
   friend struct InsideView;  // tests/model tells states apart by all that a machine knows
   std::map<BidId, LiveBid> live_;
-  std::map<SiteName, std::size_t> per_caller_;
+  std::map<SiteName, std::size_t> per_caller_;  // and for each origin behind a centre, by its name_of_owner()
   Timers<BidId> expiry_;
   std::vector<BidId> dead_;
 

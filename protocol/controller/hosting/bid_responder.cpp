@@ -137,7 +137,7 @@ std::optional<DeclineReason> BidResponder::why_no_bid(const SiteName& from, cons
     return DeclineReason::never_fits;
   }
   if (request.on_partition == OnPartition::rerun && !can_hold_lease(request)) return DeclineReason::no_lease;
-  if (bidder_.live_count() >= options_.bids_max || bidder_.live_count_of(from) >= options_.bids_per_caller_max) {
+  if (bidder_.live_count() >= options_.bids_max || bidder_.is_at_limit(from, request, options_.bids_per_caller_max)) {
     return DeclineReason::overloaded;
   }
   return std::nullopt;

@@ -57,6 +57,22 @@ TEST_F(BidderTest, LiveBidsAreCountedByCaller) {
   EXPECT_EQ(bidder.live_count_of(taihu), 0u);
 }
 
+TEST_F(BidderTest, AnOriginBehindACentreLeavesBidsForTheOthers) {
+  const auto request_of = [](const char* owner) {
+    JobRequest request;
+    request.route.edit().owner = owner;
+    return Shared<JobRequest>(request);
+  };
+  const auto greedy = request_of("greedy");
+  const auto first = bidder.mint(ids, wujiang, greedy, end_of_time);
+  bidder.mint(ids, wujiang, greedy, end_of_time);
+  EXPECT_TRUE(bidder.is_at_limit(wujiang, *greedy, 8));
+  EXPECT_FALSE(bidder.is_at_limit(wujiang, *request_of("modest"), 8));
+  EXPECT_TRUE(bidder.is_at_limit(wujiang, *request_of("modest"), 2));
+  bidder.use_up(first, wujiang);
+  EXPECT_FALSE(bidder.is_at_limit(wujiang, *greedy, 8));
+}
+
 TEST(Backoff, DoublesUpToItsLast) {
   const Backoff backoff{.first = seconds(1), .last = seconds(5)};
   EXPECT_EQ(backoff.after(0), seconds(1));
