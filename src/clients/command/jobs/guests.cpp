@@ -12,7 +12,6 @@
 #include "src/clients/command/text/table.hpp"
 
 namespace hansa::client {
-namespace {
 
 std::set<std::string> sites_with(Daemon& daemon, const char* target, const char* flag) {
   std::set<std::string> names;
@@ -23,6 +22,8 @@ std::set<std::string> sites_with(Daemon& daemon, const char* target, const char*
   }
   return names;
 }
+
+namespace {
 
 bool is_connected(Daemon& daemon, const std::string& site) {
   return sites_with(daemon, "/v1/sites", "connected").contains(site);

@@ -11,6 +11,9 @@
 
 namespace hansa::client {
 
+// The sites that have this flag in the daemon's answer to `target`. None if the daemon does not answer.
+std::set<std::string> sites_with(Daemon& daemon, const char* target, const char* flag);
+
 // The guests of `origin` that meet `selector`. An empty `origin` means all sites.
 Result<nlohmann::json> list_guests(Daemon& daemon, const std::string& origin, JobSelector selector = {});
 

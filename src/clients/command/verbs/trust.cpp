@@ -5,6 +5,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/api/job_options/formats.hpp"
 #include "src/clients/command/billing/billing_verbs.hpp"
+#include "src/clients/command/jobs/guests.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/shared/interruption_notice.hpp"
 #include "src/clients/command/text/json_read.hpp"
@@ -195,7 +196,11 @@ Outcome run_ban(Context& context, const Args& args) {
   }
   const auto answer = post(context, "/v1/sites/" + escape(*site) + "/ban", {{"lift", args.has("lift")}});
   if (!answer) return answer.error();
-  return args.has("lift") ? Outcome(0) : after_closing(context.daemon, args, *site, advice_after_ban(*site));
+  if (args.has("lift")) return 0;
+  if (!sites_with(context.daemon, "/v1/sites", "is_centre").empty())
+    complain(tr(
+        "with a ban, this site sends and takes no jobs through centres, unless its policy has through_centres = true"));
+  return after_closing(context.daemon, args, *site, advice_after_ban(*site));
 }
 
 Outcome run_evict(Context& context, const Args& args) {
