@@ -21,7 +21,7 @@ std::uint64_t fact_in(const StoredState& stored, const char* name) {
 Centre::Centre(const StoreId& store, Parts parts, Rng rng)
     : store_(store),
       of_(std::move(parts)),
-      outer_(store, of_.options.membership.period, Rng{rng.next()}),
+      outer_(store, of_.options.centre->sums_every.value_or(of_.options.membership.period), Rng{rng.next()}),
       for_members_(neighbours_, CentreSide::outer, of_.options.centre->margin, of_.options.publisher),
       for_outside_(neighbours_, CentreSide::inner, of_.options.centre->margin, of_.options.publisher),
       broker_(
@@ -133,10 +133,12 @@ PassedRunCounts Centre::counts() const {
 void Centre::report_silent_hosts(Now now, Effects& out) {
   if (now.instant < next_look_at_hosts_) return;
   next_look_at_hosts_ = now.instant + std::chrono::seconds(5);
-  for (const auto& run : transit_.open_runs()) {
-    const auto& passage = *transit_.find(run);
-    if (passage.state != PassageState::awarded && !neighbours_.hears_of(passage.host))
-      out.send.push_back({passage.origin, Progress{.run = run, .host_is_silent = true}});
+  for (const auto* runs : {&transit_.open_runs(), &transit_.runs_with_files()}) {
+    for (const auto& run : *runs) {
+      const auto& passage = *transit_.find(run);
+      if (passage.state != PassageState::awarded && !neighbours_.hears_of(passage.host))
+        out.send.push_back({passage.origin, Progress{.run = run, .host_is_silent = true}});
+    }
   }
 }
 

@@ -62,7 +62,7 @@ void Centre::pass_award_on(const Passage& passage, const AwardTask& task, Effect
 }
 
 void Centre::step(Now now, const SiteName& from, const Revoke& message, Effects& out) {
-  if (transit_.step(now, from, message, out)) return;
+  if (transit_.step(now, from, message, out) && rule(Rule::centre_denies_no_passage)) return;
   broker_.release(from, message.bid, out);
   if (knows_runs_of(from)) out.send_durable.push_back({from, Revoked{.run = message.run}});
 }

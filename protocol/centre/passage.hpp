@@ -52,15 +52,16 @@ struct Passage {
   bool is_given_up = false;  // the centre has ended the passage, and answers both sides by itself
   bool is_answered = false;  // the origin has acknowledged the end, or need not
   bool is_origin_forgotten = false;
-  bool outputs_kept = false;
-  bool owes_charge = false;  // the host may still charge for the run, and the origin has not been charged
+  bool outputs_kept = false;  // the host has results or a checkpoint that the origin has not acknowledged
+  bool owes_charge = false;   // the host may still charge for the run, and the origin has not been charged
   Rare<Outcome> outcome{};
   ReturnReason return_reason = ReturnReason::drained;
-  StatedReason text{};           // why it was returned
+  StatedReason text{};           // why it was returned, or the order of the centre's operator to cancel it
   std::uint32_t kept_since = 0;  // once over: a stamp of the centre's Uptime
 
   RunKey run_at_host() const { return {.job = {alias, run.job.number, run.job.task}, .epoch = run.epoch}; }
   bool is_over() const { return state >= PassageState::revoked; }
+  bool is_cancelled() const { return text.coded->code == ReasonCode::cancelled_by_operator; }
 
   HANSA_FIELDS(origin, origin_key, run, request, sold, host, alias, user_at_host, bid, bought, pool, is_outward,
                centre_store, awarded_at, host_store, state, question, is_given_up, is_answered, is_origin_forgotten,

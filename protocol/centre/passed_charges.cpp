@@ -119,6 +119,10 @@ bool PassedCharges::settle(Now now, const Passage& passage, Effects& out) {
     line.user = person_of(*passage.request);
     line.agreement = *passage.sold;
     line.text.clear();
+    if (passage.is_cancelled() && line.cause == ChargeCause::cancelled) {  // the centre bears what its operator ends
+      line.cause = ChargeCause::cancelled_at_host;
+      line.billed_time = Duration{0};
+    }
     line.amount = billing::in_proportion(billing::allowed_for(line, passage.sold->terms), bought.front().booked.amount,
                                          asked_at_most);
     books_.booking.write(now,

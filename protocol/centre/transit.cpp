@@ -1,9 +1,18 @@
 // Transit: the table of passages, their timers, and what the centre decides by itself.
 #include "protocol/centre/transit.hpp"
 
+#include "hansa/types/missing_results.hpp"
+#include "protocol/handoff/origin.hpp"
 #include "protocol/handoff/rules.hpp"
 
 namespace hansa {
+namespace {
+
+Reason why_lost(const Passage& passage) {
+  return {ReasonCode::lost_behind_centre, {{"region", region_of_summed_pool(passage.pool)}}};
+}
+
+}  // namespace
 
 void Transit::restore(Now now, std::vector<Passage> passages, Duration uptime, Effects& out) {
   uptime_ = Uptime(now.instant, uptime);
@@ -26,6 +35,7 @@ Passage& Transit::put(Passage passage) {
   const auto run = passage.run;
   by_run_at_host_[passage.run_at_host()] = run;
   if (!passage.is_over()) open_.insert(run);
+  if (passage.outputs_kept) with_files_.insert(run);
   return passages_[run] = std::move(passage);
 }
 
@@ -57,6 +67,7 @@ void Transit::commit(Now now, Passage& passage, Effects& out) {
   out.persist.emplace_back(document_of(passage));
   has_changed_ = true;
   tries_.erase(passage.run);
+  passage.outputs_kept ? void(with_files_.insert(passage.run)) : void(with_files_.erase(passage.run));
   arm(now, passage);
 }
 
@@ -74,7 +85,8 @@ void Transit::arm(Now now, const Passage& passage) {
   auto next = expiry(now, passage);
   if (passage.state == PassageState::awarded) {
     next = now.instant + award_patience;
-  } else if (passage.is_over() ? !passage.is_answered : passage.question != PassageQuestion::none) {
+  } else if (passage.is_over() ? !passage.is_answered
+                               : passage.question != PassageQuestion::none || passage.is_cancelled()) {
     const auto tries = tries_.find(passage.run);
     next = earlier_of(next, now.instant + options_.resend.after(tries == tries_.end() ? 0 : tries->second));
   }
@@ -102,6 +114,7 @@ void Transit::drop(const Passage& passage, Effects& out) {
   out.persist.emplace_back(no_document_of(passage));
   by_run_at_host_.erase(passage.run_at_host());
   tries_.erase(run);
+  with_files_.erase(run);
   passages_.erase(run);
 }
 
@@ -124,7 +137,8 @@ void Transit::give_up(Now now, Passage& passage, Effects& out) {
 
 // Nobody acknowledges Revoked, and the origin may not be asking. So the loss is told as an end that is acknowledged.
 void Transit::report_lost(Now now, Passage& passage, Effects& out) {
-  const Reason why(ReasonCode::lost_behind_centre, {{"region", region_of_summed_pool(passage.pool)}});
+  if (passage.is_cancelled()) return report_cancelled(now, passage, out);
+  const auto why = why_lost(passage);
   passage.is_given_up = true;
   if (passage.state == PassageState::started) {
     passage.outcome = Outcome{.state = FinalState::node_fail, .reason = why, .ended = now.wall, .where = passage.pool};
@@ -133,6 +147,34 @@ void Transit::report_lost(Now now, Passage& passage, Effects& out) {
   passage.return_reason = ReturnReason::start_failed;
   passage.text = why;
   end(now, passage, PassageState::returned, out);
+}
+
+// The end is told again without its files, so that the origin stops waiting for them.
+void Transit::report_lost_files(Now now, Passage& passage, Effects& out) {
+  auto& outcome = passage.outcome.edit();
+  outcome.outputs = {};
+  outcome.checkpoint = {};
+  outcome.datasets = {};
+  replace_missing(outcome, all_results_lost(region_of_summed_pool(passage.pool), why_lost(passage)));
+  passage.outputs_kept = passage.is_answered = false;
+  commit(now, passage, out);
+}
+
+// For a cancelled run whose host has no end to tell.
+void Transit::report_cancelled(Now now, Passage& passage, Effects& out) {
+  passage.is_given_up = true;
+  passage.outcome = Outcome{.state = FinalState::cancelled, .reason = passage.text, .ended = now.wall};
+  end(now, passage, PassageState::finished, out);
+}
+
+// An origin takes Finished only for a run that it has confirmed. So a run that is only awarded is given up instead.
+void Transit::cancel(Now now, const RunKey& run, const Reason& why, Effects& out) {
+  auto& passage = passages_.at(run);
+  if (passage.is_over() || passage.is_cancelled()) return;
+  if (passage.state == PassageState::awarded) return give_up(now, passage, out);
+  passage.text = why;
+  commit(now, passage, out);
+  say_question(passage, out);
 }
 
 void Transit::say_end(const Passage& passage, Effects& out) {
@@ -157,6 +199,7 @@ void Transit::ask(Now now, Passage& passage, PassageQuestion question, Effects& 
 }
 
 void Transit::say_question(const Passage& passage, Effects& out) {
+  if (passage.is_cancelled()) return to_host(passage, Revoke{.bid = passage.bid, .mode = RevokeMode::always}, out);
   const bool after_loss = passage.question == PassageQuestion::after_loss;
   const auto mode = after_loss ? RevokeMode::always : RevokeMode::if_not_started;
   to_host(passage, Revoke{.bid = passage.bid, .mode = mode, .after_restore = after_loss}, out);
@@ -180,6 +223,10 @@ void Transit::forget(Now now, const SiteName& site, Forgotten& counts, Effects& 
       ++counts.jobs_given_up;
       counts.runs_perhaps_alive += may_have_started ? 1 : 0;
       may_have_started ? report_lost(now, passage, out) : give_up(now, passage, out);
+      say_end(passage, out);
+    } else if (passage.host == site && passage.outputs_kept) {
+      ++counts.jobs_given_up;
+      report_lost_files(now, passage, out);
       say_end(passage, out);
     }
     if (passage.origin == site && !passage.is_answered && !passage.is_origin_forgotten) {

@@ -61,6 +61,8 @@ class Transit {
   void host_store_believed(Now now, const SiteName& host, const StoreId& store, Effects& out);
   // An operator has declared the site dead. Runs there count as lost, and nobody waits for its acknowledgements.
   void forget(Now now, const SiteName& site, Forgotten& counts, Effects& out);
+  // The centre's operator ends an open run. `why` has the code cancelled_by_operator.
+  void cancel(Now now, const RunKey& run, const Reason& why, Effects& out);
   // The origin has got the run's charge, or none will come.
   void settle_charge(Now now, const RunKey& run, Effects& out);
   void tick(Now now, Effects& out);
@@ -69,6 +71,8 @@ class Transit {
   // --- Views. Passages are keyed by the run as its origin names it.
   const std::map<RunKey, Passage>& passages() const { return passages_; }
   const std::set<RunKey>& open_runs() const { return open_; }
+  // The runs that have ended, and whose files are still at their hosts.
+  const std::set<RunKey>& runs_with_files() const { return with_files_; }
   const Passage* find(const RunKey& run) const;
   const Passage* find_from(const SiteName& origin, const RunKey& run) const;
   const Passage* find_at_host(const RunKey& run_at_host) const;
@@ -89,6 +93,8 @@ class Transit {
   void end(Now now, Passage& passage, PassageState state, Effects& out);
   void give_up(Now now, Passage& passage, Effects& out);
   void report_lost(Now now, Passage& passage, Effects& out);
+  void report_lost_files(Now now, Passage& passage, Effects& out);
+  void report_cancelled(Now now, Passage& passage, Effects& out);
   void ask(Now now, Passage& passage, PassageQuestion question, Effects& out);
   void acknowledge(Now now, Passage& passage, Effects& out);
   void drop(const Passage& passage, Effects& out);
@@ -114,6 +120,7 @@ class Transit {
   std::map<RunKey, Passage> passages_;
   std::map<RunKey, RunKey> by_run_at_host_;
   std::set<RunKey> open_;
+  std::set<RunKey> with_files_;
   std::map<RunKey, std::uint32_t> tries_;  // how often a question or an end was repeated
   Timers<RunKey> timers_;
   std::vector<End> ended_;

@@ -1,4 +1,5 @@
 // Transit: passes on what a run's host says.
+#include "hansa/types/missing_results.hpp"
 #include "protocol/centre/transit.hpp"
 #include "protocol/handoff/rules.hpp"
 
@@ -33,6 +34,7 @@ bool Transit::step(Now now, const SiteName& from, const Accepted& message, Effec
   if (passage->is_origin_forgotten && passage->state == PassageState::accepted)
     ask(now, *passage, PassageQuestion::take_back, out);
   to_origin(*passage, passed, out);
+  if (!rule(Rule::centre_makes_up_no_confirm)) to_host(*passage, Confirm{}, out);
   return true;
 }
 
@@ -40,6 +42,7 @@ void Transit::step(Now now, const SiteName& from, const Progress& message, Effec
   auto* passage = of_host(from, message.run);
   if (passage == nullptr) return;
   if (passage->is_given_up) return message.host_is_silent ? void() : stop_at_host(*passage, out);
+  if (message.host_is_silent && passage->outputs_kept) return to_origin(*passage, message, out);
   if (passage->is_over() || passage->state == PassageState::awarded) return;
   if (message.phase >= RunPhase::running && passage->state != PassageState::started) {
     passage->state = PassageState::started;
@@ -62,9 +65,13 @@ bool Transit::step(Now now, const SiteName& from, const Finished& message, Effec
   if (passage->state == PassageState::returned) return true;  // a run has one end
   Finished passed{.outcome = message.outcome, .pool_with_room = message.pool_with_room.empty() ? "" : passage->pool};
   if (!passed.outcome.where.empty()) passed.outcome.where = passage->pool;
+  if (passage->is_cancelled() && passed.outcome.state == FinalState::cancelled) {
+    passed.outcome.reason = passage->text;
+    replace_missing(passed.outcome, message.outcome.missing);
+  }
   const bool is_news = *std::exchange(passage->outcome, passed.outcome) != passed.outcome;
   if (!passage->is_over()) {
-    passage->outputs_kept = !passed.outcome.outputs.is_zero();
+    passage->outputs_kept = !passed.outcome.outputs.is_zero() || passed.outcome.checkpoint->exists();
     end(now, *passage, PassageState::finished, out);
   } else if (is_news) {
     commit(now, *passage, out);
@@ -105,6 +112,10 @@ void Transit::step(Now now, const SiteName& from, const Revoked& message, Effect
   auto* passage = of_host(from, message.run);
   if (passage == nullptr || passage->is_given_up) return;
   if (passage->is_over()) return say_end(*passage, out);
+  if (passage->is_cancelled()) {
+    report_cancelled(now, *passage, out);
+    return say_end(*passage, out);
+  }
   const bool was_asked_back = passage->question == PassageQuestion::take_back && !passage->is_origin_forgotten;
   was_asked_back || passage->state == PassageState::awarded ? give_up(now, *passage, out)
                                                             : report_lost(now, *passage, out);

@@ -60,7 +60,10 @@ Controller::Controller(ControllerOptions options, ControllerParts parts, const S
       reruns_(options_.site, membership_, shelf_, jobs_, submission_),
       tally_(options_.site),
       centre_(make_centre()) {
-  if (centre_) journal_.answer_from(centre_->transit());
+  if (centre_) {
+    journal_.answer_from(centre_->transit());
+    job_queries_.show_passages_of(*centre_);
+  }
   if (parts_.watches_files_links) trust_.checks.set_closed_ports(condition_.closed_ports);
   if (parts_.explains_links) trust_.checks.set_link_causes(trust_.causes);
   if (parts_.watches_files_links) trust_.checks.set_packet_checks(packet_checks_);
@@ -272,7 +275,7 @@ void Controller::tick_work(Now now, Effects& out) {
     billing_->sync.tick(now, out);
     if (centre_) centre_->tick(now, out);
   }
-  condition_.silent_behind_centres.take_due(now.instant);
+  end_silences_behind_centres(now);
   for (const auto& id : placement_.home.take_due(now.instant)) origin_.look_again(id);
   for (const auto& id : placement_.deadlines.take_due(now.instant)) origin_.look_again(id);
   if (marks_.deadline().value_or(end_of_time) <= now.instant) mark_journal(now, out);

@@ -219,6 +219,7 @@ class Controller final {
   bool is_for_centre(Now now, const SiteName& from, const Message& message, Effects& out);
   void settle_centre(Now now, Effects& out);
   bool hears_of_hidden_host(Now now, const SiteName& from, const Progress& progress);
+  void end_silences_behind_centres(Now now);
   void outer_link(Now now, const SiteName& peer, bool up, Effects& out);
   void outer_greeted(Now now, const SiteName& from, const Hello& hello, Effects& out);
 

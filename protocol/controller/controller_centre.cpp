@@ -119,8 +119,19 @@ bool Controller::hears_of_hidden_host(Now now, const SiteName& from, const Progr
   }
   const auto* job = origin_.find({.store = store_, .number = progress.run.job.number, .task = progress.run.job.task});
   const auto* host = job != nullptr ? host_of(job->record.state) : nullptr;
-  if (host != nullptr && *host == from) silent.set(progress.run, now.instant + believed_for);
+  if ((host == nullptr || *host != from) && !outputs_are_wanted(job, progress.run, from)) return true;
+  silent.set(progress.run, now.instant + believed_for);
+  origin_.awaited_host_heard(now, job->record.id, false);
   return true;
+}
+
+// A centre does not say that it hears a host again. It only stops saying that the host is silent.
+void Controller::end_silences_behind_centres(Now now) {
+  for (const auto& run : condition_.silent_behind_centres.take_due(now.instant)) {
+    const auto* job = origin_.find({.store = store_, .number = run.job.number, .task = run.job.task});
+    if (const auto* centre = job != nullptr ? awaited_host(job->record) : nullptr)
+      origin_.awaited_host_heard(now, job->record.id, membership_.hears_of(*centre));
+  }
 }
 
 // A centre that has just started would show an empty region, whose jobs the other side would then refuse.

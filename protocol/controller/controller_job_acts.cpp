@@ -9,6 +9,7 @@
 #include "hansa/types/job_rights.hpp"
 #include "messages/jobs.hpp"
 #include "protocol/controller/api/guest_runs.hpp"
+#include "protocol/controller/api/passed_runs.hpp"
 #include "protocol/controller/controller.hpp"
 #include "protocol/controller/reply.hpp"
 
@@ -55,6 +56,8 @@ ActsDone unknown_among(const std::vector<JobName>& names, const Caller& caller, 
 ApiReply Controller::act_on_job(Now now, const Caller& caller, const ActOnJob& call, Effects& out) {
   if (cancels_guest(options_.site, caller, call, host_))
     return cancel_guest(now, options_.site, caller, call, job_queries_.views(), host_, out);
+  if (auto done = centre_ ? cancel_passed_runs(now, options_.site, caller, call, *centre_, out) : std::nullopt)
+    return std::move(*done);
   return job_actions_.act(now, caller, call, out);
 }
 

@@ -26,7 +26,8 @@
 namespace hansa {
 
 struct CentreOptions {
-  double margin = 0;  // what the centre adds to the prices behind it: 0.1 is a tenth
+  double margin = 0;                     // what the centre adds to the prices behind it: 0.1 is a tenth
+  std::optional<Duration> sums_every{};  // how often it asks its outer peers; by default in each period of gossip
 };
 
 struct ControllerOptions {

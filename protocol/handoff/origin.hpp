@@ -170,6 +170,8 @@ class Origin {
   // --- What membership says.
   void host_suspect(Now now, const SiteName& host, Effects& out);
   void host_reachable(Now now, const SiteName& host);
+  // Whether the host is heard whose files or checkpoint this job waits for, as a centre tells it.
+  void awaited_host_heard(Now now, const JobId& id, bool reachable);
   void host_store_changed(Now now, const SiteName& host, const StoreId& store, Effects& out);
 
   // --- Outputs of a run are home, but for what is missing.
@@ -221,7 +223,9 @@ class Origin {
   std::vector<JobId> take_changed();
   // Checks what holds of them only when their event is over: call it before take_changed().
   void check_changed(Now now) const;
-  bool has_something_at(const SiteName& site) const { return index_.has_jobs_at(site); }
+  bool has_something_at(const SiteName& site) const {
+    return index_.has_jobs_at(site) || !ended_with_results_at(site).empty();
+  }
   std::vector<JobId> jobs_known_at(const SiteName& site) const { return index_.known_at(site); }
   // Whether tasks of this array were split off and are still known.
   bool has_tasks(const JobId& array) const;
@@ -308,6 +312,8 @@ class Origin {
   bool await_files(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);
   void earlier_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
   void last_files_home(Now now, Job& job, const OutputsHome& event, Effects& out);
+  std::vector<JobId> ended_with_results_at(const SiteName& host) const;
+  void go_without_results(Now now, Job& job, const MissingResults& missing, Effects& out);
   static void note_lost_files(Job& job, const SiteName& host);
   static void go_without_files(Job& job, Effects& out);
   static void add_earlier_runs(Job& job, Ended& ended, Effects& out);
@@ -369,6 +375,8 @@ JobRequest changed(JobRequest request, const JobChange& change);
 bool ended_between_runs(const JobRecord& record);
 // What the user of the job with this name is told about its misses. Empty if there were none.
 Reason remark_on_misses(const MissedFiles& missed, const std::string& job);
+// Says that none of a run's results can be fetched from `place`, which is a site or a region.
+MissingResults all_results_lost(const std::string& place, const Reason& why);
 // Whether this host must keep what the run left.
 bool outputs_are_wanted(const Origin::Job* job, const RunKey& run, const SiteName& from);
 

@@ -172,9 +172,11 @@ void Origin::go_without_checkpoint(Now now, Job& job, Effects& out) {
 
 // The patience for a host counts from when it fell silent.
 void Origin::checkpoint_host_heard(Now now, const SiteName& host, bool reachable) {
-  for (const auto& id : arrivals_.expected_from(jobs_, host)) {
-    if (arrivals_.note_host(now.instant, id, reachable)) arm(now, *find_own(id));
-  }
+  for (const auto& id : arrivals_.expected_from(jobs_, host)) awaited_host_heard(now, id, reachable);
+}
+
+void Origin::awaited_host_heard(Now now, const JobId& id, bool reachable) {
+  if (arrivals_.note_host(now.instant, id, reachable)) arm(now, *find_own(id));
 }
 
 // --- When the job has ended -----------------------------------------------------------------------------------------

@@ -107,6 +107,12 @@ bool learn_why_missing(JobRecord& record, const Finished& message, const SiteNam
   return true;
 }
 
+// A centre says an end again, without its files, when its operator has declared the host dead (T19).
+bool are_files_lost_behind_centre(const Outcome& outcome) {
+  const auto& named = outcome.missing.named;
+  return !named.empty() && named.front().why.coded->within("why_reason").code == ReasonCode::lost_behind_centre;
+}
+
 // Whether outputs that the host had did not arrive here. They stay there, for people to fetch.
 bool lacks_outputs(const Origin::Job* job, const Finished& message, const SiteName& from) {
   const auto* ended = job ? std::get_if<Ended>(&job->record.state) : nullptr;
@@ -192,6 +198,10 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
     if (job) report_overlap(now, *job, message, from, out);
     if (job) end_duty(now, *job, message.run, from, out);
     if (job && learn_why_missing(job->record, message, from)) save(*job, out);
+    if (are_files_lost_behind_centre(message.outcome) && outputs_are_wanted(job, message.run, from)) {
+      is_pending(job->record) ? go_without_checkpoint(now, *job, out)
+                              : go_without_results(now, *job, message.outcome.missing, out);
+    }
     if (job) arm(now, *job);
     if (!rule(Rule::old_answers_are_acknowledged)) return;
     out.send_durable.push_back({from, FinishedAck{.run = message.run}});

@@ -104,6 +104,28 @@ void Origin::last_files_home(Now now, Job& job, const OutputsHome& event, Effect
   }
 }
 
+// --- Of a host that was declared dead -------------------------------------------------------------------------------
+
+MissingResults all_results_lost(const std::string& place, const Reason& why) {
+  return {.count = 1, .named = {{"*", quoting({ReasonCode::file_lost, {{"site", place}}}, "why", why)}}};
+}
+
+// The jobs that have ended at this host, and whose results are not home. It walks all jobs.
+std::vector<JobId> Origin::ended_with_results_at(const SiteName& host) const {
+  std::vector<JobId> ids;
+  for (const auto& [id, job] : jobs_) {
+    const auto* ended = std::get_if<Ended>(&job.record.state);
+    if (ended != nullptr && !ended->outputs_home && ended->host == host) ids.push_back(id);
+  }
+  return ids;
+}
+
+// No OutputsAck leaves, so a host that does come back still keeps the results.
+void Origin::go_without_results(Now now, Job& job, const MissingResults& missing, Effects& out) {
+  out.staging.emplace_back(DropJobFiles{.job = job.record.id, .outputs_only = true});
+  last_files_home(now, job, {.run = run_key(job.record), .missing = missing}, out);
+}
+
 // --- Of a job that runs again ---------------------------------------------------------------------------------------
 
 // Starts fetching the files that a run left, for the job's next run. Returns false if there are none to wait for. Call

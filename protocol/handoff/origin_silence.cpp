@@ -103,6 +103,11 @@ Forgotten Origin::forget(Now now, const SiteName& host, Comeback comeback, Effec
     }
   }
   for (const auto& id : arrivals_.expected_from(jobs_, host)) go_without_checkpoint(now, *find_own(id), out);
+  const auto lost = all_results_lost(host.value, {ReasonCode::host_given_up, {{"site", host.value}}});
+  for (const auto& id : ended_with_results_at(host)) {
+    ++forgotten.jobs_given_up;
+    go_without_results(now, *find_own(id), lost, out);
+  }
   return forgotten;
 }
 

@@ -74,6 +74,8 @@ enum class Rule : std::uint8_t {
   // Centres. These are taken out by tests/model/whole.
   passage_waits_for_disk,
   acceptance_is_recorded_at_centre,
+  centre_makes_up_no_confirm,
+  centre_denies_no_passage,
   award_carries_its_passage,
   centre_awaits_its_hosts,
   centre_asks_after_new_store,

@@ -54,6 +54,7 @@ class MoneyChecker {
     std::optional<Amount> cost;  // its charge, less refunds
     bool written_off = false;
     std::optional<RunKey> passed_as;  // if its host is a centre
+    bool is_cancelled_by_centre = false;
   };
 
   const Disk& disk_of(const SiteName& site) { return federation_.site(site).disk(); }

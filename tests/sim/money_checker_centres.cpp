@@ -8,6 +8,7 @@ namespace hansa::sim {
 
 void MoneyChecker::passed(const SiteName& centre, const Passage& passage) {
   auto& run = runs_[passage.run];
+  run.is_cancelled_by_centre |= passage.is_cancelled() && !passage.is_over();
   if (run.passed_as) return;
   run.origin = passage.origin;
   run.host = centre;
@@ -41,6 +42,8 @@ void MoneyChecker::balance(const RunKey& key, const RunFacts& run, Findings& fou
   }
   // See T30. A centre with a new disk also can't tell what it had allowed of a false charge.
   if (has_lost_disk(run) && (is_lost(behind) || is_lied_about(behind))) return;
+  if (run.is_cancelled_by_centre && !bought.empty() && bought.front().charge.value.cause == ChargeCause::cancelled)
+    cost = 0;  // the centre bears it
   const auto margin = federation_.site(run.host).options().controller.centre->margin;
   // Each line is rounded to a millionth, and a correction is in proportion to a charge that was rounded.
   const auto first = bought.empty() ? 0.0 : static_cast<double>(bought.front().booked.amount.millionths);

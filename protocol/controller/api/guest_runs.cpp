@@ -19,21 +19,21 @@ bool is_shown(const Host& host, const RunRecord& run) {
   return has_ended_here(run) && (next == host.runs().end() || next->first.job != run.key.job);
 }
 
-// A job name lacks the store id, and a restored origin has had several stores. So each store's runs are searched.
 std::vector<const Host::Run*> shown_runs_of(const Host& host, const JobName& name) {
   std::vector<const Host::Run*> found;
-  const auto& runs = host.runs();
-  const bool any_task = name.task == JobId::no_task;
-  for (auto at = runs.begin(); at != runs.end();) {
-    const auto store = at->first.job.store;
-    const RunKey last{{store, name.number, any_task ? INT32_MAX : name.task}, Epoch{UINT64_MAX}};
-    for (at = runs.lower_bound({.job = {store, name.number, name.task}}); at != runs.end() && at->first <= last; ++at) {
-      const auto& record = at->second.record;
-      if (site_in_job_name(record.origin, store) == name.site && is_shown(host, record)) found.push_back(&at->second);
-    }
-    at = runs.upper_bound({{store, UINT64_MAX, INT32_MAX}, Epoch{UINT64_MAX}});
-  }
+  for_runs_numbered(host.runs(), name, [&](const Host::Run& run) {
+    const auto& record = run.record;
+    if (site_in_job_name(record.origin, record.key.job.store) == name.site && is_shown(host, record))
+      found.push_back(&run);
+  });
   return found;
+}
+
+Error only_operators_cancel_guests(const ActOnJob& call) {
+  Reason why(ReasonCode::operators_only, {{"act", "cancel a guest here"}});
+  why.add(quoting({ReasonCode::job_elsewhere, {{"job", text_of(call.job)}, {"site", call.job.site.value}}}, "next",
+                  {ReasonCode::act_there, {{"act", "cancel"}}}));
+  return refusal(std::move(why));
 }
 
 Reason cancelled_by_operator(const SiteName& self, const ActOnJob& call) {
@@ -50,12 +50,7 @@ bool cancels_guest(const SiteName& self, const Caller& caller, const ActOnJob& c
 
 ApiReply cancel_guest(Now now, const SiteName& self, const Caller& caller, const ActOnJob& call, const JobViews& views,
                       Host& host, Effects& out) {
-  if (!caller.is_operator) {
-    Reason why(ReasonCode::operators_only, {{"act", "cancel a guest here"}});
-    why.add(quoting({ReasonCode::job_elsewhere, {{"job", text_of(call.job)}, {"site", call.job.site.value}}}, "next",
-                    {ReasonCode::act_there, {{"act", "cancel"}}}));
-    return refusal(std::move(why));
-  }
+  if (!caller.is_operator) return only_operators_cancel_guests(call);
   const auto runs = shown_runs_of(host, call.job);
   const auto has_ended = [](const Host::Run* run) { return has_ended_here(run->record); };
   if (call.states.empty() && std::all_of(runs.begin(), runs.end(), has_ended)) {

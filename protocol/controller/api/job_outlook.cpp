@@ -54,6 +54,8 @@ void JobOutlook::fill(Now now, const Origin::Job& job, JobView& view) const {
   } else if (!ended) {
     view.next = of_pending(now, job);
     explain_missing_link(view);
+  } else {
+    view.next = of_ended(job.record);
   }
   if (!delegated && !ended) explain_sites_without_files(job, view);
   if (delegated && delegated->host == self_) explain_maintenance(now, job, view);
@@ -252,7 +254,8 @@ Reason JobOutlook::of_delegated(Now now, const Origin::Job& job, const Delegated
   if (silent) return of_silence(now, job, delegated.host);
   if (delegated.host != self_ && is_silent(job.record, delegated.host)) {
     Reason next(ReasonCode::silent_behind_centre, {{"site", delegated.host.value}});
-    next.add(of_silence(now, job, delegated.host));
+    if (origin_.lease_over_at(job.record.id) && !job.record.cancel_wished)
+      next.add(of_silence(now, job, delegated.host));
     return next;
   }
   const auto with_host = [&](ReasonId code) { return Reason(code, {{"site", delegated.host.value}}); };
@@ -261,6 +264,15 @@ Reason JobOutlook::of_delegated(Now now, const Origin::Job& job, const Delegated
   if (promises_.overdue(now.instant, job.record.id)) return with_host(ReasonCode::next_overdue);
   if (delegated.wish == Wish::revoke) return with_host(ReasonCode::next_confirmed);
   return {};
+}
+
+// Explains a job whose results wait at a silent host.
+Reason JobOutlook::of_ended(const JobRecord& job) const {
+  const auto& ended = std::get<Ended>(job.state);
+  if (ended.outputs_home || ended.host == self_ || !is_silent(job, ended.host)) return {};
+  const bool is_behind_centre = membership_.hears_of(ended.host);
+  return {is_behind_centre ? ReasonCode::silent_behind_centre : ReasonCode::next_results_if_heard,
+          {{"site", ended.host.value}}};
 }
 
 Reason JobOutlook::of_silence(Now now, const Origin::Job& job, const SiteName& host) const {

@@ -43,6 +43,7 @@ class JobOutlook {
   void explain_sites_without_files(const Origin::Job& job, JobView& view) const;
   bool waits_for_this_site(const JobView& view) const;
   Reason of_delegated(Now now, const Origin::Job& job, const Delegated& delegated) const;
+  Reason of_ended(const JobRecord& job) const;
   Reason of_silence(Now now, const Origin::Job& job, const SiteName& host) const;
   Reason of_pending(Now now, const Origin::Job& job) const;
   void explain_maintenance(Now now, const Origin::Job& job, JobView& view) const;

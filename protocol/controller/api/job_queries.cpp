@@ -47,6 +47,10 @@ ApiReply JobQueries::from_elsewhere(Now now, const Caller& caller, const GetJob&
     view.copy_at = self_;
     return ApiAnswer{std::move(view)};
   }
+  for (auto& view : centre_ != nullptr ? passed_runs_of(*centre_, caller, name) : std::vector<JobView>()) {
+    view.copy_at = self_;
+    if (view.id.task == name.task) return ApiAnswer{std::move(view)};
+  }
   if (copy) return ApiAnswer{copies_.view(now, *copy)};
   return jobs_.ask_elsewhere(name);
 }

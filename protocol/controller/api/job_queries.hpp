@@ -35,6 +35,9 @@ class JobQueries {
   JobQueries(const JobQueries&) = delete;
   JobQueries& operator=(const JobQueries&) = delete;
 
+  // At a centre, the runs that it has passed on count as its guests. `centre` must outlive this object.
+  void show_passages_of(const Centre& centre) { centre_ = &centre; }
+
   ApiReply list(Now now, const Caller& caller, const ListJobs& call) const;
   std::vector<JobName> selected(Now now, const Caller& caller, const JobSelector& selector) const;
   ApiReply why(Now now, const Caller& caller, const WhyJob& call) const;
@@ -53,7 +56,7 @@ class JobQueries {
 
  private:
   JobSelection::Sources sources() const {
-    return {self_, origin_, host_, shelf_, custodian_, views_, arrays_, copies_, names_};
+    return {self_, origin_, host_, shelf_, custodian_, views_, arrays_, copies_, names_, centre_};
   }
   ApiReply from_elsewhere(Now now, const Caller& caller, const GetJob& call) const;
 
@@ -69,6 +72,7 @@ class JobQueries {
   CopyViews copies_;
   JobWaits waits_;
   mutable NameIndex names_;
+  const Centre* centre_ = nullptr;
 };
 
 }  // namespace hansa

@@ -123,6 +123,10 @@ void JobSelection::offer_guests() {
            ended ? record.outcome->ended : WallTime{}},
           &run);
   }
+  if (in_.centre == nullptr) return;
+  for (auto& view : passed_runs(*in_.centre, caller_, only_guests && is_in_phase(true))) {
+    if (is_in_phase(view.outcome.has_value())) offer(std::move(view));
+  }
 }
 
 void JobSelection::offer(const JobFacts& facts, const Source& source) {

@@ -14,6 +14,7 @@
 #include "protocol/controller/api/array_views.hpp"
 #include "protocol/controller/api/copy_views.hpp"
 #include "protocol/controller/api/name_index.hpp"
+#include "protocol/controller/api/passed_runs.hpp"
 #include "protocol/copies/shelf.hpp"
 
 namespace hansa {
@@ -30,6 +31,7 @@ class JobSelection {
     const ArrayViews& arrays;
     const CopyViews& copies;
     NameIndex& names;
+    const Centre* centre;  // null at other sites
   };
 
   // The arguments must outlive this object, and no job may change before it is destroyed.

@@ -26,9 +26,10 @@ class Arrivals {
   }
   // Notes whether the job's host is reachable. Returns whether that has changed.
   bool note_host(Instant now, const JobId& id, bool is_reachable) {
-    auto& arrival = arrivals_.at(id);
-    if (std::exchange(arrival.is_reachable, is_reachable) == is_reachable) return false;
-    arrival.heard = now;
+    const auto found = arrivals_.find(id);
+    if (found == arrivals_.end() || std::exchange(found->second.is_reachable, is_reachable) == is_reachable)
+      return false;
+    found->second.heard = now;
     return true;
   }
 

@@ -8,7 +8,7 @@ import unittest
 from decimal import Decimal
 
 import support  # noqa: F401
-from paying_sites import answer, charge_of, charges, must
+from paying_sites import answer, charge_of, charges, must, set_policy
 from person import Person
 from regions import TwoRegions, edit_config
 from sites import PROGRAMS, wait_until
@@ -109,6 +109,17 @@ class ThroughCentres:
         self.assertIn("waiting until no job runs", said)
         self.assertEqual(drain.returncode, 0)
 
+    def test_a_centres_operator_lists_and_cancels_the_runs_that_it_has_passed_on(self):
+        job, centre = self.start("cancelled", "echo begun"), self.east.centre
+        wait_until(lambda: re.search(rf"{job} .*RUNNING", must(centre, "queue")), "the centre lists the run")
+        self.assertEqual(answer(centre, "job", job)["host"], "gansu")
+        self.addCleanup(must, centre, "resume")
+        self.assertIn(job, must(centre, "drain", "--cancel-guests", "--reason", "the line is rebuilt"))
+        self.home.wait_for(job, "CANCELLED")
+        self.assertIn("cancelled by the operator of jiangsu: the line is rebuilt", must(self.home, "job", job))
+        self.assertIn("begun", must(self.home, "logs", job))
+        self.assertEqual(Decimal(charge_of(self.home, job)["amount"]), 0)
+
     def test_a_job_starts_once_though_a_centre_is_killed(self):
         job = self.start("killed")
         self.west.centre.kill()
@@ -149,6 +160,28 @@ class ElevenSites(ThroughCentres, unittest.TestCase):
         must(self.home, "restore", str(backup), centre.folder)
         centre.start()
         self.check_ran_once(job, "lost")
+
+    def test_a_job_ends_without_its_results_when_their_host_dies_and_its_centre_forgets_it(self):
+        centre = self.west.centre
+        self.addCleanup(set_policy, centre, "")
+        set_policy(centre, "[bandwidth]\nmbit_s = 1\n")
+        job = self.send("head -c 30000000 /dev/urandom > result", "--output", "result", "--name", "stranded")
+        wait_until(lambda: self.home.job(job)["outcome"], f"{job} has ended")
+        name, = [run["host"] for run in answer(centre, "history", "--guests")["jobs"] if run["name"] == "stranded"]
+        host = self.sites.sites[name]
+        self.addCleanup(host.start)
+        host.kill()
+        wait_until(lambda: "does not hear the job's host" in must(self.home, "job", job), "the origin tells of the silence")
+        self.assertEqual(self.home.state(job), "COMPLETING")
+        must(centre, "site", "forget", name)
+        self.home.wait_for(job, "COMPLETED")
+        self.assertIn("can't be fetched from cn/west", must(self.home, "job", job))
+        self.assertNotEqual(self.home.hansa("wait", job).returncode, 0)
+
+    def test_a_ban_warns_that_it_closes_the_way_through_centres(self):
+        member, other = self.east.members[:2]
+        self.addCleanup(must, member, "ban", other.name, "--lift")
+        self.assertIn("through_centres = true", member.hansa("ban", other.name).stderr)
 
 
 if __name__ == "__main__":

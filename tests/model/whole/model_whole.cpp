@@ -42,9 +42,10 @@ bool keeps_promises_of_lending(TwistKind kind) {
 std::vector<std::uint8_t> sites_with_centres(TwistKind kind) {
   switch (kind) {
     case TwistKind::owner:
-    case TwistKind::snapshot:
     case TwistKind::clone:
       return {};
+    case TwistKind::snapshot:
+      return {2, 3};
     case TwistKind::kill:
     case TwistKind::kill_in_write:
     case TwistKind::power_cut:

@@ -98,6 +98,21 @@ TEST_F(CentreFaults, AHostThatItsCentreForgetsFailsTheJob) {
   EXPECT_EQ(view(id).state, "NODE_FAIL");
 }
 
+TEST_F(CentreFaults, ACentresOperatorCancelsARunThroughACrashAndBearsItsCost) {
+  auto& centre = named("centre-0a");
+  const auto listed = ask<JobList>(centre, ListJobs{.selector = {.source = JobSource::guests}});
+  ASSERT_EQ(listed.jobs.size(), 1U);
+  EXPECT_EQ(listed.jobs[0].state + " at " + listed.jobs[0].host.value, "RUNNING at centre-1a");
+  federation.network().cut(SiteName{"centre-0a"}, SiteName{"centre-1a"});
+  ask<Acknowledged>(centre, ActOnJob{.act = JobAct::cancel, .job = {site(0).name(), id.number}, .reason = "abuse"});
+  strike({"centre-0a"}, &SimSite::lose_power, seconds(2));
+  federation.network().heal_all();
+  expect_rest();
+  EXPECT_EQ(to_text(view(id).outcome->reason.why()), "cancelled by the operator of centre-0a: abuse");
+  EXPECT_EQ(booked("suzhou", "suzhou", "centre-0a"), "0.00");
+  EXPECT_NE(booked("centre-0a", "centre-0a", "centre-1a"), "0.00");
+}
+
 TEST_F(CentreFaults, ARestoredOriginGetsItsRunsEnd) {
   federation.restore(site(0), site(0).back_up());
   federation.start(site(0));

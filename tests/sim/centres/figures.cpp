@@ -16,8 +16,10 @@ void print_row(const char* name, const std::vector<std::size_t>& sizes) {
 
 }  // namespace
 
-int main() {
+// An argument names how many small regions to simulate in place of the usual rows.
+int main(int count, char** arguments) {
   std::println("| regions | pools seen | member, B/s | outer link, B/s | national daemon, B/s |");
+  if (count > 1) return print_row(arguments[1], std::vector<std::size_t>(std::stoul(arguments[1]), 3)), 0;
   print_row("3 of 3 sites", {3, 3, 3});
   print_row("1 of 3 sites, 2 of 100", {3, 100, 100});
   print_row("3 of 100 sites", {100, 100, 100});

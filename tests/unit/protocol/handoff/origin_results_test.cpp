@@ -1,4 +1,5 @@
 // The origin's side: the files of a run come home before anything goes on from them.
+#include "hansa/types/missing_results.hpp"
 #include "tests/support/handoff_kit.hpp"
 
 namespace hansa::test {
@@ -43,6 +44,32 @@ struct OriginResults : testing::Test, OriginKit {
   }
   static JobId task(const JobId& array, std::int32_t index) { return {array.store, array.number, index}; }
 };
+
+TEST_F(OriginResults, AJobEndsWithoutItsResultsWhenTheirHostIsForgotten) {
+  const auto id = ran(submit({.request = request}), FinalState::completed);
+  EXPECT_TRUE(origin.has_something_at(taihu));
+  did([&] { EXPECT_EQ(origin.forget(now, taihu, Comeback::possible, out).jobs_given_up, 1U); });
+  const auto& ended = std::get<Ended>(origin.find(id)->record.state);
+  EXPECT_TRUE(ended.outputs_home);
+  EXPECT_EQ(to_text(ended.outcome->missing), "'*' can't be fetched from taihu: an operator gave up taihu");
+  EXPECT_EQ(all_of_type<DropJobFiles>(out.staging).size(), 1U);
+  EXPECT_TRUE(out.send_durable.empty());
+  EXPECT_FALSE(origin.has_something_at(taihu));
+}
+
+TEST_F(OriginResults, NoJobWaitsForFilesThatACentreReportsAsLost) {
+  const auto lost = all_results_lost("cn/west", {ReasonCode::lost_behind_centre, {{"region", "cn/west"}}});
+  const auto completed = ran(submit({.request = request}), FinalState::completed);
+  hear(taihu, Finished{.run = run(completed), .outcome = {.state = FinalState::completed}});
+  EXPECT_FALSE(std::get<Ended>(origin.find(completed)->record.state).outputs_home);
+  hear(taihu, Finished{.run = run(completed), .outcome = {.state = FinalState::completed, .missing = lost}});
+  EXPECT_TRUE(std::get<Ended>(origin.find(completed)->record.state).outputs_home);
+
+  const auto requeued = ran(submit({.request = request}), FinalState::node_fail);
+  EXPECT_FALSE(origin.is_placeable(requeued));
+  hear(taihu, Finished{.run = run(requeued), .outcome = {.state = FinalState::node_fail, .missing = lost}});
+  EXPECT_TRUE(origin.is_placeable(requeued));
+}
 
 TEST_F(OriginResults, ThePauseAfterAFailedCopyOfTheFolderDoubles) {
   const auto id = submit({.request = request});
