@@ -70,8 +70,11 @@ def simulate(jobs, scenario, folder):
 def runs_of(jobs):
     plain = [{**job, "wish": ""} for job in jobs]
     with tempfile.TemporaryDirectory() as folder:
+        apart = Path(folder, "apart.toml")
+        apart.write_text('federation = "west"\n' + BOTH.read_text().replace('"../suzhou/scenario.toml"', json.dumps(str(EAST))))
         return {title: simulate(which, scenario, Path(folder)) for title, which, scenario in (
-            ("east alone, no wishes", plain, EAST), ("east alone, with wishes", jobs, EAST), ("east and west", jobs, BOTH))}
+            ("east alone, no wishes", plain, EAST), ("east alone, with wishes", jobs, EAST), ("east and west", jobs, BOTH),
+            ("through two centres", jobs, apart))}
 
 
 def of_kind(run, kind):
@@ -100,6 +103,7 @@ def print_table(runs):
             ("jobs that ran", lambda run: f"{run['jobs']:,}"),
             ("cost, CNY", lambda run: f"{run['cost']:,.0f}"),
             ("CO2, kg (estimate)", lambda run: f"{run['co2_kg']:,.0f}"),
+            ("mean wait, s", lambda run: f"{mean_wait_s(run['fates']):,.0f}"),
             ("mean wait of urgent jobs, s", lambda run: f"{mean_wait_s(of_kind(run, 'urgent')):,.0f}"),
             ("urgent jobs that ran in the east", lambda run: f"{share_in_east(of_kind(run, 'urgent')):.0%}"),
             ("mean wait of patient jobs, s", lambda run: f"{mean_wait_s(of_kind(run, 'patient')):,.0f}"),

@@ -106,9 +106,8 @@ double Files::send(std::size_t from, std::size_t to, std::uint64_t bytes, Link::
   });
 }
 
-std::uint64_t Files::fetch_volume(std::size_t host, std::size_t origin, const Volume& volume,
+std::uint64_t Files::fetch_volume(std::size_t host, std::size_t origin, const SiteName& name, const Volume& volume,
                                   std::function<void()> arrived) {
-  const SiteName name{trace_.sites[origin].name};
   const auto used = caches_[host].use(name, volume, timeline_.now());
   auto* entry = &used.first;
   entry->is_whole ? arrived() : entry->waiting.push_back(std::move(arrived));
@@ -135,7 +134,8 @@ std::uint64_t Files::fetch(std::size_t host, std::size_t origin, const FetchInpu
   std::uint64_t bytes = 0;
   if (host != origin) {
     state->parts_missing += command.volumes.size() + (input_bytes > 0);
-    for (const auto& volume : command.volumes) bytes += fetch_volume(host, origin, volume, arrived);
+    const auto owner = name_of_owner(command.origin, command.owner);
+    for (const auto& volume : command.volumes) bytes += fetch_volume(host, origin, owner, volume, arrived);
     if (input_bytes > 0)
       state->inputs = send(origin, host, input_bytes, [arrived, fetching = state.get()](double) {
         fetching->inputs.reset();

@@ -95,7 +95,9 @@ class Files {
 
   Link& link(std::size_t from, std::size_t to);
   double send(std::size_t from, std::size_t to, std::uint64_t bytes, Link::Done done);
-  std::uint64_t fetch_volume(std::size_t host, std::size_t origin, const Volume& volume, std::function<void()> arrived);
+  // `name` is what the host calls the origin.
+  std::uint64_t fetch_volume(std::size_t host, std::size_t origin, const SiteName& name, const Volume& volume,
+                             std::function<void()> arrived);
 
   const Trace& trace_;
   sim::Timeline& timeline_;

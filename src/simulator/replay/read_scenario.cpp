@@ -35,6 +35,7 @@ class ScenarioSite {
     }
     auto& site = add_pool(sites, name, {});
     site.region = text("region");
+    site.federation = text("federation");
     site.policy_text = text("policy");
     site.rtt_ms = number("rtt_ms", rtt_ms_max);
     site.mbit_s = number("mbit_s", mbit_s_max).value_or(0);

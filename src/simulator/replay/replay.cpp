@@ -5,6 +5,8 @@
 #include <deque>
 #include <numeric>
 
+#include "protocol/billing/records/options.hpp"
+#include "protocol/centre/passage.hpp"
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/scheduling/placement/registry.hpp"
@@ -14,6 +16,7 @@
 #include "src/simulator/replay/history_recording.hpp"
 #include "src/simulator/replay/job_parts.hpp"
 #include "src/simulator/replay/requests.hpp"
+#include "src/simulator/replay/topology.hpp"
 #include "src/site/config/tuning.hpp"
 
 namespace hansa::replay {
@@ -59,6 +62,7 @@ class World {
   void build();
   void record_until(double end_s);
   void add_site(const TraceSite& site, std::vector<Pool> pools);
+  std::vector<KnownSite> peers_of(std::size_t at) const;
   void submit(std::size_t job);
   void carry(const SiteName& from, const SiteName& to, Message message);
   void watch(const SiteName& at, const StoreRecord& record);
@@ -69,10 +73,9 @@ class World {
   void charged(const Charge& charge);
   void tell_choice(std::size_t job, const std::string& note);
   std::pair<std::size_t, std::size_t> pool_called(std::size_t at, const std::string& name) const;
+  std::size_t real_host(const SiteName& host, const RunKey& run) const;
   sim::RunPlan plan(std::size_t at, const RunKey& run) const;
-  Duration one_way(std::size_t from, std::size_t to) const {
-    return lasting(std::max(0.1, trace_.rtt_ms[from][to]) / 2'000);
-  }
+  Duration one_way(std::size_t from, std::size_t to) const { return topology_.one_way(from, to); }
   double since_begin(Instant at) const { return seconds(at - begin_); }
   bool is_told(std::size_t job) const { return !options_.explain.empty() && trace_.jobs[job].id == options_.explain; }
   void tell(std::size_t job, const std::string& text) {
@@ -85,6 +88,7 @@ class World {
   const ReplayOptions& options_;
   std::atomic<std::size_t>& progress_;
   Rng rng_;
+  Topology topology_{trace_, options_.mode == Mode::federated};
   sim::Timeline timeline_;
   sim::EventLog log_{timeline_, false};
   std::deque<sim::FakeSignatures> keys_;
@@ -106,15 +110,20 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
   auto core = tuned_controller(site.config);
   core.site = {site.name};
   core.region = site.region;
-  core.volumes = &files_.cache(sites_.size());
   const auto gossip = core.membership;
+  if (topology_.is_centre(sites_.size())) {
+    core.centre = CentreOptions{.sums_every = gossip.period};
+  } else {
+    core.volumes = &files_.cache(sites_.size());
+  }
+  if (!topology_.centres().empty()) core.labels = {through_centres_label, std::string(charges_label)};
   core.membership = {.period = probe_period,
                      .gossip_every = gossip.gossip_every,
                      .gossip_fanout = gossip.gossip_fanout,
                      .message_bytes_max = gossip.message_bytes_max,
                      .push_pull_every = probe_period};
-  for (std::size_t peer = 0; options_.mode == Mode::federated && peer < trace_.sites.size(); ++peer)
-    core.membership.known_round_trips[{trace_.sites[peer].name}] =
+  for (std::size_t peer = 0; options_.mode == Mode::federated && peer < topology_.size(); ++peer)
+    core.membership.known_round_trips[{topology_.site(peer).name}] =
         one_way(sites_.size(), peer) + one_way(peer, sites_.size());
   if (options_.mode != Mode::federated) {  // sites exchange no jobs, so announce and retry rarely
     if (options_.recording == nullptr) core.publisher = {24h, 24h, 24h};
@@ -149,6 +158,16 @@ void World::add_site(const TraceSite& site, std::vector<Pool> pools) {
                                            .stages = std::bind_front(&World::stage, this)});
 }
 
+std::vector<KnownSite> World::peers_of(std::size_t at) const {
+  std::vector<KnownSite> peers;
+  for (const auto& [name, other] : index_) {
+    const bool is_outer = topology_.site(at).federation != topology_.site(other).federation;
+    if (other != at && (!is_outer || (topology_.is_centre(at) && topology_.is_centre(other))))
+      peers.push_back({.site = name, .identity = keys_[other].identity(), .is_outer = is_outer});
+  }
+  return peers;
+}
+
 void World::build() {
   std::vector<Pool> all;
   for (const auto& site : trace_.sites) {
@@ -163,11 +182,9 @@ void World::build() {
   }
   if (options_.mode == Mode::central)
     add_site({.name = "central", .config = trace_.sites.front().config, .lending_policy = trace_.central_lending}, all);
+  for (const auto& centre : topology_.centres()) add_site(centre, {});
   for (auto& site : sites_) {
-    std::vector<KnownSite> peers;
-    for (const auto& [name, at] : index_) {
-      if (options_.mode == Mode::federated && name != site.name()) peers.push_back({name, keys_[at].identity()});
-    }
+    const auto peers = options_.mode == Mode::federated ? peers_of(index_.at(site.name())) : std::vector<KnownSite>();
     const auto wall_at_begin = std::chrono::milliseconds(timeline_.both().wall.unix_ms) + begin_.time_since_epoch();
     const auto error = lasting(trace_.first_s) - wall_at_begin;
     site.clock().set_wall_error(trace_.first_s > trace_seconds_max ? error : error % (7 * 24h));
@@ -238,7 +255,11 @@ void World::watch(const SiteName& at, const StoreRecord& record) {
   if (const auto* note = std::get_if<PutNote>(&record); note != nullptr && !options_.explain.empty())
     timeline_.after({}, [this, kept = *note] { tell_choice(jobs_.at(kept.job), kept.text); });
   if (const auto* charge = std::get_if<PutCharge>(&record); charge != nullptr && awaits_charges_) {
-    if (charge->row->host == at) timeline_.after({}, [this, row = charge->row] { charged(row->charge.value); });
+    if (charge->row->host == at && !is_alias(charge->row->charge.value.run.job.store))
+      timeline_.after({}, [this, row = charge->row] { charged(row->charge.value); });
+  }
+  if (const auto* put = std::get_if<PutDocument>(&record); put != nullptr && put->name.starts_with(passage_documents)) {
+    if (const auto passage = decode_passage(put->bytes)) jobs_[passage->run_at_host().job] = jobs_.at(passage->run.job);
   }
   const auto* put = std::get_if<PutRun>(&record);
   if (put != nullptr && put->record.state == RunState::finished && put->record.request->reclaimable.wished)
@@ -331,6 +352,12 @@ sim::RunPlan World::plan(std::size_t at, const RunKey& run) const {
           .saves_for = lasting(saving_s)};
 }
 
+// Files travel straight between origin and host, also if the origin knows only a centre.
+std::size_t World::real_host(const SiteName& host, const RunKey& run) const {
+  const auto known = index_.at(host);
+  return topology_.is_centre(known) ? result_.fates[jobs_.at(run.job)].runs().back().host : known;
+}
+
 // Handles the command in a later event, because the job's submission may not have been answered yet.
 void World::stage(const SiteName& name, const StagingCommand& command) {
   timeline_.after({}, [this, at = index_.at(name), command] {
@@ -338,16 +365,19 @@ void World::stage(const SiteName& name, const StagingCommand& command) {
     if (const auto* fetch = std::get_if<FetchInputs>(&command)) {
       const auto job = jobs_.at(fetch->run.job);
       const auto gb = trace_.jobs[job].input_gb + (result_.fates[job].parts.empty() ? 0 : checkpoint_gb);
-      const auto bytes = files_.fetch(at, index_.at(fetch->origin), *fetch, bytes_of(gb));
+      const auto bytes =
+          files_.fetch(at, options_.mode == Mode::central ? 0 : trace_.jobs[job].home, *fetch, bytes_of(gb));
       if (bytes > 0)
         tell(job, sites_[at].name().value + " fetches " + client::format_bytes(static_cast<double>(bytes)));
     }
     if (const auto* collect = std::get_if<CollectOutputs>(&command))
       files_.collect(at, *collect, bytes_of(trace_.jobs[jobs_.at(collect->run.job)].output_gb));
     if (const auto* bring = std::get_if<BringCheckpoint>(&command))
-      files_.bring(at, index_.at(bring->host), *bring, bytes_of(trace_.jobs[jobs_.at(bring->run.job)].input_gb));
+      files_.bring(at, real_host(bring->host, bring->run), *bring,
+                   bytes_of(trace_.jobs[jobs_.at(bring->run.job)].input_gb));
     if (const auto* pull = std::get_if<PullOutputs>(&command))
-      files_.pull(at, index_.at(pull->host), pull->run, bytes_of(trace_.jobs[jobs_.at(pull->run.job)].output_gb));
+      files_.pull(at, real_host(pull->host, pull->run), pull->run,
+                  bytes_of(trace_.jobs[jobs_.at(pull->run.job)].output_gb));
   });
 }
 

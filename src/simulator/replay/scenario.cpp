@@ -141,7 +141,7 @@ void add_links(Trace& trace, const client::Args& args) {
   const auto rtt = args.last("rtt"), bandwidth = args.last("bandwidth");
   trace.rtt_ms =
       rtt ? read_matrix(read_text_file(*rtt, FileOf::sites), trace.sites, rtt_ms_max)
-          : matrix_of(trace, [](auto& from, auto& to) { return from.rtt_ms.value_or(2) + to.rtt_ms.value_or(2); });
+          : matrix_of(trace, [](auto& from, auto& to) { return from.rtt_to_middle_ms() + to.rtt_to_middle_ms(); });
   const auto for_all = number_in(bandwidth.value_or(""));
   const auto link = [&](const TraceSite& site) { return for_all.value_or(site.mbit_s > 0 ? site.mbit_s : 1'000); };
   trace.mbit_s = bandwidth && !for_all

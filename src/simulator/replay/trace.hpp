@@ -48,6 +48,7 @@ struct TraceJob {
 
 struct TraceSite {
   std::string name, region;
+  std::string federation{};                     // sites of different federations deal through centres
   std::vector<Pool> pools;                      // cores and memory may be unknown
   std::map<std::string, std::string> settings;  // keys of hansad.toml, with values in TOML
   std::string policy_text;
@@ -57,6 +58,8 @@ struct TraceSite {
   PolicyRules rules{};
   std::shared_ptr<const Policy> policy;
   std::shared_ptr<const Policy> lending_policy{};  // replaces `policy` in replays with reclaimable jobs
+
+  double rtt_to_middle_ms() const { return rtt_ms.value_or(2); }
 };
 
 using Matrix = std::vector<std::vector<double>>;  // indexed as [from site][to site]
