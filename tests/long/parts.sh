@@ -278,8 +278,12 @@ long_model() { build_optimised model_explore; "$build_dir/tests/model_explore" -
 # two whole controllers in each story, with a new sample of the pairs of faults
 long_stories() { build_optimised model_whole; "$build_dir/tests/model_whole" --twists 2 --every 23 --offset $RANDOM; }
 
-# real daemons under faults for 30 minutes
-long_chaos() { build; python3 tests/integration/chaos/chaos.py --minutes 30; }
+# real daemons under faults for 30 minutes, and for 10 more with centres between them
+long_chaos() {
+  build
+  python3 tests/integration/chaos/chaos.py --minutes 30
+  python3 tests/integration/chaos/chaos.py --minutes 10 --centres
+}
 
 # 1,000 jobs on a real Slurm whose daemons are killed
 long_slurm() { setup_tests; build; python3 tests/integration/slurm/soak.py --jobs 1000 --kills 5; }

@@ -35,7 +35,7 @@ class Region:
         for member in self.members:
             member.write_policy(OPEN_TO_ALL)
             edit_config(member, lambda text: f'trusted_hosts = ["{centre}"]\n{text}')
-        edit_config(self.centre, lambda text: re.sub(r"(?m)^\[\[pool\]\]\n(.+\n)+", "", text) + f"\n[centre]\nmargin = {margin}\n")
+        self.centre.become_centre(margin)
 
     def make(self, machines, name):
         site = Site(str(machines.folder), name, [POOL], extra=["--region", self.name, "--currency", "CNY"],

@@ -14,6 +14,7 @@ import random
 import sys
 import time
 
+from layouts import OneFederation, TwoRegions
 from world import World
 
 FULL = {"sites": 4, "jobs_per_site": 80, "pause_s": 0.6, "faults_s": 75.0, "fault_every_s": 0.6,
@@ -29,6 +30,7 @@ def parse():
     parser.add_argument("--network", choices=("auto", "proxies", "namespaces"), default="auto",
                         help="auto: proxies and namespaces in turns, where this machine has both")
     parser.add_argument("--short", action="store_true", help="one small round, as the test suite runs it")
+    parser.add_argument("--centres", action="store_true", help="the sites are in two regions, behind a centre each")
     parser.add_argument("--keep", action="store_true", help="keep the folders of rounds that pass, too")
     parser.add_argument("--verbose", action="store_true", help="say each fault as it strikes")
     return parser.parse_args()
@@ -42,9 +44,9 @@ def print_table(title, counts):
 
 
 def run_round(options, seed, number):
-    shape = SHORT if options.short else FULL
+    shape = {**(SHORT if options.short else FULL), "layout": TwoRegions if options.centres else OneFederation}
     world = World(seed, shape, network=options.network, number=number, verbose=options.verbose)
-    print(f"== round {number}: seed {seed}, {shape['sites']} sites, {world.network.kind}"
+    print(f"== round {number}: seed {seed}, {len(world.sites)} sites, {world.network.kind}"
           f"{'' if world.own_disks else ', no full disks: ' + world.no_disks_because}", flush=True)
     try:
         world.run()
@@ -72,6 +74,7 @@ def main():
     print_table(f"{number} rounds from seed {seed}", total)
     for each in failed:
         form = "--short" if options.short else "--minutes 1"
+        form += " --centres" if options.centres else ""
         print(f"FAILED: repeat it with: ./dev chaos {form} --seed {each} --network {options.network}")
     return 1 if failed else 0
 

@@ -7,6 +7,7 @@ from collections import defaultdict
 from decimal import Decimal
 
 PRICE = 3600  # a core's second costs 1
+MARGIN = Decimal("0.1")  # of each centre
 TOLERANCE_S = 2.0
 FREE = {"node_failure", "preempted", "cancelled_at_host"}  # no job here has a checkpoint
 
@@ -44,6 +45,19 @@ def unequal_lists(charges):
             for other in (charge["host"], charge["origin"]) if line_of(charge) not in lines[other]]
 
 
+def wrong_margins(centre, kept, margin):
+    """A centre sells each run that it has bought once, for that price and its margin."""
+    def amounts(side):
+        return sorted((each["run"].split("-", 1)[1], each["started"] or 0, Decimal(each["amount"])) for each in kept if each[side] == centre)
+    bought, sold = amounts("origin"), amounts("host")
+    if [each[:2] for each in bought] != [each[:2] for each in sold]:
+        yield f"{centre} has bought {len(bought)} runs and sold {len(sold)}: {set(each[:2] for each in bought) ^ set(each[:2] for each in sold)}"
+        return
+    for (run, _, cost), (_, _, price) in zip(bought, sold):
+        if abs(price - cost * (1 + margin)) > Decimal("0.00001"):
+            yield f"{centre} bought {run} for {cost}, and sold it for {price}"
+
+
 def wrong_budget(site, kept):
     status, budget = site.ask("/v1/budgets/all")
     due = sum(Decimal(charge["booked"]) for charge in kept if charge["origin"] == site.name)
@@ -69,5 +83,7 @@ def wrong_money(world):
     world.counts["charges checked"] = sum(charge["host"] == site for site, kept in charges.items() for charge in kept)
     lost = {site.name for site, _ in world.losses}
     runs = [run for of_job in world.witness.runs().values() for run in of_job]
-    return [*wrong_charges(runs, charges, lost), *unequal_lists(charges),
-            *(wrong for site in world.sites if site.name not in lost for wrong in wrong_budget(site, charges[site.name]))]
+    members = world.layout.members
+    return [*wrong_charges(runs, {site.name: charges[site.name] for site in members}, lost), *unequal_lists(charges),
+            *(wrong for site in members if site.name not in lost for wrong in wrong_budget(site, charges[site.name])),
+            *(wrong for site in world.layout.centres for wrong in wrong_margins(site.name, charges[site.name], MARGIN))]

@@ -52,7 +52,7 @@ class Faults:
         return self.dice.choice(fit) if fit else None
 
     def pair(self):
-        one, other = self.dice.sample(self.world.sites, 2)
+        one, other = self.dice.sample(self.dice.choice(self.world.layout.links), 2)
         return one.name, other.name
 
     # Processes
@@ -76,7 +76,7 @@ class Faults:
             site.up()
 
     def kill_after_acknowledgement(self):
-        site = self.some_site(lambda each: not each.frozen and not self.spared(each))
+        site = self.some_site(lambda each: not each.frozen and not self.spared(each) and not each.is_centre)
         if site is None or site in self.world.kill_when_acknowledged:
             return False
         self.world.kill_when_acknowledged[site] = lambda: self.kill_for(site, 0.0, 2.0)
@@ -192,7 +192,7 @@ class Faults:
         found = [(job, view) for job, view in self.world.watch.shown_of("rerun")
                  if view["state"] == "RUNNING" and view["host"] not in (None, view["origin"])]
         by_name = {site.name: site for site in self.world.sites}
-        found = [(job, by_name[view["host"]], view["epoch"]) for job, view in found]
+        found = [(job, by_name[host], view["epoch"]) for job, view in found for host in sorted(self.world.layout.hosts_of(view))]
         found = [each for each in found if each[1].running() and not each[1].held]
         if not found:
             return False

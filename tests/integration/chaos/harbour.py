@@ -30,9 +30,10 @@ SETTINGS = (("gossip", "protocol_period_ms = 200"),
 
 
 class ChaosSite(Site):
-    def __init__(self, folder, name, network):
-        super().__init__(folder, name, [f"name=cpu,nodes=2,cpus=4,memory_gb=8,price={PRICE}"], address=network.address(name),
-                         inside=network.inside(name))
+    def __init__(self, folder, name, network, region="cn/east/test"):
+        super().__init__(folder, name, [f"name={name},nodes=2,cpus=4,memory_gb=8,price={PRICE}"], address=network.address(name),
+                         inside=network.inside(name), extra=["--region", region])
+        self.region = region
         for section, line in SETTINGS:
             self.set(section, line)
         self.state = os.path.join(self.folder, "state")

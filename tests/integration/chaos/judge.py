@@ -8,6 +8,7 @@ lost nothing and whose wrapper lived: COMPLETED, with exactly one start in the w
   its host lost its journal         NODE_FAIL, or run again after the stray run was stopped; never at one time
   its host's disk was full          a guest may be NODE_FAIL for that reason; only `requeue` then runs again
   its origin lost its journal       forgotten; its runs still start once each
+No fault of a centre excuses anything.
 """
 import os
 
@@ -102,10 +103,11 @@ class Judge:
         state, reason = view["state"], reason_of(view)
         if state == "CANCELLED":
             return job.kind == "cancelled"
+        hosts = self.world.layout.hosts_of(view)
         if state == "NODE_FAIL" and reason.startswith("disk full"):
-            return view["host"] != job.origin.name and self.world.disks_filled[view["host"]] > 0
+            return any(self.world.disks_filled[host] > 0 for host in hosts - {job.origin.name})
         if state == "NODE_FAIL":
-            return any(site.name == view["host"] for site, _ in self.world.losses)
+            return any(site.name in hosts for site, _ in self.world.losses)
         return state == "FAILED" and "wrapper was killed" in reason and self.wrapper_was_killed(view, runs)
 
     def wrapper_was_killed(self, view, runs):

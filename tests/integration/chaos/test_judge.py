@@ -8,6 +8,7 @@ import unittest
 
 from charges import unequal_lists, wrong_charges
 from judge import Judge
+from layouts import OneFederation
 from witness import Witness
 from workload import Job
 
@@ -21,7 +22,7 @@ class Case(unittest.TestCase):
         self.jobs, self.found = [], []
         self.world = types.SimpleNamespace(
             folder=self.folder, witness=self.witness, jobs_acknowledged=lambda: self.jobs, losses=[], shims_killed=[],
-            disks_filled=collections.Counter(),
+            disks_filled=collections.Counter(), layout=OneFederation([self.home, self.away]),
             counts=collections.Counter(), fail=lambda what, job_id=None, mark=None: self.found.append(what))
         self.shown = {"home": {}}
 

@@ -38,8 +38,11 @@ class Witness:
         os.chmod(self.path, 0o666)
 
     def script(self, mark, beats):
-        """A job's line of shell. Nothing in it fails when its own disk is full."""
-        say = f'say() {{ read up rest </proc/uptime; echo "$1 {mark}$task $HANSA_RUN $HANSA_SITE $up" >>{self.path}; }}'
+        """A job's line of shell. Nothing in it fails when its own disk is full.
+
+        A site's pool has the site's name, so a job knows its host also behind a centre.
+        """
+        say = f'say() {{ read up rest </proc/uptime; echo "$1 {mark}$task $HANSA_RUN ${{HANSA_NODELIST%[*}} $up" >>{self.path}; }}'
         wait = f"n=0; while [ $n -lt {beats} ]; do sleep {BEAT_S}; say beat; n=$((n+1)); done"
         task = 'task=${HANSA_ARRAY_TASK_ID:+_$HANSA_ARRAY_TASK_ID}'
         return f'{task}; {say}; say start; echo hello; {wait}; say end; exit 0'

@@ -67,7 +67,7 @@ class User(threading.Thread):
         if number == 0:
             beats = LONGER_THAN_LEASE
         job = Job(f"{self.site.name}.{number}", kind, self.site, beats)
-        others = [site.name for site in self.world.sites if site is not self.site]
+        others = [site for site in self.world.layout.members if site is not self.site]
         if kind != "plain":
             job.target = self.dice.choice(others)
         if kind == "cancelled":
@@ -77,9 +77,10 @@ class User(threading.Thread):
     def words(self, job):
         words = ["submit", "--parsable", "--time", "3m", "--name", job.mark, "--export", "NONE"]
         words += ["--idempotency-key", job.mark]
-        if job.target:
-            words += ["--sites", job.target if job.kind in ("away", "files", "cancelled", "array") else
-                      ",".join(site.name for site in self.world.sites if site is not self.site)]
+        if job.kind in ("away", "files", "cancelled", "array"):
+            words += self.world.layout.wish_for(job.target)
+        elif job.target:
+            words += self.world.layout.wish_to_leave(self.site)
         script = self.world.witness.script(job.mark, job.beats)
         if job.kind == "rerun":
             words += ["--on-partition", "rerun", "--lease", f"{LEASE_S}s"]

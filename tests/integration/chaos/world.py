@@ -12,7 +12,6 @@ import time
 import namespaces
 from charges import open_budget, wrong_money
 from faults import RARE, Faults
-from harbour import ChaosSite
 from judge import Judge
 from proxies import Proxies
 from watch import Watch
@@ -20,7 +19,6 @@ from witness import Witness
 from workload import User
 
 REST_S = 300.0
-NAMES = ("ada", "bern", "cork", "delft", "essen", "fano")
 
 
 def choose_network(wish, number):
@@ -60,19 +58,17 @@ class World:
             self.close(keep=False)
             raise
         self.users = [User(self, site, f"{seed}/{site.name}", shape["jobs_per_site"], shape["pause_s"])
-                      for site in self.sites]
+                      for site in self.layout.members]
         self.watch = Watch(self)
         self.faults = Faults(self, self.dice)
         self.judge = Judge(self)
 
     def build(self):
-        for name in NAMES[:self.shape["sites"]]:
-            self.sites.append(ChaosSite(self.folder, name, self.network))
+        self.layout = self.shape["layout"].build(self)
         self.network.join(self.sites)
-        for one in self.sites:
-            for other in self.sites:
-                if one is not other:
-                    one.know(other, [self.network.endpoint(one.name, other.name, lane) for lane in (0, 1)])
+        for link in self.layout.links:
+            for one, other in link, link[::-1]:
+                one.know(other, [self.network.endpoint(one.name, other.name, lane) for lane in (0, 1)])
         self.own_disks = all(site.own_disk for site in self.sites)
         self.no_disks_because = "" if os.geteuid() == 0 else "not root"
 
@@ -138,7 +134,7 @@ class World:
         for site in self.sites:
             site.up()
         self.wait(lambda: all(site.ready() for site in self.sites), 120, "every site answers")
-        for site in self.sites:
+        for site in self.layout.members:
             open_budget(site)
         for each in (*self.users, self.watch):
             each.start()
@@ -245,7 +241,8 @@ class World:
         unseen = [f"{site.name} sees {other['site']} {other['state']}, {pool['units_free']} of {pool['units']} units free"
                   for other in known["sites"] for pool in other["pools"]
                   if other["state"] != "alive" or pool["units_free"] != pool["units"]]
-        missing = [f"{site.name} knows {len(known['sites'])} sites"] if len(known["sites"]) != len(self.sites) else []
+        peers = sum(site in link for link in self.layout.links)
+        missing = [f"{site.name} knows {len(known['sites'])} sites"] if len(known["sites"]) != peers + 1 else []
         return listed + alive + unseen + missing
 
     def wait_for_none(self, finds, within_s):

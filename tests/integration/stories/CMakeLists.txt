@@ -1,5 +1,5 @@
-# The same stories on each backend. Those on Kubernetes are registered with the tests that share its cluster.
-foreach(backend IN ITEMS process slurm)
+# The same stories on each backend, and behind centres. Those on Kubernetes are registered with the tests of its cluster.
+foreach(backend IN ITEMS process slurm centres)
   hansa_add_test(stories.${backend} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_${backend}.py -v)
   set_tests_properties(stories.${backend} PROPERTIES LABELS "integration;long" TIMEOUT 900 COST 100
     ENVIRONMENT "HANSA_PROGRAMS=${CMAKE_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -46,6 +46,9 @@ def promised_by_manual(backend):
 
 class HostedCompany(PlatformSite):
     BACKEND = ""  # its column in the manual
+    # How the command, srun and Python ask for the host, and what the origin calls it.
+    TO_HOST, SRUN_TO_HOST, WISH_FOR_HOST, HOST_SHOWN = "--sites taihu", "-M taihu", {"sites": ["taihu"]}, "taihu"
+    MARGINS = 1  # the origin pays so many times the host's charge
     pools = {"wujiang": "name=cpu,nodes=1,cpus=1,memory_gb=1"}
 
     @classmethod
@@ -60,6 +63,10 @@ class HostedCompany(PlatformSite):
         cls.host.set("limits", "checkpoint_every_s = 1")
         Path(cls.host.folder, "policy.toml").write_text('[reach]\nusers = ["*"]\n[prices]\ncpu = 360\n')
         cls.home.set("volumes", "workspace_save_s = 1")
+        cls.connect()
+
+    @classmethod
+    def connect(cls):
         cls.home.know(cls.host)
         cls.host.know(cls.home)
 
@@ -75,7 +82,7 @@ class HostedCompany(PlatformSite):
         self.image = IMAGE.archive(self.me.home / "image.tar")
 
     def send(self, body, options):
-        return self.me.run(f"sbatch --parsable --sites taihu --image {self.image} --partition cpu {options}",
+        return self.me.run(f"sbatch --parsable {self.TO_HOST} --image {self.image} --partition cpu {options}",
                            input=f"#!/bin/sh\n{body}\n")
 
     def submit(self, body, options=""):
@@ -109,7 +116,7 @@ class HostedCompany(PlatformSite):
 
     def serve(self, name):
         """A customer of a ready service. Its /cgi-bin/echo answers with the request's first line."""
-        self.me.shell(f"hansa submit --serve {name} --sites taihu --image {self.image} --pool cpu --mem 2G --time 1h", input=ECHO_SERVER)
+        self.me.shell(f"hansa submit --serve {name} {self.TO_HOST} --image {self.image} --pool cpu --mem 2G --time 1h", input=ECHO_SERVER)
         self.addCleanup(self.firm.hansa, "services", "stop", name)
         service = wait_until(lambda: [each for each in self.firm.json("/v1/services")["services"] if each["replicas_ready"]],
                              f"{name} is ready")[0]
@@ -126,7 +133,7 @@ class Stories(Entering, HostedCompany):
         (self.me.folder / "数据").write_text("rows\n")
         site = hansa.Site(f"http://127.0.0.1:{self.port}", self.firm.token)
         site.add_dataset("rows", self.me.folder)
-        where = dict(image="saved:own", sites=["taihu"])
+        where = dict(image="saved:own", **self.WISH_FOR_HOST)
         first = site.submit("echo echo $WORD $(cat 数据 $HANSA_DATASET_ROWS/数据) >>tool; ln -s tool last", folder=self.me.folder,
                             dataset="rows", setup="touch tool; chmod +x tool", output="*", **where)
         self.assertTrue(first.wait(DEADLINE_S).ok, self.told(first.id))
@@ -182,8 +189,8 @@ class Stories(Entering, HostedCompany):
         self.assertEqual(self.output(job), ["trained", "read-only"])
         self.me.shell(f"hansa fetch --merge {job}")
         self.assertEqual(self.me.read("model"), "input\nscan")
-        paid, earned = charge_of(self.home, job), charge_of(self.host, job)
-        self.assertEqual(paid["amount"], earned["amount"])
+        paid, earned = charge_of(self.home, job), charge_of(self.host, self.name_at_host(job))
+        self.assertEqual(Decimal(paid["amount"]), round(Decimal(earned["amount"]) * self.MARGINS, 6))
         self.assertGreater(Decimal(paid["amount"]), 0)
         wait_until(lambda: self.balance() == 10000 - sum(Decimal(each["amount"]) for each in charges(self.home)),
                    "the balance is the top-up less the charges")
@@ -217,7 +224,7 @@ class Stories(Entering, HostedCompany):
         self.assertEqual({each["path"] for each in self.firm.json(f"/v1/jobs/{job}/outputs")["entries"]}, {".hansa/stdout", "p", "p/model", "p/rate"})
 
     def test_srun_runs_at_the_host_with_the_laptops_folder(self):
-        done = self.me.run(f"echo input >in; srun -M taihu -p cpu -t 5 --container-image {self.image} sh -c 'python; cat - in >out; exit 3'",
+        done = self.me.run(f"echo input >in; srun {self.SRUN_TO_HOST} -p cpu -t 5 --container-image {self.image} sh -c 'python; cat - in >out; exit 3'",
                            input="typed\n")
         self.assertEqual((done.returncode, done.stdout), (3, "trained\n"), done.stderr)
         self.assertEqual(self.me.read("out"), "typed\ninput")
@@ -311,7 +318,7 @@ class Stories(Entering, HostedCompany):
         self.assertEqual(self.states_of_runs(job), ["PREEMPTED", "COMPLETED"])
 
     def test_srun_goes_on_through_a_restart_of_its_host(self):
-        self.me.shell(f"mkfifo ~/keys; {{ srun -M taihu -p cpu -t 9 --container-image {self.image} "
+        self.me.shell(f"mkfifo ~/keys; {{ srun {self.SRUN_TO_HOST} -p cpu -t 9 --container-image {self.image} "
                       "sh -c 'echo begun; read key; echo got $key' <>~/keys; echo exit $?; } >~/shown 2>&1 &")
         shown = self.me.home / "shown"
         wait_until(lambda: shown.exists() and re.search("begun|exit", shown.read_text()), "the program runs")
@@ -325,9 +332,9 @@ class Stories(Entering, HostedCompany):
     def test_the_hosts_operator_cancels_a_guest_which_keeps_its_results_and_pays_nothing(self):
         job = self.submit("echo half >model; echo begun; exec sleep 600", "--requeue")
         self.wait(job, lambda: "begun" in self.log(job))
-        must(self.host, "cancel", job, "--reason", "a power supply fails")
+        must(self.host, "cancel", self.name_at_host(job), "--reason", "a power supply fails")
         self.assertIn("begun", self.output(job, "CANCELLED"))
-        self.assertIn("cancelled by the operator of taihu: a power supply fails", self.told(job))
+        self.assertIn(f"cancelled by the operator of {self.HOST_SHOWN}: a power supply fails", self.told(job))
         self.me.shell(f"hansa fetch --merge {job}")
         self.assertEqual(self.me.read("model"), "half")
         charge = charge_of(self.home, job)

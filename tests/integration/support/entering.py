@@ -88,6 +88,9 @@ def answer_of(address, question=b""):
 
 
 class Entering:
+    def name_at_host(self, job):
+        return job
+
     def running(self, body="", options=""):
         job = self.submit(f"{body}\necho ready; sleep 290", options)
         self.addCleanup(self.me.run, f"hansa cancel {job}; hansa wait {job}")
@@ -137,7 +140,8 @@ class Entering:
         self.me.shell("hansa ssh-config >~/config; mkdir -p ~/tree/deep; head -c 2M /dev/urandom >~/'tree/deep/a b'")
         self.me.shell("printf 'Host *\\nProxyCommand false\\n' >>~/config")  # no name is looked up
         ssh = f"ssh -F {self.me.home}/config"
-        self.assertEqual(self.me.shell(f"HANSA_SOCKET= {ssh} {job} 'echo $HANSA_JOB_ID $PWD'"), f"{job} {self.inside(job, 'pwd')}")
+        self.assertEqual(self.me.shell(f"HANSA_SOCKET= {ssh} {job} 'echo $HANSA_JOB_ID $PWD'"),
+                         f"{self.name_at_host(job)} {self.inside(job, 'pwd')}")
         self.me.shell(f"rsync -a -e '{ssh}' ~/tree {job}: && scp -rF ~/config {job}:tree ~/back && diff -r ~/tree ~/back")
         self.check_terminal(f"{ssh} {job}")
 

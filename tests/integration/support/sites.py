@@ -76,6 +76,7 @@ def free_ports(count):
 
 class Site:
     programs = PROGRAMS  # of its daemon
+    is_centre = False
 
     def __init__(self, folder, name, pools, extra=(), address="127.0.0.1", inside=(), programs=PROGRAMS, shown=None):
         """`inside`: what its daemon is started with, to be in another network than this process.
@@ -153,10 +154,18 @@ class Site:
         with open(self.config, "w", encoding="utf-8") as file:
             file.write(f"state = '{folder}'\n" + re.sub(r"(?m)^state = .*\n", "", text))
 
+    def become_centre(self, margin):
+        config = Path(self.config)
+        without_pools = re.sub(r"(?m)^\[\[pool\]\]\n(.+\n)+", "", config.read_text(encoding="utf-8"))
+        config.write_text(f"{without_pools}\n[centre]\nmargin = {margin}\n", encoding="utf-8")
+        self.is_centre = True
+
     def know(self, other, endpoints=None):
         """Adds the other as a peer; dialled at these endpoints, control lane and bulk lane, instead of its own."""
         table = subprocess.run([f"{PROGRAMS}/hansad", "--peer", other.config], check=True, capture_output=True,
                                text=True).stdout
+        if not self.is_centre:
+            table = re.sub(r"(?m)^outer = .*\n", "", table)
         if endpoints:
             for key, endpoint in zip(("endpoints", "bulk_endpoints"), endpoints):
                 table = re.sub(rf'^{key} = .*$', f'{key} = ["{endpoint}"]', table, flags=re.MULTILINE)
