@@ -59,9 +59,9 @@ TEST_F(BidderTest, LiveBidsAreCountedByCaller) {
 
 TEST_F(BidderTest, AnOriginBehindACentreLeavesBidsForTheOthers) {
   const auto request_of = [](const char* owner) {
-    JobRequest request;
-    request.route.edit().owner = owner;
-    return Shared<JobRequest>(request);
+    JobRequest owned;
+    owned.route.edit().owner = owner;
+    return Shared<JobRequest>(owned);
   };
   const auto greedy = request_of("greedy");
   const auto first = bidder.mint(ids, wujiang, greedy, end_of_time);
