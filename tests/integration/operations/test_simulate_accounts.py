@@ -33,6 +33,16 @@ class Accounts(test_simulate.Simulation):
                          [("fastest", 20, 0.6), ("cheapest", 8, 0.7), ("greenest", 24, 0.2)])
         self.assertAlmostEqual(run["kwh"], 4, 2)
 
+    def test_sites_of_two_federations_deal_through_centres_which_pass_on_no_job_with_a_round_trip(self):
+        site = ('[[site]]\nname = "{}"\nfederation = "{}"\nregion = "{}"\n'
+                '[[site.pool]]\nname = "gpu"\nmodel = "a100"\nnodes = 1\naccelerators = 8\ncpus = 8\nmemory_gb = 8\nprice = {}\n')
+        jobs = "site,wish,submit_s,run_s,gpus,within_ms,input_gb,output_gb\nhome,cheapest,0,3600,2,,1,1\nhome,cheapest,0,3600,1,100,,\n"
+        for federation, cost in ("east", 8 + 4), ("west", 8 + 10):
+            scenario = 'currency = "CNY"\n' + site.format("home", "east", "east", 10) + site.format("cheap", federation, "west", 4)
+            (self.folder / "two.toml").write_text(scenario, encoding="utf-8")
+            run = self.figures("--mode", "federated", "--capacity", "two.toml", jobs=jobs, sites="site,nodes,cpus\nother,1,1\n")
+            self.assertEqual((round(run["cost"]), round(run["transferred_gb"])), (cost, 2))
+
     def test_a_name_that_no_real_site_could_have_makes_a_replay_no_longer(self):
         jobs = "wish,submit_s,run_s,gpus\ncheapest,0,60,2\ncheapest,200000,60,2\n"
         sites = "site,nodes,gpus_per_node,price,currency\nhome,1,8,10,CNY\n{},1,8,4,CNY\n"
