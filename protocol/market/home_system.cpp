@@ -31,8 +31,9 @@ bool gets_system(const MarketView& view, const JobRequest& request, const SiteRe
   const auto can_run_it = [&](const Pool& pool) {
     if (!shape_in(pool, resources)) return false;
     const auto& region = pool.behind->region;
-    return !pool.behind->exists() ||
-           (view.may_have_system_in(region) && !view.why_not_sent_behind(request, site.site, region));
+    if (!pool.behind->exists()) return true;
+    const bool is_wished = request.wishes.region.empty() || within_region(region, request.wishes.region);
+    return is_wished && view.may_have_system_in(region) && !view.why_not_sent_behind(request, site.site, region);
   };
   return std::ranges::any_of(site.pools, can_run_it) && view.may_have_system(*request.system, site.site);
 }

@@ -26,6 +26,7 @@ void list_systems(const RouteContext& context, HttpRequest request, const PathAr
   if (request.caller.is_operator) {
     const auto rule = context.systems->rule();
     answer["sites"] = rule.sites;
+    answer["regions"] = rule.regions;
     answer["kept_paths"] = rule.kept;
     answer["kept_modules"] = context.systems->kept_modules();
   }

@@ -11,7 +11,7 @@ from mounted_runs import hand_to_ordinary_user
 from sites import Federation, wait_until
 
 POOL = "name=cpu,nodes=2,cpus=4,memory_gb=8"
-POLICY = '[reach]\nusers = ["*"]\n[system]\nsites = ["away", "plain"]\nkeep = ["/usr/local/licensed*", "/usr/local/Licensed"]\n'
+POLICY = '[reach]\nusers = ["*"]\n[system]\nsites = ["away", "plain"]\nregions = ["cn/west"]\nkeep = ["/usr/local/licensed*", "/usr/local/Licensed"]\n'
 MIB = 1 << 20
 
 
@@ -66,7 +66,8 @@ class Published(SystemRuns, unittest.TestCase):
         for title, text in (("would leave, ", "/usr/local/free 2"), ("These modules would leave", "fft/3 solver/9"),
                             ("These modules stay", "paid/1"), ("Kept back", "/opt/apps/paid/1 /opt/modules/paid/1 /usr/local/licensed-2"),
                             ("no such file", "/usr/local/Licensed"), ("a password", "/etc/profile.d/proxy.sh /usr/local/free/server.pem"),
-                            ("not everybody", "/usr/local/free/notes"), ("These sites", "away plain")):
+                            ("not everybody", "/usr/local/free/notes"), ("These sites", "away plain"),
+                            ("Through a centre", "cn/west")):
             self.assertIn(text, "".join(lines for each, lines in sections.items() if title in each), self.preview.stdout)
 
     def test_a_new_site_is_told_to_publish(self):

@@ -82,7 +82,9 @@ std::string preview_text(const nlohmann::json& preview) {
          section(tr("Left out, because they may hold a password or a key:"), first_lines(words_in(preview, "secret"))) +
          section(tr("Left out, because not everybody may read them:"), first_lines(words_in(preview, "closed"))) +
          section(tr("These sites may have it:"),
-                 sites.empty() ? Lines{tr("all sites to which jobs may go")} : filled(sites));
+                 sites.empty() ? Lines{tr("all sites to which jobs may go")} : filled(sites)) +
+         section(tr("Through a centre that may have it, so may all sites in these regions:"),
+                 filled(words_in(preview, "regions")));
 }
 
 }  // namespace hansa::client

@@ -6,7 +6,7 @@
 
 namespace hansa::client {
 
-// `preview` comes from read_this_node(), with the policy's patterns as "sites".
+// `preview` comes from read_this_node(), with the policy's patterns as "sites" and "regions".
 std::string preview_text(const nlohmann::json& preview);
 
 }  // namespace hansa::client

@@ -105,7 +105,7 @@ Outcome publish_this_system(Context& context, const Args& args, const std::strin
   const auto read = read_a_node(context, pool, *rules);
   if (!read) return read.error();
   auto preview = object_of(*read, "preview");
-  preview["sites"] = list_of(*rules, "sites");
+  for (const auto* list : {"sites", "regions"}) preview[list] = list_of(*rules, list);
   if (!args.has("json")) print(preview_text(preview));
   if (!agrees_to_publish(context, !args.has("json"))) {
     if (args.has("json")) return print(as_line(preview)), 0;
