@@ -7,6 +7,15 @@ bool is_in_word(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
+// The length of the region at `at`, or 0. A region is known by its first part, which it shares with `known`.
+std::size_t length_of_region_at(std::string_view text, std::size_t at, const std::string& known) {
+  const auto first_part = known.substr(0, known.find('/')) + '/';
+  if (known.empty() || (at > 0 && text[at - 1] == '/') || !text.substr(at).starts_with(first_part)) return 0;
+  auto end = at;
+  while (end < text.size() && (is_in_word(text[end]) || text[end] == '/' || text[end] == '-')) ++end;
+  return end - at;
+}
+
 }  // namespace
 
 HiddenNames::HiddenNames(const Names& names, std::string region) : names_(names), region_(std::move(region)) {}
@@ -26,7 +35,10 @@ std::string HiddenNames::text(std::string_view text) const {
   std::string shown;
   for (std::size_t at = 0; at < text.size();) {
     const bool begins_word = is_in_word(text[at]) && (at == 0 || !is_in_word(text[at - 1]));
-    if (const auto length = begins_word ? length_of_name_at(text.substr(at)) : 0; length > 0) {
+    if (const auto region = begins_word ? length_of_region_at(text, at, region_) : 0; region > 0) {
+      shown += text.substr(at, region);  // regions are no secret, also if a site is named after one
+      at += region;
+    } else if (const auto length = begins_word ? length_of_name_at(text.substr(at)) : 0; length > 0) {
       shown += region_.empty() ? "?" : region_;
       at += length;
     } else {

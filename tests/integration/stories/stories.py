@@ -190,7 +190,8 @@ class Stories(Entering, HostedCompany):
         self.me.shell(f"hansa fetch --merge {job}")
         self.assertEqual(self.me.read("model"), "input\nscan")
         paid, earned = charge_of(self.home, job), charge_of(self.host, self.name_at_host(job))
-        self.assertEqual(Decimal(paid["amount"]), round(Decimal(earned["amount"]) * self.MARGINS, 6))
+        rounding = Decimal("0.000001") * (self.MARGINS - 1)  # none without centres
+        self.assertLessEqual(abs(Decimal(paid["amount"]) - Decimal(earned["amount"]) * self.MARGINS), rounding)
         self.assertGreater(Decimal(paid["amount"]), 0)
         wait_until(lambda: self.balance() == 10000 - sum(Decimal(each["amount"]) for each in charges(self.home)),
                    "the balance is the top-up less the charges")
@@ -332,7 +333,8 @@ class Stories(Entering, HostedCompany):
     def test_the_hosts_operator_cancels_a_guest_which_keeps_its_results_and_pays_nothing(self):
         job = self.submit("echo half >model; echo begun; exec sleep 600", "--requeue")
         self.wait(job, lambda: "begun" in self.log(job))
-        must(self.host, "cancel", self.name_at_host(job), "--reason", "a power supply fails")
+        cancelled = self.host.hansa("cancel", self.name_at_host(job), "--reason", "a power supply fails")
+        self.assertEqual((cancelled.returncode, cancelled.stderr), (0, ""))
         self.assertIn("begun", self.output(job, "CANCELLED"))
         self.assertIn(f"cancelled by the operator of {self.HOST_SHOWN}: a power supply fails", self.told(job))
         self.me.shell(f"hansa fetch --merge {job}")

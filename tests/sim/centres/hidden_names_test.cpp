@@ -27,6 +27,11 @@ TEST_F(HiddenNamesTest, PartsOfWordsAndOfTheRegionStay) {
   EXPECT_EQ(hidden.text("taihulight in cn/east"), "taihulight in cn/east");
 }
 
+TEST_F(HiddenNamesTest, AnotherRegionStaysWholeButAPathDoesNot) {
+  EXPECT_EQ(hidden.text("cn/west/taihu:cpux4 at taihu"), "cn/west/taihu:cpux4 at cn/east");
+  EXPECT_EQ(hidden.text("/srv/cn/taihu"), "/srv/cn/cn/east");
+}
+
 TEST_F(HiddenNamesTest, NamesInANestedReasonAreHiddenToo) {
   const auto nested = [](const char* site) {
     return Reason(ReasonCode::centre_has_no_host, {{"why", Reason(ReasonCode::centre_has_no_host, {{"site", site}})}});

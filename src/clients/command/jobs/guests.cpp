@@ -105,8 +105,14 @@ std::set<std::string> origins_of(const nlohmann::json& guests) {
 bool warn_of_absent(Daemon& daemon, const std::set<std::string>& origins) {
   if (origins.empty()) return false;
   const auto self = sites_with(daemon, "/v1/sites", "self");
+  const auto centres = sites_with(daemon, "/v1/sites", "is_centre");
+  std::set<std::string> neighbours;
+  for (const auto& origin : origins) {
+    const auto centre = origin.substr(0, origin.rfind('-'));  // an origin behind a centre is called "gansu-3fa9c1"
+    neighbours.insert(centres.contains(centre) ? centre : origin);
+  }
   bool warned = false;
-  for (const auto& site : origins) {
+  for (const auto& site : neighbours) {
     if (self.empty() || self.contains(site)) continue;
     const bool banned = is_banned(daemon, site);
     if (!banned && is_connected(daemon, site)) continue;
