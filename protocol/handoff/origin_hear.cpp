@@ -218,6 +218,8 @@ void Origin::step(Now now, const SiteName& from, const Finished& message, Effect
 void Origin::take_end(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out) {
   if (is_stopped_for_misses(job.record)) {
     end_stopped_run(now, job, message, host, out);
+  } else if (job.record.cancel_wished && message.outcome.reason.coded->code == ReasonCode::lost_behind_centre) {
+    to_cancelled(now, job, out);
   } else if (is_placed_again(job.record, message.outcome)) {
     run_again(now, job, message, host, out);
   } else {

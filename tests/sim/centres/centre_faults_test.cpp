@@ -98,6 +98,15 @@ TEST_F(CentreFaults, AHostThatItsCentreForgetsFailsTheJob) {
   EXPECT_EQ(view(id).state, "NODE_FAIL");
 }
 
+TEST_F(CentreFaults, ACancelledJobEndsAsCancelledWhenItsHostIsForgotten) {
+  federation.crash(named("gansu"), &SimSite::lose_power);
+  ask<Acknowledged>(site(0), ActOnJob{.act = JobAct::cancel, .job = {site(0).name(), id.number}});
+  pass(seconds(60));
+  ask<Forgotten>(named("centre-1a"), ActOnSite{.act = SiteAct::forget, .site = {"gansu"}});
+  pass(seconds(30));
+  EXPECT_EQ(view(id).state, "CANCELLED");
+}
+
 TEST_F(CentreFaults, ACentresOperatorCancelsARunThroughACrashAndBearsItsCost) {
   auto& centre = named("centre-0a");
   const auto listed = ask<JobList>(centre, ListJobs{.selector = {.source = JobSource::guests}});
