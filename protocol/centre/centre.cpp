@@ -2,8 +2,10 @@
 #include "protocol/centre/centre.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "messages/centres.hpp"
+#include "messages/health.hpp"
 
 namespace hansa {
 namespace {
@@ -183,6 +185,12 @@ void Centre::add_problems(Now now, std::vector<SiteProblem>& problems) const {
     problems.push_back({.what = {code, {{"site", site.value}}}, .since = at, .is_warning = true});
   };
   for (const auto& [site, since] : outer_.silent()) add(ReasonCode::outer_peer_silent, site, since);
+  std::set<SiteName> removed;
+  for (const auto& run : transit_.open_runs()) {
+    const auto& host = transit_.find(run)->host;
+    if (of_.peers.identity_of(host) == nullptr && removed.insert(host).second)
+      problems.push_back({.what = {ReasonCode::member_failed, {{"site", host.value}}}, .is_warning = true});
+  }
   if (now.instant - of_.peers.last_added() < std::chrono::minutes(1)) return;
   for (const auto& site : search_.awaited()) add(ReasonCode::centre_awaits_passages, site, of_.condition.started_at);
 }

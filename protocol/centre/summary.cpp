@@ -160,7 +160,9 @@ Summary::Sum Summary::part_of(Instant now, const CapacityView::Site& site, std::
 // The pools of real sites add up. Several centres may show the same machines, so of theirs only the best one counts.
 std::map<std::string, Summary::Sum> Summary::add_up(Instant now) {
   const auto drawbacks = [](const Sum& sum) {
-    return std::tuple(!sum.is_reached, sum.pool.behind->centres.size(), UINT32_MAX - sum.pool.nodes);
+    const bool takes_no_jobs = sum.digest.wait_small_s == unknown_wait_s;
+    return std::tuple(!sum.is_reached, takes_no_jobs, sum.pool.behind->centres.size(), UINT32_MAX - sum.pool.nodes,
+                      sum.pool.price_per_unit_hour);
   };
   std::map<std::string, Sum> of_sites;
   std::map<std::string, Sum> of_centres;

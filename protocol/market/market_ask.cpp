@@ -78,7 +78,7 @@ Market::Survey Market::survey(Now moment, const JobRequest& request, const std::
   survey.aims.packs = is_alone && are_whole_nodes_scarce(capacity_, request.resources);
   for (const auto& [name, site] : capacity_.sites()) {
     if (name == self_) continue;
-    if (home && home->site == name) {
+    if (home && home->site == name && !has_centre_label(site.record.labels)) {  // a centre has further hosts
       leave_out(survey, {.site = name, .reason = ReasonCode::waits_there});
       continue;
     }

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import unittest
 from decimal import Decimal
+from pathlib import Path
 
 import support  # noqa: F401
 from paying_sites import answer, charge_of, charges, must, set_policy
@@ -177,6 +178,16 @@ class ElevenSites(ThroughCentres, unittest.TestCase):
         self.home.wait_for(job, "COMPLETED")
         self.assertIn("can't be fetched from cn/west", must(self.home, "job", job))
         self.assertNotEqual(self.home.hansa("wait", job).returncode, 0)
+
+    def test_status_names_an_outer_peer_that_was_removed_under_its_runs(self):
+        job, centre = self.start("removed"), self.east.centre
+        whole = Path(centre.config).read_text(encoding="utf-8")
+        edit_config(centre, lambda text: text[:text.index("\n[[peer]]\n")])
+        must(centre, "reload")
+        wait_until(lambda: "gansu does not answer, and jobs there wait for it" in centre.hansa("status").stdout, "status warns")
+        edit_config(centre, lambda _: whole)
+        must(centre, "reload")
+        self.check_ran_once(job, "removed")
 
     def test_a_ban_warns_that_it_closes_the_way_through_centres(self):
         member, other = self.east.members[:2]

@@ -88,6 +88,33 @@ TEST_F(Regions, AnArraySpreadsOverTheHostsBehindTheCentres) {
   EXPECT_GE(runs_at("ningxia"), 10U);
 }
 
+TEST_F(Regions, AWaitingJobMovesToAHostThatBecomesFreeBehindTheSameCentre) {
+  plan.duration = seconds(90);
+  found(Layout::two_regions, {{"gansu", 1}, {"ningxia", 1}});
+  ask<Acknowledged>(named("ningxia"), ActOnSite{.act = SiteAct::drain});
+  pass(seconds(10));
+  submit(0, request());
+  pass(seconds(5));
+  const auto waiting = submit(0, request());
+  pass(seconds(5));
+  ASSERT_EQ(runs_at("gansu"), 2U);
+  ask<Acknowledged>(named("ningxia"), ActOnSite{.act = SiteAct::resume});
+  pass(seconds(30));
+  EXPECT_EQ(named("ningxia").machine().alive(), 1U);
+  expect_rest();
+  EXPECT_TRUE(completed(0, waiting));
+}
+
+TEST_F(Regions, TheSumsComeFromTheRivalCentreThatIsNotDrained) {
+  found(Layout::rivals);
+  for (const auto* drained : {"centre-1a", "centre-1b"}) {
+    ask<Acknowledged>(named(drained), ActOnSite{.act = SiteAct::drain});
+    pass(seconds(30));
+    EXPECT_EQ(site(0).controller().capacity().find(SiteName{"centre-0a"})->units_free(), 4U) << drained;
+    ask<Acknowledged>(named(drained), ActOnSite{.act = SiteAct::resume});
+  }
+}
+
 TEST_F(Regions, ACancelStopsTheRunBehindTheCentres) {
   plan.duration = seconds(90);
   found(Layout::two_regions);
