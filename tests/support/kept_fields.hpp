@@ -20,6 +20,9 @@ inline bool keeps_fields(const msgpack::object& recorded, const msgpack::object&
     const auto& made = now.via.array;
     return old.size <= made.size && std::equal(old.ptr, old.ptr + old.size, made.ptr, keeps_fields);
   }
+  // msgpack would give memcmp the null pointer of an empty text.
+  if (recorded.type == msgpack::type::STR && recorded.via.str.size == 0) return now.via.str.size == 0;
+  if (recorded.type == msgpack::type::BIN && recorded.via.bin.size == 0) return now.via.bin.size == 0;
   return recorded == now;
 }
 
