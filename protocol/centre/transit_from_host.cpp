@@ -63,7 +63,9 @@ bool Transit::step(Now now, const SiteName& from, const Finished& message, Effec
     return true;
   }
   if (passage->state == PassageState::returned) return true;  // a run has one end
-  Finished passed{.outcome = message.outcome, .pool_with_room = message.pool_with_room.empty() ? "" : passage->pool};
+  // The centre's sums have long had the room that a repetition tells of.
+  const bool tells_of_room = !message.pool_with_room.empty() && !passage->is_over();
+  Finished passed{.outcome = message.outcome, .pool_with_room = tells_of_room ? passage->pool : ""};
   if (!passed.outcome.where.empty()) passed.outcome.where = passage->pool;
   if (passage->is_cancelled() && passed.outcome.state == FinalState::cancelled) {
     passed.outcome.reason = passage->text;

@@ -19,6 +19,7 @@ endforeach()
 
 # Stories of two twists that once broke a promise.
 hansa_add_test(model.a_site_with_room_again_says_so model_whole --scene lease --with power-cut:1:5 --with fill-disk:1:47)
+hansa_add_test(model.a_centre_tells_of_room_once model_whole --scene centres-paid --with lose-all:0:238)
 hansa_add_test(model.a_site_restored_as_drained_offers_no_units model_whole --scene home --with drain:0:3 --with back-up:0:12)
 hansa_add_test(model.a_snapshot_ends_no_job_of_a_lost_host model_whole --scene lease --with lose-disk:1:8 --with snapshot:0:13)
 hansa_add_test(model.a_snapshot_cancels_no_completed_job model_whole --scene away --with snapshot:0:28 --with cancel:0:56)

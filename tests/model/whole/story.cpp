@@ -343,7 +343,10 @@ class Story {
   }
 
   bool loses_no_run() const {
-    const auto kills_runs = [](const Twist& twist) {
+    const auto kills_runs = [this](const Twist& twist) {
+      // An origin renews no lease of a job that its backup lacks, with or without centres.
+      if (twist.site == 0 && (twist.kind == TwistKind::restore || twist.kind == TwistKind::back_up))
+        return scene_.story.front().request->on_partition == OnPartition::rerun;
       return twist.site == 1 && (twist.kind == TwistKind::power_cut || twist.kind == TwistKind::lose_disk);
     };
     if (scene_.has_centres) return std::ranges::none_of(twists_, kills_runs);
