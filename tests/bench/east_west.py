@@ -70,11 +70,16 @@ def simulate(jobs, scenario, folder):
 def runs_of(jobs):
     plain = [{**job, "wish": ""} for job in jobs]
     with tempfile.TemporaryDirectory() as folder:
+        return {title: simulate(which, scenario, Path(folder)) for title, which, scenario in (
+            ("east alone, no wishes", plain, EAST), ("east alone, with wishes", jobs, EAST), ("east and west", jobs, BOTH))}
+
+
+def run_through_centres(jobs):
+    """It takes minutes, since centres ask each other for their sums in every simulated second."""
+    with tempfile.TemporaryDirectory() as folder:
         apart = Path(folder, "apart.toml")
         apart.write_text('federation = "west"\n' + BOTH.read_text().replace('"../suzhou/scenario.toml"', json.dumps(str(EAST))))
-        return {title: simulate(which, scenario, Path(folder)) for title, which, scenario in (
-            ("east alone, no wishes", plain, EAST), ("east alone, with wishes", jobs, EAST), ("east and west", jobs, BOTH),
-            ("through two centres", jobs, apart))}
+        return simulate(jobs, apart, Path(folder))
 
 
 def of_kind(run, kind):
@@ -152,7 +157,8 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--plot", type=Path, default=ROOT / "docs/contributors/east-west.png")
     asked = parser.parse_args()
-    runs = runs_of(drawn_jobs(asked.trace, asked.days, asked.seed))
+    jobs = drawn_jobs(asked.trace, asked.days, asked.seed)
+    runs = {**runs_of(jobs), "through two centres": run_through_centres(jobs)}
     print_table(runs)
     plot(runs["east alone, no wishes"], runs["east and west"], asked.plot)
 
