@@ -50,6 +50,7 @@ class Centre {
   void step(Now now, const SiteName& from, const Release& message, Effects& out);
   void step(Now now, const SiteName& from, const AwardTask& task, Effects& out);
   void step(Now now, const SiteName& from, const Revoke& message, Effects& out);
+  void step(Now now, const SiteName& from, const FinishedAck& message, Effects& out);
   void step(Now now, const SiteName& from, const Accepted& message, Effects& out);
   void step(Now now, const SiteName& from, const Refused& message, Effects& out);
   void step(Now now, const SiteName& from, const Progress& message, Effects& out);

@@ -67,6 +67,12 @@ void Centre::step(Now now, const SiteName& from, const Revoke& message, Effects&
   if (knows_runs_of(from)) out.send_durable.push_back({from, Revoked{.run = message.run}});
 }
 
+// The origin has counted the run's room as free, perhaps after the latest sums had reached it. So new sums must follow.
+void Centre::step(Now now, const SiteName& from, const FinishedAck& message, Effects& out) {
+  for (auto* summary : {&for_members_, &for_outside_}) summary->publisher().repeat_soon();
+  transit_.step(now, from, message, out);
+}
+
 // --- From hosts -----------------------------------------------------------------------------------------------------
 
 void Centre::step(Now now, const SiteName& from, const Accepted& message, Effects& out) {

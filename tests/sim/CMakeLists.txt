@@ -52,6 +52,11 @@ else()
     hansa_add_test(sim.seed_${seed} sim_seeds --seeds 1 --from ${seed})
     set_tests_properties(sim.seed_${seed} PROPERTIES LABELS unit TIMEOUT 600)
   endforeach()
+  # An origin counted the room of a run behind a centre after the centre's last sums had come.
+  foreach(seed IN ITEMS 322 581)
+    hansa_add_test(sim.centres_seed_${seed} sim_seeds --seeds 1 --from ${seed} --restores --centres)
+    set_tests_properties(sim.centres_seed_${seed} PROPERTIES LABELS unit TIMEOUT 600)
+  endforeach()
   # A restored host opened a rented node to others; a clock that was set after a restart shortened a least run.
   # A host with a full disk denied a run that its journal still had.
   # A node was rented out while a task that had its units still got its folder.
