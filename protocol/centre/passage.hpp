@@ -58,6 +58,7 @@ struct Passage {
   ReturnReason return_reason = ReturnReason::drained;
   StatedReason text{};           // why it was returned, or the order of the centre's operator to cancel it
   std::uint32_t kept_since = 0;  // once over: a stamp of the centre's Uptime
+  WallTime started_at{};
 
   RunKey run_at_host() const { return {.job = {alias, run.job.number, run.job.task}, .epoch = run.epoch}; }
   bool is_over() const { return state >= PassageState::revoked; }
@@ -65,7 +66,8 @@ struct Passage {
 
   HANSA_FIELDS(origin, origin_key, run, request, sold, host, alias, user_at_host, bid, bought, pool, is_outward,
                centre_store, awarded_at, host_store, state, question, is_given_up, is_answered, is_origin_forgotten,
-               outputs_kept, owes_charge, outcome, return_reason, text.sentence, text.coded, kept_since)
+               outputs_kept, owes_charge, outcome, return_reason, text.sentence, text.coded, kept_since, appended_group,
+               started_at)
   bool operator==(const Passage&) const = default;
 };
 

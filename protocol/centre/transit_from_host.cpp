@@ -46,6 +46,7 @@ void Transit::step(Now now, const SiteName& from, const Progress& message, Effec
   if (passage->is_over() || passage->state == PassageState::awarded) return;
   if (message.phase >= RunPhase::running && passage->state != PassageState::started) {
     passage->state = PassageState::started;
+    passage->started_at = {now.wall.unix_ms - (message.since / std::chrono::milliseconds(1))};
     if (passage->question == PassageQuestion::take_back) passage->question = PassageQuestion::none;
     commit(now, *passage, out);
   }

@@ -33,6 +33,7 @@ JobView view_of_passage(const Centre& centre, const Passage& passage) {
                .epoch = passage.run.epoch.value,
                .submitted = passage.awarded_at,
                .request = without_home(passage.request)};
+  view.started = passage.started_at;
   if (passage.is_over()) {
     view.outcome = *passage.outcome;
     view.state = to_word(view.outcome->state);

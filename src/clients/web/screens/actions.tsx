@@ -33,9 +33,9 @@ export function isMine(job: Job): boolean {
   return job.origin === me.site && (me.role === "operator" || (me.role === "user" && speaksFor));
 }
 
-// An operator may also cancel the jobs that other sites run here.
+// An operator may also cancel the jobs that other sites run here, or send through this centre to a pool REGION:KIND.
 export function mayCancel(job: Job): boolean {
-  return isMine(job) || (state.me!.role === "operator" && job.host === state.me!.site);
+  return isMine(job) || (state.me!.role === "operator" && (job.host === state.me!.site || job.where.includes(":")));
 }
 
 const said = ({ code, values }: Reason) => sentence(code, values);
