@@ -69,6 +69,7 @@ GatewayServer::GatewayServer(GatewayOptions options, ApiHandler& handler)
                .travel_on_request = options_.travel_on_request,
                .travel_needs_evidence = options_.travel_needs_evidence,
                .travel_checks_misses = options_.travel_checks_misses,
+               .joins_only_tables = options_.joins_only_tables,
                .provider = options_.provider,
                .images = options_.images,
                .page = options_.page,

@@ -109,6 +109,7 @@ staging::StagingOptions staging_options(const SiteConfig& config) {
   options.input_limits.entries_max = config.limits.bundle_files_max;
   options.output_limits.bytes_max = config.limits.output_bytes_max;
   options.output_limits.entries_max = config.limits.bundle_files_max;
+  options.joins_only_tables = config.write_back_joins_only_tables;
   options.checkpoint_every = config.limits.checkpoint_every;
   options.disk_free_min = config.limits.disk_free_bytes_min;
   return options;
@@ -145,6 +146,7 @@ GatewayOptions gateway_options(const SiteConfig& config, const StoreId& store, c
     options.withholds = config.withhold_credentials ? Withholding::credentials : Withholding::secret_names;
   options.travel_needs_evidence = config.travel_needs_evidence;
   options.travel_checks_misses = config.travel_checks_misses;
+  options.joins_only_tables = config.write_back_joins_only_tables;
   options.travel_on_request = config.travel == "on_request";
   options.tls_certificate = config.tls_certificate;
   options.tls_key = config.tls_key;

@@ -8,7 +8,10 @@
 
 namespace hansa::staging {
 
-// The files that a shell script names behind ">>" or "tee -a", and never behind ">". Sorted, and without their folders.
+// The files that a shell script names behind ">>" or "tee -a". Sorted, and without their folders. A variable that the
+// script sets to a plain name counts as that name.
+std::vector<std::string> extended_names(std::string_view script);
+// Those of them that it never names behind ">".
 std::vector<std::string> appended_names(std::string_view script);
 
 }  // namespace hansa::staging

@@ -24,6 +24,9 @@ class FileEdits {
   std::optional<std::uint64_t> appended(int file, const std::string& key, const ManifestEntry& entry,
                                         std::uint64_t from);
 
+  // The size that the file had before the lines were appended.
+  std::uint64_t start_of_append(const std::string& key) { return offsets_["append " + key]; }
+
   Status rewrite(int file, const std::string& key, const ManifestEntry& entry);
   // Records that the merge overwrites this file. A rename needs this too if another job could leave equal bytes.
   Status note_rewrite(const std::string& key) { return note("rewrite " + key, 0); }

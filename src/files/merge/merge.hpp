@@ -99,6 +99,8 @@ bool has_new_names(const Merge& merge, const std::string& folder);
 Status decide(Merge& merge, MergeGroup& group);
 // Whether `file`, the job's result, is a SQLite database or is appended to: two jobs can change it to equal bytes.
 bool counts_each_change(const Merge& merge, const PathChange& change, const std::string& file);
+// Whether the file is of a kind in which each line stands by itself, so that lines from two sides can be joined.
+bool is_table(const Merge& merge, const std::string& path);
 Status check_writers(Merge& merge, const std::string& path, Writing allowed = Writing::none);
 
 // --- merge_drafts.cpp ---

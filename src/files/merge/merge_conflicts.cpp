@@ -65,6 +65,9 @@ void report_merged(Merge& merge, const MergeGroup& group) {
     if (change->action == MergeAction::remove && change->sent->kind == EntryKind::folder &&
         has_new_names(merge, change->path))
       conflicts.push_back({ReasonCode::conflict_not_deleted, {{"path", in_quotes(change->path)}}});
+    if (change->action == MergeAction::append && !is_table(merge, change->path) &&
+        merge.edits.start_of_append(change->edit_key()) > change->sent->size_bytes)
+      merge.written.remarks.push_back({ReasonCode::lines_joined, {{"path", in_quotes(change->path)}}});
     if (change->lost.empty()) continue;
     const auto code =
         merge.home.look(change->lost).exists() ? ReasonCode::file_conflict : ReasonCode::conflict_deleted_at_home;
@@ -75,8 +78,9 @@ void report_merged(Merge& merge, const MergeGroup& group) {
 void report_unmerged(Merge& merge, const MergeGroup& group) {
   const auto& error = group.status.error();
   const auto why = reason_of(error);
-  const bool is_conflict = why.code == ReasonCode::file_conflict || why.code == ReasonCode::conflict_open ||
-                           why.code == ReasonCode::conflict_deleted_at_home;
+  const bool has_own_words = why.code == ReasonCode::conflict_open || why.code == ReasonCode::conflict_not_joined;
+  const bool is_conflict =
+      why.code == ReasonCode::file_conflict || has_own_words || why.code == ReasonCode::conflict_deleted_at_home;
   const auto version = version_of_job(merge, group);
   const auto path = in_quotes(group.root);
   auto& conflicts = merge.written.conflicts;
@@ -90,9 +94,8 @@ void report_unmerged(Merge& merge, const MergeGroup& group) {
   const auto copy = put_beside(merge, group, version);
   if (!copy) return merge.miss(group.root, copy.error());
   if (is_conflict)
-    return conflicts.push_back(
-        {found.exists() && why.code != ReasonCode::conflict_open ? ReasonCode::file_conflict : why.code,
-         {{"path", path}, {"copy", in_quotes(*copy)}}});
+    return conflicts.push_back({found.exists() && !has_own_words ? ReasonCode::file_conflict : why.code,
+                                {{"path", path}, {"copy", in_quotes(*copy)}}});
   conflicts.push_back({ReasonCode::conflict_not_replaced, {{"path", path}, {"why", why}, {"copy", in_quotes(*copy)}}});
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "hansa/types/letter_case.hpp"
 #include "src/files/merge/git_index.hpp"
 #include "src/files/merge/merge.hpp"
 #include "src/files/paths.hpp"
@@ -56,11 +57,16 @@ Status check_may_write(Merge& merge, const PathChange& change, const FoundFile& 
                                                                                                    : errno_error();
 }
 
+bool may_join(const Merge& merge, const std::string& path) {
+  return !merge.plan.joins_only_tables || is_table(merge, path);
+}
+
 // Returns `action`, or an error if the file at home is open for writing, not writable, or a link of a guarded file.
 Decision if_allowed(Merge& merge, const PathChange& change, MergeAction action) {
   const auto& found = merge.home.look(change.path);
   if (!found.is_file()) return action;
-  auto allowed = check_writers(merge, change.path, action == MergeAction::append ? Writing::at_end : Writing::none);
+  const bool joins = action == MergeAction::append && may_join(merge, change.path);
+  auto allowed = check_writers(merge, change.path, joins ? Writing::at_end : Writing::none);
   if (allowed && action != MergeAction::remove) allowed = check_may_write(merge, change, found);
   if (allowed && (action == MergeAction::append || action == MergeAction::rewrite))
     allowed = check_other_names(merge, found);
@@ -78,6 +84,14 @@ bool both_only_added_lines(Merge& merge, const PathChange& change, const FoundFi
   if (!change.keeps_file() && (has_other_names || found.holds(change.sent) || found.holds(change.left()))) return false;
   return only_adds_lines(*change.sent, merge.reader.blocks(*change.result)) &&
          only_adds_lines(*change.sent, blocks_of(file.get()));
+}
+
+Decision for_added_lines(Merge& merge, const PathChange& change, const FoundFile& found) {
+  const bool is_alone =
+      found.holds(change.sent) || merge.edits.appended(merge.home.open_to_read(change.path).get(), change.edit_key(),
+                                                       *change.result, change.sent->size_bytes);
+  if (!is_alone && !may_join(merge, change.path)) return refusal(ReasonCode::conflict_not_joined);
+  return if_allowed(merge, change, MergeAction::append);
 }
 
 // Whether the file must be rewritten in place: a new one would lose links, owner or group, or the folder is read-only.
@@ -111,7 +125,7 @@ Decision action_for(Merge& merge, const PathChange& change, GroupKind kind) {
   const auto& found = merge.home.look(change.path);
   if (!change.changes_content()) return for_same_content(merge, change, kind);
   if (change.result && kind == GroupKind::single && both_only_added_lines(merge, change, found))
-    return if_allowed(merge, change, MergeAction::append);
+    return for_added_lines(merge, change, found);
   if (found.holds(change.left()) &&
       (!counts_each_change(merge, change, change.path) || was_written_by_us(merge, change)))
     return MergeAction::none;
@@ -149,6 +163,14 @@ Status check_other_members(Merge& merge, const MergeGroup& group) {
 }
 
 }  // namespace
+
+bool is_table(const Merge& merge, const std::string& path) {
+  const auto name = path.substr(path.rfind('/') + 1);
+  const auto small = in_lower_case(name);
+  return small.ends_with(".csv") || small.ends_with(".tsv") || small.ends_with(".jsonl") ||
+         std::ranges::binary_search(merge.plan.extended_names, name) ||
+         std::ranges::binary_search(merge.plan.appended_names, name);
+}
 
 Status check_writers(Merge& merge, const std::string& path, Writing allowed) {
   return merge.writers.of(merge.home.open_to_read(path).get()) <= allowed ? success()

@@ -43,6 +43,8 @@ struct WriteBack {
   std::uint32_t umask = 022;
   std::int64_t group = -1;                    // of new files, if their user is a member
   std::vector<std::string> appended_names{};  // sorted names of files that the job only appends to
+  std::vector<std::string> extended_names{};  // sorted names of files that its script appends to, and perhaps creates
+  bool joins_only_tables = false;             // false: the lines that both sides added to any text file are joined
   // Records of steps that must not be repeated after a crash. `keep_note` stores one; a retry finds it in `notes`.
   std::vector<std::string> notes{};
   std::function<Status(const std::string&)> keep_note = [](const std::string&) { return success(); };

@@ -46,6 +46,8 @@ WriteBack plan_for_mount(const WriteBack& whole, const FileRoot& root) {
                  .umask = whole.umask,
                  .group = whole.group,
                  .appended_names = whole.appended_names,
+                 .extended_names = whole.extended_names,
+                 .joins_only_tables = whole.joins_only_tables,
                  .keep_note = [&whole, mark](const std::string& note) { return whole.keep_note(mark + note); },
                  .list_open_files = whole.list_open_files,
                  .is_mount = true};

@@ -63,6 +63,7 @@ struct RouteContext {
   bool travel_on_request = false;  // only jobs leave whose users ask for it
   bool travel_needs_evidence = false;
   bool travel_checks_misses = false;
+  bool joins_only_tables = false;
   const Provider* provider = nullptr;  // null: this site runs no programs
   ImageAccess* images = nullptr;       // null: this daemon fetches none
   PageAccess page = {};

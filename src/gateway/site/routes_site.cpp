@@ -189,6 +189,7 @@ void get_version(const RouteContext& context, HttpRequest request, const PathArg
                             {"runs_as_caller", runs_jobs_as_caller(context, request.caller)},
                             {"travel_needs_evidence", context.travel_needs_evidence},
                             {"travel_checks_misses", context.travel_checks_misses},
+                            {"write_back_joins_only_tables", context.joins_only_tables},
                             {"withholds",
                              {{"variables", context.withholds != Withholding::nothing},
                               {"credentials", context.withholds == Withholding::credentials}}},

@@ -118,6 +118,7 @@ Result<SiteConfig> config_of(const InitOptions& options) {
   config.billing.require_prices = true;
   config.travel_needs_evidence = true;
   config.travel_checks_misses = true;
+  config.write_back_joins_only_tables = true;
   config.http_hosts = {"localhost"};
   config.show_jobs = "own";
   config.platform.passwords = true;

@@ -229,6 +229,11 @@ std::vector<Setting> file_settings() {
            "Keep the variables of a guest's run in the journal after its end. A site that adopts the jobs of "
            "a lost one can then run an ended job again with them."},
           HANSA_AT(keep_guest_environments)),
+      switch_setting(
+          {"", "write_back_joins_only_tables",
+           "Join the lines that a job and its user both appended only in .csv, .tsv and .jsonl files, and in "
+           "files that the script appends to; any other file is a conflict. hansa init turns it on."},
+          HANSA_AT(write_back_joins_only_tables)),
       switch_setting({"", "write_back_start_files",
                       "Let jobs at other sites write files that run by themselves, such as .envrc, into submission "
                       "folders. The hooks and harmful settings in a .git folder are refused either way."},

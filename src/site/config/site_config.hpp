@@ -199,6 +199,7 @@ struct SiteConfig {
   std::string travel = "auto";  // or "on_request"
   bool keep_guest_environments = false;
   bool write_back_start_files = false;
+  bool write_back_joins_only_tables = false;
   std::string api_token;  // a file
   std::string tokens;     // a file
   std::string audit;      // a folder

@@ -20,6 +20,8 @@ FieldText write_order(const staging::WriteBack& plan) {
   order.add("umask", std::int64_t{plan.umask});
   order.add("group", plan.group);
   for (const auto& name : plan.appended_names) order.add("appended_name", name);
+  for (const auto& name : plan.extended_names) order.add("extended_name", name);
+  order.add("joins_only_tables", plan.joins_only_tables);
   for (const auto& note : plan.notes) order.add("note", note);
   return order;
 }
@@ -42,6 +44,8 @@ Result<staging::WriteBack> read_write_order(const FieldText& order) {
                             .umask = static_cast<std::uint32_t>(order.number("umask") & 077),
                             .group = order.number("group"),
                             .appended_names = order.all("appended_name"),
+                            .extended_names = order.all("extended_name"),
+                            .joins_only_tables = order.number("joins_only_tables") != 0,
                             .notes = order.all("note")};
 }
 

@@ -24,8 +24,9 @@ struct StagingOptions {
   std::string state_folder;  // holds chunks/, owners/, bundles/ and outputs/; on a disk that keeps what is synced
   BundleLimits input_limits;
   BundleLimits output_limits;
-  std::optional<Owner> owner;  // whom laid-out inputs are given to: the user that jobs run as
-  bool takes_layers = false;   // as in BackendAbilities
+  std::optional<Owner> owner;      // whom laid-out inputs are given to: the user that jobs run as
+  bool takes_layers = false;       // as in BackendAbilities
+  bool joins_only_tables = false;  // as in WriteBack
   ChunkStoreOptions chunks;
   DownloadOptions downloads;
   PeerRequestOptions peer_requests;

@@ -56,6 +56,30 @@ TEST_F(Merging, LinesOfBothSidesAreKeptOnceEvenIfTheyAreEqual) {
   EXPECT_EQ(shell(home, "tail -qn3 a empty long | xargs"), "head x x x x 700000 x x\n");
 }
 
+TEST_F(Merging, ANewSiteJoinsOnlyTablesAndFilesThatTheScriptAppendsTo) {
+  plan.joins_only_tables = true;
+  plan.extended_names = extended_names("OUT=\"$PWD/sums\"\n[ -f all ] || echo >all; echo >>all; echo >> \"${OUT}\"");
+  run("echo 1 | tee a.CSV all sums journal.log own", "echo 2 | tee -a a.CSV all sums journal.log own");
+  shell(home, "echo 2 | tee -a a.CSV all sums journal.log");
+  for (int again = 0; again < 2; ++again) {
+    const auto written = come_home();
+    ASSERT_EQ(written.conflicts.size(), 1U);
+    EXPECT_TRUE(to_text(written.conflicts[0]).contains("--travel never"));
+    EXPECT_TRUE(written.remarks.empty());
+  }
+  EXPECT_EQ(shell(home, "grep -c 2 a.CSV all sums journal.log journal.log.7 own | xargs"),
+            "a.CSV:2 all:2 sums:2 journal.log:1 journal.log.7:1 own:1\n");
+}
+
+TEST_F(Merging, AnUpgradedSiteJoinsAnyTextAndSaysSo) {
+  run("echo 1 | tee a.csv journal.log own", "echo 2 | tee -a a.csv journal.log own");
+  shell(home, "echo 3 | tee -a a.csv journal.log");
+  const auto written = come_home();
+  ASSERT_EQ(written.remarks.size(), 1U);
+  EXPECT_TRUE(to_text(written.remarks[0]).starts_with("'journal.log' gained lines"));
+  EXPECT_EQ(home.read("journal.log"), "1\n3\n2\n");
+}
+
 TEST_F(Merging, HalfLinesAndBinaryFilesAreNotMerged) {
   run("printf 1 >a; echo 1 | tee b c; printf '\\0\\n' >d", "echo job | tee -a a c d; printf job >>b");
   shell(home, "echo home | tee -a a b d; printf home >>c");

@@ -77,6 +77,7 @@ Result<staging::WriteBack> plan_merge(const SentJob& sent, const nlohmann::json&
                           .appends_streams = sent.appends_streams,
                           .umask = sent.home.umask,
                           .appended_names = sent.appended_names,
+                          .extended_names = sent.extended_names,
                           .layout = sent.home};
   plan.home_folder = std::filesystem::path(plan.stdout_file).replace_filename("slurm-" + plan.job + ".home");
   for (const auto& line : MissingFiles(job).lines()) plan.log_lines += "hansa: missing: " + line + "\n";
@@ -104,6 +105,9 @@ Result<bool> merge_run(Daemon& daemon, const SentJob& sent, const nlohmann::json
   const auto outputs = reply ? parse_answer(reply->body) : reply.error();
   auto plan = outputs ? plan_merge(sent, job, *outputs) : outputs.error();
   if (!plan) return plan.error();
+  const auto version = read_json(daemon, "/v1/version");
+  if (!version) return version.error();
+  plan->joins_only_tables = flag_of(*version, "write_back_joins_only_tables");
   const auto record = folder_of_sent_job(id);
   const Fd turn(::open(staging::parent_of(record).c_str(), O_RDONLY | O_CLOEXEC));
   ::flock(turn.get(), LOCK_EX);

@@ -40,6 +40,7 @@ void visit_sent_job(auto& job, const auto& visit) {
   visit("submitted_ns", job.submitted_ns);
   visit("appends_streams", job.appends_streams);
   visit("appended_names", job.appended_names);
+  visit("extended_names", job.extended_names);
   visit("earlier", job.earlier);
 }
 

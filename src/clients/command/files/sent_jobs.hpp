@@ -20,6 +20,7 @@ struct SentJob {
   std::vector<std::string> appended_names{};  // the files to which the job only appends; sorted
   std::vector<std::string> earlier{};         // the ids of the jobs that this job depends on
   std::vector<std::string> logs_inside{};     // the patterns of the logs that must not leave the folder
+  std::vector<std::string> extended_names{};  // the files to which its script appends; sorted
 };
 
 // The folder with the record and the merge notes of a job or a whole array. `id` is like "wujiang-1042".

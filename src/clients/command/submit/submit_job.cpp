@@ -207,7 +207,8 @@ void remember_for_merge(const Reply& reply, const Work& work, const SubmitForm& 
   const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
   const auto kept = keep_sent_job(
       id, {home, form.name, now.count(), form.passed_through.appends(), staging::appended_names(work.script),
-           jobs_waited_for(id.substr(0, id.rfind('-')), form.dependencies), logs_inside_folder(form, home)});
+           jobs_waited_for(id.substr(0, id.rfind('-')), form.dependencies), logs_inside_folder(form, home),
+           staging::extended_names(work.script)});
   if (!kept)
     return remark(tr("the results can be fetched, but not merged: {}", to_local_text(reason_of(kept.error()))));
   const auto& manner = form.manner;

@@ -277,6 +277,7 @@ void ResultPuller::write_to_folder(const Op& op) {
     if (!payload) return payload.error();
     StoreSource source(context_, context_.options.self, *op, [](const ContentHash&) {});
     auto plan = plan_write_back(op->command, std::move(*payload), op->manifest);
+    plan.joins_only_tables = context_.options.joins_only_tables;
     plan.log_lines = log_lines_of(context_.options.self, op->command, plan, op->missing);
     op->remark = remark_on_home(op->host, plan);
     return write_back_once(context_, op->run, home, std::move(plan), source);

@@ -80,6 +80,7 @@ WriteBack plan_write_back(const PullOutputs& command, JobPayload payload, Manife
   }
   plan.home_folder = folder_for_home(command, plan);
   plan.appended_names = appended_names(payload.script);
+  plan.extended_names = extended_names(payload.script);
   plan.results = std::move(results);
   return plan;
 }
