@@ -71,7 +71,9 @@ void Host::watch_checkpoint(const Run& run, Effects& out) {
 void Host::step(Now now, const CheckpointMade& event, Effects& out) {
   const auto* run = find_run(event.run);
   if (!run || run->record.state != RunState::started || run->collecting) return;
-  checkpoints_[event.run] = event.state;
+  auto& newest = checkpoints_[event.run];
+  if (event.state.exists()) newest = event.state;
+  newest.problem = event.state.problem;
   say_progress(now, *run, out);
 }
 

@@ -326,6 +326,7 @@ class Origin {
   void hold_back_tasks(Now now, Job& array, const MissedFiles& missed, bool fits_at_home, Effects& out);
   void end_stopped_run(Now now, Job& job, const Finished& message, const SiteName& host, Effects& out);
   // origin_checkpoint.cpp
+  void hear_of_obstacle(Now now, Job& job, const CheckpointState& state, Effects& out);
   void hear_of_state(Now now, const Job& job, const CheckpointState& state, Effects& out);
   static void copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out);
   bool await_checkpoint(Now now, Job& job, const Outcome& outcome, const SiteName& host, Effects& out);

@@ -32,6 +32,20 @@ void Origin::hear_of_state(Now now, const Job& job, const CheckpointState& state
   if (is_worth_copying(job.record, state)) miss_checks_.hurry(now.instant, job.record.id);
 }
 
+// Keeps the host's word on why no copy succeeds, until a copy does. The job's user is told once for each run.
+void Origin::hear_of_obstacle(Now now, Job& job, const CheckpointState& state, Effects& out) {
+  const auto is_obstacle = [](const StatedReason& why) { return why.coded->code == ReasonCode::checkpoint_not_copied; };
+  const auto& known = *job.record.checkpoint;
+  const bool is_news =
+      is_obstacle(state.problem) ? state.problem != known.problem : is_obstacle(known.problem) && state.exists();
+  if (!is_news || job.record.request->checkpoint.empty()) return;
+  auto& checkpoint = job.record.checkpoint.edit();
+  checkpoint.problem = state.problem;
+  if (is_obstacle(state.problem) && std::exchange(checkpoint.warned, job.record.epoch) != job.record.epoch)
+    announce(now, job, "checkpoint_not_copied", "", out);
+  save(job, out);
+}
+
 void Origin::copy_state(const Job& job, const SiteName& host, const CheckpointState& state, Effects& out) {
   const auto& record = job.record;
   if (!is_worth_copying(record, state)) return;

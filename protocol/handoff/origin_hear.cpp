@@ -55,11 +55,31 @@ void count_run_in_vain(JobRecord& record, const Outcome& outcome) {
   runs = has_saved ? 0 : runs + 1;
 }
 
-Reason why_again(const Outcome& outcome, const SiteName& from) {
-  auto reason = at(outcome.state == FinalState::preempted ? ReasonCode::preempted : ReasonCode::node_failed, from);
+Reason why_interrupted(const Outcome& outcome, const Retries& retries, const SiteName& from) {
+  if (outcome.state == FinalState::preempted) return at(ReasonCode::preempted, from);
+  if (outcome.state == FinalState::node_fail) return at(ReasonCode::node_failed, from);
+  const bool is_late = outcome.state == FinalState::timeout;
+  auto why = at(is_late ? ReasonCode::retried_after_limit : ReasonCode::retried, from);
+  if (!is_late) why.values.emplace_back("code", std::int64_t{outcome.exit.code});
+  why.values.emplace_back("retry", std::int64_t{retries.used});
+  why.values.emplace_back("retries", std::int64_t{retries.allowed});
+  return why;
+}
+
+Reason why_again(const Outcome& outcome, const Retries& retries, const SiteName& from) {
+  auto reason = why_interrupted(outcome, retries, from);
   const auto& problem = outcome.checkpoint->problem;
   if (!problem.empty()) reason.add(quoting(ReasonCode::checkpoint_unusable, "why", problem.why()));
   return reason;
+}
+
+// Notes a store's refusal. True if a second host has met the same one, or the only host has met it three times.
+bool repeats_store_complaint(JobRecord& record, const SiteName& host, const Reason& why) {
+  if (why.code != ReasonCode::objects_withheld) return false;
+  auto& last = record.earlier.edit().complaint.edit();
+  const std::string code(cut_to_bytes(why.text("said"), 64));
+  if (code != last.code) last = {.host = host, .code = code};
+  return ++last.times >= 3 || host != last.host;
 }
 
 // Each report gives a slightly different start, so only a large difference counts, as when this site's clock was set.
@@ -186,6 +206,7 @@ void Origin::step(Now now, const SiteName& from, const Progress& message, Effect
     start_changes_others(now, *job);
   }
   if (alive && message.has_miss_list && checks_misses(job->record)) miss_checks_.watch(now.instant, job->record.id);
+  hear_of_obstacle(now, *job, *message.checkpoint, out);
   hear_of_state(now, *job, *message.checkpoint, out);
   touch(job->record.id);
 }
@@ -242,11 +263,14 @@ void Origin::run_again(Now now, Job& job, const Finished& message, const SiteNam
   const bool died = runs_again(message.outcome, *record.request);
   if (died && record.request->home->has_folder() && !record.earlier->requeue_wished)
     ++record.request.edit().home.edit().restarts;
+  if (is_retried(message.outcome, *record.request) && !record.earlier->requeue_wished)
+    ++record.request.edit().retries.used;
   count_run_in_vain(record, message.outcome);
   folders_.outdate(job.record);
   bool awaits = await_files(now, job, message.outcome, host, out);
   if (died || message.outcome.checkpoint->exists()) awaits |= await_checkpoint(now, job, message.outcome, host, out);
-  to_pending(now, job, died ? why_again(message.outcome, host) : at(ReasonCode::taken_back, host), out);
+  const auto why = died ? why_again(message.outcome, record.request->retries, host) : at(ReasonCode::taken_back, host);
+  to_pending(now, job, why, out);
   if (!awaits) out.send_durable.push_back({host, OutputsAck{.run = message.run}});
 }
 
@@ -269,7 +293,9 @@ void Origin::step(Now now, const SiteName& from, const Return& message, Effects&
   if (job && standing(job->record, message.run, from) != Standing::other) {
     const bool needs_copy = from == self_ && message.text.why().code == ReasonCode::folder_not_entered;
     if (needs_copy) job->record.request.edit().home.edit().in_place = false;
+    const bool is_hopeless = repeats_store_complaint(job->record, from, message.text.why());
     back(now, *job, {ReasonCode::returned, {{"site", from.value}, {"why", why_returned(message)}}}, out);
+    if (is_hopeless && is_pending(job->record)) to_failed(now, *job, message.text.why(), out);
   } else if (job) {
     end_duty(now, *job, message.run, from, out);
   }

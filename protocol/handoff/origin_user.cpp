@@ -45,7 +45,8 @@ Result<JobId> Origin::submit(Now now, const Submission& submission, Effects& out
                          .submitted = now.wall,
                          .request = last_request_,
                          .idempotency_key = submission.idempotency_key,
-                         .array = submission.array},
+                         .array = submission.array,
+                         .checkpoint = submission.checkpoint},
                         now.instant);
   index(job);
   out.persist.emplace_back(PutJobPayload{id, submission.payload});
@@ -201,6 +202,7 @@ Submission Origin::submission_again(const JobId& id, EncodedPayload payload, std
   if (const auto& checkpoint = *record.checkpoint; checkpoint.copy.exists()) {
     again.request.edit().bundle_bytes = checkpoint.submitted_bytes;
   }
+  if (record.request->retries.used > 0) again.request.edit().retries.used = 0;
   if (id.task != JobId::no_task) {
     again.array.tasks = {id.task};
   } else {

@@ -1,4 +1,4 @@
-// Recognises logs that training programs append to all the time. A log may grow while a checkpoint is copied.
+// The names of logs that training programs append to all the time. A log may grow while a checkpoint is copied.
 #pragma once
 
 #include <string_view>

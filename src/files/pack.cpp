@@ -12,7 +12,6 @@
 #include "src/files/chunk.hpp"
 #include "src/files/file_time.hpp"
 #include "src/files/links_and_holes.hpp"
-#include "src/files/log_names.hpp"
 #include "src/files/paths.hpp"
 #include "src/files/shared_chunks.hpp"
 
@@ -101,7 +100,7 @@ Status pack_file(int file, ManifestEntry& entry, ChunkSink& sink, bool may_chang
 }
 
 Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& limits, ChunkSink& sink, bool may_share,
-                              bool logs_may_grow) {
+                              const PathFilter& may_grow) {
   PackedTree packed{{std::move(tree.found)}, {}};
   auto& entries = packed.manifest.entries;
   FilePacker packer(packed, sink, may_share && is_worth_sharing(entries));
@@ -114,9 +113,9 @@ Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& l
         continue;
       }
       auto file = open_regular(folder, entry.path);
-      auto read = !file.ok()                                     ? Status(file.error())
-                  : logs_may_grow && is_named_as_log(entry.path) ? pack_file(file->get(), entry, sink, true)
-                                                                 : packer.pack(file->get(), entry);
+      auto read = !file.ok()                         ? Status(file.error())
+                  : may_grow && may_grow(entry.path) ? pack_file(file->get(), entry, sink, true)
+                                                     : packer.pack(file->get(), entry);
       if (!read.ok() && read.error().kind != ErrorKind::refused) return read.error();
       if (!read.ok()) {
         packed.refused.push_back({entry.path, reason_of(read.error())});

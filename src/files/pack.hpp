@@ -6,6 +6,7 @@
 // read that lies outside the folder.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,15 +33,17 @@ class NullSink final : public ChunkSink {
   Status put(const ContentHash&, std::string_view) override { return success(); }
 };
 
+using PathFilter = std::function<bool(const std::string& path)>;
+
 // For callers that leave out what can't travel instead of giving up (the collection of outputs).
 struct PackedTree {
   Manifest manifest;
   std::vector<Refused> refused;
 };
 // An Error only when the sink fails. What goes beyond limits.bytes_max is refused file by file. `may_share`: see
-// shared_chunks.hpp. With `logs_may_grow`, a log (log_names.hpp) is taken up to the size that it had at first.
+// shared_chunks.hpp. A file that `may_grow` is taken up to the size that it had at first.
 Result<PackedTree> pack_found(int folder, WalkedTree tree, const BundleLimits& limits, ChunkSink& sink,
-                              bool may_share = false, bool logs_may_grow = false);
+                              bool may_share = false, const PathFilter& may_grow = {});
 
 // Leaves out links that lead outside, until no other link changes its meaning by that.
 void leave_out_escaping_links(PackedTree& tree);

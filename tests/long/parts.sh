@@ -237,14 +237,16 @@ long_day() {
   as_root env PATH="$PATH" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=900 python3 -B tests/integration/slurm/real_day.py
 }
 
-# the manual's training with PyTorch and with Lightning, reclaimed by hosts with and without Slurm
+# trainings with PyTorch, Lightning and transformers that are reclaimed, fail or lose their host; an Optuna sweep
 long_training() (
   needs_micromamba
   setup_tests; build
   torch=$(mktemp -d -p /var/tmp); trap 'as_root rm -rf "$torch"' EXIT; chmod 755 "$torch"
-  micromamba create -qy -p "$torch/env" -c conda-forge pytorch-cpu numpy 'libblas=*=*openblas' lightning tensorboard
-  as_root env HANSA_TORCH="$torch/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 \
-    python3 -B tests/integration/slurm/real_training.py
+  micromamba create -qy -p "$torch/env" -c conda-forge pytorch-cpu numpy 'libblas=*=*openblas' lightning tensorboard \
+    transformers accelerate mlflow-skinny optuna
+  for script in slurm/real_training.py jobs/real_trainer.py; do
+    as_root env HANSA_TORCH="$torch/env" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 python3 -B "tests/integration/$script"
+  done
 )
 
 # the manual's service with llama-server, OpenAI's client and nginx, and 100,000 requests; HANSA_MODEL: a GGUF file

@@ -106,9 +106,10 @@ class Filler {
   void fill(HomeOptions& value) { value = home_options_in(source_.text()); }
   // Counted values lack what came after release 0.3.0, so that its recordings hold byte for byte.
   void fill(JobHome& value) { fill_without(value, &value.run_cost_max); }
-  // Likewise, they lack the limits on a single job that came after release 0.5.0, and everything about centres.
+  // Likewise, they lack the limits on a single job that came after release 0.5.0, retries, and everything about
+  // centres.
   void fill(Pool& value) { fill_without(value, &value.time_limit_max, &value.nodes_max, &value.behind); }
-  void fill(JobRequest& value) { fill_without(value, &value.route); }
+  void fill(JobRequest& value) { fill_without(value, &value.route, &value.retries); }
   void fill(Agreement& value) { fill_without(value, &value.centre_store); }
   void fill(CapacityDigest& value) { fill_without(value, &value.passed); }
   void fill(CallForBids& value) { fill_without(value, &value.regions, &value.centres); }
@@ -122,6 +123,9 @@ class Filler {
   void fill(Rare<T>& value) {
     if (!std::is_same_v<Source, CountingSource>) value = make<T>();
   }
+  // Likewise, they lack warnings about a checkpoint, and the refusals of object stores.
+  void fill(Checkpoint& value) { fill_without(value, &value.warned); }
+  void fill(EarlierRuns& value) { fill_without(value, &value.complaint); }
   // Likewise, they lack a site's missing links.
   void fill(SiteRecord& value) { fill_without(value, &value.unlinked); }
   void fill(Outcome& value) { fill_without(value, &value.miss_list_bytes); }

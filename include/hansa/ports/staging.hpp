@@ -203,7 +203,7 @@ struct CheckpointProgress {
 };
 struct CheckpointMade {
   RunKey run;
-  CheckpointState state;
+  CheckpointState state;  // it has only a problem when no state has been made for a long time
   bool operator==(const CheckpointMade&) const = default;
 };
 

@@ -100,6 +100,7 @@ struct Submission {
   bool names_time_limit = true;  // else the request's is a default, for which a pool of this site may have another
   std::string idempotency_key;   // the same key again answers with the same job; empty: none
   ScriptNeeds needs = {};
+  Rare<Checkpoint> checkpoint{};  // of an ended job, from which this one goes on
 };
 
 struct SubmitJobs {
@@ -154,6 +155,12 @@ struct JobChange {
   bool needs_hold() const { return time_limit || pools || dependencies || begin_in || run_cost_max; }
 };
 // Answered by Acknowledged; rerun of a job that has ended by Submitted: that makes a new one.
+// The inputs with which a new job goes on where an ended one stopped.
+struct Continuation {
+  EncodedPayload payload;
+  std::uint64_t bundle_bytes = 0;
+  CheckpointSource checkpoint;
+};
 struct ActOnJob {
   JobAct act = JobAct::cancel;
   JobName job;
@@ -162,8 +169,10 @@ struct ActOnJob {
   // cancel: only in these states; of an array, the tasks that are in them. Empty: in any.
   std::vector<std::string> states;
   Shared<JobChange> change{};
-  std::string reason{};       // cancel: an operator's words for the job's user
-  bool spares_tasks = false;  // cancel: of an array, only the tasks that still wait in it
+  std::string reason{};                        // cancel: an operator's words for the job's user
+  bool spares_tasks = false;                   // cancel: of an array, only the tasks that still wait in it
+  bool continues = false;                      // rerun: an ended job goes on from what it has saved
+  std::optional<Continuation> continuation{};  // attached with the payload, if the job has saved something
 };
 // Cancels, holds or releases each selected job as ActOnJob does, all in one step. Answered by ActsDone. A selector
 // that is left as it is constructed selects nothing.
@@ -280,7 +289,8 @@ struct Submitted {
   Shared<JobRequest> request{};  // of the last of them, as it was accepted
   std::vector<Reason> budget_warnings{};
   Reason deadline_warning{};
-  Reason host_warning{};  // some sites that may run the job can't do all that it asks for
+  Reason host_warning{};        // some sites that may run the job can't do all that it asks for
+  bool could_continue = false;  // a rerun starts from the beginning, although its job has saved something
 };
 
 struct QuoteLine {

@@ -122,6 +122,16 @@ Result<ArraySpec> parse_array(std::string_view text);
 // The same the other way: "5-100%10".
 std::string format_array(const ArraySpec& array);
 
+// How often a job runs again after an error of its own, or after its time limit.
+struct Retries {
+  std::uint8_t allowed = 0;
+  std::uint8_t used = 0;
+  static constexpr std::uint8_t most = 100;
+
+  HANSA_FIELDS(allowed, used)
+  bool operator==(const Retries&) const = default;
+};
+
 struct JobRequest {
   std::string name;
   std::string user;  // at the origin
@@ -140,6 +150,7 @@ struct JobRequest {
   LoanWish reclaimable{};
   Shared<JobSystem> system{};  // a host that runs the job in it adds its volumes to `volumes`
   Rare<JobRoute> route{};      // only centres set it
+  Retries retries{};
 
   // Its origin passes the files of each run to the next (S46). A submission folder does that by itself.
   bool hands_files_on() const { return (reclaimable.wished || !checkpoint.empty()) && !home->folder_travels(); }
@@ -150,7 +161,7 @@ struct JobRequest {
 
   HANSA_FIELDS(name, user, resources, wishes, on_partition, lease, requeue, bundle_bytes, dependencies, checkpoint,
                begin_after, appended_group, home, appended_group, volumes, appended_group, datasets, appended_group,
-               reclaimable, appended_group, system, appended_group, route)
+               reclaimable, appended_group, system, appended_group, route, appended_group, retries)
   bool operator==(const JobRequest&) const = default;
 };
 
@@ -276,9 +287,17 @@ struct Outcome {
   bool operator==(const Outcome&) const = default;
 };
 
-// It did not end by its own doing, and its user said that it may be started again.
+// A run that took no time never began: its inputs were refused, and would be again.
+inline bool is_retried(const Outcome& outcome, const JobRequest& request) {
+  const auto state = outcome.state;
+  return request.retries.used < request.retries.allowed && outcome.usage.elapsed > Duration{0} &&
+         (state == FinalState::failed || state == FinalState::timeout || state == FinalState::out_of_memory);
+}
+
+// Whether its user said that the job may be started again after such an end.
 inline bool runs_again(const Outcome& outcome, const JobRequest& request) {
-  return request.requeue && (outcome.state == FinalState::node_fail || outcome.state == FinalState::preempted);
+  const bool was_interrupted = outcome.state == FinalState::node_fail || outcome.state == FinalState::preempted;
+  return (request.requeue && was_interrupted) || is_retried(outcome, request);
 }
 
 std::string_view to_word(FinalState state);    // "COMPLETED"

@@ -77,6 +77,7 @@ struct Checkpoint {
   CheckpointSource resumed;           // what the last run went on from
   StatedReason problem;               // why that run's state could not be used, or no newer one
   std::uint64_t submitted_bytes = 0;  // the request's bundle_bytes as submitted, once a copy changed them
+  Epoch warned{};                     // the last run for which the user was told that no copy succeeds
 
   bool awaited() const { return !outputs.is_zero() || state.exists(); }
   void stop_waiting() {
@@ -85,8 +86,18 @@ struct Checkpoint {
   }
 
   HANSA_FIELDS(epoch, host, outputs, state, copy, copied, resumed, problem.sentence, submitted_bytes, appended_group,
-               problem.coded)
+               problem.coded, appended_group, warned)
   bool operator==(const Checkpoint&) const = default;
+};
+
+// Why an object store last kept a host from fetching the job's linked data set.
+struct StoreComplaint {
+  SiteName host;
+  std::string code;
+  std::uint32_t times = 0;  // in a row
+
+  HANSA_FIELDS(host, code, times)
+  bool operator==(const StoreComplaint&) const = default;
 };
 
 // What runs left after which their job was placed again. While files are awaited, the job is not placed.
@@ -101,11 +112,12 @@ struct EarlierRuns {
   Rare<Reason> remark;
   bool save_given_up = false;  // later jobs do not wait for the workspace of its last run
   Rare<MissedFiles> missed{};  // by the last run that missed any, which may be the current one
+  Rare<StoreComplaint> complaint{};
 
   bool awaited() const { return !outputs.is_zero(); }
 
   HANSA_FIELDS(requeue_wished, own_copy, epoch, host, outputs, missing, conflicts, remark, appended_group,
-               save_given_up, appended_group, missed)
+               save_given_up, appended_group, missed, appended_group, complaint)
   bool operator==(const EarlierRuns&) const = default;
 };
 

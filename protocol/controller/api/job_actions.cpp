@@ -2,6 +2,7 @@
 
 #include "hansa/types/job_rights.hpp"
 #include "hansa/types/service.hpp"
+#include "hansa/types/sessions/workspace.hpp"
 #include "messages/access.hpp"
 #include "messages/jobs.hpp"
 #include "messages/services.hpp"
@@ -89,17 +90,46 @@ Status JobActions::update(Now now, const Caller& caller, const JobId& id, JobCha
   return origin_.update(now, id, change, out);
 }
 
+// Every run of such a job finds what the runs before it have left in the user's own folder or workspace.
+static bool continues_in_folder(const JobRequest& request) {
+  return !request.hands_files_on() && (request.home->has_folder() || workspace_in(request.volumes) != nullptr);
+}
+
+static bool is_saving_array(const JobRecord& record, const Submission& again) {
+  return record.id.task == JobId::no_task && !again.array.empty() && record.request->hands_files_on();
+}
+
+// The record of an array ends at once, and would release a checkpoint that its task still needs. So it gets none.
+static Status continue_from(const JobRecord& record, const std::string& name, const ActOnJob& call, Submission& again) {
+  if (is_saving_array(record, again)) return usage_error({ReasonCode::array_not_continued, {{"job", name}}});
+  if (!std::get<Ended>(record.state).outputs_home) return refusal({ReasonCode::saves_on_their_way, {{"job", name}}});
+  if (!call.continuation) return not_found({ReasonCode::nothing_to_continue, {{"job", name}}});
+  const auto& [payload, bundle_bytes, checkpoint] = *call.continuation;
+  if (checkpoint.exists() && again.array.empty())
+    again.checkpoint = Checkpoint{.copy = checkpoint, .submitted_bytes = again.request->bundle_bytes};
+  again.payload = payload;
+  again.request.edit().bundle_bytes = bundle_bytes;
+  return success();
+}
+
 ApiReply JobActions::run_again(Now now, const Caller& caller, const JobId& id, const ActOnJob& call, Effects& out) {
   const auto name = format_job(self_, id);
   if (is_of_service(*origin_.find(id)->record.request)) return refusal(ReasonCode::service_not_rerun);
   if (call.payload->empty()) {
     return refusal({ReasonCode::script_gone, {{"job", name}}});
   }
-  const auto again = origin_.submission_again(id, call.payload, call.idempotency_key);
+  auto again = origin_.submission_again(id, call.payload, call.idempotency_key);
   if (again.array.empty() && again.array.parallel_max > 0) {
     return refusal({ReasonCode::array_never_began, {{"job", name}}});
   }
-  return submission_.submit_again(now, caller, again, out);
+  const auto& record = origin_.find(id)->record;
+  if (call.continues && !continues_in_folder(*record.request)) {
+    if (auto continued = continue_from(record, name, call, again); !continued) return continued.error();
+  }
+  auto reply = submission_.submit_again(now, caller, again, out);
+  if (auto* made = reply ? std::get_if<Submitted>(&*reply) : nullptr)
+    made->could_continue = !call.continues && (call.continuation || is_saving_array(record, again));
+  return reply;
 }
 
 }  // namespace hansa

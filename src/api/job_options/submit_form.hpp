@@ -114,6 +114,7 @@ struct SubmitForm {
   bool requeue = false;
   bool forbids_requeue = false;  // by --no-requeue, which also rules out a second run after a missed file
   std::optional<std::uint64_t> least_notice_s;  // of a reclaimable job
+  std::optional<std::uint32_t> retries;
   std::string checkpoint;
   std::map<std::string, std::string> output_datasets;  // folders, by the name of their data set
   std::string workspace;

@@ -148,6 +148,7 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!form.on_partition.empty()) json["on_partition"] = form.on_partition;
   if (form.lease_s) json["lease_s"] = *form.lease_s;
   if (form.requeue) json["requeue"] = true;
+  if (form.retries > 0U) json["retries"] = *form.retries;
   if (form.least_notice_s) json["reclaimable"] = true;
   if (form.least_notice_s > 0u) json["least_notice_s"] = *form.least_notice_s;
   if (!form.checkpoint.empty()) json["checkpoint"] = form.checkpoint;

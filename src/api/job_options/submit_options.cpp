@@ -131,6 +131,11 @@ Status set_checkpoint(const std::string& value, SubmitForm& form) {
   return success();
 }
 
+OptionValues repeat_retries(const JobRequest& request, const JobPayload& /*payload*/) {
+  if (request.retries.allowed == 0) return {};
+  return {std::to_string(request.retries.allowed)};
+}
+
 Status set_reclaimable(const std::string& value, SubmitForm& form) {
   form.least_notice_s = 0;
   return value.empty() || parse_duration_s(value) == 0u ? success()
@@ -342,6 +347,10 @@ constexpr SubmitOption settings[] = {
      set_field<&SubmitForm::requeue>,
      repeat_field<&JobRequest::requeue>,
      {"requeue", "SBATCH_REQUEUE"}},
+    {{"retries", 0, "N",
+      N_("run the job again up to N times if it fails or reaches its time limit; implies --requeue")},
+     set_field<&SubmitForm::retries>,
+     repeat_retries},
     {{"reclaimable", 0, "[=NOTICE]",
       N_("pay less where a site lends, and leave when its owner needs the machines, after at least this notice; "
          "implies --requeue")},

@@ -345,6 +345,13 @@ Complaint read_passed_options(const json& value, Draft& draft) {
   return complaint;
 }
 
+// A job that runs again after its own error may also do so after its node has failed.
+Complaint read_retries(const json& value, JobRequest& request) {
+  auto complaint = read_count(value, request.retries.allowed, Retries::most);
+  request.requeue = request.requeue || request.retries.allowed > 0;
+  return complaint;
+}
+
 const FormField<Draft> job_fields[] = {
     {"name", [](const json& v, Draft& d) { return read_word(v, d.form.request.name); }},
     {"user", read_user},
@@ -359,6 +366,7 @@ const FormField<Draft> job_fields[] = {
      }},
     {"lease_s", [](const json& v, Draft& d) { return read_time_limit(v, d.form.request.lease); }},
     {"requeue", [](const json& v, Draft& d) { return read_flag(v, d.form.request.requeue); }},
+    {"retries", [](const json& v, Draft& d) { return read_retries(v, d.form.request); }},
     {"reclaimable", [](const json& v, Draft& d) { return read_flag(v, d.form.request.reclaimable.wished); }},
     {"least_notice_s",
      [](const json& v, Draft& d) { return read_seconds(v, d.form.request.reclaimable.least_notice); }},

@@ -74,6 +74,10 @@ Json request_json(const JobRequest& request) {
     if (is_workspace_copy(volume)) out["workspace_copy"] = workspace_name_of(volume);
     if (!is_mount_volume(volume) && !is_home_volume(volume)) out["volumes"].push_back(volume_json(volume));
   }
+  if (request.retries.allowed > 0) {
+    out["retries"] = request.retries.allowed;
+    out["retries_used"] = request.retries.used;
+  }
   if (is_of_service(request)) out["service"] = request.home->options->service;
   if (is_of_dev_machine(request)) out["dev_machine"] = true;
   if (!request.home->mounts.empty()) out["mounts"] = mounts_json(request);

@@ -38,6 +38,7 @@ const char* option_against_service(const JobForm& form) {
   if (!form.array.empty()) return "--array";
   if (workspace_in(request.volumes) != nullptr) return "--workspace";
   if (!request.checkpoint.empty()) return "--checkpoint";
+  if (request.retries.allowed > 0) return "--retries";
   if (!request.datasets->outputs.empty()) return "--output-dataset";
   return request.wishes.deadline.known() ? "--deadline" : nullptr;
 }

@@ -33,6 +33,7 @@ void Daemon::Parts::publish(const FederationEvent& event) {
     if (platform_mail && !sealed_changes->in_doubt_before().known()) platform_mail->balance_low(event.user, event.text);
     return;
   }
+  if (event.kind == "checkpoint_not_copied") return checkpoint_mail->tell_of(event.job);
   log_if_notable(event);
   if (event.kind.starts_with("link_") || event.kind == "peer_cut_off") return;  // the API has them in the status
   gateway->publish(event);

@@ -23,6 +23,7 @@
 #include "src/gateway/gateway.hpp"
 #include "src/platform/dev_machines/dev_machines.hpp"
 #include "src/platform/image_fetch/image_fetcher.hpp"
+#include "src/platform/mail/checkpoint_mail.hpp"
 #include "src/platform/mail/platform_mail.hpp"
 #include "src/platform/services/services.hpp"
 #include "src/platform/storage/storage_meter.hpp"
@@ -122,6 +123,7 @@ struct Daemon::Parts {
   std::unique_ptr<dev_machines::DevMachines> machines;
   std::unique_ptr<TokenBook> service_keys;
   std::unique_ptr<serving::Services> services;
+  std::unique_ptr<CheckpointMail> checkpoint_mail;
   std::unique_ptr<sealed::Revocations> revocations;
   std::unique_ptr<sealed::SealedChanges> sealed_changes;
   std::unique_ptr<StorageMeter> storage_meter;  // null: this site is no platform
@@ -153,7 +155,7 @@ struct Daemon::Parts {
   bool is_suspended(const std::string& user) const;
   // daemon_services.cpp
   Status open_services(PlatformAccess& access);
-  void mail_about_service(const serving::Mail& letter) const;
+  void mail_to_user(const serving::Mail& letter) const;
   // daemon_sealed.cpp
   Status open_sealed_changes(const StoredState& stored, GatewayOptions& options);
   void note_revocation(const sealed::Change& change);

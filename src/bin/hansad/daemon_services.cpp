@@ -20,18 +20,20 @@ Status Daemon::Parts::open_services(PlatformAccess& access) {
                             .clock = [this] { return clock.now(); },
                             .is_suspended = std::bind_front(&Parts::is_suspended, this),
                             .in_doubt_before = access.in_doubt_before,
-                            .mail = std::bind_front(&Parts::mail_about_service, this)});
+                            .mail = std::bind_front(&Parts::mail_to_user, this)});
+  checkpoint_mail =
+      std::make_unique<CheckpointMail>(ControllerClient(addresses), std::bind_front(&Parts::mail_to_user, this));
   directory->watch_services([this] { services->look(); });
   access.services = services.get();
   return success();
 }
 
-void Daemon::Parts::mail_about_service(const serving::Mail& letter) const {
+void Daemon::Parts::mail_to_user(const serving::Mail& letter) const {
   if (is_platform_user(letter.user)) {
-    if (platform_mail) platform_mail->about_service(letter);
+    if (platform_mail) platform_mail->tell_user(letter);
   } else if (mail) {
-    mail->post(holder_of_user(letter.user), letter.user, "Hansa: " + to_text(letter.subject),
-               to_text(letter.text) + "\n\n" + letter.quoted, "");
+    mail->post(holder_of_user(letter.user), letter.address.empty() ? letter.user : letter.address,
+               "Hansa: " + to_text(letter.subject), to_text(letter.text) + "\n\n" + letter.quoted, "");
   }
 }
 

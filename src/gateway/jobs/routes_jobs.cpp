@@ -34,7 +34,9 @@ void act(const RouteContext& context, const HttpRequest& request, const PathArgu
 HttpResponse show_rerun(const SiteName& site, const ApiAnswer& answer) {
   const auto* made = std::get_if<Submitted>(&answer);
   if (!made || made->jobs.empty()) return {.body = R"({"acknowledged":true,"new_job":null})"};
-  return {.body = R"({"acknowledged":true,"new_job":")" + format_job(site, made->jobs.front()) + "\"}"};
+  return {.body = to_text({{"acknowledged", true},
+                           {"new_job", format_job(site, made->jobs.front())},
+                           {"could_continue", made->could_continue}})};
 }
 
 }  // namespace
@@ -80,7 +82,10 @@ void update_job(const RouteContext& context, HttpRequest request, const PathArgu
 void rerun_job(const RouteContext& context, HttpRequest request, const PathArguments& arguments, Respond respond) {
   auto job = read_job_name(arguments.front(), context.site);
   if (!job) return respond(problem(job.error()));
-  ActOnJob call{.act = JobAct::rerun, .job = *job, .idempotency_key = std::string(request.idempotency_key)};
+  ActOnJob call{.act = JobAct::rerun,
+                .job = *job,
+                .idempotency_key = std::string(request.idempotency_key),
+                .continues = is_set(request, "continue")};
   context.handler.call(request.caller, std::move(call),
                        [respond = std::move(respond), site = context.site](const ApiReply& reply) {
                          respond(reply ? show_rerun(site, *reply) : problem(reply.error()));

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "src/base/os/find_program.hpp"
+#include "src/files/file_history.hpp"
 #include "src/node/channel/channel.hpp"
 #include "src/node/pod_link/messages.hpp"
 #include "src/node/pod_link/pod_layout.hpp"
@@ -50,6 +51,7 @@ class Agent {
     std::string with_logs, without_logs;
   };
   CheckpointStamp stamp_of_checkpoint() const;
+  void look_for_logs(std::chrono::steady_clock::time_point now);
   bool send_checkpoint(Channel& channel, const CheckpointStamp& stamp) const;
   void confirm_checkpoint(std::int64_t round) const;
   // The time from which changed files count as this pod's own. 0 in the first pod, which owns all of the job's files.
@@ -71,6 +73,10 @@ class Agent {
   std::string checkpoint_;  // the checkpoint folder; empty if the job has none
   CheckpointStamp first_stamp_;
   std::int64_t laid_out_at_ = 0;
+
+  // Only keep_checkpoints() changes these two.
+  staging::FileHistory checkpoint_history_;
+  std::chrono::steady_clock::time_point next_look_for_logs_;
 
   std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;

@@ -94,7 +94,16 @@ bool Agent::send_logs(Channel& channel) {
 }
 
 Agent::CheckpointStamp Agent::stamp_of_checkpoint() const {
-  return {stamp_of_folder(checkpoint_, own_since()), stamp_of_folder(checkpoint_, own_since(), true)};
+  const auto is_log = std::bind_front(&staging::FileHistory::is_log, &checkpoint_history_);
+  return {stamp_of_folder(checkpoint_, own_since()), stamp_of_folder(checkpoint_, own_since(), is_log)};
+}
+
+// It looks less often than the scans do, or a text file that takes some seconds to save would count as a log.
+void Agent::look_for_logs(std::chrono::steady_clock::time_point now) {
+  if (now < next_look_for_logs_) return;
+  next_look_for_logs_ = now + std::chrono::seconds(20);
+  const Fd folder = open_folder(checkpoint_);
+  checkpoint_history_.look(folder.get(), staging::list_facts(folder.get(), staging::walk_tree(folder.get(), {}, {})));
 }
 
 // Sends the checkpoint folder whenever it has changed and then stayed equal for two scans, apart from log files.
@@ -108,6 +117,7 @@ void Agent::keep_checkpoints() {
     report_.is_idle = is_idle;
     const auto round = orders_.checkpoint_round;
     lock.unlock();
+    look_for_logs(begun);
     const auto stamp = stamp_of_checkpoint();
     const auto before = std::exchange(seen, stamp);
     const bool is_new = stamp.with_logs == before.with_logs ? stamp.with_logs != sent.with_logs

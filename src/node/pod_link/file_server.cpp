@@ -11,7 +11,6 @@
 
 #include "src/files/beneath.hpp"
 #include "src/files/glob.hpp"
-#include "src/files/log_names.hpp"
 #include "src/node/pod_link/file_entry.hpp"
 #include "src/node/pod_link/file_sync.hpp"
 #include "src/node/pod_link/folder_entries.hpp"
@@ -154,7 +153,8 @@ bool serve_files(Channel& channel, const std::function<ServedFolder(const std::s
   return false;
 }
 
-std::string stamp_of_folder(const std::string& path, std::int64_t changed_since, bool logs_may_grow) {
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since,
+                            const std::function<bool(const std::string&)>& may_grow) {
   namespace files = std::filesystem;
   std::size_t count = 0, sum = 0;  // the order of names makes no difference
   std::error_code error;
@@ -164,7 +164,7 @@ std::string stamp_of_folder(const std::string& path, std::int64_t changed_since,
     ::lstat(at->path().c_str(), &facts);
     if (changed_since > 0 && (S_ISDIR(facts.st_mode) || nanoseconds_of(facts.st_ctim) < changed_since)) continue;
     ++count;
-    if (logs_may_grow && staging::is_named_as_log(at->path().native())) facts = {};
+    if (may_grow && may_grow(at->path().lexically_relative(path))) facts = {};
     sum += std::hash<std::string>{}(FileEntry::of(at->path(), facts).to_text() +
                                     std::to_string(nanoseconds_of(facts.st_ctim)));
   }

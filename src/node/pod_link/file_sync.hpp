@@ -45,8 +45,9 @@ bool end_pulling(Channel& channel);
 bool has_room(int file, std::uint64_t free_bytes_min);
 
 // A fingerprint that changes whenever something in the folder does. With `changed_since`, only files changed since then
-// count. With `logs_may_grow`, log files count by their names alone.
-std::string stamp_of_folder(const std::string& path, std::int64_t changed_since = 0, bool logs_may_grow = false);
+// count. Files that `may_grow` count by their names alone; it gets their paths within the folder.
+std::string stamp_of_folder(const std::string& path, std::int64_t changed_since = 0,
+                            const std::function<bool(const std::string&)>& may_grow = {});
 std::int64_t file_clock_now();
 
 }  // namespace hansa::kubernetes

@@ -250,12 +250,13 @@ void PlatformMail::machine_ending(const JobView& job) const {
 }
 
 // A mail about money also goes to the administrators, because they top up the balance.
-void PlatformMail::about_service(const serving::Mail& letter) const {
+void PlatformMail::tell_user(const serving::Mail& letter) const {
   adapter_.tell([this, letter](Expiry&) {
     const auto organisation = organisation_id_of(letter.user);
     auto addresses = platform::addresses_of(store_, organisation, person_id_of(letter.user));
     if (letter.is_about_money || addresses.empty()) addresses.merge(platform::addresses_of(store_, organisation));
-    send_to(addresses, organisation, letter.subject, letter.text, options_.url + "/#/services\n\n" + letter.quoted);
+    send_to(addresses, organisation, letter.subject, letter.text,
+            options_.url + "/#/" + letter.screen + "\n\n" + letter.quoted);
   });
 }
 

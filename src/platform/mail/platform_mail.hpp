@@ -34,7 +34,7 @@ class PlatformMail {
   void balance_low(const std::string& budget, const std::string& balance) const;
   void account_changed(const AccountChange& change) const;
   void machine_ending(const JobView& job) const;
-  void about_service(const serving::Mail& letter) const;
+  void tell_user(const serving::Mail& letter) const;
   // Starts polling jobs for expiring results and sessions about to stop. Call it once the controller runs.
   void watch_jobs() const;
 

@@ -16,6 +16,8 @@ struct Mail {
   Reason text;
   std::string quoted{};  // lines that follow the text
   bool is_about_money = false;
+  std::string screen = "services";  // of the page, for a person of an organisation
+  std::string address{};            // for a local user; empty: the user's name
 };
 
 struct Surroundings {

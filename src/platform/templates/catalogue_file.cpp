@@ -27,9 +27,10 @@ constexpr std::size_t images_max = 100;
 constexpr std::size_t fields_max = 16;
 constexpr std::size_t files_max = 16;
 constexpr std::size_t list_items_max = 256;
-constexpr const char* resource_options[] = {"gpus",       "gpu",  "pflops",    "nodes", "ntasks", "cpus",     "mem",
-                                            "time",       "arch", "pool",      "label", "region", "sites",    "prefer",
-                                            "checkpoint", "port", "workspace", "idle",  "serve",  "replicas", "health"};
+constexpr const char* resource_options[] = {
+    "gpus",  "gpu",      "pflops", "nodes",   "ntasks",        "cpus",       "mem",         "time",      "arch",
+    "pool",  "label",    "region", "sites",   "prefer",        "checkpoint", "port",        "workspace", "idle",
+    "serve", "replicas", "health", "retries", "start-timeout", "sticky",     "allow-origin"};
 
 Status check_readable(const std::string& path) {
   std::error_code unknown;

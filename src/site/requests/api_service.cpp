@@ -135,6 +135,10 @@ void ApiService::attach_payload(ActOnJob& call) const {
   const auto decoded = decode<JobPayload>(*call.payload);
   if (!decoded) return;
   if (const auto first = parts_.staging->as_submitted(*id, *decoded); first != *decoded) call.payload = encode(first);
+  const auto job = parts_.directory->find(*id);
+  if (!job || job->outcome->state == FinalState::completed) return;
+  call.continuation =
+      parts_.staging->continuation_of(*id, *decoded, {job->host, job->epoch, job->request->checkpoint, job->outcome});
 }
 
 bool ApiService::runs_a_machine_again(const Caller& caller, const ActOnJob& call) const {

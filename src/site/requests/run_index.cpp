@@ -159,6 +159,7 @@ RunIndex::Entry RunIndex::entry_for(const JobRecord& record) {
     placed.ended = true;
     placed.accepted = true;
     placed.has_outputs = !ended->outcome->outputs.is_zero();
+    if (ended->outputs_home && record.request->hands_files_on()) placed.outcome = ended->outcome;
   }
   if (placed.host == 0 && record.earlier->epoch == record.epoch && !record.earlier->host.empty()) {
     placed.host = number_of(record.earlier->host);
@@ -210,7 +211,8 @@ std::optional<RunIndex::Placed> RunIndex::find(const JobId& job) const {
                 .accepted = entry->accepted,
                 .ended = entry->ended,
                 .has_outputs = entry->has_outputs,
-                .files_at = entry->accepted || entry->has_left_host ? sites_[entry->host] : SiteName{}};
+                .files_at = entry->accepted || entry->has_left_host ? sites_[entry->host] : SiteName{},
+                .outcome = entry->outcome};
 }
 
 std::optional<JobName> RunIndex::next_task_with_results(JobName after) const {

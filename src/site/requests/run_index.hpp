@@ -33,7 +33,8 @@ class RunIndex final : public staging::StagingDirectory {
     bool accepted = false;  // the host has it on record: it can be asked about the run
     bool ended = false;
     bool has_outputs = false;
-    SiteName files_at{};  // the host that has the folder of this epoch's run, also between two runs; empty: none
+    SiteName files_at{};        // the host that has the folder of this epoch's run, also between two runs; empty: none
+    Shared<Outcome> outcome{};  // only of a job that has ended and hands files on, once those are home
   };
   std::optional<Placed> find(const JobId& job) const;
   // A job whose last run is of a former store has its files under that store. Either id finds it.
@@ -96,6 +97,7 @@ class RunIndex final : public staging::StagingDirectory {
     bool ended = false;
     bool has_outputs = false;
     bool has_left_host = false;  // `host` is that of the run before
+    Shared<Outcome> outcome{};
   };
   struct RunHere {
     SiteNumber origin = 0;

@@ -285,6 +285,15 @@ Result<Manifest> StagingService::results_of_all_runs(const JobId& job) const {
   return all;
 }
 
+std::optional<Continuation> StagingService::continuation_of(const JobId& job, const JobPayload& payload,
+                                                            const EndOfRun& end) const {
+  if (are_results_deleted(job)) return std::nullopt;
+  LeftByJob left{.payload = payload, .copy = checkpoint_copy(job)};
+  if (auto changes = earlier_changes(*outputs_, job, payload)) left.changes = std::move(*changes);
+  if (auto outputs = outputs_->get(file_name(job))) left.of_last_run = std::move(*outputs);
+  return staging::continuation_of(left, end, options_.input_limits, *chunks_);
+}
+
 JobPayload StagingService::as_submitted(const JobId& job, JobPayload payload) const {
   return submitted_payload(*outputs_, job, std::move(payload));
 }

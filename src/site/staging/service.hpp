@@ -14,6 +14,7 @@
 #include "hansa/ports/staging.hpp"
 #include "hansa/types/api.hpp"
 #include "protocol/wire/bulk_messages.hpp"
+#include "src/site/staging/checkpoints/continuation.hpp"
 #include "src/site/staging/engine.hpp"
 #include "src/site/staging/options.hpp"
 #include "src/site/staging/run_files/log_reader.hpp"
@@ -58,6 +59,8 @@ class StagingService {
   // Of results that are home. Their room is free when it answers.
   void delete_results(const JobId& job, std::function<void(Status)> answer);
   bool are_results_deleted(const JobId& job) const;  // reads the disk
+  // For a job that has ended, and whose files are home. `payload` is that of its last run. Reads the disk.
+  std::optional<Continuation> continuation_of(const JobId& job, const JobPayload& payload, const EndOfRun& end) const;
   // What the job deleted in its submission folder, while it is kept. Reads the disk.
   Manifest deleted_files(const JobId& job) const;
   // What all runs have left, with the copy of the checkpoint while that is kept. Only of a job that hands its files on,

@@ -44,7 +44,7 @@ std::string checkpoint_text(const nlohmann::json& job) {
                       format_bytes(number_of(values, "bytes")), text_of(values, "site")));
   } else if (!waits && resumed.is_object()) {
     add_part(text, tr("went on from {}", source_text(resumed)));
-  } else if (!waits && !problem.empty()) {
+  } else if (!waits && !problem.empty() && text_of(checkpoint, "problem_code") != "checkpoint_not_copied") {
     add_part(text, tr("began from the beginning"));
   }
   if (!problem.empty()) add_part(text, problem);

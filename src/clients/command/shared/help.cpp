@@ -31,8 +31,8 @@ constexpr OptionGroup job_option_groups[] = {
     {N_("placement and cost options:"),
      "sites exclude region within label travel as-guest prefer deadline speed max-cost account"},
     {N_("array and dependency options:"), "array dependency hold"},
-    {N_("spot and restart options:"), "reclaimable checkpoint requeue on-partition lease"},
-    {N_("session and service options:"), "reach port idle serve replicas health"},
+    {N_("spot and restart options:"), "reclaimable checkpoint retries requeue on-partition lease"},
+    {N_("session and service options:"), "reach port idle serve replicas health start-timeout sticky allow-origin"},
     {N_("scripting options:"), "parsable json idempotency-key"},
 };
 

@@ -4,6 +4,7 @@
 #include "src/api/job_options/submit_json.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/jobs/job_wait.hpp"
+#include "src/clients/command/jobs/rerun_job.hpp"
 #include "src/clients/command/slurm/commands.hpp"
 #include "src/clients/command/slurm/job_facts.hpp"
 #include "src/clients/command/slurm/scontrol_show.hpp"
@@ -20,16 +21,21 @@ Result<Reply> control_job(Daemon& daemon, const std::string& id, const std::stri
                      .idempotency_key = random_key()});
 }
 
-// A job that has ended never changes, so it is submitted again as a new job.
+// A job that has ended never changes, so it is submitted again as a new job. That goes on from what the job has saved,
+// as it would in Slurm's shared folder.
 Result<Reply> requeue_job(Daemon& daemon, const std::string& id) {
   const auto job = read_json(daemon, "/v1/jobs/" + escape(id));
   if (!job) return job.error();
   if (object_of(*job, "outcome").empty()) return control_job(daemon, id, "requeue");
-  auto reply = control_job(daemon, id, "rerun");
-  if (reply)
-    complain("job " + id + " has ended: it runs again as " +
-             text_of(nlohmann::json::parse(reply->body, nullptr, false), "new_job"));
-  return reply;
+  const auto continued = rerun_from_save(daemon, id);
+  if (!continued && continued.error().kind != ErrorKind::not_found) return continued.error();
+  const auto anew = continued ? Rerun() : rerun_from_start(daemon, id);
+  if (!anew) return anew.error();
+  for (const auto& each : continued ? *continued : std::vector{*anew})
+    complain("job " + each.job + " has ended: it runs again as " + each.new_job);
+  if (!continued && flag_of(object_of(*job, "request"), "requeue"))
+    complain("job " + id + " has left no saved state here, so it starts from the beginning");
+  return Reply();
 }
 
 Outcome control_jobs(Daemon& daemon, const std::string& act, std::span<const std::string> words) {

@@ -7,6 +7,7 @@
 #include "src/clients/command/jobs/guests.hpp"
 #include "src/clients/command/jobs/job_list.hpp"
 #include "src/clients/command/jobs/job_wait.hpp"
+#include "src/clients/command/jobs/rerun_job.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/json_report.hpp"
 #include "src/clients/command/verbs/verbs.hpp"
@@ -49,15 +50,27 @@ Outcome act_on_all(Context& context, const std::vector<std::string>& jobs, const
   return on_all(context, jobs, act, [act](Daemon& daemon, const std::string& job) { return act_on(daemon, job, act); });
 }
 
-Status rerun_one(Daemon& daemon, const std::string& job, nlohmann::json& done) {
-  const auto reply =
-      daemon.ask({.method = "POST", .target = "/v1/jobs/" + escape(job) + "/rerun", .idempotency_key = random_key()});
-  if (!reply) return reply.error();
-  const auto answer = parse_answer(reply->body);
-  if (!answer) return answer.error();
-  const auto made = text_of(*answer, "new_job");
+void tell_rerun(const Rerun& rerun, nlohmann::json& done) {
+  const auto& made = rerun.new_job;
   if (!made.empty()) print("Submitted batch job " + made + "\n");
-  done.push_back({{"job", job}, {"new_job", made.empty() ? nlohmann::json() : nlohmann::json(made)}});
+  if (rerun.ignores_save)
+    remark(
+        tr("{} starts from the beginning, not from the checkpoint or the files that {} has left. To go on from "
+           "those, cancel it and run hansa rerun --continue {}",
+           made, rerun.job, rerun.job));
+  done.push_back({{"job", rerun.job}, {"new_job", made.empty() ? nlohmann::json() : nlohmann::json(made)}});
+}
+
+Status rerun_one(Daemon& daemon, const std::string& job, nlohmann::json& done) {
+  const auto rerun = rerun_from_start(daemon, job);
+  if (rerun) tell_rerun(*rerun, done);
+  return rerun ? success() : rerun.error();
+}
+
+Status continue_one(Daemon& daemon, const std::string& job, nlohmann::json& done) {
+  const auto reruns = rerun_from_save(daemon, job);
+  if (!reruns) return reruns.error();
+  for (const auto& rerun : *reruns) tell_rerun(rerun, done);
   return success();
 }
 
@@ -195,8 +208,9 @@ Outcome run_release(Context& context, const Args& args) {
 }
 Outcome run_rerun(Context& context, const Args& args) {
   auto done = nlohmann::json::array();
-  auto outcome = on_all(context, args.words, "rerun",
-                        [&](Daemon& daemon, const std::string& job) { return rerun_one(daemon, job, done); });
+  auto outcome = on_all(context, args.words, "rerun", [&](Daemon& daemon, const std::string& job) {
+    return args.has("continue") ? continue_one(daemon, job, done) : rerun_one(daemon, job, done);
+  });
   report_json({{"jobs", done}});
   return outcome;
 }

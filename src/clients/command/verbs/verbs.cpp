@@ -26,6 +26,10 @@ constexpr Option report_option{"json", 0, "", N_("print the result in JSON")};
 
 constexpr Option plain_options[] = {help_option};
 constexpr Option report_options[] = {report_option, help_option};
+constexpr Option rerun_options[] = {
+    {"continue", 0, "", N_("let an ended job go on from its checkpoint and the files that it has left")},
+    report_option,
+    help_option};
 constexpr Option asking_options[] = {yes_option, help_option};
 constexpr Option asking_report_options[] = {yes_option, report_option, help_option};
 constexpr Option json_options[] = {json_option, help_option};
@@ -431,7 +435,8 @@ constexpr Verb job_verbs[] = {
     {"release", N_("release jobs that are held, or wait for missing or conflicting results"), "ID…",
      "  hansa release wujiang-1042\n", report_options, with_json_report<run_release>},
     {"rerun", N_("give up a job's run and place the job again, or submit an ended job again"), "ID…",
-     "  hansa rerun wujiang-1042\n", report_options, with_json_report<run_rerun>, Words::anywhere,
+     "  hansa rerun wujiang-1042\n  hansa rerun --continue wujiang-1042\n", rerun_options, with_json_report<run_rerun>,
+     Words::anywhere,
      N_("The host stops the old run when it answers. Until then both runs may be alive.\n"
         "An ended job does not change: hansa submits a new job with the same request and prints its id.\n")},
     {"template", N_("list the operator's templates, or submit a job from one"),

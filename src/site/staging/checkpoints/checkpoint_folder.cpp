@@ -12,15 +12,11 @@
 #include "src/base/os/live_folder.hpp"
 #include "src/files/beneath.hpp"
 #include "src/files/inputs/link_rewrite.hpp"
-#include "src/files/log_names.hpp"
+#include "src/files/paths.hpp"
 #include "src/site/staging/checkpoints/checkpoint_inputs.hpp"
 
 namespace hansa::staging {
 namespace {
-
-std::int64_t ns_of(const struct timespec& time) {
-  return std::int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
-}
 
 std::uint64_t size_of(const std::vector<ManifestEntry>& entries) {
   std::uint64_t sum = 0;
@@ -52,7 +48,10 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   if (stopped_) return std::nullopt;
   auto found = find(run_folder);
   if (!found.ok()) return std::nullopt;
+  history_.look(found->folder.get(), found->listing);
   const bool is_quiet = only_logs_grew(seen_, found->listing);
+  if (!is_quiet) note_restless_file(found->listing);
+  refused_looks_ = refusal_.empty() ? 0 : refused_looks_ + 1;
   // A growing log file alone makes no new checkpoint. Once it stops growing, pack it: the job may resume from it.
   const bool is_new = found->listing == seen_ ? found->listing != tried_ : !only_logs_grew(tried_, found->listing);
   seen_ = found->listing;
@@ -61,7 +60,34 @@ std::optional<WholeState> CheckpointFolder::look(const std::string& run_folder) 
   tried_ = found->listing;
   Sink sink(chunks_, &stopped_);
   auto state = pack_found_files(run_folder, std::move(found).value(), sink);
+  refusal_ = state.ok() ? Reason() : reason_of(state.error());
   return state.ok() ? std::optional(std::move(state).value()) : std::nullopt;
+}
+
+void CheckpointFolder::note_restless_file(const Listing& listing) {
+  const auto has_changed = [&](const Listing::value_type& is) {
+    const auto was = seen_.find(is.first);
+    return is.second.is_file && (was == seen_.end() || !is_at_rest(*was, is));
+  };
+  if (const auto known = listing.find(restless_file_); known != listing.end() && has_changed(*known)) return;
+  if (const auto other = std::ranges::find_if(listing, has_changed); other != listing.end())
+    restless_file_ = other->first;
+}
+
+Reason CheckpointFolder::obstacle() {
+  const std::lock_guard lock(mutex_);
+  if (!comes_to_rest()) return {ReasonCode::checkpoint_restless, {{"path", in_quotes(name_ + "/" + restless_file_)}}};
+  return refused_looks_ < looks_until_told ? Reason() : refusal_;
+}
+
+bool CheckpointFolder::is_log(const std::string& path) {
+  const std::lock_guard lock(mutex_);
+  return history_.is_log(within(path));
+}
+
+bool CheckpointFolder::was_rewritten(const std::string& path) {
+  const std::lock_guard lock(mutex_);
+  return history_.was_rewritten(within(path));
 }
 
 Result<WholeState> CheckpointFolder::pack(const std::string& run_folder, const std::atomic<bool>* cancelled) {
@@ -85,31 +111,18 @@ Result<CheckpointFolder::Found> CheckpointFolder::find(const std::string& run_fo
   BundleLimits limits{.entries_max = files_max_};
   limits.path_bytes_max -= std::min(limits.path_bytes_max, name_.size() + 1);
   found.tree = walk_tree(found.folder.get(), {}, limits);
-  found.listing = list(found.folder.get(), found.tree);
+  // This lists files that can't be transferred too, so that a state rejected for them is retried once they are gone.
+  found.listing = list_facts(found.folder.get(), found.tree);
   return found;
 }
 
-// Also lists files that can't be transferred, so that a checkpoint rejected for them is retried once they are gone.
-CheckpointFolder::Listing CheckpointFolder::list(int folder, const WalkedTree& tree) {
-  Listing listing;
-  for (const auto& entry : tree.found) {
-    struct stat facts {};
-    if (::fstatat(folder, entry.path.c_str(), &facts, AT_SYMLINK_NOFOLLOW) != 0) facts = {};
-    listing[entry.path] = {.device = facts.st_dev,
-                           .inode = facts.st_ino,
-                           .size = static_cast<std::uint64_t>(facts.st_size),
-                           .modified_ns = ns_of(facts.st_mtim),
-                           .changed_ns = ns_of(facts.st_ctim)};
-  }
-  for (const auto& refused : tree.refused) listing[refused.path] = {};
-  return listing;
+bool CheckpointFolder::is_at_rest(const Listing::value_type& was, const Listing::value_type& is) const {
+  return was == is || (was.first == is.first && history_.is_log(is.first) && was.second.inode == is.second.inode &&
+                       was.second.size <= is.second.size);
 }
 
-bool CheckpointFolder::only_logs_grew(const Listing& before, const Listing& after) {
-  return std::ranges::equal(before, after, [](const auto& was, const auto& is) {
-    return was == is || (was.first == is.first && is_named_as_log(is.first) && was.second.inode == is.second.inode &&
-                         was.second.size <= is.second.size);
-  });
+bool CheckpointFolder::only_logs_grew(const Listing& before, const Listing& after) const {
+  return std::ranges::equal(before, after, std::bind_front(&CheckpointFolder::is_at_rest, this));
 }
 
 Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink) {
@@ -121,7 +134,8 @@ Result<WholeState> CheckpointFolder::pack_found_files(const std::string& run_fol
   auto files = take_unchanged(listing, tree);
   if (auto room = make_room_(bytes, size_of(tree.found)); !room.ok()) return room.error();
   const BundleLimits no_limit{.bytes_max = std::numeric_limits<std::uint64_t>::max(), .entries_max = files_max_};
-  auto packed = pack_found(folder.get(), std::move(tree), no_limit, sink, false, true);
+  auto packed = pack_found(folder.get(), std::move(tree), no_limit, sink, false,
+                           std::bind_front(&FileHistory::is_log, &history_));
   if (!packed.ok()) return packed.error();
   for (const auto& entry : packed->manifest.entries) {
     if (entry.kind == EntryKind::file) packed_[entry.path] = {listing[entry.path], entry.chunks};

@@ -3,7 +3,7 @@
 // While the run goes on, look() is called periodically. It compares names, sizes and times with those of the last call:
 // a state is finished when nothing but logs changed in between. A finished state is packed, reading only the files that
 // changed since the last packing. If a file can't be transferred, or changes while it is read, the state is rejected.
-// Only logs may grow meanwhile.
+// Only logs (file_history.hpp) may grow meanwhile.
 //
 // Threading: every method may be called from any thread; only one packs at a time.
 #pragma once
@@ -19,6 +19,7 @@
 #include "hansa/types/bundle.hpp"
 #include "hansa/types/result.hpp"
 #include "hansa/types/time.hpp"
+#include "src/files/file_history.hpp"
 #include "src/files/pack.hpp"
 #include "src/site/staging/store/chunk_store.hpp"
 
@@ -44,15 +45,16 @@ class CheckpointFolder {
   // Ends a look() that is under way, and all later ones.
   void stop_looking() { stopped_ = true; }
   // False if the job saves so often that each of the last ten calls of look() found the folder changed.
-  bool comes_to_rest() const { return restless_looks_ < 10; }
+  bool comes_to_rest() const { return restless_looks_ < looks_until_told; }
+  // What has kept the last ten calls of look() from returning a state; empty if they only found nothing new.
+  Reason obstacle();
+  // What the looks have shown. Paths are relative to the run's folder.
+  bool is_log(const std::string& path);
+  bool was_rewritten(const std::string& path);
 
  private:
-  struct Facts {
-    std::uint64_t device = 0, inode = 0, size = 0;
-    std::int64_t modified_ns = 0, changed_ns = 0;
-    bool operator==(const Facts&) const = default;
-  };
-  using Listing = std::map<std::string, Facts>;
+  static constexpr int looks_until_told = 10;
+  using Listing = FolderListing;
   struct Found {
     Fd folder;
     std::uint32_t mode = 0;  // of the folder itself
@@ -60,14 +62,16 @@ class CheckpointFolder {
     Listing listing;
   };
   struct PackedFile {
-    Facts facts;
+    FileFacts facts;
     std::vector<ContentHash> chunks;
   };
   class Sink;
 
   Result<Found> find(const std::string& run_folder) const;
-  static Listing list(int folder, const WalkedTree& tree);
-  static bool only_logs_grew(const Listing& before, const Listing& after);
+  bool only_logs_grew(const Listing& before, const Listing& after) const;
+  bool is_at_rest(const Listing::value_type& was, const Listing::value_type& is) const;
+  void note_restless_file(const Listing& listing);
+  std::string within(const std::string& path) const { return path.substr(std::min(path.size(), name_.size() + 1)); }
   Result<WholeState> pack_found_files(const std::string& run_folder, Found found, ChunkSink& sink);
   Error why_not_whole(const Refused& first) const;
   Manifest take_unchanged(const Listing& listing, WalkedTree& tree);
@@ -79,8 +83,12 @@ class CheckpointFolder {
   const MakeRoom make_room_;
   std::atomic<bool> stopped_{false};
   std::atomic<int> restless_looks_{0};
-  std::mutex mutex_;                          // guards the members below
-  Listing seen_;                              // the listing at the last look()
+  std::mutex mutex_;  // guards the members below
+  Listing seen_;      // the listing at the last look()
+  FileHistory history_;
+  std::string restless_file_;  // the file that has changed at the most looks in a row
+  Reason refusal_;             // why the last attempt to pack failed
+  int refused_looks_ = 0;
   Listing tried_;                             // the listing at the last attempt to pack
   std::map<std::string, PackedFile> packed_;  // files that were read, by their paths in this folder
 };

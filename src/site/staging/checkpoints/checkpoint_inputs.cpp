@@ -37,6 +37,15 @@ Result<ManifestEntry> store_list(const Manifest& manifest, ChunkSink& sink) {
   return list;
 }
 
+Result<ManifestEntry> store_list(const Manifest& manifest, ChunkStore& chunks) {
+  struct Sink final : ChunkSink {
+    explicit Sink(ChunkStore& store) : chunks(store) {}
+    Status put(const ContentHash& hash, std::string_view bytes) override { return chunks.put_bytes(hash, bytes); }
+    ChunkStore& chunks;
+  } sink(chunks);
+  return store_list(manifest, sink);
+}
+
 ManifestEntry list_of(const CheckpointState& state) {
   return {.path = std::string(list_entry), .size_bytes = state.list_bytes, .chunks = state.list};
 }
@@ -72,13 +81,17 @@ JobPayload as_submitted(JobPayload payload) {
   return payload;
 }
 
-Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks) {
-  if (const auto* list = list_in(payload.inputs)) return read_list(*list, chunks);
+Result<Manifest> state_among(const Manifest& files, const std::string& folder, ChunkStore& chunks) {
+  if (const auto* list = list_in(files)) return read_list(*list, chunks);
   Manifest state;
-  for (const auto& entry : payload.inputs.entries) {
-    if (is_below(payload.checkpoint.folder, entry.path)) state.entries.push_back(entry);
+  for (const auto& entry : files.entries) {
+    if (is_below(folder, entry.path)) state.entries.push_back(entry);
   }
   return state;
+}
+
+Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks) {
+  return state_among(payload.inputs, payload.checkpoint.folder, chunks);
 }
 
 std::uint64_t bundle_bytes_of(const JobPayload& payload) {

@@ -22,6 +22,7 @@ bool is_below(const std::string& folder, const std::string& path);
 
 // --- Lists that may be longer than a chunk
 Result<ManifestEntry> store_list(const Manifest& manifest, ChunkSink& sink);
+Result<ManifestEntry> store_list(const Manifest& manifest, ChunkStore& chunks);
 ManifestEntry list_of(const CheckpointState& state);
 // The manifest's ".hansa/checkpoint" entry, or null.
 const ManifestEntry* list_in(const Manifest& manifest);
@@ -35,6 +36,8 @@ JobPayload with_checkpoint(JobPayload payload, CheckpointInput state, const Mani
                            const BundleLimits& limits);
 // Undoes with_checkpoint(): removes the state, and puts back the submitted files that it replaced.
 JobPayload as_submitted(JobPayload payload);
+// The files of the checkpoint folder among these, or those of the list that they name.
+Result<Manifest> state_among(const Manifest& files, const std::string& folder, ChunkStore& chunks);
 // The checkpoint's files among the payload's inputs; empty if it has no checkpoint.
 Result<Manifest> state_in(const JobPayload& payload, ChunkStore& chunks);
 // The value for JobRequest::bundle_bytes. It includes a state's files even if the inputs only name their list.

@@ -40,6 +40,9 @@ struct CheckpointWatch {
   CheckpointFolder folder;
   std::mutex mutex{};  // guards the members below, and the states in the slots
   StateSlots slots{};
+  Manifest resumed{};     // the state from which the run started
+  Reason obstacle{};      // why no copy succeeds, as last reported
+  unsigned rejected = 0;  // the states in a row that were at rest, but not whole
   bool run_is_over = false;
 };
 

@@ -13,9 +13,13 @@ namespace hansa::staging {
 
 // Releases the chunks of the run's inputs, which are unpacked by now. A checkpoint holds the chunks it needs itself.
 void CheckpointWatcher::start(const WatchCheckpoint& command) {
+  auto inputs = context_.bundles.get(run_inputs_holder(command.run));
+  if (!inputs) inputs = context_.bundles.get(job_inputs_holder(command.run.job));  // a run at its own site
   context_.bundles.drop(run_inputs_holder(command.run));
   if (context_.options.checkpoint_every <= Duration{0} || watches_.contains(command.run)) return;
   watches_[command.run] = make_watch(command.run, command.folder);
+  if (auto resumed = inputs ? state_among(*inputs, command.folder, context_.chunks) : inputs)
+    watches_[command.run]->resumed = std::move(*resumed);
   look_later(command.run, context_.options.checkpoint_every);
 }
 
@@ -61,13 +65,24 @@ void CheckpointWatcher::look(const RunKey& run, const std::shared_ptr<Checkpoint
 
 Result<CheckpointState> CheckpointWatcher::keep_new_state(const RunKey& run, CheckpointWatch& watch) const {
   const auto folder = context_.seams.folders.folder_of(run);
-  const auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
-  if (!whole) return not_found(ReasonCode::checkpoint_not_new);
+  auto whole = folder.ok() && !folder->empty() ? watch.folder.look(*folder) : std::nullopt;
   const std::lock_guard lock(watch.mutex);
+  if (!whole) return report_obstacle(watch, watch.folder.obstacle());
   // Distrust a checkpoint found after the run ended or was killed: a half-written file then looks finished too.
   if (watch.run_is_over || context_.seams.folders.killed_at(run).known())
     return not_found(ReasonCode::checkpoint_after_run);
+  if (const auto left_out = leave_out_unfinished(run, watch, *whole, watch.resumed); !left_out)
+    return report_obstacle(watch, ++watch.rejected < 3 ? Reason() : reason_of(left_out.error()));
+  watch.obstacle = {};
+  watch.rejected = 0;
   return hold_state(run, watch, *whole);
+}
+
+// Returns a state that has only a problem, once for each kind of obstacle. The caller holds the watch's mutex.
+Result<CheckpointState> CheckpointWatcher::report_obstacle(CheckpointWatch& watch, const Reason& obstacle) {
+  if (obstacle.empty() || obstacle.code == watch.obstacle.code) return not_found(ReasonCode::checkpoint_not_new);
+  watch.obstacle = obstacle;
+  return CheckpointState{.problem = quoting(ReasonCode::checkpoint_not_copied, "why", obstacle)};
 }
 
 // The caller holds the watch's mutex.
@@ -101,21 +116,25 @@ std::shared_ptr<CheckpointWatch> CheckpointWatcher::end(const RunKey& run) {
   return found.mapped();
 }
 
-// The caller holds the watch's mutex.
-Status CheckpointWatcher::check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
-                                         const Manifest& inputs) const {
-  constexpr Duration rest_max = std::chrono::seconds(5);
-  const auto at = context_.seams.folders.killed_at(run);
-  if (!at.known()) return success();
-  const auto every = context_.options.checkpoint_every;
+// Like keep_whole_part(), with all that this host knows of the run. The caller holds the watch's mutex.
+Result<Reason> CheckpointWatcher::leave_out_unfinished(const RunKey& run, CheckpointWatch& watch, WholeState& state,
+                                                       const Manifest& inputs) const {
   auto whole = context_.checkpoints.files_of(checkpoint_state_holders(run).at(watch.slots.newest()));
-  const KilledRun killed{.at = at,
-                         .rest = every > Duration{0} ? std::min(every, rest_max) : rest_max,
-                         .has_recent_copy = whole.ok() && watch.folder.comes_to_rest()};
+  KilledRun killed{.at = context_.seams.folders.killed_at(run),
+                   .has_recent_copy = whole.ok() && watch.folder.comes_to_rest()};
+  if (const auto every = context_.options.checkpoint_every; every > Duration{0})
+    killed.rest = std::min(every, killed.rest);
   if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
-  const auto* torn = find_torn_file(left, whole.ok() ? *whole : inputs, killed);
-  if (torn == nullptr) return success();
-  return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
+  const SaveEvidence evidence{.whole = whole.ok() ? *whole : inputs,
+                              .killed = killed.at.known() ? std::optional(killed) : std::nullopt,
+                              .is_log = std::bind_front(&CheckpointFolder::is_log, &watch.folder),
+                              .was_rewritten = std::bind_front(&CheckpointFolder::was_rewritten, &watch.folder)};
+  auto left_out = keep_whole_part(state.files, evidence, context_.chunks);
+  if (!left_out || left_out->empty()) return left_out;
+  auto list = store_list(state.files, context_.chunks);
+  if (!list) return list.error();
+  state.list = std::move(*list);
+  return left_out;
 }
 
 LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
@@ -124,8 +143,9 @@ LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watc
   if (folder.ok() && folder->empty()) return {};  // a backend that keeps files itself
   auto whole = folder.ok() ? watch.folder.pack(*folder, &cancelled) : Result<WholeState>(folder.error());
   const std::lock_guard lock(watch.mutex);
-  const auto sound = whole.ok() ? check_not_torn(run, watch, whole->files, inputs) : Status(whole.error());
-  auto kept = sound.ok() ? hold_state(run, watch, *whole) : Result<CheckpointState>(sound.error());
+  const auto left_out = whole.ok() ? leave_out_unfinished(run, watch, *whole, inputs) : whole.error();
+  auto kept = left_out.ok() ? hold_state(run, watch, *whole) : left_out.error();
+  if (kept.ok()) kept->problem = *left_out;
   if (kept.ok()) return {.state = std::move(kept).value(), .files = std::move(whole->files)};
   const auto holder = checkpoint_state_holders(run).at(watch.slots.newest());
   LastState last{.state = context_.checkpoints.state_of(holder).value_or(CheckpointState{}), .files = {}};

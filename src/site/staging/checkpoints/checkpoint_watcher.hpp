@@ -46,8 +46,9 @@ class CheckpointWatcher {
   void look_later(const RunKey& run, Duration wait);
   void look(const RunKey& run, const std::shared_ptr<CheckpointWatch>& watch);
   Result<CheckpointState> keep_new_state(const RunKey& run, CheckpointWatch& watch) const;
-  Status check_not_torn(const RunKey& run, const CheckpointWatch& watch, const Manifest& left,
-                        const Manifest& inputs) const;
+  static Result<CheckpointState> report_obstacle(CheckpointWatch& watch, const Reason& obstacle);
+  Result<Reason> leave_out_unfinished(const RunKey& run, CheckpointWatch& watch, WholeState& state,
+                                      const Manifest& inputs) const;
   Result<CheckpointState> hold_state(const RunKey& run, CheckpointWatch& watch, const WholeState& whole) const;
 
   const Context& context_;

@@ -11,9 +11,6 @@
 namespace hansa::staging {
 namespace {
 
-// This option marks a payload whose inputs include the changes of an earlier run.
-constexpr const char* handed_on_option = "handed-on";
-
 Result<JobPayload> stored_payload(const Context& context, const JobId& job) {
   return decode<JobPayload>(*context.seams.directory.payload_of(job).value_or(EncodedPayload()));
 }

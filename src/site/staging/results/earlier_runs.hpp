@@ -13,6 +13,9 @@
 
 namespace hansa::staging {
 
+// This option marks a payload whose inputs include the changes of an earlier run.
+inline constexpr const char* handed_on_option = "handed-on";
+
 struct HandedOn {
   std::optional<EncodedPayload> payload;  // for the next run; nullopt if its inputs don't change
   std::uint64_t bundle_bytes = 0;

@@ -7,17 +7,15 @@
 // Mounts and the checkpoint folder travel by their own rules, and are left as they are here.
 #pragma once
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "hansa/types/job.hpp"
 #include "src/files/manifest_check.hpp"
+#include "src/files/pack.hpp"
 
 namespace hansa::staging {
-
-using PathFilter = std::function<bool(const std::string& path)>;
 
 Manifest files_where(Manifest files, const PathFilter& passes);
 Manifest without_folder(Manifest files, const std::string& folder);

@@ -90,5 +90,49 @@ TEST_F(CheckpointAtOrigin, ARunThatLeftNothingIsNotWaitedFor) {
   expect_send<OutputsAck>(out, taihu);
 }
 
+TEST_F(CheckpointAtOrigin, AJobRunsAgainAfterItsOwnErrorOrTimeLimitAsOftenAsItsUserAllows) {
+  request.retries.allowed = 2;
+  const auto id = started();
+  for (const auto state : {FinalState::failed, FinalState::timeout, FinalState::failed}) {
+    EXPECT_FALSE(origin.has_ended(id));
+    if (pending(id)) award(id);
+    hear(taihu, Accepted{.run = run(id)});
+    hear(taihu, Finished{.run = run(id), .outcome = {.state = state, .usage = {.elapsed = seconds(1)}}});
+  }
+  EXPECT_TRUE(origin.has_ended(id));
+  EXPECT_EQ(run(id).epoch, Epoch{3});
+  EXPECT_EQ(origin.submission_again(id, {}, "").request->retries, (Retries{.allowed = 2}));
+}
+
+TEST_F(CheckpointAtOrigin, TheUserIsToldOnceWhileNoCopySucceeds) {
+  request.checkpoint = "ckpt";
+  const auto id = started();
+  const auto report = [&](const CheckpointState& state) {
+    hear(taihu, Progress{.run = run(id), .phase = RunPhase::running, .checkpoint = state});
+    return std::ranges::count(out.events, "checkpoint_not_copied", &FederationEvent::kind);
+  };
+  const CheckpointState stuck{.problem = quoting(ReasonCode::checkpoint_not_copied, "why", said("loss changes"))};
+  EXPECT_EQ(report(stuck), 1);
+  EXPECT_EQ(report({}), 0);
+  EXPECT_EQ(origin.find(id)->record.checkpoint->problem, stuck.problem);
+  EXPECT_EQ(report({.list = {ContentHash{}}}), 0);
+  EXPECT_TRUE(origin.find(id)->record.checkpoint->problem.empty());
+  EXPECT_EQ(report(stuck), 0);
+}
+
+TEST_F(CheckpointAtOrigin, TheSameRefusalOfAnObjectStoreAtASecondHostFailsTheJob) {
+  const auto id = submit();
+  const auto returned_by = [&](const SiteName& host, const char* code) {
+    award(id, host);
+    hear(host, Accepted{.run = run(id)});
+    const Reason why{ReasonCode::objects_withheld, {{"place", "s3://lab"}, {"said", code}}};
+    hear(host, Return{.run = run(id), .reason = ReturnReason::staging_failed, .text = why});
+    return origin.has_ended(id);
+  };
+  EXPECT_FALSE(returned_by(taihu, "RequestTimeTooSkewed"));
+  EXPECT_FALSE(returned_by({"kunshan"}, "KMS.DisabledException"));
+  EXPECT_TRUE(returned_by(taihu, "KMS.DisabledException"));
+}
+
 }  // namespace
 }  // namespace hansa::test

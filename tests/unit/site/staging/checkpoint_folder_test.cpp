@@ -69,6 +69,46 @@ TEST_F(CheckpointFolderTest, IsPackedWhileItsLogsGrowButNotForThemAlone) {
   EXPECT_FALSE(folder.look(run.path())) << "a table that is written anew is no growing log";
 }
 
+// Appends to the file before each of twelve looks. Returns whether one of them found a state.
+bool is_packed_while_growing(CheckpointFolder& folder, const test::TemporaryFolder& run, const std::string& path,
+                             const std::string& bytes) {
+  bool is_packed = false;
+  for (int look = 0; look < 12; ++look) {
+    std::ofstream(run.path("ckpt/" + path), std::ios::app) << bytes;
+    is_packed = folder.look(run.path()) || is_packed;
+  }
+  return is_packed;
+}
+
+TEST_F(CheckpointFolderTest, ATextFileThatKeepsGainingLinesIsALogWhateverItsName) {
+  auto folder = folder_of();
+  run.write("ckpt/weights", "w");
+  EXPECT_TRUE(is_packed_while_growing(folder, run, "loss", "1767900000 0.25 7\n"));
+  EXPECT_TRUE(folder.is_log("ckpt/loss"));
+  EXPECT_TRUE(folder.obstacle().empty());
+}
+
+TEST_F(CheckpointFolderTest, ASaveInProgressIsNoLogAndIsNamed) {
+  run.write("ckpt/state-1.txt", "0.5\n");
+  std::string many_lines;
+  for (int line = 0; line < 100'000; ++line) many_lines += "0.25\n";
+  const std::pair<std::string, std::string> saves[] = {
+      {"binary", std::string("\0\n", 2)}, {"fast", many_lines}, {"state-2.txt", "0.25\n"}, {"one_line", "0.25,"}};
+  for (const auto& [name, bytes] : saves) {
+    auto folder = folder_of();
+    EXPECT_FALSE(is_packed_while_growing(folder, run, name, bytes)) << name;
+    EXPECT_TRUE(to_text(folder.obstacle()).starts_with("'ckpt/" + name + "' changes all the time"));
+  }
+}
+
+TEST_F(CheckpointFolderTest, AFileThatIsSavedAnewOrAloneIsNoLog) {
+  auto folder = folder_of();
+  EXPECT_FALSE(is_packed_while_growing(folder, run, "state", "0.25\n"));
+  run.write("ckpt/weights", "w");
+  std::filesystem::resize_file(run.path("ckpt/state"), 0);
+  EXPECT_FALSE(is_packed_while_growing(folder, run, "state", "0.25\n"));
+}
+
 TEST_F(CheckpointFolderTest, ReadsOnlyFilesThatChanged) {
   auto folder = folder_of();
   run.write("ckpt/old", noise(1'000));
