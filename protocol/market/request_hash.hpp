@@ -4,6 +4,7 @@
 #include <bit>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -54,6 +55,10 @@ class FieldHash {
   template <class T>
   void add(const Rare<T>& value) {
     if (*value != T{}) add(*value);
+  }
+  template <class T>
+  void add(const std::optional<T>& value) {
+    if (value) add(*value);
   }
   template <HasFields T>
   void add(const T& value) {

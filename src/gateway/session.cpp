@@ -11,6 +11,7 @@
 #include "messages/gateway.hpp"
 #include "messages/limits.hpp"
 #include "messages/requests.hpp"
+#include "messages/services.hpp"
 #include "messages/streams.hpp"
 #include "src/gateway/apps/app_session.hpp"
 #include "src/gateway/http/browsers.hpp"
@@ -176,7 +177,7 @@ void HttpSession::read_header() {
   if (phase_ == Phase::closed) return;
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(server_.options().limits.header_bytes_max));
-  parser_->body_limit(bulk_body_bytes_max);
+  parser_->body_limit(UINT64_MAX);  // a route has its own limit, and a body for a job or a service has none
   if (buffer_.size() == 0 && buffer_.capacity() > buffer_bytes_kept) buffer_.shrink_to_fit();
   enter(Phase::idle, server_.options().limits.idle_max);
   http::async_read_header(socket_, buffer_, *parser_,
@@ -209,6 +210,7 @@ void HttpSession::pass_to(std::shared_ptr<Session> (*make_next)(GatewayServer&, 
   const auto& header = parser_->get();
   AppRequest request{request_.method, std::string(view(header.target())), header.version() < 11};
   for (const auto& field : header) request.fields.emplace_back(view(field.name_string()), view(field.value()));
+  if (!request.has_known_framing()) return refuse(problem(400, "usage", ReasonCode::transfer_encoding_unknown));
   std::string received(static_cast<const char*>(buffer_.data().data()), buffer_.size());
   phase_ = Phase::closed;
   server_.replace(id_, make_next(server_, {id_, std::move(socket_), slot_, std::move(request), std::move(received)}));

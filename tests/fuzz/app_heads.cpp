@@ -2,6 +2,7 @@
 #include "src/gateway/apps/app_heads.hpp"
 
 #include "src/gateway/apps/app_origins.hpp"
+#include "src/gateway/serving/service_heads.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -15,8 +16,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)request.is_foreign();
   (void)request.head_for_job();
   promise(!apps.open_cookie(request.cookie()), "only the site makes cookies");
+  const AppRequest call{"GET", "/serve/a/b" + text, false, {{"Sec-WebSocket-Protocol", text}}};
+  (void)route_of(call, "/serve/a/b");
+  (void)head_for_service(call, {"/serve/a/b", service_key_in(call)});
   promise(BodyEnd::after_chunks().take(text) <= text.size(), "a body has only bytes that came");
-  if (const auto served = response_of_service(text, "example.org", "/serve/a/b"))
+  if (const auto served = response_of_service(text, request, {"/serve/a/b"}))
     promise(!served->head.contains("\nSet-Cookie:"), "a service sets no cookie for the page");
   if (const auto response = response_for_browser(text)) {
     const auto& head = response->head;

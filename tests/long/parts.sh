@@ -249,13 +249,14 @@ long_training() (
   done
 )
 
-# the manual's service with llama-server, OpenAI's client and nginx, and 100,000 requests; HANSA_MODEL: a GGUF file
+# services with FastAPI, and with llama-server, OpenAI's client and nginx; 100,000 requests; HANSA_MODEL: a GGUF file
 long_serving() (
   [ -f "${HANSA_MODEL:-}" ] || cannot_run "HANSA_MODEL names no GGUF file"
   needs_micromamba
   setup_tests; build
   llama=$(mktemp -d -p /var/tmp); trap 'as_root rm -rf "$llama"' EXIT; chmod 755 "$llama"
-  micromamba create -qy -p "$llama/env" -c conda-forge 'llama.cpp=*=cpu*' openai
+  micromamba create -qy -p "$llama/env" -c conda-forge 'llama.cpp=*=cpu*' openai fastapi uvicorn websockets
+  as_root env HANSA_FASTAPI="$llama/env" HANSA_PROGRAMS="$build_dir/bin" "$llama/env/bin/python" -B tests/integration/services/real_api.py
   as_root env HANSA_LLAMA="$llama/env" HANSA_MODEL="$HANSA_MODEL" HANSA_PROGRAMS="$build_dir/bin" HANSA_TEST_DEADLINE_S=300 \
     "$llama/env/bin/python" -B tests/integration/services/real_serving.py -v
   as_root env HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/services/figures.py

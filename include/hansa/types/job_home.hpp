@@ -33,10 +33,13 @@ struct HomeOptions {
   bool needs_met = false;      // every site where the job may run has what it needs
   std::string as_read;  // the encoded text as read, if another release wrote it and these fields cannot reproduce it
   std::string service;  // the name under which its tasks serve (service.hpp); empty: none
-  std::string health_path;  // of a service; empty: any answer shows that a replica is ready
+  std::string health_path;                       // of a service; empty: any answer shows that a replica is ready
+  std::optional<std::uint32_t> start_timeout_s;  // how long a replica may take to become ready
+  bool is_sticky = false;                        // a key's requests stay at one replica
+  std::vector<std::string> allowed_origins;      // of the web pages that may call the service
 
   HANSA_FIELDS(repeated, array, secrets_sent, secret_named, remarks, need, obstacle, needs_met, as_read, service,
-               health_path)
+               health_path, start_timeout_s, is_sticky, allowed_origins)
   bool operator==(const HomeOptions&) const = default;
 };
 

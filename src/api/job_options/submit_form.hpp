@@ -122,6 +122,9 @@ struct SubmitForm {
   std::string service;
   std::optional<std::uint32_t> replicas;
   std::string health_path;
+  std::optional<std::uint64_t> start_timeout_s;
+  bool is_sticky = false;
+  std::vector<std::string> allowed_origins;
 
   std::string array;
   std::vector<DependencyWord> dependencies;

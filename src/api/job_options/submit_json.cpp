@@ -160,6 +160,9 @@ Json job_json(const Work& work, const SubmitForm& form, const NodeShape& shape) 
   if (!form.service.empty()) json["service"]["name"] = form.service;
   if (form.replicas) json["service"]["replicas"] = *form.replicas;
   if (!form.health_path.empty()) json["service"]["health_path"] = form.health_path;
+  if (form.start_timeout_s) json["service"]["start_timeout_s"] = *form.start_timeout_s;
+  if (form.is_sticky) json["service"]["sticky"] = true;
+  if (!form.allowed_origins.empty()) json["service"]["allowed_origins"] = form.allowed_origins;
   if (!form.array.empty()) json["array"] = form.array;
   if (form.begin_after_s > 0) json["begin_after_s"] = form.begin_after_s;
   if (form.as_guest) json["as_guest"] = true;

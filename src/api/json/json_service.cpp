@@ -3,6 +3,7 @@
 #include <csignal>
 
 #include "hansa/types/dataset_choice.hpp"
+#include "hansa/types/letter_case.hpp"
 #include "hansa/types/service.hpp"
 #include "hansa/types/sessions/workspace.hpp"
 #include "messages/services.hpp"
@@ -16,6 +17,9 @@ struct ServiceForm {
   std::string name;
   std::uint32_t replicas = 0;  // 0: the job did not give a number
   std::string health_path;
+  Duration start_timeout{0};
+  bool is_sticky = false;
+  std::vector<std::string> allowed_origins;
 };
 
 // The path goes unescaped into an HTTP request line, so it may hold only printable ASCII without spaces.
@@ -26,10 +30,39 @@ Complaint read_health_path(const json& value, std::string& path) {
   return {ReasonCode::health_path_invalid, {{"text", path}}};
 }
 
+// Returns the origin as browsers send it: in small letters, and without a final slash or the scheme's usual port.
+std::optional<std::string> as_web_origin(std::string text) {
+  text = in_lower_case(std::move(text));
+  if (text.ends_with('/')) text.pop_back();
+  const bool has_tls = text.starts_with("https://");
+  if (!has_tls && !text.starts_with("http://")) return std::nullopt;
+  if (text.ends_with(has_tls ? ":443" : ":80")) text.erase(text.rfind(':'));
+  const auto name = std::string_view(text).substr(text.find('/') + 2);
+  const bool is_name =
+      !name.empty() && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_:[]") == name.npos;
+  return is_name ? std::optional(text) : std::nullopt;
+}
+
+Complaint read_allowed_origins(const json& value, std::vector<std::string>& origins) {
+  constexpr std::size_t origins_max = 32;
+  if (!value.is_array() || value.size() > origins_max) return {ReasonCode::origins_invalid, {{"most", origins_max}}};
+  for (const auto& each : value) {
+    std::string text;
+    if (auto complaint = read_word(each, text); !complaint.empty()) return complaint;
+    const auto origin = as_web_origin(text);
+    if (!origin) return {ReasonCode::origin_invalid, {{"text", text}}};
+    origins.push_back(*origin);
+  }
+  return {};
+}
+
 const FormField<ServiceForm> service_fields[] = {
     {"name", [](const json& v, ServiceForm& s) { return read_word(v, s.name); }},
     {"replicas", [](const json& v, ServiceForm& s) { return read_replicas(v, s.replicas); }},
     {"health_path", [](const json& v, ServiceForm& s) { return read_health_path(v, s.health_path); }},
+    {"start_timeout_s", [](const json& v, ServiceForm& s) { return read_seconds(v, s.start_timeout); }},
+    {"sticky", [](const json& v, ServiceForm& s) { return read_flag(v, s.is_sticky); }},
+    {"allowed_origins", [](const json& v, ServiceForm& s) { return read_allowed_origins(v, s.allowed_origins); }},
 };
 
 // Names an option of the job that a service can't have, for the error message. Null if there is none.
@@ -82,8 +115,13 @@ Complaint make_service(const json& job, JobForm& form) {
   auto& options = form.request.home.edit().options.edit();
   options.service = service.name;
   options.health_path = service.health_path;
+  if (service.start_timeout > Duration{0})
+    options.start_timeout_s = static_cast<std::uint32_t>(seconds(service.start_timeout));
+  options.is_sticky = service.is_sticky;
+  options.allowed_origins = service.allowed_origins;
   form.array = {.tasks = {1}, .parallel_max = service.replicas};
   add_service_defaults(job, form);
+  if (2 * service.start_timeout > form.request.resources.time_limit) return ReasonCode::start_timeout_too_long;
   return add_service_port(form.payload.passed_through);
 }
 

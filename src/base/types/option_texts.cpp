@@ -92,6 +92,9 @@ static std::string usual_option_lines(const HomeOptions& options) {
   add("array", options.array);
   add("service", options.service);
   add("health", options.health_path);
+  add("service-start", option_text(options.start_timeout_s).value_or(""));
+  if (options.is_sticky) add("service-sticky", "1");
+  for (const auto& origin : options.allowed_origins) add("service-origin", origin);
   add("remark-secrets-sent", options.secrets_sent);
   add("remark-secret-named", options.secret_named);
   for (const auto& remark : options.remarks) add("remark", remark);
@@ -108,13 +111,16 @@ static void read_option_line(std::string_view line, HomeOptions& options) {
   if (name == "array") options.array = value;
   if (name == "service") options.service = value;
   if (name == "health") options.health_path = value;
+  if (name == "service-start") read_option_text(value, options.start_timeout_s);
+  if (name == "service-sticky") options.is_sticky = true;
+  if (name == "service-origin") options.allowed_origins.emplace_back(value);
   if (name == "remark-secrets-sent") options.secrets_sent = value;
   if (name == "remark-secret-named") options.secret_named = value;
   if (name == "remark") options.remarks.emplace_back(value);
   if (name == "remark-need") options.need = value;
   if (name == "remark-obstacle") options.obstacle = value;
   if (name == "remark-needs-met") options.needs_met = value == "1";
-  if (name != "array" && name != "service" && name != "health" && !name.starts_with("remark"))
+  if (name != "array" && !name.starts_with("service") && name != "health" && !name.starts_with("remark"))
     options.repeated.push_back({std::string(name), std::string(value)});
 }
 

@@ -4,7 +4,6 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <charconv>
-#include <functional>
 
 #include "hansa/types/letter_case.hpp"
 #include "src/gateway/apps/app_origins.hpp"
@@ -56,32 +55,7 @@ bool reaches_beyond_origin(std::string_view name, std::string_view value) {
          name.starts_with("access-control-") || name.starts_with("x-accel-");
 }
 
-// A browser applies these response headers to the whole origin, or sends a request because of them.
-bool acts_on_origin(std::string_view name) {
-  constexpr std::string_view names[] = {"set-cookie", "set-cookie2",         "service-worker-allowed",
-                                        "refresh",    "www-authenticate",    "strict-transport-security",
-                                        "nel",        "reporting-endpoints", "report-to",
-                                        "link",       "accept-ch",           "x-content-type-options"};
-  return std::ranges::count(names, name) > 0 || name.starts_with("content-security-policy");
-}
-
-bool may_hold_credentials(std::string_view name) {
-  return name == "cookie" || name == "authorization" || name == "x-api-key" || name == "api-key" ||
-         name == "sec-websocket-protocol";
-}
-
-// Makes a redirect to `host` relative. Servers such as FastAPI build absolute redirects from the request's Host header.
-std::string without_host(const std::string& location, std::string_view host) {
-  for (const std::string scheme : {"http://", "https://"}) {
-    const auto origin = scheme + std::string(host);
-    if (location == origin) return "/";
-    if (location.starts_with(origin + "/")) return location.substr(origin.size());
-  }
-  return location;
-}
-
-// Gets a header's name in lower case, and its value. Returns the value to pass on, or nothing to drop the header.
-using HeaderFilter = std::function<std::optional<std::string>(const std::string& name, const std::string& value)>;
+}  // namespace
 
 std::string filtered_head(const AppRequest& request, std::string_view target, const HeaderFilter& filter,
                           std::string_view added) {
@@ -121,8 +95,6 @@ std::optional<AppResponse> filtered_response(std::string_view head, const Header
                                         : BodyEnd()};
 }
 
-}  // namespace
-
 std::string_view AppRequest::field(std::string_view name) const {
   const auto found =
       std::ranges::find_if(fields, [&](const auto& each) { return in_small_letters(each.first) == name; });
@@ -159,13 +131,12 @@ std::string AppRequest::head_for_job() const {
   return filtered_head(*this, target, filter, "");
 }
 
-std::string AppRequest::head_for_service(std::string_view prefix) const {
-  const auto filter = [](const std::string& name, const std::string& value) {
-    return may_hold_credentials(name) || name == "x-forwarded-prefix" ? "" : value;
-  };
-  const auto rest = target.substr(prefix.size());
-  return filtered_head(*this, rest.starts_with('/') ? rest : "/" + rest, filter,
-                       "X-Forwarded-Prefix: " + std::string(prefix) + "\r\n");
+// With any other coding, the server and the gateway could disagree on where the request ends.
+bool AppRequest::has_known_framing() const {
+  const auto is_coding = [](const auto& each) { return in_small_letters(each.first) == "transfer-encoding"; };
+  const auto codings = std::ranges::count_if(fields, is_coding);
+  return codings == 0 || (codings == 1 && !is_old && field("content-length").empty() &&
+                          in_small_letters(field("transfer-encoding")) == "chunked");
 }
 
 BodyEnd AppRequest::body() const {
@@ -181,20 +152,6 @@ std::optional<AppResponse> response_for_browser(std::string_view head) {
       head, [](const std::string&, const std::string& value) { return value; },
       "Content-Security-Policy: frame-ancestors 'self'\r\nCross-Origin-Opener-Policy: same-origin\r\n"
       "Cross-Origin-Resource-Policy: same-origin\r\nOrigin-Agent-Cluster: ?1\r\nCache-Control: private\r\n");
-}
-
-// Redirects are kept below the service's own path, because a client sends its key again to any path of the same origin.
-std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix) {
-  const auto filter = [&](const std::string& name, const std::string& value) -> std::optional<std::string> {
-    if (acts_on_origin(name)) return std::nullopt;
-    if (name != "location") return value;
-    const auto target = without_host(value, host);
-    return target.starts_with('/') && !target.starts_with(prefix) ? std::string(prefix) + target : target;
-  };
-  return filtered_response(head, filter,
-                           "Content-Security-Policy: sandbox; default-src 'none'; frame-ancestors 'none'\r\n"
-                           "X-Content-Type-Options: nosniff\r\nCross-Origin-Resource-Policy: same-origin\r\n"
-                           "Cache-Control: no-store\r\n");
 }
 
 }  // namespace hansa::gateway

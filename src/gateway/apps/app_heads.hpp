@@ -1,6 +1,7 @@
 // Filters the HTTP headers that pass between a client and a server in a job, in both directions. Jobs are not trusted.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,8 +29,7 @@ struct AppRequest {
   bool is_foreign() const;
   // The head to send to a job. It lacks the gateway's cookie.
   std::string head_for_job() const;
-  // The head to send to a service. It lacks all keys, tokens and cookies, and `prefix` is cut from the target's start.
-  std::string head_for_service(std::string_view prefix) const;
+  bool has_known_framing() const;
   BodyEnd body() const;
 };
 
@@ -41,7 +41,12 @@ struct AppResponse {
 
 // Filters the head of a job's response, given up to its empty line. Returns nothing if that is not HTTP.
 std::optional<AppResponse> response_for_browser(std::string_view head);
-// Filters the head of a service's response. A service shares the page's origin, so origin-wide headers are dropped too.
-std::optional<AppResponse> response_of_service(std::string_view head, std::string_view host, std::string_view prefix);
+
+// Gets a header's name in lower case, and its value. Returns the value to pass on, or nothing to drop the header.
+using HeaderFilter = std::function<std::optional<std::string>(const std::string& name, const std::string& value)>;
+// These two drop the headers of the connection, ask `filter` about the others, and add the lines in `added`.
+std::string filtered_head(const AppRequest& request, std::string_view target, const HeaderFilter& filter,
+                          std::string_view added);
+std::optional<AppResponse> filtered_response(std::string_view head, const HeaderFilter& filter, std::string_view added);
 
 }  // namespace hansa::gateway

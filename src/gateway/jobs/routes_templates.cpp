@@ -6,6 +6,7 @@
 #include "src/files/chunk.hpp"
 #include "src/gateway/routing/routes.hpp"
 #include "src/gateway/routing/routes_common.hpp"
+#include "src/platform/services/service_access.hpp"
 #include "src/platform/templates/template_access.hpp"
 
 namespace hansa::gateway {
@@ -31,7 +32,10 @@ void submit_template(const RouteContext& context, HttpRequest request, const Pat
                      Respond respond) {
   const auto* catalogue = context.platform.templates;
   if (catalogue == nullptr) return respond(problem(not_found(ReasonCode::templates_unavailable)));
-  auto job = catalogue->make_job(arguments.front(), request.body, is_set(request, "test_only"));
+  const auto is_running = [&](const std::string& service) {
+    return context.platform.services != nullptr && context.platform.services->arrays_of(request.caller, service).ok();
+  };
+  auto job = catalogue->make_job(arguments.front(), request.body, is_set(request, "test_only"), is_running);
   if (!job) return respond(problem(job.error()));
   for (const auto& chunk : job->chunks) {
     if (auto stored = store_template_chunk(context, request.caller, chunk); !stored)

@@ -5,15 +5,11 @@
 #include "messages/limits.hpp"
 #include "messages/services.hpp"
 #include "src/api/json/json_common.hpp"
+#include "src/gateway/serving/service_heads.hpp"
 #include "src/platform/services/service_access.hpp"
 
 namespace hansa::gateway {
 namespace {
-
-bool lies_below(std::string_view target, const std::string& path) {
-  const auto rest = target.substr(std::min(target.size(), path.size()));
-  return target.starts_with(path) && (rest.empty() || rest.front() == '/' || rest.front() == '?');
-}
 
 class ServiceSession final : public ProxySession {
  public:
@@ -22,25 +18,32 @@ class ServiceSession final : public ProxySession {
   ~ServiceSession() override { count(false); }
 
   void start() override {
-    const auto service = check_key();
-    if (!service) return refuse(service.error());
-    path_ = service->path();
-    if (!slot->charge_to({.party = service->party}))
+    if (const auto origin = request.field("origin");
+        !origin.empty() && services().allows_origin(request.target, origin))
+      way_.allowed_origin = origin;
+    if (is_preflight(request) && way_.key.empty()) return answer_preflight();
+    const auto opened = check_key();
+    if (!opened) return refuse(opened.error());
+    way_.prefix = opened->service.path();
+    if (!slot->charge_to({.party = opened->service.party}))
       return refuse(overloaded({ReasonCode::too_many_at_once, {{"what", "connections"}}}));
-    services().connect(*service, on_loop(&ServiceSession::connected));
+    services().connect(opened->service, {opened->key, route_of(request, way_.prefix)},
+                       on_loop(&ServiceSession::connected));
   }
 
  private:
   ServiceAccess& services() const { return *server().options().platform.services; }
 
-  // OpenAI's clients send the key in Authorization, and Anthropic's clients in X-Api-Key.
-  Result<ServiceName> check_key() const {
-    auto key = bearer_token(request.field("authorization"));
-    if (key.empty()) key = request.field("x-api-key");
-    if (key.empty()) return refusal(ReasonCode::service_key_needed);
-    auto service = services().open_with(key);
-    if (service && !lies_below(request.target, service->path())) return refusal(ReasonCode::service_key_invalid);
-    return service;
+  void answer_preflight() {
+    if (way_.allowed_origin.empty()) return refuse(401, ReasonCode::origin_not_allowed);
+    answer({.status = 204, .headers = preflight_headers(request)});
+  }
+
+  Result<OpenedService> check_key() const {
+    if (way_.key.empty()) return refusal(ReasonCode::service_key_needed);
+    auto opened = services().open_with(way_.key);
+    if (opened && !opened->service.holds(request.target)) return refusal(ReasonCode::service_key_invalid);
+    return opened;
   }
   bool is_still_allowed() override { return check_key().ok(); }
 
@@ -48,13 +51,14 @@ class ServiceSession final : public ProxySession {
     if (!stream) return refuse(stream.error());
     place_ = std::move(stream->place);
     count_ = std::move(stream->count);
-    pass_on(std::move(stream->port), request.head_for_service(path_));
+    way_.has_local_host = stream->has_local_host;
+    pass_on(std::move(stream->port), head_for_service(request, way_));
   }
 
   std::optional<AppResponse> response_for_client(std::string_view head) override {
-    auto response = response_of_service(head, request.field("host"), path_);
-    delay_ = std::chrono::duration_cast<Duration>(Time::clock::now() - begun_);
-    has_failed_ = !response || response->status >= 500;
+    auto response = response_of_service(head, request, way_);
+    served_.delay = std::chrono::duration_cast<Duration>(Time::clock::now() - begun_);
+    served_.status = response ? response->status : 502;
     return response;
   }
   void refuse_response() override {
@@ -65,7 +69,8 @@ class ServiceSession final : public ProxySession {
 
   void count(bool is_cut) {
     place_.reset();
-    if (count_) std::exchange(count_, {})({has_failed_ || is_cut, delay_});
+    served_.is_cut = is_cut;
+    if (count_) std::exchange(count_, {})(served_);
   }
 
   void refuse(const Error& error) {
@@ -77,16 +82,16 @@ class ServiceSession final : public ProxySession {
     const auto* type = status == 401 ? "authentication_error" : status == 429 ? "rate_limit_error" : "server_error";
     const nlohmann::ordered_json error{{"message", hansa::to_text(why)}, {"type", type}, {"code", to_word(why.code)}};
     answer({.status = status,
-            .headers = status == 429 || status == 503 ? "Retry-After: 2\r\n" : "",
+            .headers = cross_origin_headers(way_.allowed_origin) +
+                       (status == 429 || status == 503 ? "Retry-After: 2\r\n" : ""),
             .body = to_text({{"error", error}})});
   }
 
   const Time begun_ = Time::clock::now();
-  std::string path_;
+  ServiceWay way_{.key = service_key_in(request)};
   Share place_;
   std::function<void(const ServedRequest&)> count_;
-  std::optional<Duration> delay_;
-  bool has_failed_ = false;
+  ServedRequest served_;
 };
 
 }  // namespace

@@ -29,7 +29,7 @@ bool FailureMail::tick(Instant now, const Surroundings& around) {
   const auto& request = *replica_.request;
   if ((piece && *piece && (*piece)->complete) || now > begun_ + std::chrono::minutes(1)) {
     const Reason text{ReasonCode::mail_service_fails,
-                      {{"service", request.home->options->service}, {"job", replica_.id_text}}};
+                      {{"service", request.home->options->service}, {"job", replica_.id_text}, {"why", cause_}}};
     around.mail({request.user, ReasonCode::mail_service_fails_subject, text, quoted_lines(end_of_log_)});
     return false;
   }

@@ -7,13 +7,15 @@ namespace hansa::serving {
 
 class FailureMail {
  public:
-  FailureMail(JobView replica, Instant now) : replica_(std::move(replica)), begun_(now) {}
+  FailureMail(JobView replica, Reason cause, Instant now)
+      : replica_(std::move(replica)), cause_(std::move(cause)), begun_(now) {}
 
   // Returns false once the mail is sent. After a minute, the mail is sent with as much of the log as has been read.
   bool tick(Instant now, const Surroundings& around);
 
  private:
   JobView replica_;
+  Reason cause_;
   Instant begun_;
   Awaited<LogPiece> piece_;
   std::uint64_t offset_ = 0;

@@ -31,19 +31,21 @@ Reason why_not_connected(const Error& error) {
 
 }  // namespace
 
-void Health::tick(Instant now, const std::string& path, const Connect& connect) {
-  if (check_) return follow(now, path);
+void Health::tick(Instant now, const Probe& probe, const Connect& connect) {
+  if (check_) return follow(now, probe);
   if (now < next_check_) return;
   connect(check_.emplace(Check{now}).opening.ask());
 }
 
-void Health::follow(Instant now, const std::string& path) {
+void Health::follow(Instant now, const Probe& probe) {
   auto& check = *check_;
   if (auto opened = check.opening.take()) {
     if (!*opened) return end_check(now, why_not_connected(opened->error()));
     check.socket = std::move((*opened)->socket);
-    const auto request = "GET " + (path.empty() ? "/" : path) +
-                         " HTTP/1.1\r\nHost: localhost\r\nUser-Agent: hansa-health\r\nConnection: close\r\n\r\n";
+    const auto request = "GET " + (probe.path.empty() ? "/" : probe.path) +
+                         " HTTP/1.1\r\nHost: " + (has_local_host_ || refusal_ != 0 ? "localhost" : probe.host) +
+                         "\r\nX-Forwarded-Prefix: " + probe.prefix +
+                         "\r\nUser-Agent: hansa-health\r\nConnection: close\r\n\r\n";
     ::send(check.socket.get(), request.data(), request.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   char piece[16'384];
@@ -51,16 +53,33 @@ void Health::follow(Instant now, const std::string& path) {
   if (count > 0) check.response.append(piece, std::min(static_cast<std::size_t>(count), status_line_bytes));
   const auto status = status_in(check.response);
   if (status == 0 && count != 0 && now < check.begun + check_time_max) return;
-  if (status == 0) return end_check(now, ReasonCode::replica_silent);
-  last_response_ = now;
-  const bool has_passed = status < (path.empty() ? 500U : 400U);
-  end_check(now, has_passed ? Reason() : Reason(ReasonCode::replica_unhealthy, {{"status", status}}));
+  if (status != 0) return take_status(now, probe, status);
+  end_check(now, ReasonCode::replica_silent, probe.has_open_requests && now < busy_until_);
 }
 
-// A replica whose connections are all taken is only busy, so that check does not count as failed.
-void Health::end_check(Instant now, Reason problem) {
+void Health::take_status(Instant now, const Probe& probe, unsigned status) {
+  last_response_ = now;
+  const bool may_refuse_name = status == 400 || status == 403 || status == 421;
+  if (may_refuse_name && !has_local_host_ && refusal_ == 0) {
+    refusal_ = status;
+    return check_.reset();
+  }
+  has_local_host_ = has_local_host_ || (refusal_ != 0 && !may_refuse_name);
+  const bool has_passed = status < (probe.path.empty() ? 500U : 400U);
+  const bool is_busy = (status == 429 || status == 503) && probe.has_open_requests && now < busy_until_;
+  end_check(now, has_passed ? Reason() : Reason(ReasonCode::replica_unhealthy, {{"status", status}}), is_busy);
+}
+
+void Health::note_answer(Instant now, Duration took) {
+  last_response_ = now;
+  busy_until_ = std::max(busy_until_, now + 30s + 2 * took);
+}
+
+// A check does not count if the server is only busy, or if all of the replica's connections are taken.
+void Health::end_check(Instant now, Reason problem, bool is_busy) {
   check_.reset();
-  if (problem.code == ReasonCode::stream_too_many) {
+  refusal_ = 0;
+  if ((is_busy && is_ready_) || problem.code == ReasonCode::stream_too_many) {
     next_check_ = now + 2s;
     return;
   }

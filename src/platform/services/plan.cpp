@@ -21,7 +21,7 @@ VersionPlan plan_version(std::vector<PlannedReplica> replicas, std::size_t neede
   VersionPlan plan;
   for (const auto& replica : replicas) {
     auto& places = replica.is_leaving ? leaving_places : staying_places;
-    if (places == 0) plan.surplus.push_back(replica.id);
+    if (places == 0 && !replica.is_unheard) plan.surplus.push_back(replica.id);
     places -= std::min<std::size_t>(places, 1);
   }
   plan.starts_one = staying_places > 0;
@@ -40,6 +40,7 @@ Quote within_budget(Quote quote) {
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions) {
   std::vector<VersionPlan> plans(versions.size());
   std::size_t covered = 0;  // the ready replicas of newer versions
+  std::size_t room = versions.back().is_given_room ? 1 : 0;
   bool is_newer_running = false;
   bool needs_fallback = versions.back().is_on_trial;
   for (auto i = versions.size(); i-- > 0;) {
@@ -48,10 +49,11 @@ std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versio
     const std::size_t wanted = covered > 0 ? versions.back().wanted : version.wanted;
     const bool is_given_up = is_older && !version.may_work;
     const bool has_handed_over = is_newer_running && version.replicas.empty();
-    const auto needed = is_given_up || has_handed_over ? 0 : wanted - std::min(wanted, covered);
+    auto needed = is_given_up || has_handed_over ? 0 : wanted - std::min(wanted, covered);
+    if (is_older && needed > 0) needed -= std::exchange(room, 0);
     plans[i] = plan_version(version.replicas, needed);
     plans[i].is_replaced = needed == 0 && (is_given_up || !needs_fallback);
-    if (!version.may_work || version.is_failing) continue;  // the older versions can't rely on this one
+    if (!version.may_work || version.is_failing) continue;
     covered += std::min(needed, count_ready(version.replicas, false) + count_ready(version.replicas, true));
     is_newer_running = is_newer_running || std::ranges::any_of(version.replicas, &PlannedReplica::has_started);
     needs_fallback = needs_fallback && !is_older;
@@ -59,8 +61,8 @@ std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versio
   return plans;
 }
 
-std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term) {
-  const auto lead = std::min<Duration>(30min, term / 3);
+std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term, Duration start_timeout) {
+  const auto lead = std::max(std::min<Duration>(30min, term / 3), start_timeout);
   std::vector<Instant> times(ends.size());
   auto next = end_of_time;
   for (auto i = ends.size(); i-- > 0;) next = times[i] = std::max(std::min(ends[i], next) - lead, ends[i] - term / 2);

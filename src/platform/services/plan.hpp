@@ -13,6 +13,8 @@ struct PlannedReplica {
   bool is_ready = false;
   bool is_leaving = false;  // the replica must be replaced, and serves until its successor is ready
   bool has_started = false;
+  bool is_unheard =
+      false;  // it is never surplus: it may be sound, and a cancel could only reach it when it answers again
 };
 
 // One array of the service. An update adds another.
@@ -20,8 +22,9 @@ struct PlannedVersion {
   std::uint32_t wanted = 0;
   bool may_work = false;  // one of its replicas has been ready, or may have been before the daemon restarted
   std::vector<PlannedReplica> replicas;
-  bool is_on_trial = false;  // it has served too briefly for the previous version to be dropped
-  bool is_failing = false;   // a replica has failed, and no replica has stayed ready for long since
+  bool is_on_trial = false;    // it has served too briefly for the previous version to be dropped
+  bool is_failing = false;     // the older versions can't rely on it
+  bool is_given_room = false;  // the older versions keep one replica fewer, so that one of this version can start
 };
 
 struct VersionPlan {
@@ -35,8 +38,9 @@ struct VersionPlan {
 std::vector<VersionPlan> plan_versions(const std::vector<PlannedVersion>& versions);
 
 // Returns the time at which to start each replica's successor. `ends` lists when their time limits (`term`) expire,
-// ascending. The times are staggered, so that the service needs room for only one extra replica.
-std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term);
+// ascending. The times are staggered, so that the service needs room for only one extra replica. A successor
+// gets at least the `start_timeout` that its user has named.
+std::vector<Instant> renewal_times(const std::vector<Instant>& ends, Duration term, Duration start_timeout = {});
 
 // Returns the sites that a new replica should avoid, to spread the service. `siblings` counts its replicas by site. A
 // site is avoided if it has more replicas than some site that could start one soon and within the budget.

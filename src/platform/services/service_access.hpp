@@ -20,22 +20,42 @@ struct ServiceName {
 
   // Returns "/serve/OWNER/NAME". Two owners may get the same path; a request's key then decides which service is meant.
   std::string path() const;
+  // Whether a request's target lies below that path.
+  bool holds(std::string_view target) const;
   auto operator<=>(const ServiceName&) const = default;
 };
 
 ServiceName service_of(const JobRequest& request);
 ServiceName service_of(const Caller& caller, const std::string& name);
 
-// How one request went, for the service's statistics.
+// What a key opens.
+struct OpenedService {
+  ServiceName service;
+  std::string key;  // its id
+};
+
+// Requests of one kind should go equally well at every replica.
+struct RequestKind {
+  std::string key;  // its id
+  std::string route;
+};
+
+// How one request went.
 struct ServedRequest {
-  bool has_failed = false;
+  unsigned status = 0;  // 0: the client left before a response came
+  bool is_cut = false;
   std::optional<Duration> delay;  // until the head of the response
+
+  bool has_failed() const { return is_cut || status >= 500; }
+  bool is_refused() const { return !has_failed() && status >= 400; }
+  bool is_good() const { return !is_cut && status > 0 && status < 400; }
 };
 
 struct ReplicaStream {
   PortStream port;
   Share place;  // the replica counts as busy with the request as long as this is held
   std::function<void(const ServedRequest&)> count;
+  bool has_local_host = false;  // the server answers only to the name localhost
 };
 
 struct NewServiceKey {
@@ -49,9 +69,11 @@ class ServiceAccess {
   virtual ~ServiceAccess() = default;
 
   // The service that the key opens. An error of kind `refused` means that the key is not valid.
-  virtual Result<ServiceName> open_with(std::string_view key) const = 0;
+  virtual Result<OpenedService> open_with(std::string_view key) const = 0;
+  // Whether the service that a request's target lies in lets web pages of that origin call it.
+  virtual bool allows_origin(std::string_view target, std::string_view origin) const = 0;
   // Opens a stream to the least busy replica that is ready.
-  virtual void connect(const ServiceName& service, AnswerTo<ReplicaStream> answer) = 0;
+  virtual void connect(const ServiceName& service, const RequestKind& kind, AnswerTo<ReplicaStream> answer) = 0;
 
   // Fails unless the caller may submit this array. Returns the replica count of the service that it updates, or else 0.
   virtual Result<std::uint32_t> may_submit(const Caller& caller, const JobRequest& request) const = 0;

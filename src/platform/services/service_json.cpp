@@ -37,6 +37,9 @@ ordered_json replica_json(const Replica& replica, bool is_of_newest) {
 void add_problems(Instant now, const Version& version, std::vector<Reason>& problems) {
   if (const auto& view = version.view; view && view->reason.code != ReasonCode::array_task_limit)
     problems.push_back(view->next.empty() ? view->reason : view->next);
+  if (version.is_worse) problems.emplace_back(ReasonCode::update_answers_errors);
+  if (version.is_failure_told)
+    problems.push_back({ReasonCode::replica_failed, {{"job", version.last_failure}, {"why", version.last_cause}}});
   if (version.failures >= failures_until_pause) {
     const auto pause = std::chrono::ceil<std::chrono::seconds>(std::max(Duration{0}, version.next_start - now));
     problems.push_back({ReasonCode::service_start_fails,
@@ -52,10 +55,19 @@ void add_problems(Instant now, const Version& version, std::vector<Reason>& prob
                          : Reason(ReasonCode::replica_finds_no_site, {{"job", unplaced->second.job.id_text}}));
 }
 
+ordered_json keys_json(const Traffic& traffic) {
+  auto shown = ordered_json::array();
+  for (const auto& [id, counts] : traffic.counts_by_key())
+    shown.push_back(
+        {{"id", id}, {"requests", counts.requests}, {"errors", counts.errors}, {"refusals", counts.refusals}});
+  return shown;
+}
+
 ordered_json problems_of(Instant now, const Service& service) {
   std::vector<Reason> problems;
   if (service.is_suspended) problems.emplace_back(ReasonCode::service_suspended);
   for (const auto& [number, version] : service.versions) add_problems(now, version, problems);
+  if (service.room.is_lacking()) problems.emplace_back(ReasonCode::update_lacks_room);
   if (service.days_left.value_or(days_of_warning) < days_of_warning && service.count(&Replica::lacks_money) == 0)
     problems.emplace_back(ReasonCode::service_money_low);
   auto shown = ordered_json::array();
@@ -74,7 +86,7 @@ ordered_json service_json(const ServiceName& name, const Service& service, const
       replicas.push_back(replica_json(replica, &version == &service.newest()));
   }
   const bool is_updating = replicas.size() > service.newest().replicas.size();
-  const auto figures = service.traffic->figures();
+  const auto& figures = service.traffic.counts();
   ordered_json shown{{"name", name.name},
                      {"user", service.request().user},
                      {"address", around.url + name.path()},
@@ -86,8 +98,10 @@ ordered_json service_json(const ServiceName& name, const Service& service, const
                      {"replicas", std::move(replicas)},
                      {"requests", figures.requests},
                      {"errors", figures.errors},
+                     {"refusals", figures.refusals},
+                     {"keys", keys_json(service.traffic)},
                      {"problems", problems_of(around.clock().instant, service)}};
-  if (figures.delay) shown["delay_s"] = seconds(*figures.delay);
+  if (const auto delay = service.traffic.delay()) shown["delay_s"] = seconds(*delay);
   if (const auto day = cost_of_day(service))
     shown["day_cost"] = {{"amount", format_amount(day->amount)}, {"currency", day->currency}};
   if (service.days_left) shown["days_left"] = *service.days_left;

@@ -14,6 +14,12 @@ std::string ServiceName::path() const {
   return std::string(service_paths) + owner + "/" + name;
 }
 
+bool ServiceName::holds(std::string_view target) const {
+  const auto start = path();
+  const auto rest = target.substr(std::min(target.size(), start.size()));
+  return target.starts_with(start) && (rest.empty() || rest.front() == '/' || rest.front() == '?');
+}
+
 ServiceName service_of(const JobRequest& request) {
   return {party_of(person_of(request)), request.home->options->service};
 }

@@ -51,20 +51,31 @@ void Services::look() const {
   adapter_.tell([](Supervisor& state) { state.look_at_arrays(); });
 }
 
-Result<ServiceName> Services::open_with(std::string_view key) const {
+Result<OpenedService> Services::open_with(std::string_view key) const {
   const auto found = keys_.find(key);
   if (!found) return found.error();
   if (const auto restored = around_.in_doubt_before(); restored.known() && found->created < restored)
     return unreachable(ReasonCode::revocations_awaited);
   if (around_.is_suspended(found->maker)) return unreachable(ReasonCode::service_closed);
-  return found->service;
+  return OpenedService{found->service, found->id};
 }
 
-void Services::connect(const ServiceName& service, AnswerTo<ReplicaStream> answer) {
+// During an update the newest version decides, so that an origin can be taken away at once.
+bool Services::allows_origin(std::string_view target, std::string_view origin) const {
+  std::map<ServiceName, Shared<JobRequest>> newest;
+  for (const auto& array : around_.jobs.service_arrays()) {
+    if (auto service = service_of(*array.request); service.holds(target)) newest[std::move(service)] = array.request;
+  }
+  return std::ranges::any_of(newest, [&](const auto& each) {
+    return std::ranges::contains(each.second->home->options->allowed_origins, origin);
+  });
+}
+
+void Services::connect(const ServiceName& service, const RequestKind& kind, AnswerTo<ReplicaStream> answer) {
   adapter_.ask<ReplicaStream>(
       within(std::chrono::seconds(60)),
-      [service](Supervisor* state, AnswerTo<ReplicaStream> reply) {
-        state->entrance().connect(service, std::move(reply));
+      [service, kind](Supervisor* state, AnswerTo<ReplicaStream> reply) {
+        state->entrance().connect(service, kind, std::move(reply));
       },
       std::move(answer));
 }

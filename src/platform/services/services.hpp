@@ -17,8 +17,9 @@ class Services final : public ServiceAccess {
   // Makes the supervisor reread the arrays. Call it once the controller runs, and whenever a service is submitted.
   void look() const;
 
-  Result<ServiceName> open_with(std::string_view key) const override;
-  void connect(const ServiceName& service, AnswerTo<ReplicaStream> answer) override;
+  Result<OpenedService> open_with(std::string_view key) const override;
+  bool allows_origin(std::string_view target, std::string_view origin) const override;
+  void connect(const ServiceName& service, const RequestKind& kind, AnswerTo<ReplicaStream> answer) override;
   Result<std::uint32_t> may_submit(const Caller& caller, const JobRequest& request) const override;
   Result<std::vector<JobName>> arrays_of(const Caller& caller, const std::string& name) const override;
   void list(const Caller& caller, AnswerTo<std::string> answer) override;

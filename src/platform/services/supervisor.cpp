@@ -10,20 +10,27 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration start_time_max = 20min;  // a running replica must become ready within this time
-constexpr Duration good_start = 10min;      // a replica that ends sooner has failed
+constexpr Duration good_start = 10min;  // a replica that ends sooner after it became ready has failed
 constexpr Duration drain_time_max = 15min;
 constexpr Duration wait_apart_max = 20min;  // how long a replica may queue in order to get a site of its own
+
+Duration start_timeout_of(const JobRequest& request, std::chrono::seconds usual) {
+  return std::chrono::seconds(request.home->options->start_timeout_s.value_or(usual.count()));
+}
 
 void update(Now now, const JobView& job, Replica& replica) {
   if (job.epoch != replica.job.epoch || replica.job.state.empty()) {
     replica.first_seen = now.instant;
-    replica.started.reset();
+    replica.started = replica.first_ready = replica.last_unheard = std::nullopt;
     replica.ends = end_of_time;
     replica.health = {};
     replica.is_leaving = false;
   }
   replica.job = job;
+  if (job.state == "UNKNOWN") {
+    replica.last_unheard = now.instant;
+    replica.health.excuse(now.instant);
+  }
   if (!job.started.known()) return;
   if (!replica.started) replica.started = now.instant;
   replica.ends = now.instant + job.time_limit - std::chrono::milliseconds(now.wall.unix_ms - job.started.unix_ms);
@@ -41,27 +48,54 @@ void mark_leaving(Instant now, Version& version) {
   std::ranges::sort(running, {}, [](const Replica* each) { return each->job.id; });
   std::vector<Instant> ends;
   for (const auto* replica : running) ends.push_back(replica->ends);
-  const auto renewals = renewal_times(ends, version.array.request->resources.time_limit);
+  const auto& request = *version.array.request;
+  const auto renewals = renewal_times(ends, request.resources.time_limit, start_timeout_of(request, 0s));
   for (std::size_t i = 0; i < running.size(); ++i)
     running[i]->is_leaving = running[i]->is_leaving || now >= renewals[i] || running[i]->has_notice();
 }
 
 // Whether a replica must be replaced. State UNKNOWN gets a minute's grace: it also follows a restart of this daemon.
 bool is_lost(Instant now, const Replica& replica) {
-  const bool is_unheard = replica.job.state == "UNKNOWN" && !replica.health.is_ready();
-  return replica.health.is_failing(now) || (is_unheard && now > replica.first_seen + 1min);
+  return replica.health.is_failing(now) || (replica.is_unheard(now) && now > replica.first_seen + 1min);
 }
 
 PlannedVersion planned(Instant now, const Version& version) {
   PlannedVersion planned{version.array.replicas, version.may_work};
-  planned.is_failing = version.failures > 0;
+  planned.is_failing = !version.is_relied_on();
   planned.is_on_trial = planned.is_failing || now < version.first_ready.value_or(now) + good_start;
   for (const auto& [id, replica] : version.replicas) {
     if (is_ending(replica)) continue;
-    planned.replicas.push_back(
-        {id, replica.health.is_ready(), replica.is_leaving || is_lost(now, replica), replica.started.has_value()});
+    planned.replicas.push_back({id, replica.health.is_ready(), replica.is_leaving || is_lost(now, replica),
+                                replica.started.has_value(), replica.started && replica.is_unheard(now)});
   }
   return planned;
+}
+
+// An update of a service that is in use gets half a minute in which to answer a request, before old replicas go.
+// Errors stop counting against it after two minutes, unless one of its replicas was found broken.
+void judge_update(Instant now, Service& service) {
+  const auto& answers = service.answers;
+  for (auto& [number, version] : service.versions) {
+    const bool is_update = number != service.versions.begin()->first;
+    version.is_worse =
+        is_update && answers.is_worse_than_older(number, version.failures > 0 ? Instant::min() : now - 2min);
+    version.is_unproven = is_update && version.first_ready > now - 30s && !answers.has_served(number) &&
+                          answers.had_request_after(now - 10s);
+    if (version.is_worse) version.first_ready = now - 30s;  // its trial begins anew
+  }
+  service.answers.forget_versions_before(service.versions.begin()->first);
+}
+
+// Why the replica must be given up; empty while it need not.
+Reason fault_of(Instant now, const Service& service, const Replica& replica) {
+  const auto timeout = start_timeout_of(*replica.job.request, 20min);
+  if (replica.is_unheard(now)) return {};
+  if (replica.health.is_dead(now)) return ReasonCode::replica_stopped_answering;
+  if (!replica.health.was_ready() && replica.started < now - timeout)
+    return {ReasonCode::replica_too_slow, {{"timeout_s", timeout}}};
+  const bool is_broken = service.answers.is_broken(now, replica.job.id) && replica.open_requests() == 0 &&
+                         service.count(&Replica::takes_requests) > 1;
+  return is_broken ? Reason(ReasonCode::replica_answers_errors) : Reason();
 }
 
 // Counts replicas by site. A site where one failed within the hour counts as full, or it would get each replacement.
@@ -121,6 +155,8 @@ bool Supervisor::tick() {
       follow_tasks(now, service, version, looks);
       check_replicas(now.instant, service, version);
     }
+    judge_update(now.instant, service);
+    service.room.tick(now.instant, service);
     follow_plan(now.instant, service);
     tell_if_down(now.instant, service);
     if (service.failure_mail && !service.failure_mail->tick(now.instant, around_)) service.failure_mail.reset();
@@ -207,7 +243,10 @@ void Supervisor::take_list(Now now, Service& service, Version& version, const st
     if (listed.contains(id)) return false;
     const bool was_meant_to_end = replica.retired || replica.job.reason.code == ReasonCode::cancelling ||
                                   (replica.is_leaving && replica.health.was_ready());
-    if (!was_meant_to_end && !replica.has_lasted) note_failure(now.instant, service, version, replica);
+    const auto cause = replica.first_ready ? ReasonCode::replica_ended_early : ReasonCode::replica_never_ready;
+    if (!was_meant_to_end && !replica.has_lasted) note_failure(now.instant, service, version, replica, cause);
+    service.answers.forget(id);
+    std::erase_if(service.replica_of_key, [&](const auto& kept) { return kept.second == id; });
     return true;
   });
   version.is_list_outdated = false;
@@ -223,28 +262,47 @@ void Supervisor::check_replicas(Instant now, Service& service, Version& version)
     const bool waits_apart = replica.job.request->wishes.excluded != request.wishes.excluded && !replica.started;
     if (waits_apart && replica.job.state == "PENDING" && now > replica.first_seen + wait_apart_max)
       replica.retired = now;
-    if (!replica.started) continue;
-    auto& health = replica.health;
-    health.tick(now, request.home->options->health_path, [&, name = replica.name()](AnswerTo<PortStream> answer) {
-      around_.streams.connect(submitter_of(request), name, service_port, std::move(answer));
-    });
-    version.may_work = version.may_work || health.is_ready();
-    if (health.is_ready() && !version.first_ready) version.first_ready = now;
-    const bool has_lasted = health.is_ready() && (now > *replica.started + good_start || replica.is_leaving);
-    if (has_lasted && !std::exchange(replica.has_lasted, true)) version.failures = 0;
-    if (health.is_dead(now) || (!health.was_ready() && now > *replica.started + start_time_max)) {
-      replica.retired = now;
-      if (!replica.has_lasted) note_failure(now, service, version, replica);
-    }
+    if (replica.started) check_replica(now, service, version, replica);
   }
 }
 
-void Supervisor::note_failure(Instant now, Service& service, Version& version, const Replica& replica) const {
+void Supervisor::check_replica(Instant now, Service& service, Version& version, Replica& replica) {
+  const auto& request = *version.array.request;
+  const auto host = around_.url.substr(around_.url.find("//") + 2);
+  const Health::Probe probe{request.home->options->health_path, host.substr(0, host.find('/')),
+                            service_of(request).path(), replica.open_requests() > 0};
+  replica.health.tick(now, probe, [&, name = replica.name()](AnswerTo<PortStream> answer) {
+    around_.streams.connect(submitter_of(request), name, service_port, std::move(answer));
+  });
+  if (replica.health.is_ready()) {
+    version.may_work = true;
+    version.first_ready = version.first_ready.value_or(now);
+    replica.first_ready = replica.first_ready.value_or(now);
+    const bool has_lasted = !version.is_worse && (now > *replica.first_ready + good_start || replica.is_leaving);
+    if (has_lasted && !std::exchange(replica.has_lasted, true)) {
+      version.failures = 0;
+      version.is_failure_told = false;
+    }
+  }
+  const auto fault = fault_of(now, service, replica);
+  if (fault.empty()) return;
+  replica.retired = now;
+  if (!replica.has_lasted || fault.code == ReasonCode::replica_answers_errors)
+    note_failure(now, service, version, replica, fault);
+}
+
+// A single early end may be bad luck. A version that has never been ready, or a broken replica, is told at once.
+void Supervisor::note_failure(Instant now, Service& service, Version& version, const Replica& replica,
+                              const Reason& cause) const {
   version.last_failure = replica.job.id_text;
+  version.last_cause = cause;
   if (const auto placed = around_.jobs.find(replica.job.id); placed && !placed->host.empty())
     version.failed_at[placed->host] = now;
   version.next_start = now + pause_after(++version.failures);
-  if (version.failures == failures_until_pause) service.failure_mail.emplace(replica.job, now);
+  const bool is_serious =
+      version.failures >= failures_until_pause || !version.may_work || cause.code == ReasonCode::replica_answers_errors;
+  if (is_serious && !std::exchange(version.is_failure_told, true))
+    service.failure_mail.emplace(replica.job, cause, now);
 }
 
 void Supervisor::follow_plan(Instant now, Service& service) {
@@ -253,6 +311,7 @@ void Supervisor::follow_plan(Instant now, Service& service) {
     if (!version.view) return;
     versions.push_back(planned(now, version));
   }
+  versions.back().is_given_room = service.room.is_given();
   auto plans = plan_versions(versions);
   auto plan = plans.begin();
   for (auto& [number, version] : service.versions) {

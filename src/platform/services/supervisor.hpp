@@ -27,7 +27,8 @@ class Supervisor final : public AdapterState {
   void add_new_replicas(const JobView& array, Version& version) const;
   void take_list(Now now, Service& service, Version& version, const std::vector<JobView>& jobs);
   void check_replicas(Instant now, Service& service, Version& version);
-  void note_failure(Instant now, Service& service, Version& version, const Replica& replica) const;
+  void check_replica(Instant now, Service& service, Version& version, Replica& replica);
+  void note_failure(Instant now, Service& service, Version& version, const Replica& replica, const Reason& cause) const;
   void follow_plan(Instant now, Service& service);
   void start_replica(Instant now, Version& version);
   void end_retired(Instant now, const Version& version, Replica& replica) const;

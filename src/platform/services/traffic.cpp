@@ -4,23 +4,22 @@
 
 namespace hansa::serving {
 
-void Traffic::count(const ServedRequest& request) {
+void Traffic::count(const std::string& key, const ServedRequest& request) {
   constexpr std::size_t delays_kept = 1'000;
-  const std::lock_guard lock(mutex_);
-  ++counts_.requests;
-  counts_.errors += request.has_failed ? 1 : 0;
+  for (auto* counts : {&counts_, &counts_by_key_[key]}) {
+    ++counts->requests;
+    counts->errors += request.has_failed() ? 1 : 0;
+    counts->refusals += request.is_refused() ? 1 : 0;
+  }
   if (!request.delay) return;
   if (delays_.size() < delays_kept) return delays_.push_back(*request.delay);
   delays_[oldest_++ % delays_kept] = *request.delay;
 }
 
-Traffic::Figures Traffic::figures() const {
-  const std::lock_guard lock(mutex_);
-  auto figures = counts_;
+std::optional<Duration> Traffic::delay() const {
   auto delays = delays_;
   std::ranges::sort(delays);
-  if (!delays.empty()) figures.delay = delays[delays.size() / 2];
-  return figures;
+  return delays.empty() ? std::nullopt : std::optional(delays[delays.size() / 2]);
 }
 
 }  // namespace hansa::serving

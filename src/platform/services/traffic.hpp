@@ -1,7 +1,7 @@
-// Traffic: counts a service's requests and errors since the daemon started. Any thread.
+// Traffic: counts a service's requests, errors and refusals since the daemon started, in all and for each key.
 #pragma once
 
-#include <mutex>
+#include <map>
 #include <vector>
 
 #include "src/platform/services/service_access.hpp"
@@ -10,18 +10,22 @@ namespace hansa::serving {
 
 class Traffic {
  public:
-  struct Figures {
+  struct Counts {
     std::uint64_t requests = 0;
     std::uint64_t errors = 0;
-    std::optional<Duration> delay;  // the median of the latest 1,000 requests
+    std::uint64_t refusals = 0;
   };
 
-  void count(const ServedRequest& request);
-  Figures figures() const;
+  void count(const std::string& key, const ServedRequest& request);
+
+  const Counts& counts() const { return counts_; }
+  const std::map<std::string, Counts>& counts_by_key() const { return counts_by_key_; }
+  // The median of the latest 1,000 requests.
+  std::optional<Duration> delay() const;
 
  private:
-  mutable std::mutex mutex_;
-  Figures counts_;
+  Counts counts_;
+  std::map<std::string, Counts> counts_by_key_;
   std::vector<Duration> delays_;
   std::size_t oldest_ = 0;
 };

@@ -92,13 +92,14 @@ std::string Catalogue::list() const {
   return gateway::to_text({{"templates", std::move(shown)}});
 }
 
-Result<TemplateJob> Catalogue::make_job(const std::string& name, std::string_view request, bool is_quote) const {
+Result<TemplateJob> Catalogue::make_job(const std::string& name, std::string_view request, bool is_quote,
+                                        const IsRunning& is_running) const {
   const auto all = in_force();
   const auto chosen = std::ranges::find(all->templates, name, &Template::name);
   if (chosen == all->templates.end())
     return not_found({ReasonCode::template_not_found, {{"name", staging::shown_path(name, 80)}}});
   const auto typed = nlohmann::json::parse(request.empty() ? "{}" : request, nullptr, false);
-  auto body = typed.is_discarded() ? usage_error(ReasonCode::not_json) : job_of(*chosen, typed, is_quote);
+  auto body = typed.is_discarded() ? usage_error(ReasonCode::not_json) : job_of(*chosen, typed, is_quote, is_running);
   if (!body) return body.error();
   TemplateJob job{.body = std::move(*body)};
   for (const auto& [path, content] : chosen->files) {

@@ -18,7 +18,8 @@ class Catalogue final : public TemplateAccess {
 
   std::string list() const override;
   std::string list_images() const override;
-  Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote) const override;
+  Result<TemplateJob> make_job(const std::string& name, std::string_view request, bool is_quote,
+                               const IsRunning& is_running) const override;
 
  private:
   using Content = std::shared_ptr<const CatalogueContent>;

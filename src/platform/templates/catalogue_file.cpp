@@ -202,7 +202,8 @@ class CatalogueReader {
     for (const auto* name : resource_options) known.push_back(scalar_key(name, values[name]));
     auto status = keys::read_keys(table, path_, "resources", known);
     for (const auto& [name, value] : values) {
-      if (status && value) status = at(table, "resources", client::apply_submit_option(name, *value, form));
+      if (status && value && (name != "sticky" || value != "false"))
+        status = at(table, "resources", client::apply_submit_option(name, *value, form));
     }
     const auto shape = client::shape_of(form);
     return !status || shape ? status : at(table, "resources", shape.error());

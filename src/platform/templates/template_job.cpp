@@ -96,14 +96,16 @@ void add_template_files(const Template& chosen, nlohmann::ordered_json& job) {
 
 }  // namespace
 
-Result<std::string> job_of(const Template& chosen, const json& request, bool is_quote) {
+Result<std::string> job_of(const Template& chosen, const json& request, bool is_quote, const IsRunning& is_running) {
   Typed typed;
   if (auto complaint = gateway::read_form(request, typed, typed_fields); !complaint.empty())
     return gateway::wrong_body(std::move(complaint));
   const auto values = checked_values(chosen.fields, typed.values, is_quote);
-  const auto form = values ? form_with(chosen, *values, typed.options) : values.error();
+  auto form = values ? form_with(chosen, *values, typed.options) : values.error();
   const auto shape = form ? client::shape_of(*form) : form.error();
   if (!shape) return shape.error();
+  // The template's number of replicas is for a new service. An update keeps the number that the service has.
+  if (!typed.options.contains("replicas") && is_running(form->service)) form->replicas.reset();
   // HANSA_TEMPLATE lets the web page refill the form for a rerun. The job inherits no variables from the daemon.
   const auto origin =
       "HANSA_TEMPLATE=" + gateway::to_text({{"name", chosen.name}, {"values", *values}, {"options", typed.options}});

@@ -3,6 +3,7 @@
 
 #include "src/api/job_options/submit_form.hpp"
 #include "src/platform/templates/command.hpp"
+#include "src/platform/templates/template_access.hpp"
 
 namespace hansa::templates {
 
@@ -17,6 +18,7 @@ struct Template {
 };
 
 // Turns a request {"values": …, "options": …} into a body for POST /v1/jobs. A quote needs no values.
-Result<std::string> job_of(const Template& chosen, const nlohmann::json& request, bool is_quote);
+Result<std::string> job_of(const Template& chosen, const nlohmann::json& request, bool is_quote,
+                           const IsRunning& is_running);
 
 }  // namespace hansa::templates

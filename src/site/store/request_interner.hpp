@@ -48,6 +48,10 @@ class InternHash {
   void add_other(const Rare<T>& rare) {
     add(*rare);
   }
+  template <class T>
+  void add_other(const std::optional<T>& value) {
+    add(value.value_or(T{}));
+  }
   template <class Tag>
   void add_other(const Key128<Tag>& key) {
     for (const auto byte : key.bytes) add(byte);

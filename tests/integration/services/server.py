@@ -1,4 +1,7 @@
-"""A small server for services. Its argument is its version; it is ready once the file of its second argument exists."""
+"""A small server for services. Its argument is its version; it is ready once the file of its second argument exists.
+
+The version "broken" answers /slow with errors, and "local" takes only the name localhost, as Ollama does.
+"""
 import json
 import os
 import socket
@@ -9,6 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 holding = []
 released = threading.Event()
+broken = threading.Event()
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -40,6 +44,14 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         path = self.path.split("?")[0]
+        if sys.argv[1] == "local" and self.headers["Host"] != "localhost":
+            return self.whole("", 403)
+        if path == "/break":
+            broken.set()
+        if path == "/slow" and (broken.is_set() or sys.argv[1] == "broken" or "poison" in self.path):
+            return self.whole("", 500)
+        if path == "/absent":
+            return self.whole("", 404)
         if path == "/health":
             return self.whole("", 200 if all(map(os.path.exists, sys.argv[2:])) else 503)
         if path == "/events":  # only the connection's end marks the end of this body

@@ -24,7 +24,7 @@ class Entrance(ServiceSites):
         self.assertEqual((last.getheader("Set-Cookie"), last.getheader("X-Accel-Buffering")), (None, "no"))
         self.assertIn("sandbox", last.getheader("Content-Security-Policy"))
         shown = self.ana.hansa("services").stdout
-        self.assertRegex(shown, r"turns +2/2 +4 +0 +\d+ ms +36\.00 CNY")
+        self.assertRegex(shown, r"turns +2/2 +4 +0 +0 +\d+ ms +36\.00 CNY")
         self.assertIn(f"curl -H \"Authorization: Bearer $KEY\" '{shop.address.geturl()}/health'", shown)
 
     def test_a_key_opens_its_service_and_nothing_else_until_it_is_revoked(self):
@@ -49,6 +49,29 @@ class Entrance(ServiceSites):
             wait_until(lambda: shop.ask().value["holding"] == 1, "the first request is held")
         wait_until(lambda: shop.ask().value["holding"] == 0, "the replica sees that its client has left")
         self.assertEqual(self.service(self.ana, "piped")["errors"], 0)
+
+    def test_a_large_body_passes_and_an_unknown_transfer_encoding_does_not(self):
+        shop = self.serving(self.ana, "bodies")
+        self.assertEqual(shop.ask("/", b"x" * (65 << 20)).value["bytes"], 65 << 20)
+        self.assertEqual(shop.ask(**{"Transfer-Encoding": "identity"}).status, 400)
+
+    def test_only_pages_of_a_named_origin_may_call_a_service(self):
+        shop = self.serving(self.ana, "pages", "--allow-origin", "HTTPS://App.example.org:443/")
+        for origin, allowed in (("https://app.example.org", "https://app.example.org"), ("https://example.org", None)):
+            question = http.client.HTTPConnection(shop.address.netloc)
+            self.addCleanup(question.close)
+            question.request("OPTIONS", shop.address.path + "/v1", headers={"Origin": origin, "Access-Control-Request-Method": "POST"})
+            for answer in (question.getresponse(), shop.ask(Origin=origin)):
+                self.assertEqual(answer.getheader("Access-Control-Allow-Origin"), allowed)
+
+    def test_a_sticky_service_keeps_each_key_at_one_replica_and_the_list_counts_by_key(self):
+        shops = self.serving(self.ana, "sticky", "--replicas", "2", "--sticky"), self.customer(self.ana, "sticky")
+        sites = [{shop.ask().value["site"] for _ in range(4)} for shop in shops]
+        self.assertCountEqual(sites, [{"taihu"}, {"kunshan"}])
+        shops[0].ask("/absent")
+        counts = [(each["requests"], each["refusals"]) for each in self.service(self.ana, "sticky")["keys"]]
+        self.assertCountEqual(counts, [(5, 1), (4, 0)])
+        self.assertRegex(self.ana.hansa("services", "show", "sticky").stdout, r"(?s)sticky +2/2 +9 +0 +1 .*\n\w+ +5 +0 +1\n")
 
     def test_a_server_takes_256_requests_while_its_owner_opens_a_shell(self):
         shop = self.serving(self.ana, "busy")

@@ -39,7 +39,7 @@ class Lasting(ServiceSites):
         with Load(shop.ask_slowly) as load:
             self.ana.hansa("submit", "--serve", "updated", "--wrap", "echo '~no such model'; exit 3", check=True)
             wait_until(lambda: "> ~no such model" in self.mails.read_text(encoding="utf-8"), "the log is mailed")
-            self.assertIn("replicas in a row failed", self.ana.hansa("services").stderr)
+            wait_until(lambda: "replicas in a row failed" in self.ana.hansa("services").stderr, "it starts more slowly")
             self.assertEqual(self.jobs("updated"), first)
             self.assertIn("this updates the service", self.submit(self.ana, "updated", arguments=("2",)).stderr)
             service = self.settled(self.ana, "updated")

@@ -257,11 +257,12 @@ Outcome tell_submitted(Context& context, const SubmitForm& form, const Reply& re
   tell_budget(form, answer);
   if (const auto address = text_of(answer, "address"); !address.empty() && !manner.quiet && !manner.json) {
     const auto name = address.substr(address.rfind('/') + 1);
-    remark(flag_of(answer, "is_update")
-               ? tr("this updates the service {}. For ten minutes, hansa cancel {} brings its old version back", name,
-                    text_of(answer, "id"))
-               : tr("the service has the address {}. Make a key for it with hansa token create --service {}", address,
-                    name));
+    remark(
+        flag_of(answer, "is_update")
+            ? tr("this updates the service {}. To go back without losing a request, submit its earlier version again",
+                 name)
+            : tr("the service has the address {}. Make a key for it with hansa token create --service {}", address,
+                 name));
   }
   auto ended = manner.wait ? wait_for(context.daemon, {id}) : 0;
   if (!ended || !manner.wait || !flag_of(answer, "remote")) return ended;

@@ -24,6 +24,7 @@ std::vector<Cell> service_row(const nlohmann::json& service) {
           Cell::number(whole_number(service, "replicas_ready") + "/" + whole_number(service, "replicas_wanted")),
           Cell::number(whole_number(service, "requests")),
           Cell::number(whole_number(service, "errors")),
+          known("refusals", whole_number(service, "refusals")),
           known("delay_s", fmt::format("{:.0f} ms", number_of(service, "delay_s") * 1'000)),
           known("day_cost", money_of(object_of(service, "day_cost"), "amount")),
           known("days_left", fmt::format("{:.1f}", number_of(service, "days_left"))),
@@ -31,8 +32,8 @@ std::vector<Cell> service_row(const nlohmann::json& service) {
 }
 
 void print_services(const Context& context, const Args& args, const nlohmann::json& services) {
-  Table table{.header = {N_("NAME"), N_("READY"), N_("REQUESTS"), N_("ERRORS"), N_("DELAY"), N_("COST/DAY"),
-                         N_("DAYS LEFT"), N_("ADDRESS")},
+  Table table{.header = {N_("NAME"), N_("READY"), N_("REQUESTS"), N_("ERRORS"), N_("REFUSED"), N_("DELAY"),
+                         N_("COST/DAY"), N_("DAYS LEFT"), N_("ADDRESS")},
               .rows = {}};
   const bool has_others = !std::ranges::all_of(services, [](const auto& each) { return flag_of(each, "is_own"); });
   if (has_others) table.header.insert(table.header.end(), {N_("USER"), N_("JOB")});
@@ -42,7 +43,7 @@ void print_services(const Context& context, const Args& args, const nlohmann::js
     if (has_others) row.insert(row.end(), {text_of(service, "user"), text_of(service, "job")});
     const auto name = text_of(service, "name");
     if (flag_of(service, "is_updating"))
-      remark(tr("{} is being updated. To keep its old version, run hansa cancel {}", name, text_of(service, "job")));
+      remark(tr("{} is being updated. To go back without losing a request, submit its earlier version again", name));
     for (const auto& problem : list_of(service, "problems")) remark(name + ": " + text_of(problem, "text"));
   }
   print(table.text(context.coloured));
@@ -58,6 +59,20 @@ void print_replicas(const Context& context, const nlohmann::json& service) {
   }
   print("\n" + table.text(context.coloured) + "\n" +
         curl_line(text_of(service, "address"), text_of(service, "health_path")) + "\n");
+}
+
+// A key that was revoked has no name any more.
+void print_keys(Context& context, const nlohmann::json& service) {
+  const auto known = read_json(context.daemon, "/v1/service-keys");
+  std::map<std::string, std::string> names;
+  for (const auto& key : known ? list_of(*known, "keys") : nlohmann::json::array())
+    names[text_of(key, "id")] = text_of(key, "name");
+  Table table{.header = {N_("KEY"), N_("NAME"), N_("REQUESTS"), N_("ERRORS"), N_("REFUSED")}, .rows = {}};
+  for (const auto& key : list_of(service, "keys")) {
+    table.rows.push_back({text_of(key, "id"), names[text_of(key, "id")], Cell::number(whole_number(key, "requests")),
+                          Cell::number(whole_number(key, "errors")), Cell::number(whole_number(key, "refusals"))});
+  }
+  if (!table.rows.empty()) print("\n" + table.text(context.coloured));
 }
 
 Outcome list_services(Context& context, const Args& args) {
@@ -78,6 +93,7 @@ Outcome show_service(Context& context, const Args& args) {
     if (text_of(service, "name") != args.words[1] || !flag_of(service, "is_own")) continue;
     if (args.has("json")) return print(service.dump() + "\n"), 0;
     print_services(context, args, nlohmann::json::array({service}));
+    print_keys(context, service);
     print_replicas(context, service);
     return 0;
   }

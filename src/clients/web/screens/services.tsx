@@ -49,6 +49,7 @@ function Facts({ service }: { service: Service }) {
       <Figure label="serviceReady">{`${service.replicas_ready} / ${service.replicas_wanted}`}</Figure>
       <Figure label="serviceRequests">{amount(service.requests)}</Figure>
       <Figure label="serviceErrors">{amount(service.errors)}</Figure>
+      <Figure label="serviceRefusals">{amount(service.refusals)}</Figure>
       {delay !== undefined && <Figure label="serviceDelay">{`${amount(delay * 1000)} ms`}</Figure>}
       {day && <Figure label="serviceDayCost">{cost(day.amount, day.currency)}</Figure>}
       {days !== undefined && <Figure label="serviceDaysLeft">{amount(days, 1)}</Figure>}
@@ -87,15 +88,16 @@ function Keys({ service, keys }: { service: Service; keys: Key[] }) {
         </Guarded>
       </div>
       {made && keys.some((each) => each.id === made.id) && <Secret label="serviceKey" value={made.key!} />}
-      <KeyTable keys={keys} />
+      <KeyTable keys={keys} counts={service.keys} />
     </>
   );
 }
 
-function KeyTable({ keys }: { keys: Key[] }) {
+function KeyTable({ keys, counts = [] }: { keys: Key[]; counts?: Service["keys"] }) {
+  const countOf = (id: string) => counts.find((each) => each.id === id);
   return (
     <Table
-      heads={["name", "service", "tokenId", "tokenMade", "user", "rowActions"]}
+      heads={["name", "service", "tokenId", "serviceRequests", "serviceRefusals", "tokenMade", "user", "rowActions"]}
       rows={keys}
       id={(each) => each.id}
       empty="serviceNoKeys"
@@ -103,6 +105,8 @@ function KeyTable({ keys }: { keys: Key[] }) {
         name,
         service,
         <code>{id}</code>,
+        amount(countOf(id)?.requests ?? 0),
+        amount(countOf(id)?.refusals ?? 0),
         moment(created),
         <UserName of={user} />,
         <Guarded

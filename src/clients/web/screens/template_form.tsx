@@ -104,6 +104,16 @@ function filledIn({ template, datasets }: Choices): Filled {
   };
 }
 
+function useOwnService(name: string) {
+  return useAnswer<Reply<"list_services">>("services").value?.services.find((each) => each.is_own && each.name === name);
+}
+
+// An update keeps the number of replicas that the service has.
+function ReplicasField({ name, usual, ...bound }: { name: string; usual: number; value: string; set: (value: string) => void }) {
+  const replicas = useOwnService(name)?.replicas_wanted ?? usual;
+  return <Field label="serviceReplicas" type="number" min={1} placeholder={String(replicas)} {...bound} />;
+}
+
 function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
   const { template, datasets, budgets } = choices;
   const { service } = template;
@@ -131,7 +141,7 @@ function Fields({ filled, ...choices }: Choices & { filled: Filled }) {
         {service ? (
           <>
             <Field label="serviceName" placeholder={service.name} {...bound("options", "serve")} />
-            <Field label="serviceReplicas" type="number" min={1} placeholder={String(service.replicas)} {...bound("options", "replicas")} />
+            <ReplicasField name={filled.options.serve || service.name} usual={service.replicas} {...bound("options", "replicas")} />
           </>
         ) : (
           <>
@@ -161,8 +171,7 @@ function withTitle({ fields }: Template, message: string): string {
 }
 
 function ReplacedService({ name }: { name: string }) {
-  const services = useAnswer<Reply<"list_services">>("services").value?.services ?? [];
-  if (!services.some((each) => each.is_own && each.name === name)) return null;
+  if (!useOwnService(name)) return null;
   return <p class="band warning">{t("serviceReplaced", name)}</p>;
 }
 

@@ -18,6 +18,7 @@ export default {
   serviceReady: ["Ready replicas", "就绪副本"],
   serviceRequests: ["Requests", "请求数"],
   serviceErrors: ["Errors", "错误数"],
+  serviceRefusals: ["Refused", "被拒请求数"],
   serviceDelay: ["Time to first byte", "首字节延迟"],
   serviceDayCost: ["A day costs about", "每天约需"],
   serviceDaysLeft: ["Days that the balance lasts", "余额可用天数"],

@@ -165,5 +165,25 @@ TEST(FailureMails, NoLineOfALogBeginsALineOfTheMail) {
   EXPECT_EQ(quoted_lines("~!rm\r\n.\nbad\x1b"), "> ~!rm\n> .\n> bad \n");
 }
 
+TEST(ServicePlan, AReplicaWhoseHostIsUnheardGetsASuccessorAndStays) {
+  auto one = version(1, "x");
+  one.replicas[0].is_unheard = true;
+  EXPECT_EQ(plan_of({one}), "+");
+  one.replicas.push_back({.id = {.number = 1, .task = 1}, .is_ready = true, .has_started = true});
+  EXPECT_EQ(plan_of({one}), "");
+}
+
+TEST(ServicePlan, AnOldVersionDoesNotFillThePlaceThatItHasGivenToAnUpdate) {
+  auto update = on_trial(version(2, "sw", false));
+  EXPECT_EQ(plan_of({version(2, "r"), update}), "+|");
+  update.is_given_room = true;
+  EXPECT_EQ(plan_of({version(2, "r"), update}), "|");
+}
+
+TEST(ServicePlan, ASuccessorStartsEarlyEnoughForASlowModel) {
+  const Instant end{24h};
+  EXPECT_THAT(renewal_times({end}, 24h, 2h), ElementsAre(end - 2h));
+}
+
 }  // namespace
 }  // namespace hansa::serving

@@ -3,7 +3,7 @@
 
 #include <random>
 
-#include "src/gateway/apps/app_heads.hpp"
+#include "src/gateway/serving/service_heads.hpp"
 
 namespace hansa::gateway {
 namespace {
@@ -11,10 +11,11 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr std::string_view prefix = "/serve/ana/chat";
+constexpr const char* prefix = "/serve/ana/chat";
 
 AppResponse answered(const std::string& lines, const char* status = "200 OK") {
-  return response_of_service("HTTP/1.1 " + std::string(status) + "\r\n" + lines + "\r\n", "example.org", prefix)
+  return response_of_service("HTTP/1.1 " + std::string(status) + "\r\n" + lines + "\r\n",
+                             {.fields = {{"Host", "example.org"}}}, {prefix})
       .value_or(AppResponse{});
 }
 
@@ -23,7 +24,7 @@ TEST(ServiceHeads, AReplicaSeesNoKeyAndNoCookie) {
                            "/serve/ana/chat?x=1",
                            false,
                            {{"AUTHORIZATION", "Bearer k"}, {"X-Api-Key", "k"}, {"Cookie", "a=k"}, {"Accept", "*/*"}}};
-  EXPECT_EQ(request.head_for_service(prefix),
+  EXPECT_EQ(head_for_service(request, {prefix}),
             "POST /?x=1 HTTP/1.1\r\nAccept: */*\r\nX-Forwarded-Prefix: /serve/ana/chat\r\nConnection: close\r\n\r\n");
 }
 
@@ -40,6 +41,39 @@ TEST(ServiceHeads, AResponseCannotActOnTheOriginOfThePage) {
 TEST(ServiceHeads, ARedirectToTheRequestsHostStaysWithinTheService) {
   EXPECT_THAT(answered("Location: http://example.org/docs/\r\n").head, HasSubstr("Location: /serve/ana/chat/docs/\r"));
   EXPECT_THAT(answered("Location: https://example.org.cn/a\r\n").head, HasSubstr(": https://example.org.cn/a\r"));
+}
+
+TEST(ServiceHeads, SubprotocolsPassWithoutTheKeysAmongThem) {
+  const AppRequest request{
+      "GET",
+      prefix,
+      false,
+      {{"Sec-WebSocket-Protocol", "realtime,openai-insecure-api-key.s3cret, token-s3cret, bearer.6869, v2"}}};
+  EXPECT_EQ(service_key_in(request), "s3cret");
+  EXPECT_THAT(head_for_service(request, {prefix, "s3cret"}), HasSubstr("\nSec-WebSocket-Protocol: realtime, v2\r"));
+}
+
+TEST(ServiceHeads, LinksStayWithinTheServiceAndMakeABrowserFetchNothing) {
+  EXPECT_THAT(answered("Link: </items?page=2>; rel=next, <http://example.org/preload>; rel=\"last\"\r\n").head,
+              HasSubstr("Link: </serve/ana/chat/items?page=2>; rel=next, </serve/ana/chat/preload>; rel=\"last\"\r"));
+  EXPECT_THAT(answered("Link: </a>; rel=next, </v1/jobs>; rel=Preload\r\n").head, Not(HasSubstr("Link")));
+}
+
+TEST(ServiceHeads, ARouteLeavesOutWhatNamesAnItem) {
+  const auto route = [](const std::string& path) { return route_of({"GET", prefix + path}, prefix); };
+  EXPECT_EQ(route("/v1/files/abc?x=1"), route("/v1/files/def"));
+  EXPECT_NE(route("/v1/files"), route("/v1/models"));
+}
+
+TEST(ServiceHeads, OnlyPlainChunksAreAKnownTransferEncoding) {
+  const auto is_known = [](decltype(AppRequest::fields) fields) {
+    return AppRequest{.fields = std::move(fields)}.has_known_framing();
+  };
+  EXPECT_TRUE(is_known({{"transfer-encoding", "Chunked"}}));
+  for (const auto* coding : {"identity", "", "gzip, chunked"})
+    EXPECT_FALSE(is_known({{"Transfer-Encoding", coding}})) << coding;
+  EXPECT_FALSE(is_known({{"Transfer-Encoding", "chunked"}, {"Transfer-Encoding", "identity"}}));
+  EXPECT_FALSE(is_known({{"Transfer-Encoding", "chunked"}, {"Content-Length", "5"}}));
 }
 
 TEST(ServiceHeads, TheHeadSaysHowItsBodyEnds) {

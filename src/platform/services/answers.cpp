@@ -1,0 +1,94 @@
+#include "src/platform/services/answers.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <ranges>
+
+namespace hansa::serving {
+namespace {
+
+constexpr unsigned errors_until_avoided = 3;
+constexpr std::size_t routes_max = 256;  // further routes are not judged
+
+// Null if the table is full.
+template <class Table>
+auto* entry_for_route(Table& table, const std::string& route, const typename Table::mapped_type& first) {
+  const bool has_room = table.size() < routes_max || table.contains(route);
+  return has_room ? &table.try_emplace(route, first).first->second : nullptr;
+}
+
+}  // namespace
+
+void Answers::note(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed) {
+  note_for_replicas(now, replica, kind, has_failed);
+  auto* record = entry_for_route(records_[replica.number], kind.route, {});
+  if (record == nullptr) return;
+  record->was_served = record->was_served || !has_failed;
+  record->errors = has_failed ? record->errors + 1 : 0;
+  if (has_failed) record->last_error = now;
+}
+
+void Answers::note_for_replicas(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed) {
+  for (auto& [other, streaks] : streaks_) {
+    const auto streak = streaks.find(kind.route);
+    if (other == replica || streak == streaks.end() || !streak->second.keys.contains(kind.key)) continue;
+    ++(has_failed ? streak->second.errors_elsewhere : streak->second.good_elsewhere);
+  }
+  if (!has_failed) {
+    streaks_[replica].erase(kind.route);
+  } else if (auto* streak = entry_for_route(streaks_[replica], kind.route, {.begun = now, .last_turn = now})) {
+    ++streak->errors;
+    streak->keys.insert(kind.key);
+  }
+}
+
+void Answers::note_turn(Instant now, const JobId& replica, const std::string& route) {
+  last_request_ = now;
+  for (auto& [each, streaks] : streaks_) {
+    const auto streak = streaks.find(route);
+    if (streak == streaks.end()) continue;
+    streak->second.passed_over = each == replica ? 0 : streak->second.passed_over + 1;
+    if (each == replica) streak->second.last_turn = now;
+  }
+}
+
+// The pause between trials grows with each error, in time and in requests, so that trials fail few of either.
+bool Answers::is_avoided(Instant now, const JobId& replica, const std::string& route) const {
+  const auto streaks = streaks_.find(replica);
+  if (streaks == streaks_.end() || !streaks->second.contains(route)) return false;
+  const auto& streak = streaks->second.at(route);
+  const auto pause = std::min(streak.errors, 30U);
+  return streak.errors >= errors_until_avoided &&
+         (now < streak.last_turn + std::chrono::seconds(2 * pause) || streak.passed_over < pause);
+}
+
+// At the rate at which the others fail these clients, so many errors in a row would happen once in a billion times.
+bool Answers::is_broken(Instant now, const JobId& replica) const {
+  const auto streaks = streaks_.find(replica);
+  return streaks != streaks_.end() && std::ranges::any_of(std::views::values(streaks->second), [&](const Streak& each) {
+           const auto rate = (each.errors_elsewhere + 1.0) / (each.errors_elsewhere + each.good_elsewhere + 2.0);
+           return now > each.begun + std::chrono::seconds(20) && each.good_elsewhere >= 5 &&
+                  each.errors > errors_until_avoided && std::pow(rate, each.errors) < 1e-9;
+         });
+}
+
+bool Answers::has_served(std::uint64_t version) const {
+  const auto records = records_.find(version);
+  return records != records_.end() && std::ranges::any_of(std::views::values(records->second), &Record::was_served);
+}
+
+bool Answers::is_worse_than_older(std::uint64_t version, Instant since) const {
+  const auto own = records_.find(version);
+  return own != records_.end() && std::ranges::any_of(own->second, [&](const auto& each) {
+           const auto& [route, record] = each;
+           if (record.was_served || record.errors < errors_until_avoided || record.last_error < since) return false;
+           bool older_fails = false;
+           for (const auto& [number, older] : std::ranges::subrange(records_.begin(), own)) {
+             if (older.contains(route) && older.at(route).errors == 0) return true;
+             older_fails = older_fails || older.contains(route);
+           }
+           return !older_fails && !has_served(version);
+         });
+}
+
+}  // namespace hansa::serving
