@@ -304,6 +304,9 @@ class BackendHandler {
   virtual void on_event(BackendEvent event) = 0;
 };
 
+// How far a sandbox with a network of its own gets on one machine.
+enum class WayOut : std::uint8_t { none, local_networks, internet };
+
 // What a backend can do; the brain asks before it bids.
 struct BackendAbilities {
   bool holds_leases = false;            // a run's own wrapper ends it at its deadline, daemon up or down
@@ -329,7 +332,8 @@ struct BackendAbilities {
   bool spares_runs = false;  // they outlive the daemon's machine, and a former daemon is fenced
   std::vector<std::string> organisation_accounts = {};  // each is given to one organisation at a time
   bool runs_guest_commands = false;                     // see Backend::run_as_guest
-  std::vector<std::string> programs = {};               // that a trial guest found in its PATH
+  WayOut way_out = WayOut::internet;       // of those commands, which run on the daemon's machine; the daemon sets it
+  std::vector<std::string> programs = {};  // that a trial guest found in its PATH
   bool takes_layers = false;     // a guest's folder may lack the files that it shares with other runs (LayerRecord)
   std::string mpi_default = {};  // Slurm's MpiDefault; empty: a plain srun gives no MPI ranks
 

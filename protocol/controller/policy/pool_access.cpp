@@ -85,7 +85,10 @@ bool SitePolicy::cuts_off_object_store(const SiteName& origin, const JobRequest&
   if (std::ranges::count(request.wishes.host_labels, object_stores_label) == 0) return false;
   const auto network =
       rules().network_of(name_for_rules(origin, request), request.user).value_or(abilities_.usual_network);
-  return network == GuestNetwork::none || (network != GuestNetwork::host && !abilities_.offers(GuestNetwork::outbound));
+  if (network == GuestNetwork::none || network == GuestNetwork::host) return network == GuestNetwork::none;
+  if (!abilities_.offers(GuestNetwork::outbound) || abilities_.way_out == WayOut::none) return true;
+  return network == GuestNetwork::internet && abilities_.way_out != WayOut::internet &&
+         rules().rights_of(name_for_rules(origin, request), request.user).reachable.empty();
 }
 
 static const char* rule_that_says(const Reason& why) {

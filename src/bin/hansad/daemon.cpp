@@ -7,6 +7,7 @@
 #include "src/base/os/start_mark.hpp"
 #include "src/bin/hansad/daemon_parts.hpp"
 #include "src/bin/hansad/options.hpp"
+#include "src/bin/hansad/way_out.hpp"
 #include "src/scheduling/planner/batch_planner.hpp"
 #include "src/scheduling/planner/easy_planner.hpp"
 #include "src/site/config/advice.hpp"
@@ -90,6 +91,7 @@ void Daemon::Parts::run(StoredState stored, std::function<void(std::string)> on_
                         .payload_of_run = [this](const RunKey& run) { return store->run_payload(run); },
                         .charges = store->charges()};
   fill_random(reinterpret_cast<std::uint8_t*>(&brain.seed), sizeof brain.seed);
+  brain.abilities.way_out = way_out_of_this_machine();
   log_event(LogSeverity::info, "limits", {{"text", brain.abilities.limits}});
   log_event(LogSeverity::info, "policy",
             {{"path", config.policy},

@@ -20,8 +20,10 @@
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/room_to_grow.hpp"
 #include "src/base/os/spread_folders.hpp"
+#include "src/base/os/subprocess.hpp"
 #include "src/bin/hansad/options.hpp"
 #include "src/clients/web/page_files.hpp"
+#include "src/files/volumes/rclone_bucket.hpp"
 #include "src/node/run/disk_use.hpp"
 #include "src/scheduling/placement/registry.hpp"
 #include "src/site/audit/audit_folder.hpp"
@@ -146,6 +148,11 @@ void Daemon::Parts::offer_object_stores(staging::VolumeOptions& options) {
   std::error_code absent;
   const std::string rclone = std::filesystem::canonical(find_program("rclone", from_environment("PATH")), absent);
   if (absent || !backend->abilities().runs_guest_commands) return;
+  if (!staging::is_rclone_new_enough(printed_by({rclone, "version"}, std::chrono::seconds(30)).value_or(""))) {
+    const auto text =
+        rclone + " is older than " + staging::oldest_rclone + ", so this site takes no job with a linked data set";
+    return log_event(LogSeverity::warn, "rclone_too_old", {{"text", text}});
+  }
   config.labels.emplace_back(object_stores_label);
   options.run_rclone = [this, rclone](const SiteName& origin, const std::string& user, GuestCommand command) {
     const auto in_force = policy.policy();

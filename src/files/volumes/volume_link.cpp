@@ -48,7 +48,8 @@ Result<ListedObject> parse_object(std::string_view line) {
   ListedObject object{
       text_at("/Path"),
       {fields.at("Size").get<std::uint64_t>(), ::timegm(&time), std::strtoull(md5.substr(0, 16).c_str(), nullptr, 16)},
-      line};
+      line,
+      text_at("/Tier")};
   if (is_object_path(object.path)) return object;
   return refusal({ReasonCode::object_name_invalid, {{"path", shown_path(object.path)}}});
 }

@@ -43,6 +43,7 @@ struct ListedObject {
   std::string path;
   ObjectVersion version;
   std::string_view line;  // valid only during the call of the visitor
+  std::string storage_class{};
 };
 using VisitObject = std::function<Status(const ListedObject&)>;
 

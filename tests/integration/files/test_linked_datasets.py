@@ -5,6 +5,7 @@ import unittest
 from pathlib import Path
 
 import support  # noqa: F401
+from odd_store import OddStore
 from s3_server import LARGE, READER_SECRET, WithBucket
 
 
@@ -85,6 +86,24 @@ class LinkedDatasets(WithBucket):
         self.home.start().sees(self.sites.taihu, self.sites.closed)
         self.assertEqual(self.ana.json("/v1/datasets")["datasets"][0]["linked_to"], f"s3://{self.place}")
         self.assertEqual(self.ana.log_of(self.submit("ls empty", "wujiang")), "empty\n")
+
+    def test_linking_names_an_object_that_no_host_could_read(self):
+        store = OddStore(self, self.endpoint)
+        store.refusals = {"cold": "InvalidObjectState"}
+        self.shell(f"echo 1 | rclone rcat oss:{self.place}/cold")
+        self.assertRegex(self.shell(f"hansa dataset link scans s3://{self.place} --key-file key --endpoint {store.endpoint}", fails=True),
+                         "'cold'.* archive storage")
+
+    def test_a_host_lists_many_folders_at_once_and_a_lasting_refusal_ends_the_job(self):
+        self.shell(f"for n in $(seq 40); do mkdir -p many/$n; echo $n >many/$n/f; done; rclone copy many oss:{self.place}")
+        store = OddStore(self, self.endpoint)
+        self.link(f"--endpoint {store.endpoint}")
+        self.assertEqual(self.ana.log_of(self.submit("cat 40/f")), "40\n")
+        self.assertLess(sum("prefix=" in request for request in store.requests), 10)
+        self.shell(f"echo longer | rclone rcat oss:{self.place}/locked")
+        self.link(f"--endpoint {store.endpoint}")
+        store.refusals = {"locked": "KMS.DisabledException"}
+        self.assertIn("KMS.DisabledException", self.home.wait_for(self.submit("true"), "FAILED")["reason"])
 
     def test_a_host_whose_guests_have_no_network_does_not_bid(self):
         self.link()

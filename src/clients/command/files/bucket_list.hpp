@@ -7,7 +7,7 @@
 
 namespace hansa::client {
 
-// Uploads the list as a volume. No object is read.
+// Uploads the list as a volume. It first reads the smallest object of each storage class, to see that hosts can.
 Result<Volume> send_object_list(Daemon& daemon, const BucketAccess& access, bool with_checksums);
 
 }  // namespace hansa::client

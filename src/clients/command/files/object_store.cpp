@@ -10,6 +10,7 @@
 #include "hansa/types/translation.hpp"
 #include "src/base/os/find_program.hpp"
 #include "src/base/os/subprocess.hpp"
+#include "src/clients/command/files/bucket_reader.hpp"
 #include "src/clients/command/text/amounts.hpp"
 #include "src/clients/command/text/json_read.hpp"
 #include "src/clients/command/text/output.hpp"
@@ -37,7 +38,7 @@ Result<std::string> ask_rclone(std::vector<std::string> words, const std::string
 }
 
 // Copies AWS's variables to rclone's, since an older rclone reads only AWS's keys. rclone's own variables win.
-void adopt_aws_variables() {
+void adopt_aws_variables(const std::string& place) {
   constexpr std::pair<const char*, const char*> names[] = {{"AWS_ENDPOINT_URL_S3", "RCLONE_S3_ENDPOINT"},
                                                            {"AWS_ENDPOINT_URL", "RCLONE_S3_ENDPOINT"},
                                                            {"AWS_REGION", "RCLONE_S3_REGION"},
@@ -47,6 +48,14 @@ void adopt_aws_variables() {
   }
   ::setenv("RCLONE_S3_PROVIDER", from_environment("RCLONE_S3_ENDPOINT").empty() ? "AWS" : "Other", 0);
   ::setenv("RCLONE_S3_ENV_AUTH", "true", 0);
+  constexpr const char* of_style = "RCLONE_S3_FORCE_PATH_STYLE";
+  if (!from_environment(of_style).empty()) return;
+  const auto found =
+      staging::find_bucket_style(from_environment("RCLONE_S3_ENDPOINT"), place, [](auto style, auto words) {
+        ::setenv(of_style, staging::forces_path(style), 1);
+        return run_quietly(rclone_with(std::move(words)));
+      });
+  ::setenv(of_style, staging::forces_path(found), 1);
 }
 
 // Returns `word` as rclone spells it, or an empty text for a local folder, whose name may have a colon too.
@@ -64,7 +73,7 @@ Result<std::string> rclone_path_of(const std::string& word, const std::string& s
   if (is_url && path.find_first_not_of('/', colon + 1) == std::string::npos)
     return usage_error(tr("{} names no bucket: write s3://BUCKET/PATH", shown));
   if (("\n" + *remotes).contains("\n" + name + ":")) return path;
-  if (is_url && name == "s3") return adopt_aws_variables(), ":" + path;
+  if (is_url && name == "s3") return adopt_aws_variables(":" + path), ":" + path;
   if (is_url) return usage_error(tr("rclone has no remote '{}': add it with rclone config", name));
   remark(tr("'{}' is no remote of rclone, so {} means a local folder", name, shown));
   return std::string();

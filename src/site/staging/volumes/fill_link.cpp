@@ -23,8 +23,8 @@ class LinkFiller : private VolumeFill {
 
   Status run() {
     for (const auto step :
-         {&LinkFiller::get_key, &LinkFiller::reserve, &LinkFiller::write_names, &LinkFiller::check_bucket,
-          &LinkFiller::copy, &LinkFiller::check_bucket, &LinkFiller::take_files}) {
+         {&LinkFiller::get_key, &LinkFiller::reserve, &LinkFiller::write_names, &LinkFiller::find_style,
+          &LinkFiller::check_bucket, &LinkFiller::copy, &LinkFiller::check_bucket, &LinkFiller::take_files}) {
       if (auto done = (this->*step)(); !done) return done;
     }
     remove_volume_tree(folder_);
@@ -92,32 +92,34 @@ class LinkFiller : private VolumeFill {
     return !is_too_large_ && free_disk_bytes(folder_) >= options.disk_free_min / 2;
   }
 
-  Status run_rclone(std::vector<std::string> words) {
-    words.insert(words.begin() + 1, {"--quiet", "--files-from-raw=names", rclone_place(link_.address)});
-    bool has_room = true;
-    const auto ran = options.run_rclone(
+  // An error of rclone's has as its text what it has printed.
+  Status try_rclone(BucketStyle style, std::vector<std::string> words) {
+    return options.run_rclone(
         owner_name(), user,
         {.words = std::move(words),
-         .environment = rclone_variables({link_.address, key_}),
+         .environment = rclone_variables({link_.address, key_}, style),
          .folder = folder_,
          .output = "printed",
-         .goes_on = [&] { return !download.is_stopped() && (has_room = has_room && keeps_to_its_room()); }});
-    if (!has_room) return cache.no_room();
-    return ran || download.is_stopped() ? source_.may_go_on() : failure(ran.error().text);
+         .goes_on = [&] { return !download.is_stopped() && (has_room_ = has_room_ && keeps_to_its_room()); }});
   }
 
-  // Bad keys and missing objects would fail at any host, so they are refusals. After other errors another host may try.
-  Error failure(const std::string& printed) const {
-    const auto place = link_.address.url();
-    for (const char* code : {"InvalidAccessKeyId", "SignatureDoesNotMatch", "AccessDenied", "Forbidden"}) {
-      if (printed.find(std::string(code) + ":") != printed.npos)
-        return refusal({ReasonCode::objects_refused, {{"place", place}, {"said", code}}});
-    }
-    if (printed.find("corrupted on transfer: md5") != printed.npos)
-      return refusal({ReasonCode::objects_damaged, {{"place", place}}});
-    const bool is_gone = printed.find("directory not found") != printed.npos;
-    return make_error(is_gone ? ErrorKind::refused : ErrorKind::internal,
-                      {ReasonCode::objects_not_fetched, {{"place", place}, {"said", rclone_complaint(printed, key_)}}});
+  Status run_rclone(std::vector<std::string> words) {
+    const auto ran = try_rclone(style_, std::move(words));
+    if (!has_room_) return cache.no_room();
+    return ran || download.is_stopped() ? source_.may_go_on() : bucket_failure(ran.error().text, {link_.address, key_});
+  }
+
+  Status find_style() {
+    style_ = find_bucket_style(link_.address.endpoint, place_, std::bind_front(&LinkFiller::try_rclone, this));
+    return source_.may_go_on();
+  }
+
+  Fd open_printed() const {
+    return Fd(::open((folder_ + "/printed").c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  }
+
+  bool has_checksums() const {
+    return std::ranges::any_of(objects_, [](const auto& each) { return each.second.linked.md5 != 0; });
   }
 
   // Fails with the first object that is not marked `is_there`. If all are marked, clears the marks for the next check.
@@ -128,29 +130,43 @@ class LinkFiller : private VolumeFill {
     }
     return for_linked_objects([this](const ListedObject& object) -> Status {
       if (find(object.path)->is_there) return success();
-      return refusal({ReasonCode::object_changed, {{"path", shown_path(object.path)}, {"place", link_.address.url()}}});
+      const auto code = object.version.md5 != 0 ? ReasonId(ReasonCode::object_changed) : ReasonCode::object_replaced;
+      return refusal({code, {{"path", shown_path(object.path)}, {"place", link_.address.url()}}});
     });
   }
 
   Status check_bucket() {
-    if (auto ran = run_rclone(rclone_listing()); !ran) return ran;
+    auto words = rclone_listing();
+    if (!has_checksums()) std::erase(words, "--hash");
+    words.insert(words.end(), {"--quiet", "--fast-list", "--files-from-raw=names", place_});
+    if (auto ran = run_rclone(words); !ran) return ran;
     ObjectListReader reader([this](const ListedObject& listed) {
       if (auto* object = find(listed.path))
         *object = {object->linked, listed.version.modified_s, listed.version.is_same_as(object->linked)};
       return success();
     });
-    const auto read = reader.add_file(
-        Fd(::open((folder_ + "/printed").c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)).get());
+    const auto read = reader.add_file(open_printed().get());
     return read ? expect_all() : read;
   }
 
-  // Files that an earlier attempt has finished are skipped by their size and time.
+  bool has_only_linked_objects() {
+    std::string printed;
+    return run_rclone({"size", "--quiet", "--json", place_}) && read_at(open_printed().get(), 0, 256, printed) &&
+           printed.contains("\"count\":" + std::to_string(objects_.size()) + ",");
+  }
+
+  // With a list of names, rclone asks for each folder by itself. Files of an earlier attempt are skipped by their size
+  // and time. What the store has refused is not tried again.
   Status copy() {
-    std::vector<std::string> words{
-        "copy", "files", "--transfers=16", "--buffer-size=4M", "--modify-window=999ms", "--no-unicode-normalization"};
-    if (std::ranges::all_of(objects_, [](const auto& each) { return each.second.linked.md5 == 0; }))
-      words.emplace_back("--ignore-checksum");
-    return run_rclone(words);
+    constexpr int attempts = 3;
+    auto words = rclone_copying(place_, "files", has_checksums());
+    words.emplace_back(has_only_linked_objects() ? "--fast-list" : "--files-from-raw=names");
+    auto copied = run_rclone(words);
+    for (int made = 1; made < attempts && !copied && copied.error().kind == ErrorKind::internal &&
+                       reason_of(copied.error()).code == ReasonCode::objects_not_fetched;
+         ++made)
+      copied = run_rclone(words);
+    return copied;
   }
 
   // Gives the copied objects to the daemon's user, makes them read-only, and removes all else. Follows no symlink.
@@ -187,10 +203,13 @@ class LinkFiller : private VolumeFill {
   FillSource& source_;
   const VolumeLink& link_;
   const std::string folder_;
+  const std::string place_ = rclone_place(link_.address);
   BucketKey key_;
+  BucketStyle style_ = BucketStyle::in_path;
   std::unordered_map<std::uint64_t, Object> objects_;  // by id_of()
   Instant measure_at_{};
   bool is_too_large_ = false;
+  bool has_room_ = true;
 };
 
 }  // namespace
