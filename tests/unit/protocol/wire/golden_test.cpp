@@ -132,6 +132,14 @@ TEST(Golden, WhatCentresAddIsWrittenAsRecorded) {
   expect_golden(3, "Progress.silent", encode_frame(3, {Message{Progress{.run = {}, .host_is_silent = true}}}));
 }
 
+TEST(Golden, RetriesAndWhatAnOriginNotesOfFailuresAreWrittenAsRecorded) {
+  auto job = test::counted<JobRecord>();
+  job.request.edit().retries = test::counted<Retries>();
+  job.checkpoint.edit().warned = Epoch{2};
+  job.earlier.edit().complaint = test::counted<StoreComplaint>();
+  expect_golden(1, "JobRecord.retries", encode(job));
+}
+
 TEST(Golden, PaddingIsWrittenAsRecorded) {
   expect_golden(3, "Inquiry.padding", encode_frame(3, {Message{Inquiry{.number = 1, .padding = "..."}}}));
   expect_golden(3, "InquiryAnswer.padding", encode_frame(3, {Message{InquiryAnswer{.number = 1, .padding = "..."}}}));
