@@ -10,6 +10,7 @@
 #include "messages/gateway.hpp"
 #include "messages/joining.hpp"
 #include "messages/link_causes.hpp"
+#include "messages/notes.hpp"
 #include "messages/policy.hpp"
 #include "messages/requests.hpp"
 #include "messages/restore.hpp"
@@ -61,9 +62,11 @@ void get_page(const RouteContext& context, HttpRequest request, const PathArgume
            .has_inline_styles = request.path == "/terminal"});  // xterm.js needs inline styles
 }
 
-static bool is_about_setup(ReasonId code) {
-  const auto areas = {allowed_messages, config_messages, joining_messages,    link_causes_messages, copies_messages,
-                      restore_messages, policy_messages, site_files_messages, centres_messages,     cluster_messages};
+// These are about a site's setup, or are meant for the command.
+static bool is_rare_on_page(ReasonId code) {
+  const auto areas = {allowed_messages, config_messages,  joining_messages, link_causes_messages,
+                      copies_messages,  restore_messages, policy_messages,  site_files_messages,
+                      centres_messages, cluster_messages, notes_messages};
   return std::ranges::any_of(areas, [&](const MessageArea& area) {
     return code >= area.first && static_cast<std::size_t>(code) < static_cast<std::size_t>(area.first) + area.count;
   });
@@ -76,7 +79,8 @@ void get_reasons(const RouteContext&, HttpRequest request, const PathArguments&,
   nlohmann::ordered_json::object_t sentences;  // by area, since similar sentences compress better side by side
   const bool only_common = request.parameter("common") == "true";
   for (const auto& entry : all_messages()) {
-    if (!only_common || !is_about_setup(entry.code))
+    const bool is_of_mail = entry.word.starts_with("mail_");
+    if (!only_common || !(is_rare_on_page(entry.code) || is_of_mail))
       sentences.emplace_back(std::string(entry.word), language == "zh" ? entry.chinese : entry.english);
   }
   respond({.body = nlohmann::ordered_json(sentences).dump(), .is_constant = true});

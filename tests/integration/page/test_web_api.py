@@ -17,7 +17,9 @@ from web_site import Client, WebSite
 class WebApi(WebSite):
     def test_the_first_view_is_small_cached_and_runs_only_its_own_script(self):
         anybody, sizes = Client(self.port), {}
-        for path in ("/app.js", "/app.css", "/icon.svg", "/v1/reasons?language=zh&common=true", "/"):
+        imported = re.findall(r'(?:from|import) ?"\.(/scripts/[^"]+)"', anybody.ask("/app.js").body.decode())
+        self.assertTrue(imported)
+        for path in ("/app.js", *imported, "/app.css", "/icon.svg", "/v1/reasons?language=zh&common=true", "/"):
             packed = anybody.ask(path, headers={"Accept-Encoding": "gzip, br"})
             sizes[path] = len(packed.body)
             plain = gzip.decompress(packed.body) if packed.headers["Content-Encoding"] else packed.body

@@ -1,34 +1,27 @@
 // All screens. To add one: its file, its line here and in manual_pages.ts, and its texts in texts/.
+// The first view has a budget of bytes, so a screen that only operators open goes into operators.ts.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon";
 import { siteName, type Text } from "../text";
 import type { Me } from "../types";
-import { Audit } from "./audit";
 import { BalanceScreen, MyBalance } from "./balance";
-import { Bills, BillScreen } from "./bills";
 import { DatasetFiles, MachineFiles } from "./dataset_files";
 import { Datasets } from "./datasets";
-import { Earnings } from "./earnings";
-import { Funds } from "./funds";
 import { Images } from "./images";
 import { JobScreen } from "./job";
 import { Jobs, MyJobs } from "./jobs";
-import { Lending } from "./lending";
 import { MachineForm } from "./machine_form";
 import { Machines } from "./machines";
 import { Services } from "./services";
 import { Money } from "./money";
 import { MyOrganisation, Registration } from "./my_organisation";
 import { NewJob } from "./new_job";
-import { Nodes } from "./nodes";
-import { Organisations, OrganisationScreen } from "./organisations";
+import { onDemand } from "./on_demand";
 import { Overview } from "./overview";
 import { Apply } from "./passwords";
 import { Planning } from "./planning";
 import { Platform } from "./platform";
-import { Prices } from "./prices";
 import { Rentals } from "./rentals";
-import { Selling } from "./selling";
 import { SiteScreen } from "./site";
 import { Join, SignIn } from "./sign_in";
 import { Sites } from "./sites";
@@ -67,11 +60,11 @@ const site: Screen[] = [
     nameOf: siteName,
   },
   { path: "capacity", title: "planTitle", icon: "chart", roles: ["operator", "reader"], View: Planning },
-  { path: "nodes", title: "nodesTitle", icon: "box", roles: ["operator"], View: Nodes },
-  { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: Prices },
+  { path: "nodes", title: "nodesTitle", icon: "box", roles: ["operator"], View: onDemand("Nodes") },
+  { path: "prices", title: "prices", icon: "tag", roles: ["operator"], View: onDemand("Prices") },
   { path: "trust", title: "trust", icon: "shield", roles: ["operator"], View: TrustScreen },
   { path: "tokens", title: "allTokens", icon: "key", roles: ["operator"], View: Tokens },
-  { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: Audit },
+  { path: "audit", title: "audit", icon: "page", roles: ["operator"], View: onDemand("Audit") },
 ];
 
 const work: Screen[] = [
@@ -111,8 +104,8 @@ const business: Screen[] = [
     icon: "building",
     roles: ["operator"],
     platform: true,
-    View: Organisations,
-    Detail: OrganisationScreen,
+    View: onDemand("Organisations"),
+    Detail: onDemand("OrganisationScreen"),
   },
   {
     path: "balance",
@@ -120,17 +113,17 @@ const business: Screen[] = [
     icon: "plus",
     roles: ["operator"],
     platform: true,
-    View: Funds,
+    View: onDemand("Funds"),
     Detail: BalanceScreen,
   },
-  { path: "statement", title: "statement", roles: ["operator"], platform: true, View: Funds, Detail: StatementScreen },
-  { path: "selling", title: "selling", icon: "tag", roles: ["operator"], platform: true, View: Selling },
+  { path: "statement", title: "statement", roles: ["operator"], platform: true, View: onDemand("Funds"), Detail: StatementScreen },
+  { path: "selling", title: "selling", icon: "tag", roles: ["operator"], platform: true, View: onDemand("Selling") },
   { path: "vouchers", title: "vouchers", icon: "ticket", roles: ["operator"], platform: true, View: Vouchers },
   { path: "money", title: "money", icon: "wallet", roles: ["operator"], View: Money },
-  { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: Bills, Detail: BillScreen, nameOf: String },
+  { path: "bills", title: "bills", icon: "page", roles: ["operator"], View: onDemand("Bills"), Detail: onDemand("BillScreen"), nameOf: String },
   { path: "rentals", title: "rentals", icon: "home", roles: ["operator"], View: Rentals },
-  { path: "lending", title: "lentTitle", icon: "gauge", roles: ["operator"], View: Lending },
-  { path: "earnings", title: "earnings", icon: "chart", roles: ["operator"], View: Earnings },
+  { path: "lending", title: "lentTitle", icon: "gauge", roles: ["operator"], View: onDemand("Lending") },
+  { path: "earnings", title: "earnings", icon: "chart", roles: ["operator"], View: onDemand("Earnings") },
 ];
 
 const account: Screen[] = [

@@ -1,6 +1,7 @@
 import type { Texts } from "./area";
 
 export default {
+  screenNotLoaded: ["This screen could not be loaded. Reload the page.", "无法加载此页面，请刷新后重试。"],
   manual: ["Manual", "使用手册"],
   seeManual: ["See the manual", "查看手册"],
   whyJobsWait: ["Why jobs wait", "作业为什么排队"],
