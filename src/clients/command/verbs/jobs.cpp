@@ -254,6 +254,8 @@ std::string job_text(const nlohmann::json& job, bool coloured) {
                          flag_of(mount, "writable")}));
   }
   add_line(table, N_("checkpoint"), checkpoint_text(job));
+  if (const auto request = object_of(job, "request"); request.contains("retries"))
+    add_line(table, N_("retries"), tr("{} of {} used", request["retries_used"].dump(), request["retries"].dump()));
   add_line(table, N_("asks for"), text_of(job, "resources"));
   if (const auto limit = number_of(job, "time_limit_s"); limit > 0)
     add_line(table, N_("time limit"), format_elapsed(limit));

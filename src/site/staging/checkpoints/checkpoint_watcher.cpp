@@ -127,6 +127,7 @@ Result<Reason> CheckpointWatcher::leave_out_unfinished(const RunKey& run, Checkp
   if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
   const SaveEvidence evidence{.whole = whole.ok() ? *whole : inputs,
                               .killed = killed.at.known() ? std::optional(killed) : std::nullopt,
+                              .has_ended = watch.run_is_over,
                               .is_log = std::bind_front(&CheckpointFolder::is_log, &watch.folder),
                               .was_rewritten = std::bind_front(&CheckpointFolder::was_rewritten, &watch.folder)};
   auto left_out = keep_whole_part(state.files, evidence, context_.chunks);

@@ -9,6 +9,7 @@
 #include "src/files/log_names.hpp"
 #include "src/files/paths.hpp"
 #include "src/site/staging/checkpoints/checkpoint_inputs.hpp"
+#include "src/site/staging/checkpoints/model_files.hpp"
 #include "src/site/staging/checkpoints/numbered_saves.hpp"
 
 namespace hansa::staging {
@@ -52,11 +53,15 @@ Result<Reason> keep_whole_part(Manifest& left, const SaveEvidence& evidence, Chu
     if (!has_predecessor) return refusal(remark);
     std::erase_if(left.entries, [&](const ManifestEntry& entry) { return is_below(folder, entry.path); });
   }
-  if (!evidence.killed) return remark;
+  if (!evidence.killed && !evidence.has_ended) return remark;
   const auto in_doubt = files_in_doubt(left, saves, evidence, chunks);
-  const auto* torn = find_torn_file(in_doubt, evidence.whole, *evidence.killed);
-  if (torn == nullptr) return remark;
-  return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
+  const auto* torn = evidence.killed ? find_torn_file(in_doubt, evidence.whole, *evidence.killed)
+                                     : find_shrunken_model(in_doubt, evidence.whole);
+  if (torn != nullptr) return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
+  const auto* cut = find_short_numbered_model(in_doubt, evidence.whole);
+  if (cut == nullptr) return remark;
+  std::erase_if(left.entries, [&](const ManifestEntry& entry) { return entry.path == cut->path; });
+  return Reason(ReasonCode::checkpoint_unfinished, {{"path", in_quotes(cut->path)}});
 }
 
 const ManifestEntry* find_torn_file(const Manifest& left, const Manifest& whole, const KilledRun& killed) {

@@ -2,7 +2,8 @@
 //
 // Numbered saves show whether they are complete (numbered_saves.hpp). Nothing marks any other file as complete, so one
 // that was written just before a kill counts as torn. But a job that saves all the time would lose its whole run by
-// that rule, so its files count as torn only if they have also shrunk.
+// that rule, so its files count as torn only if they have also shrunk. A run that ends by itself may have crashed
+// in a save, which shows only in the size of a model file (model_files.hpp).
 #pragma once
 
 #include <optional>
@@ -23,6 +24,7 @@ struct KilledRun {
 struct SaveEvidence {
   Manifest whole;  // the last whole state
   std::optional<KilledRun> killed{};
+  bool has_ended = false;
   PathFilter is_log = [](const std::string&) { return false; };
   PathFilter was_rewritten = [](const std::string&) { return false; };
 };

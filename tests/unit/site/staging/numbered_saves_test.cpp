@@ -114,6 +114,41 @@ TEST_F(SavesOfKilledRun, NumberedFilesAreCompleteWhenAllThatBelongTogetherAreThe
   EXPECT_THAT(kept(), HasSubstr(R"("optim_80.pt")"));
 }
 
+TEST_F(SavesOfKilledRun, ANumberedModelFileThatWasCutOffGoesEvenWithoutACopy) {
+  evidence = {.killed = KilledRun{.at = {100'000}}};
+  for (const auto& names : {std::array{"epoch=0-step=50.ckpt", "epoch=1-step=100.ckpt", "epoch=2-step=150.ckpt"},
+                            std::array{"model.01-0.93.keras", "model.02-0.55.keras", "model.03-0.41.keras"},
+                            std::array{"ckpt_1000.pt", "ckpt_2000.pt", "ckpt_3000.pt"}}) {
+    left = {};
+    write(names[0], 50'000, 90);
+    write(names[1], 50'000, 96);
+    const auto whole_saves = names_in(left);
+    write(names[2], 11'000, 100);
+    EXPECT_EQ(kept(), whole_saves);
+    write(names[2], 49'900, 100);
+    EXPECT_EQ(kept(), names_in(left));
+  }
+}
+
+TEST_F(SavesOfKilledRun, TheLastPartOfATrajectoryOrOfAModelMayBeShort) {
+  evidence = {.has_ended = true};
+  for (const auto* name : {"traj.part0001.xtc", "model-1-of-2.safetensors"}) write(name, 50'000, 90);
+  write("traj.part0002.xtc", 9'000, 99);
+  write("model-2-of-2.safetensors", 9'000, 100);
+  EXPECT_EQ(kept(), names_in(left));
+}
+
+TEST_F(SavesOfKilledRun, ACrashInTheMiddleOfASaveDoesNotReplaceTheCopy) {
+  for (const auto* name : {"last.ckpt", "queue.json"}) write(name, 50'000, 10);
+  evidence = {.whole = left, .has_ended = true};
+  write("queue.json", 100, 100);
+  write("last.ckpt", 50'000, 100);
+  EXPECT_EQ(kept(), names_in(left));
+  write("last.ckpt", 10'000, 100);
+  EXPECT_THAT(kept(), HasSubstr("last.ckpt"));
+  EXPECT_THAT(kept(), HasSubstr("may still have been writing"));
+}
+
 TEST_F(SavesOfKilledRun, AFreshFileThatHasOnlyGrownIsNotTorn) {
   write("loss", "0.9\n", 10);
   evidence.whole = left;
