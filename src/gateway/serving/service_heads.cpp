@@ -141,6 +141,13 @@ bool is_preflight(const AppRequest& request) {
          !request.field("access-control-request-method").empty();
 }
 
+bool is_websocket_of_page(const AppRequest& request) {
+  const auto origin = request.field("origin");
+  const bool is_foreign = !origin.empty() && !origin.ends_with("://" + std::string(request.field("host")));
+  return is_foreign && request.field("authorization").empty() && request.field("x-api-key").empty() &&
+         request.field("sec-websocket-protocol").contains(subprotocol_with_key);
+}
+
 std::string cross_origin_headers(std::string_view origin) {
   if (origin.empty()) return {};
   return "Access-Control-Allow-Origin: " + std::string(origin) +

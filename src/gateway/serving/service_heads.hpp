@@ -26,6 +26,9 @@ std::optional<AppResponse> response_of_service(std::string_view head, const AppR
 
 // Whether a browser asks if a page of another origin may send a request. That question carries no key.
 bool is_preflight(const AppRequest& request);
+// A browser asks no leave before it opens a WebSocket, so the gateway must check the origin itself.
+// Programs that name the service's own host as their origin do not count.
+bool is_websocket_of_page(const AppRequest& request);
 // The header lines that let a page of this origin read a response; none for an empty origin.
 std::string cross_origin_headers(std::string_view origin);
 std::string preflight_headers(const AppRequest& request);

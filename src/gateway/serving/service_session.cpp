@@ -14,14 +14,16 @@ namespace {
 class ServiceSession final : public ProxySession {
  public:
   using ProxySession::ProxySession;
-  // If the client left before the response ended, count the request, but not as an error of the service.
-  ~ServiceSession() override { count(false); }
+  // If the client has left, the request counts as an error only if it had waited for long without any answer.
+  ~ServiceSession() override { count(served_.status == 0 && Time::clock::now() > begun_ + std::chrono::seconds(5)); }
 
   void start() override {
     if (const auto origin = request.field("origin");
         !origin.empty() && services().allows_origin(request.target, origin))
       way_.allowed_origin = origin;
     if (is_preflight(request) && way_.key.empty()) return answer_preflight();
+    if (is_websocket_of_page(request) && way_.allowed_origin.empty())
+      return refuse(401, ReasonCode::origin_not_allowed);
     const auto opened = check_key();
     if (!opened) return refuse(opened.error());
     way_.prefix = opened->service.path();

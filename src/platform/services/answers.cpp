@@ -8,7 +8,8 @@ namespace hansa::serving {
 namespace {
 
 constexpr unsigned errors_until_avoided = 3;
-constexpr std::size_t routes_max = 256;  // further routes are not judged
+constexpr unsigned requests_between_trials = 40;  // of a version
+constexpr std::size_t routes_max = 256;           // further routes are not judged
 
 // Null if the table is full.
 template <class Table>
@@ -25,7 +26,14 @@ void Answers::note(Instant now, const JobId& replica, const RequestKind& kind, b
   if (record == nullptr) return;
   record->was_served = record->was_served || !has_failed;
   record->errors = has_failed ? record->errors + 1 : 0;
-  if (has_failed) record->last_error = now;
+  record->last_answer = now;
+}
+
+void Answers::note_refusal(Instant now, const JobId& replica, const std::string& route) {
+  if (auto* record = entry_for_route(records_[replica.number], route, {})) {
+    ++record->refusals;
+    record->last_answer = now;
+  }
 }
 
 void Answers::note_for_replicas(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed) {
@@ -44,6 +52,10 @@ void Answers::note_for_replicas(Instant now, const JobId& replica, const Request
 
 void Answers::note_turn(Instant now, const JobId& replica, const std::string& route) {
   last_request_ = now;
+  for (auto& [version, records] : records_) {
+    if (const auto record = records.find(route); record != records.end())
+      record->second.passed_over = version == replica.number ? 0 : record->second.passed_over + 1;
+  }
   for (auto& [each, streaks] : streaks_) {
     const auto streak = streaks.find(route);
     if (streak == streaks.end()) continue;
@@ -54,6 +66,11 @@ void Answers::note_turn(Instant now, const JobId& replica, const std::string& ro
 
 // The pause between trials grows with each error, in time and in requests, so that trials fail few of either.
 bool Answers::is_avoided(Instant now, const JobId& replica, const std::string& route) const {
+  if (const auto records = records_.find(replica.number);
+      records != records_.end() && records->second.contains(route)) {
+    const auto& record = records->second.at(route);
+    if (record.passed_over < requests_between_trials && fails_route(replica.number, route, record)) return true;
+  }
   const auto streaks = streaks_.find(replica);
   if (streaks == streaks_.end() || !streaks->second.contains(route)) return false;
   const auto& streak = streaks->second.at(route);
@@ -77,17 +94,37 @@ bool Answers::has_served(std::uint64_t version) const {
   return records != records_.end() && std::ranges::any_of(std::views::values(records->second), &Record::was_served);
 }
 
+const Answers::Record* Answers::older_record(std::uint64_t version, const std::string& route) const {
+  for (const auto& [number, records] : std::views::reverse(records_)) {
+    if (number < version && records.contains(route) && records.at(route).was_served) return &records.at(route);
+  }
+  return nullptr;
+}
+
+// Whether the version has only failed or refused a route that an older version still serves.
+bool Answers::fails_route(std::uint64_t version, const std::string& route, const Record& record) const {
+  const auto* older = older_record(version, route);
+  return !record.was_served && older != nullptr && older->errors == 0 &&
+         (record.errors >= errors_until_avoided || (record.refusals >= errors_until_avoided && !has_served(version)));
+}
+
 bool Answers::is_worse_than_older(std::uint64_t version, Instant since) const {
   const auto own = records_.find(version);
   return own != records_.end() && std::ranges::any_of(own->second, [&](const auto& each) {
            const auto& [route, record] = each;
-           if (record.was_served || record.errors < errors_until_avoided || record.last_error < since) return false;
-           bool older_fails = false;
-           for (const auto& [number, older] : std::ranges::subrange(records_.begin(), own)) {
-             if (older.contains(route) && older.at(route).errors == 0) return true;
-             older_fails = older_fails || older.contains(route);
-           }
-           return !older_fails && !has_served(version);
+           if (fails_route(version, route, record))
+             return std::max(record.last_answer, older_record(version, route)->last_answer) >= since;
+           const auto knows_route = [&](const auto& older) { return older.second.contains(route); };
+           return record.errors >= errors_until_avoided && record.last_answer >= since && !has_served(version) &&
+                  std::none_of(records_.begin(), own, knows_route);
+         });
+}
+
+bool Answers::has_yet_to_serve(std::uint64_t version, Instant since) const {
+  const auto own = records_.find(version);
+  return own != records_.end() && !has_served(version) && std::ranges::any_of(own->second, [&](const auto& each) {
+           const auto* older = older_record(version, each.first);
+           return older != nullptr && older->errors == 0 && each.second.last_answer >= since;
          });
 }
 

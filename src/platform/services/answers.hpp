@@ -16,6 +16,8 @@ class Answers {
  public:
   // A replica's version is the number of its job.
   void note(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed);
+  // An answer from 400 to 499. It counts only against an update that has answered nothing well.
+  void note_refusal(Instant now, const JobId& replica, const std::string& route);
   // Call it when a request is given to the replica.
   void note_turn(Instant now, const JobId& replica, const std::string& route);
   void forget(const JobId& replica) { streaks_.erase(replica); }
@@ -23,14 +25,17 @@ class Answers {
     records_.erase(records_.begin(), records_.lower_bound(version));
   }
 
-  // Whether the replica has failed its last requests of this route. It still gets one now and then, as a trial.
+  // Whether the replica, or its version, has failed the last requests of this route. It still gets one now and then,
+  // as a trial.
   bool is_avoided(Instant now, const JobId& replica, const std::string& route) const;
   bool is_broken(Instant now, const JobId& replica) const;
 
   bool has_served(std::uint64_t version) const;
-  // Whether the version has had only errors on a route, the last of them after `since`, and no older one fails there
+  // Whether the version has had only errors on a route that was asked for after `since`, and no older one fails there
   // too.
   bool is_worse_than_older(std::uint64_t version, Instant since) const;
+  // Whether the version has served nothing, but since then has failed or refused a route that an older one serves.
+  bool has_yet_to_serve(std::uint64_t version, Instant since) const;
   bool had_request_after(Instant since) const { return last_request_ > since; }
 
  private:
@@ -48,8 +53,14 @@ class Answers {
   struct Record {
     bool was_served = false;
     unsigned errors = 0;  // in a row
-    Instant last_error{};
+    unsigned refusals = 0;
+    Instant last_answer{};
+    unsigned passed_over = 0;  // the requests that went to other versions since its last turn
   };
+
+  // The record of the newest version before this one that has served the route; or null.
+  const Record* older_record(std::uint64_t version, const std::string& route) const;
+  bool fails_route(std::uint64_t version, const std::string& route, const Record& record) const;
 
   void note_for_replicas(Instant now, const JobId& replica, const RequestKind& kind, bool has_failed);
 

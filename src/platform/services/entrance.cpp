@@ -98,8 +98,10 @@ void Entrance::count(const ServiceName& name, const JobId& replica, const Reques
   if (service == services_.end()) return;
   service->second.traffic.count(kind.key, served);
   auto* answering = service->second.find(replica);
-  if (answering == nullptr || (!served.is_good() && !served.has_failed())) return;
+  if (answering == nullptr) return;
   const auto now = around_.clock().instant;
+  if (served.is_refused()) service->second.answers.note_refusal(now, replica, kind.route);
+  if (!served.is_good() && !served.has_failed()) return;
   service->second.answers.note(now, replica, kind, served.has_failed());
   if (served.is_good()) answering->health.note_answer(now, served.delay.value_or(Duration{0}));
 }

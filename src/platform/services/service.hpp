@@ -37,8 +37,10 @@ struct Replica {
 struct Version {
   RunIndex::ServiceArray array;
   bool may_work = false;  // as in PlannedVersion
+  bool predates_daemon = false;
   std::optional<Instant> first_ready;
-  bool is_worse = false;     // it fails requests that an older version does not fail
+  bool is_worse = false;  // it fails requests that an older version does not fail
+  bool is_told_as_worse = false;
   bool is_unproven = false;  // it is an update of a service in use, and has yet to answer a request
   std::map<JobId, Replica> replicas;
   std::optional<std::int32_t> next_task;

@@ -37,7 +37,6 @@ ordered_json replica_json(const Replica& replica, bool is_of_newest) {
 void add_problems(Instant now, const Version& version, std::vector<Reason>& problems) {
   if (const auto& view = version.view; view && view->reason.code != ReasonCode::array_task_limit)
     problems.push_back(view->next.empty() ? view->reason : view->next);
-  if (version.is_worse) problems.emplace_back(ReasonCode::update_answers_errors);
   if (version.is_failure_told)
     problems.push_back({ReasonCode::replica_failed, {{"job", version.last_failure}, {"why", version.last_cause}}});
   if (version.failures >= failures_until_pause) {
@@ -67,6 +66,7 @@ ordered_json problems_of(Instant now, const Service& service) {
   std::vector<Reason> problems;
   if (service.is_suspended) problems.emplace_back(ReasonCode::service_suspended);
   for (const auto& [number, version] : service.versions) add_problems(now, version, problems);
+  if (service.newest().is_worse) problems.emplace_back(ReasonCode::update_answers_errors);
   if (service.room.is_lacking()) problems.emplace_back(ReasonCode::update_lacks_room);
   if (service.days_left.value_or(days_of_warning) < days_of_warning && service.count(&Replica::lacks_money) == 0)
     problems.emplace_back(ReasonCode::service_money_low);

@@ -71,16 +71,18 @@ PlannedVersion planned(Instant now, const Version& version) {
   return planned;
 }
 
-// An update of a service that is in use gets half a minute in which to answer a request, before old replicas go.
-// Errors stop counting against it after two minutes, unless one of its replicas was found broken.
+// An update of a service that is in use gets half a minute in which to answer a request, before old replicas go. So
+// does one from before this daemon's start, whose answers are forgotten. Errors stop counting against an update two
+// minutes after the last such request, unless one of its replicas was found broken.
 void judge_update(Instant now, Service& service) {
   const auto& answers = service.answers;
   for (auto& [number, version] : service.versions) {
     const bool is_update = number != service.versions.begin()->first;
+    const bool is_in_use = version.predates_daemon || answers.had_request_after(now - 1min);
     version.is_worse =
         is_update && answers.is_worse_than_older(number, version.failures > 0 ? Instant::min() : now - 2min);
-    version.is_unproven = is_update && version.first_ready > now - 30s && !answers.has_served(number) &&
-                          answers.had_request_after(now - 10s);
+    version.is_unproven = is_update && ((version.first_ready > now - 30s && is_in_use && !answers.has_served(number)) ||
+                                        answers.has_yet_to_serve(number, now - 2min));
     if (version.is_worse) version.first_ready = now - 30s;  // its trial begins anew
   }
   service.answers.forget_versions_before(service.versions.begin()->first);
@@ -159,6 +161,7 @@ bool Supervisor::tick() {
     service.room.tick(now.instant, service);
     follow_plan(now.instant, service);
     tell_if_down(now.instant, service);
+    tell_of_bad_update(service);
     if (service.failure_mail && !service.failure_mail->tick(now.instant, around_)) service.failure_mail.reset();
   }
   follow_budgets(now.instant);
@@ -174,7 +177,7 @@ void Supervisor::look_at_arrays() {
     arrays.insert(array.id);
     auto& version = services_[service_of(*array.request)].versions[array.id.number];
     version.array = std::move(array);
-    version.may_work = version.may_work || !has_looked_;
+    if (!has_looked_) version.may_work = version.predates_daemon = true;
   }
   has_looked_ = true;
   has_stray_replicas_ = !around_.jobs.stray_replicas().empty();
@@ -367,6 +370,14 @@ void Supervisor::tell_if_down(Instant now, Service& service) const {
                 .text = {lacks_money ? ReasonCode::mail_service_unpaid : ReasonCode::mail_service_down,
                          {{"service", service.request().home->options->service}}},
                 .is_about_money = lacks_money});
+}
+
+void Supervisor::tell_of_bad_update(Service& service) const {
+  auto& newest = service.versions.rbegin()->second;
+  if (!newest.is_worse || std::exchange(newest.is_told_as_worse, true)) return;
+  around_.mail({.user = service.request().user,
+                .subject = ReasonCode::mail_update_fails_subject,
+                .text = {ReasonCode::mail_update_fails, {{"service", service.request().home->options->service}}}});
 }
 
 // Mails the submitter why an operator stopped a service. The reason is stored in the replicas, not in their array.

@@ -33,6 +33,7 @@ class Supervisor final : public AdapterState {
   void start_replica(Instant now, Version& version);
   void end_retired(Instant now, const Version& version, Replica& replica) const;
   void tell_if_down(Instant now, Service& service) const;
+  void tell_of_bad_update(Service& service) const;
   void tell_of_operators_stops();
   void follow_budgets(Instant now);
   void cancel(const Version& version, const JobName& job) const;

@@ -1,6 +1,7 @@
 """Real answers count as health, and a replica that has loaded its model is not given up lightly."""
 import time
 import unittest
+from contextlib import closing
 
 from service_sites import Load, ServiceSites, wait_until
 
@@ -42,6 +43,18 @@ class Answers(ServiceSites):
             wait_until(lambda: "so the old version serves them" in self.ana.hansa("services").stderr, "its user is told")
         self.assertLess(len(load.failures), 10)
         self.assertLessEqual(good, self.replicas("worse"))
+        self.mailed("The new version of the service worse answers requests only with errors")
+        self.home.stop()
+        self.home.start()
+        wait_until(lambda: self.replicas("worse") - good, "the new version is ready again")
+        time.sleep(2)  # in which the supervisor would retire the old one
+        wait_until(lambda: good <= self.replicas("worse"), "the old version outlasts a restart")
+
+    def test_a_request_that_its_client_gives_up_after_a_long_silence_is_an_error(self):
+        shop = self.serving(self.ana, "hangs")
+        with closing(shop.begin("/hold")):
+            time.sleep(6)
+        wait_until(lambda: self.service(self.ana, "hangs")["errors"] == 1, "it is counted")
 
     def test_a_server_that_takes_only_a_local_name_serves_its_customers(self):
         self.submit(self.ana, "local", arguments=("local",))

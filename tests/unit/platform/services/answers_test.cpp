@@ -79,5 +79,25 @@ TEST_F(AnswersOfTwo, AnUpdateIsWorseOnlyWhileItFailsWhatTheOldVersionDoesNot) {
   EXPECT_FALSE(answers.is_worse_than_older(2, begun));
 }
 
+TEST_F(AnswersOfTwo, ABadUpdateGetsFewRequestsHoweverOftenItsReplicasAreReplaced) {
+  int failures = 0;
+  for (std::int32_t task = 1; task <= 20; ++task) {
+    replicas = {first, JobId{.number = 2, .task = task}};
+    failures += send(20, [](const JobId& replica, const RequestKind&) { return replica.number == 2; });
+  }
+  EXPECT_LT(failures, 20);
+  EXPECT_TRUE(answers.is_worse_than_older(2, now));
+}
+
+TEST_F(AnswersOfTwo, AnUpdateThatRefusesWhatTheOldVersionServesIsWorseUntilItServesAnything) {
+  answers.note(now, first, kinds[0], false);
+  answers.note_refusal(now, updated, kinds[0].route);
+  EXPECT_TRUE(answers.has_yet_to_serve(2, now));
+  for (int i = 0; i < 2; ++i) answers.note_refusal(now, updated, kinds[0].route);
+  EXPECT_TRUE(answers.is_worse_than_older(2, now));
+  answers.note(now, updated, {"shop", "POST generate"}, false);
+  EXPECT_FALSE(answers.is_worse_than_older(2, now) || answers.has_yet_to_serve(2, now));
+}
+
 }  // namespace
 }  // namespace hansa::serving

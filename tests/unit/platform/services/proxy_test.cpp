@@ -53,6 +53,18 @@ TEST(ServiceHeads, SubprotocolsPassWithoutTheKeysAmongThem) {
   EXPECT_THAT(head_for_service(request, {prefix, "s3cret"}), HasSubstr("\nSec-WebSocket-Protocol: realtime, v2\r"));
 }
 
+TEST(ServiceHeads, AWebSocketWithItsKeyInASubprotocolIsThatOfAPageIfItsOriginIsForeign) {
+  const auto is_of_page = [](const std::string& origin) {
+    return is_websocket_of_page(
+        {"GET",
+         prefix,
+         false,
+         {{"Host", "hub.example"}, {"Origin", origin}, {"Sec-WebSocket-Protocol", "openai-insecure-api-key.k"}}});
+  };
+  EXPECT_TRUE(is_of_page("https://shop.example"));
+  EXPECT_FALSE(is_of_page("https://hub.example") || is_of_page(""));
+}
+
 TEST(ServiceHeads, LinksStayWithinTheServiceAndMakeABrowserFetchNothing) {
   EXPECT_THAT(answered("Link: </items?page=2>; rel=next, <http://example.org/preload>; rel=\"last\"\r\n").head,
               HasSubstr("Link: </serve/ana/chat/items?page=2>; rel=next, </serve/ana/chat/preload>; rel=\"last\"\r"));
