@@ -1,10 +1,13 @@
 #include "src/backends/shared/guests/guest_room.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include "src/backends/shared/guests/guest_shares.hpp"
 #include "src/base/os/layer_record.hpp"
 #include "src/node/run/disk_use.hpp"
+#include "src/node/run/disk_warning.hpp"
 #include "src/node/run/start_claim.hpp"
 
 namespace hansa {
@@ -66,7 +69,8 @@ void GuestRoom::bound(const StartRun& command, RunSpec& spec) const {
 
 void GuestRoom::watch(const RunKey& run, const RunSpec& spec) {
   const std::lock_guard lock(mutex_);
-  if (spec.limits.apply() && !is_trial(run)) guests_[run] = {spec.disk_bytes_max, spec.limits, spec.pulse_us > 0};
+  if (spec.limits.apply() && !is_trial(run))
+    guests_[run] = {spec.disk_bytes_max, spec.limits, spec.pulse_us > 0, spec.launch.idle_s.has_value()};
 }
 
 void GuestRoom::release(const RunKey& run) {
@@ -135,6 +139,20 @@ bool GuestRoom::is_time_to_measure(std::uint64_t free_bytes) {
   return true;
 }
 
+// Gives a session its warning, or takes it back. Returns whether the session still has time to make room.
+bool GuestRoom::keep_warning(const RunKey& run, bool is_above) const {
+  namespace files = std::filesystem;
+  const auto path = files::path(folders_.control_of(run)) / disk_warning_file;
+  std::error_code error;
+  if (!is_above) {
+    files::remove(path, error);
+    return true;
+  }
+  if (!files::exists(path, error)) std::ofstream(path).close();
+  const auto warned_at = files::last_write_time(path, error);
+  return !error && files::file_time_type::clock::now() < warned_at + disk_warning_time;
+}
+
 std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn(std::uint64_t free_bytes) {
   if (!has_guests() || !is_time_to_measure(free_bytes)) return {};
   const bool is_short = free_bytes < settings_.disk.free_bytes_min / 2;
@@ -145,7 +163,9 @@ std::vector<std::pair<RunKey, StopRequest>> GuestRoom::overdrawn(std::uint64_t f
     if (has_disk && !is_short) continue;
     const auto used = static_cast<std::int64_t>(bytes_used(folders_.of(run) + (has_disk ? disk_file : ""))) -
                       guest.limits.input_bytes;
-    if (!has_disk && used > guest.bytes_max) found.emplace_back(run, StopRequest::disk_limit);
+    const bool is_above = !has_disk && used > guest.bytes_max;
+    const bool is_spared = guest.is_session && keep_warning(run, is_above) && !is_short;
+    if (is_above && !is_spared) found.emplace_back(run, StopRequest::disk_limit);
     worst = std::max(worst, {used - guest.limits.disk_share_bytes, run});
     if (const std::lock_guard lock(mutex_); guests_.contains(run)) postpone(guests_.at(run), used);
   }

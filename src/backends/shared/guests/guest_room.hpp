@@ -1,7 +1,8 @@
 // GuestRoom: gives each guest a limit of disk space, and finds the guests that must be ended for using too much.
 //
 // A guest without a disk of its own (guest_disk.hpp) is measured against its limit. And once half of the host's reserve
-// is used up, the guest that is furthest above its guaranteed share is ended.
+// is used up, the guest that is furthest above its guaranteed share is ended. Until then, a session above its
+// limit is warned first (disk_warning.hpp).
 //
 // Files that the site may delete count as free: those of ended runs, and cached volumes that no run needs. They are
 // deleted as guests fill the disk.
@@ -46,6 +47,7 @@ class GuestRoom {
     std::int64_t bytes_max = 0;
     RunLimits limits;
     bool is_on_shared_disk = false;
+    bool is_session = false;
     // On a shared file system, the guest is measured again when filled_bytes_ or the clock reaches these.
     std::uint64_t due_at_filled = 0;
     Clock::time_point due_at{};
@@ -62,6 +64,7 @@ class GuestRoom {
   bool is_over(const RunKey& run) const;
   std::map<RunKey, Guest> guests_to_measure(bool is_short);
   void postpone(Guest& guest, std::int64_t used_bytes) const;
+  bool keep_warning(const RunKey& run, bool is_above) const;
   bool is_time_to_measure(std::uint64_t free_bytes);
 
   const BackendSettings& settings_;

@@ -97,6 +97,14 @@ export default {
   terminalSkipped: ["[Output came too fast. A part was left out here.]", "［输出过快，此处省略了一部分。］"],
   terminalSignIn: ["Sign in on the page first.", "请先在网页上登录。"],
   sessionEnds: ["The time is over in {0}. Save your work.", "时间将在 {0} 后用完，请保存您的工作。"],
+  sessionDiskFull: [
+    "The disk is full, so programs can't write. Delete files that you don't need.",
+    "磁盘已满，程序无法写入。请删除不需要的文件。",
+  ],
+  sessionDiskOver: [
+    "Your files take more disk space than is allowed here. Delete some, or this session stops within two minutes.",
+    "您的文件已超过此处允许的磁盘用量。请删除一些，否则此会话将在两分钟内停止。",
+  ],
   sessionIdle: [
     "This session is idle, and will soon stop. To keep it, save a file or type in its terminal.",
     "此会话处于空闲状态，即将停止。如要保留，请保存文件或在终端中输入内容。",

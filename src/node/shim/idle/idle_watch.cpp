@@ -1,8 +1,10 @@
 #include "src/node/shim/idle/idle_watch.hpp"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -11,16 +13,20 @@
 
 #include "hansa/types/sessions/notice.hpp"
 #include "messages/sessions.hpp"
+#include "src/node/run/disk_warning.hpp"
 #include "src/node/shim/idle/activity.hpp"
 
 namespace hansa {
 namespace {
 
-// Warns of the time limit and of the idle stop, in the log and on the job's terminals.
+// Warns of the time limit, of the idle stop and of a full disk, in the log and on the job's terminals.
 class SessionWatch {
  public:
-  SessionWatch(Activity activity, const RunSpec& spec, int log)
+  SessionWatch(Activity activity, int control_folder, const RunSpec& spec, const GuestDisk& disk, int log)
       : activity_(std::move(activity)),
+        control_(control_folder),
+        spec_(spec),
+        disk_(disk),
         log_(log),
         idle_ms_(std::int64_t{spec.launch.idle_s.value_or(0)} * 1'000),
         limit_ms_(spec.time_limit_us / 1'000) {}
@@ -28,9 +34,10 @@ class SessionWatch {
   void wait_until_idle() {
     const auto shortest_ms = std::min(idle_ms_ > 0 ? idle_ms_ : INT64_MAX, limit_ms_ > 0 ? limit_ms_ : INT64_MAX);
     for (;;) {
-      ::poll(nullptr, 0, static_cast<int>(std::clamp<std::int64_t>(shortest_ms / 10, 1'000, 30'000)));
+      const auto of_disk = watch_disk_for(std::clamp<std::int64_t>(shortest_ms / 10, 1'000, 30'000));
       const auto now = wall_ms();
       active_ = activity_.has_worked() ? now : std::max(active_, activity_.last_input());
+      if (!of_disk.empty()) tell(of_disk);
       warn_of_limit(now);
       if (idle_ms_ > 0 && is_over(now)) return;
     }
@@ -44,6 +51,32 @@ class SessionWatch {
       write_all(log_, line + "\n");
       if (on_terminals) activity_.tell_terminals((language == Language::en ? "\r\n" : "") + line + "\r\n");
     }
+  }
+
+  // Waits, and returns early with the news if the disk runs out of room or gets some again.
+  Reason watch_disk_for(std::int64_t time_ms) {
+    for (; time_ms > 0; time_ms -= 1'000) {
+      reserve_room_in_log();
+      ::poll(nullptr, 0, static_cast<int>(std::min<std::int64_t>(time_ms, 1'000)));
+      auto lack = lack_of_room();
+      if (lacks_room_ == !lack.empty()) continue;
+      lacks_room_ = !lacks_room_;
+      return lacks_room_ ? lack : Reason(ReasonCode::session_disk_free);
+    }
+    return {};
+  }
+
+  Reason lack_of_room() const {
+    if (!disk_.why_full().empty()) return ReasonCode::session_disk_full;
+    if (::faccessat(control_, disk_warning_file, F_OK, 0) != 0) return {};
+    return {ReasonCode::session_disk_over,
+            {{"most_mib", spec_.disk_bytes_max >> 20}, {"left_s", disk_warning_time.count()}}};
+  }
+
+  // The log lies on the disk that may fill, and the warning must still fit.
+  void reserve_room_in_log() const {
+    if (struct stat log{}; disk_.logs_folder() >= 0 && ::fstat(log_, &log) == 0)
+      ::fallocate(log_, FALLOC_FL_KEEP_SIZE, log.st_size, 16 << 10);
   }
 
   void warn_of_limit(std::int64_t now) {
@@ -68,6 +101,9 @@ class SessionWatch {
   }
 
   Activity activity_;
+  const int control_;
+  const RunSpec& spec_;
+  const GuestDisk& disk_;
   const int log_;
   const std::int64_t idle_ms_;   // 0: never idle
   const std::int64_t limit_ms_;  // 0: none
@@ -75,11 +111,13 @@ class SessionWatch {
   std::int64_t active_ = started_;
   std::int64_t warned_ = 0;  // when the idle warning was given; 0: not given
   bool has_told_limit_ = false;
+  bool lacks_room_ = false;
 };
 
 }  // namespace
 
-IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, int log) : idle_s_(spec.launch.idle_s.value_or(0)) {
+IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, const GuestDisk& disk, int log)
+    : idle_s_(spec.launch.idle_s.value_or(0)) {
   if (!spec.launch.idle_s || std::strtol(spec.variable("SLURM_JOB_NUM_NODES").c_str(), nullptr, 10) > 1) return;
   const ProcessIdentity wrapper{::getpid(), process_facts(::getpid()).value_or(ProcessFacts{}).start_ticks,
                                 read_boot_id()};
@@ -87,7 +125,8 @@ IdleWatch::IdleWatch(int control_folder, const RunSpec& spec, int log) : idle_s_
   if (watcher_ != 0) return;
   ::setsid();  // a session of its own, so that it does not count as a process of the job
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != wrapper.pid) ::_exit(1);
-  SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, spec, log).wait_until_idle();
+  SessionWatch({control_folder, spec, {spec.run, wrapper, spec.cgroups}}, control_folder, spec, disk, log)
+      .wait_until_idle();
   ::_exit(0);
 }
 

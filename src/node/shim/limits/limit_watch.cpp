@@ -45,7 +45,7 @@ bool LimitWatch::has_too_many_processes(pid_t leader) const {
 bool LimitWatch::must_end(pid_t leader) {
   constexpr std::int64_t patience_us = 5'000'000;
   if (!passed_.empty()) return boottime_us() - passed_at_us_ > patience_us;
-  passed_ = disk_.why_full();
+  if (!spec_.launch.idle_s) passed_ = disk_.why_full();
   if (passed_.empty() && disk_.has_lost_writes()) passed_ = ReasonCode::disk_full;
   if (passed_.empty() && has_too_many_processes(leader))
     passed_ = {ReasonCode::process_limit_of_site, {{"most", spec_.limits.processes_max}}};

@@ -2,6 +2,7 @@
 //
 // The kernel only refuses the system call, and a script may ignore that. So the run fails whatever its exit code, and
 // is killed if it does not end by itself. If the guest's disk lost writes, that counts as a failure of the node.
+// A session outlives a full disk, because its user is there to make room; IdleWatch warns that user.
 #pragma once
 
 #include <cstdint>

@@ -1,11 +1,13 @@
 // A guest's shares, the way of its files to its disk and back, and what a trial must have seen.
 #include <gmock/gmock.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "src/backends/shared/guests/guest_room.hpp"
 #include "src/backends/shared/guests/guest_shares.hpp"
 #include "src/backends/shared/guests/guest_trial.hpp"
+#include "src/node/run/disk_warning.hpp"
 #include "src/node/shim/limits/folder_copy.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -57,6 +59,37 @@ TEST(GuestRoomTest, OnAShortDiskOnlyTheGuestFurthestAboveItsShareEnds) {
   ASSERT_EQ(ended.size(), 1u);
   EXPECT_EQ(ended[0].first.job.number, 2u);
   EXPECT_EQ(ended[0].second, StopRequest::disk_reserve);
+}
+
+TEST(GuestRoomTest, ASessionAboveItsLimitIsWarnedAndEndsOnlyIfItMakesNoRoomInTime) {
+  const TemporaryFolder state;
+  const RunFolders folders(state.path());
+  const RunKey run{.job = {.number = 1}, .epoch = {1}};
+  ASSERT_TRUE(folders.make_root().ok() && folders.make(run).ok());
+  RunSpec spec;
+  spec.disk_bytes_max = 1 << 20;
+  spec.limits.disk_share_bytes = 1;
+  spec.launch.idle_s = 0;
+  BackendSettings settings;
+  const auto ends_with = [&](std::size_t bytes) {
+    std::ofstream(folders.work_of(run) + "/data") << std::string(bytes, 'x');
+    GuestRoom room(settings, folders);
+    room.watch(run, spec);
+    return !room.overdrawn(std::uint64_t{1} << 40).empty();
+  };
+  const auto warning = folders.control_of(run) + "/" + disk_warning_file;
+  const auto let_time_pass = [&] {
+    std::filesystem::last_write_time(warning, std::filesystem::last_write_time(warning) - 2 * disk_warning_time);
+  };
+  EXPECT_FALSE(ends_with(2 << 20));
+  let_time_pass();
+  EXPECT_FALSE(ends_with(1));
+  EXPECT_FALSE(ends_with(2 << 20)) << "the next mistake gets a new warning";
+  settings.disk.free_bytes_min = UINT64_MAX;
+  EXPECT_TRUE(ends_with(2 << 20)) << "the host's own disk is short";
+  settings.disk.free_bytes_min = 0;
+  let_time_pass();
+  EXPECT_TRUE(ends_with(2 << 20));
 }
 
 TEST(GuestRoomTest, AGuestOnAnAmpleDiskCausesNoFurtherMeasurement) {
