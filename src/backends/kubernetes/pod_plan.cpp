@@ -13,6 +13,7 @@
 #include "src/backends/kubernetes/pod_tenancy.hpp"
 #include "src/backends/kubernetes/pod_volumes.hpp"
 #include "src/backends/kubernetes/template_wishes.hpp"
+#include "src/backends/shared/environment/dataset_path.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/job_environment.hpp"
 #include "src/backends/shared/environment/job_mounts.hpp"
@@ -155,9 +156,14 @@ class PodPlanner {
     const auto source = place_volume(staged, is_file ? single_file_name : "", settings_.site, plan_);
     if (!source) return source.error();
     if (!is_dataset && !is_free(volume.mount)) return refusal({ReasonCode::mount_refused, {{"path", volume.mount}}});
-    staged.folder = is_dataset ? in_pod::datasets + ("/" + std::to_string(datasets_++)) : volume.mount;
+    staged.folder = is_dataset ? path_for_dataset(volume.name) : volume.mount;
     bring({Bind::read_only, *source, staged.folder});
     return success();
+  }
+
+  std::string path_for_dataset(const std::string& name) {
+    const auto fixed = path_of_dataset(name);
+    return fixed && is_free(*fixed) ? *fixed : in_pod::datasets + ("/" + std::to_string(datasets_++));
   }
 
   // A user other than root gets Hansa's /etc/passwd and /etc/group. Root keeps the image's, and may add to them.

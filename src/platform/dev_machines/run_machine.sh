@@ -5,6 +5,9 @@ trap 'exit 0' TERM
 export PATH="$HOME/.local/bin:$PATH" JUPYTER_RUNTIME_DIR="$TMPDIR/jupyter"
 [ ! -x /bin/bash ] || export SHELL=/bin/bash
 
+# Jupyter lists only what lies in the home folder.
+[ ! -d /hansa-data ] || [ -e "$HOME/hansa-data" ] || ln -s /hansa-data "$HOME/hansa-data"
+
 # Only the machine's own user reaches the socket, so Jupyter needs no token of its own.
 serve() {
   if command -v jupyter-lab >/dev/null; then

@@ -177,9 +177,10 @@ class DataSets(unittest.TestCase):
         self.add("secret", "echo hidden-words > file")
         other = Person(self.home, "man")
         for site in ("home", "east"):
-            said = self.log(self.submit(f"--dataset secret --sites {site}", "cd $HANSA_DATASET_SECRET; cat file; pwd"))
-            words, path = said.split()
+            words = self.log(self.submit(f"--dataset secret --sites {site}", "cat $HANSA_DATASET_SECRET/file"))
             self.assertEqual(words, "hidden-words")
+            cached = Path(getattr(self.sites, site).folder, "state/cache").rglob("file")
+            (path,) = (each.parent for each in cached if each.read_bytes() == b"hidden-words\n")
             self.assertNotIn(words, other.run(f"cat {path}/file").stdout)
             self.assertNotIn(words, other.output(f"cat {path}/file", "--sites east"))
 

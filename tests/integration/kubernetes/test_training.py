@@ -118,7 +118,7 @@ class FullClaim(WithClaim):
     def test_idle_data_makes_room_and_what_never_fits_is_copied(self):
         for name, mib, is_in_claim in (("first", 6, 1), ("second", 7, 1), ("huge", 12, 0)):
             self.add(name, mib)
-            job = self.submit("echo $(($(cat /hansa/datasets/0/* | wc -c) >> 20)) $(grep -c 'datasets/0 tmpfs' /proc/mounts)",
+            job = self.submit("echo $(($(cat /hansa-data/*/* | wc -c) >> 20)) $(grep -c 'hansa-data/[a-z]* tmpfs' /proc/mounts)",
                               f"--dataset {name}")
             self.assertEqual(self.output(job), f"{mib} {is_in_claim}")
             self.namespace.wait_until_empty()

@@ -88,6 +88,7 @@ static void add_volumes(const StartRun& start, const JobPlace& place, std::map<s
     if (volume.kind == VolumeKind::image) out["HANSA_IMAGE"] = volume.name;
     if (volume.kind == VolumeKind::dataset && is_dataset_name(volume.name)) out[dataset_variable(volume.name)] = folder;
   }
+  for (const auto& [name, path] : place.moved_datasets) out[dataset_variable(name)] = path;
   for (const auto& wish : start.request->wishes.datasets) {
     const auto held = place.datasets.find(wish.name);
     if (held != place.datasets.end()) out[dataset_variable(wish.name)] = held->second;

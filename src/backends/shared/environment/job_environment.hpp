@@ -26,6 +26,8 @@ struct JobPlace {
   std::string socket = {};
   std::string commands_folder = {};
   EnvironmentMap of_image = {};  // its variables; empty: the job has no image
+  // The job's own data sets that it sees at another path than that of their folder: name, path.
+  std::map<std::string, std::string> moved_datasets = {};
 };
 
 std::map<std::string, std::string> job_environment(const StartRun& start, const JobPayload& payload,

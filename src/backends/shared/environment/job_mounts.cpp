@@ -8,6 +8,7 @@
 #include "hansa/types/mount_path.hpp"
 #include "hansa/types/sessions/workspace_copy.hpp"
 #include "hansa/types/site_abilities.hpp"
+#include "src/backends/shared/environment/dataset_path.hpp"
 #include "src/backends/shared/environment/image_entrypoint.hpp"
 #include "src/backends/shared/environment/shown_names.hpp"
 #include "src/backends/shared/environment/site_software.hpp"
@@ -58,6 +59,7 @@ class MountChoice {
     if (auto added = add_users_mounts(); !added) return added;
     if (auto added = add_workspace(); !added) return added;
     if (!has_mounts()) return success();
+    show_datasets_at_fixed_paths();
     mounts_.user = place_.account.user;
     if (keeps_users_name()) place_.account.user = shown_user(command_, payload_);
     const bool in_place = !spec_.submit_folder.empty();
@@ -175,6 +177,23 @@ class MountChoice {
     const bool is_file = std::filesystem::is_regular_file(std::filesystem::symlink_status(file, error));
     bring({Bind::read_only, is_file ? file : staged.folder, volume.mount});
     return success();
+  }
+
+  // A data set that the operator declares keeps the operator's path in its variable, because local scripts know it.
+  void show_datasets_at_fixed_paths() {
+    const auto is_in_the_way = [](const Bind& each) { return path_is_within(each.path, datasets_path); };
+    if (!can_mount() || !is_free(datasets_path) || std::ranges::any_of(mounts_.brought, is_in_the_way)) return;
+    for (const auto& [volume, folder] : command_.volumes) {
+      const auto path = path_of_dataset(volume.name);
+      if (volume.kind != VolumeKind::dataset || !path) continue;
+      mounts_.of_host.push_back({Bind::read_only, folder, *path});
+      place_.moved_datasets[volume.name] = *path;
+    }
+    for (const auto& wish : command_.request->wishes.datasets) {
+      const auto path = path_of_dataset(wish.name);
+      if (path && settings_.datasets.contains(wish.name))
+        mounts_.of_host.push_back({Bind::read_only, settings_.datasets.at(wish.name), *path});
+    }
   }
 
   Status add_users_mounts() {
