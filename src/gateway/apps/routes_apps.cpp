@@ -6,6 +6,7 @@
 #include "messages/streams.hpp"
 #include "src/api/json/json_common.hpp"
 #include "src/api/json/json_job.hpp"
+#include "src/api/stream_frames/port_names.hpp"
 #include "src/files/files.hpp"
 #include "src/gateway/apps/app_origins.hpp"
 #include "src/gateway/routing/routes.hpp"
@@ -52,7 +53,7 @@ void make_port_ticket(const RouteContext& context, HttpRequest request, const Pa
   const auto source = allowed ? context.page.source_of(request.caller, *job) : allowed.error();
   if (!source) return respond(problem(source.error()));
   const auto& port = arguments.back();
-  if (std::ranges::count(named_ports_of(*source), port) == 0)
+  if (!streams::is_port_number(port) && !std::ranges::contains(named_ports_of(*source), port))
     return respond(problem(not_found({ReasonCode::app_port_unknown, {{"port", staging::shown_path(port, 40)}}})));
   const auto run = context.page.run_of(*job).value_or(RunKey{});
   const AppGrant grant{format_job(job->site, run.job), port, request.authorization};

@@ -27,11 +27,11 @@ END"""
 
 
 class Tab:
-    def __init__(self, person, job):
-        self.url = urlsplit(person.json(f"/v1/jobs/{job}/ports/web/ticket", {})["url"])
+    def __init__(self, person, job, port="web", listens=True):
+        self.url = urlsplit(person.json(f"/v1/jobs/{job}/ports/{port}/ticket", {})["url"])
         self.cookie = ""
         self.cookie = self.enter().headers["Set-Cookie"].split(";")[0]
-        wait_until(lambda: self.ask("/").status == 200, "the job listens")
+        wait_until(lambda: not listens or self.ask("/").status == 200, "the job listens")
 
     def enter(self):
         return self.ask(f"{self.url.path}?{self.url.query}")
@@ -75,7 +75,7 @@ class Apps(PlatformSite):
     def test_a_ticket_is_for_the_submitter_alone_and_works_once(self):
         for other in (self.boss, self.operator, self.company("Hillside")):
             self.assertGreaterEqual(other.ask(f"/v1/jobs/{self.job}/ports/web/ticket", {}).status, 400)
-        self.assertEqual(refusal(self.ben.ask(f"/v1/jobs/{self.job}/ports/22/ticket", {})), (404, "app_port_unknown"))
+        self.assertEqual(refusal(self.ben.ask(f"/v1/jobs/{self.job}/ports/lab/ticket", {})), (404, "app_port_unknown"))
         self.assertEqual(Tab(self.ben, self.job).enter().status, 403)
 
     def test_neither_the_cookie_nor_the_page_of_one_job_opens_another_or_the_api(self):
@@ -84,6 +84,17 @@ class Apps(PlatformSite):
                         {"Origin": "null"}, {"Sec-Fetch-Site": "same-site", "Sec-Fetch-Dest": "script"}):
             self.assertEqual(other.ask("/", headers).status, 403, headers)
         self.assertEqual(one.ask("/v1/me", {"Host": "localhost", "Authorization": f"Bearer {one.cookie.split('=')[1]}"}).status, 401)
+
+    def test_a_port_opens_by_its_number_if_the_job_itself_listens_there(self):
+        own, foreign = (self.ben.hansa("shell", "-n", job, "echo $HANSA_PORT_WEB").stdout.strip() for job in (self.job, self.other_job))
+        tab = Tab(self.ben, self.job, own)
+        self.assertEqual(tab.ask("/", {"Cookie": Tab(self.ben, self.job).cookie}).status, 403)
+        self.assertGreaterEqual(self.boss.ask(f"/v1/jobs/{self.job}/ports/{own}/ticket", {}).status, 400)
+        Tab(self.ben, self.other_job)
+        if foreign != own:
+            self.assertGreaterEqual(Tab(self.ben, self.job, foreign, listens=False).ask("/").status, 500)
+        for wrong in ("0", "65536", "06006"):
+            self.assertEqual(refusal(self.ben.ask(f"/v1/jobs/{self.job}/ports/{wrong}/ticket", {})), (404, "app_port_unknown"))
 
     def test_a_tab_outlasts_a_restart_but_not_its_run(self):
         job = self.serve(self.ben)

@@ -2,6 +2,7 @@ import { change, report, useAnswer } from "../api";
 import { modelName } from "../cards";
 import { type Machine, openMachine, readMachines, stopMachine, terminalAddress } from "../machines";
 import { Empty, Figure, Pending } from "../parts";
+import { AnyPort } from "../parts/any_port";
 import { Guarded } from "../parts/guarded";
 import { secondsUntil, SessionWarnings } from "../parts/session_warnings";
 import "../styles/machines.css";
@@ -67,6 +68,7 @@ function Buttons({ machine }: { machine: Machine }) {
           <a class="button" href={terminalAddress(job!)} target="_blank">
             {t("terminal")}
           </a>
+          <AnyPort job={job!} />
           <MoreTime machine={machine} />
         </>
       )}

@@ -1,16 +1,12 @@
 // What a running job serves, such as a notebook. It opens under an origin of its own, with no way back to this page.
 import { useEffect, useState } from "preact/hooks";
-import { get, post, report, useAnswer } from "../api";
+import { get, report, useAnswer } from "../api";
 import { readMachines } from "../machines";
 import { Panel } from "../parts";
+import { AnyPort, openPort } from "../parts/any_port";
 import { SessionWarnings } from "../parts/session_warnings";
 import { span, t } from "../text";
 import type { Job, Reply } from "../types";
-
-async function openPort(job: Job, port: string) {
-  const { url } = await post<Reply<"make_port_ticket">>(`jobs/${job.id}/ports/${encodeURIComponent(port)}/ticket`, {});
-  open(url, "_blank", "noopener");
-}
 
 export function Ports({ job }: { job: Job }) {
   const [answer, setAnswer] = useState<Reply<"list_ports">>();
@@ -18,7 +14,7 @@ export function Ports({ job }: { job: Job }) {
   const machine = useAnswer(job.request.workspace ? "" : null, readMachines).value?.find((each) => each.job?.id === job.id);
   if (!answer) return null;
   const warnings = <SessionWarnings job={job} timeS={machine?.time_s ?? job.time_limit_s} />;
-  if (answer.ports.length === 0) return answer.idle_s > 0 ? warnings : null;
+  if (answer.ports.length === 0 && !(answer.idle_s > 0 && answer.in_browser)) return answer.idle_s > 0 ? warnings : null;
   return (
     <Panel title="jobSession">
       {warnings}
@@ -29,6 +25,7 @@ export function Ports({ job }: { job: Job }) {
               {t("openPort", port)}
             </button>
           ))}
+          <AnyPort job={job} />
         </div>
       ) : (
         <>

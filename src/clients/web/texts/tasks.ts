@@ -4,6 +4,13 @@ import type { Texts } from "./area";
 export default {
   jobSession: ["Session", "会话"],
   openPort: ["Open {0}", "打开 {0}"],
+  otherPort: ["Show a port", "访问端口"],
+  otherPortAsk: ["On which port does your program listen?", "您的程序监听哪个端口？"],
+  otherPortHelp: [
+    "Its page opens in a new tab, for you alone. TensorBoard listens on 6006, and Gradio on 7860.",
+    "它的页面会在新标签页中打开，只有您能访问。TensorBoard 监听 6006，Gradio 监听 7860。",
+  ],
+  portNumber: ["Port", "端口"],
   forwardPort: [
     "Run this on your computer after hansa login, and open the address that it prints:",
     "请在您的电脑上先运行 hansa login，再运行以下命令，然后打开它给出的地址：",
