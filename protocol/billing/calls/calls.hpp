@@ -79,6 +79,8 @@ struct CallHandler {
   Result<const Rental*> rental_to_change(const std::string& name) const;
 };
 
+// Lists the runs for which the budget has set money aside.
+void add_runs(const Billing& books, BudgetView& view);
 Error no_budget(const std::string& name);
 Error too_many(std::string_view what, std::size_t most);
 // Accepts one line of 1 to 256 bytes.

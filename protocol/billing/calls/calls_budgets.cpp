@@ -73,14 +73,19 @@ Budget with_changes(Budget budget, const SetBudget& call, WallTime now) {
 void add_details(const Billing& books, BudgetView& view) {
   for (const auto& [reference, entry] : books.budgets.entries_of(view.budget.name)) view.entries.push_back(entry);
   std::stable_sort(view.entries.begin(), view.entries.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
+  add_runs(books, view);
+}
+
+}  // namespace
+
+void add_runs(const Billing& books, BudgetView& view) {
+  if (view.set_aside.is_zero()) return;
   for (const auto& [run, each] : books.reservations.all()) {
     if (each.agreement.budget != view.budget.name || each.amount.is_zero() || view.runs.size() >= runs_shown_max)
       continue;
     view.runs.push_back({run, each.host, each.user, each.amount, books.reservations.is_given_up(each)});
   }
 }
-
-}  // namespace
 
 Status CallHandler::operator()(const SetBudget& call) {
   if (!organisation_of(call.name).empty())

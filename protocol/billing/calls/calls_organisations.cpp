@@ -51,6 +51,8 @@ Status CallHandler::operator()(const ShowBalance& call) {
     if (!sees_all && !budgets.is_granted(*budget, person_of(caller))) continue;
     auto& view = report.budgets.emplace_back(budgets.view(now, budget->name));
     view.jobs_waiting = books.funding.waiting_for(budget->name);
+    add_runs(books, view);
+    std::erase_if(view.runs, [&](const auto& run) { return !sees_all && run.user != person_of(caller); });
     if (!sees_all) continue;
     for (const auto& [reference, entry] : budgets.entries_of(budget->name)) view.entries.push_back(entry);
   }

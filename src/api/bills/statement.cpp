@@ -152,9 +152,10 @@ Amount add_top_ups_and_moves(const BillingReport& report, Month month, ordered_j
 }
 
 ordered_json own_budget_json(const Customer& customer, const BudgetView& view) {
-  auto budget = budget_json(view);
+  auto budget = full_budget_json(view, customer.site);
   budget["name"] = short_name_of(view.budget.name);
-  for (const auto* field : {"monthly", "overdraft", "accounts", "default", "created"}) budget.erase(field);
+  for (const auto* field : {"monthly", "overdraft", "accounts", "default", "created", "entries"}) budget.erase(field);
+  for (auto& run : budget["runs"]) run["user"] = member_name(customer, run["user"]);
   for (const auto* list : {"members", "member_names"}) budget[list] = ordered_json::array();
   for (const auto& user : view.budget.members) {
     if (user != other_members && !customer.members.contains(user)) continue;

@@ -13,8 +13,8 @@ constexpr int quotes_max = 5;
 
 Duration limit_within_budget(const Quote& quote, const QuoteLine& offer) {
   if (quote.budget.empty() || offer.price_per_hour <= 0) return longest_limit;
-  const auto half = static_cast<double>(quote.available.amount.millionths) / one_million / 2;
-  const std::chrono::duration<double, std::ratio<3'600>> covered(std::clamp(half / offer.price_per_hour, 0.0, 24.0));
+  const auto fifth = static_cast<double>(quote.available.amount.millionths) / one_million / 5;
+  const std::chrono::duration<double, std::ratio<3'600>> covered(std::clamp(fifth / offer.price_per_hour, 0.0, 24.0));
   return std::chrono::floor<minutes>(covered);
 }
 

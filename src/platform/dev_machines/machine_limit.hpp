@@ -1,8 +1,8 @@
 // The time limit with which a machine's job is awarded.
 //
 // A run's signed terms never change, so a machine can get more time only within a limit that is longer from the start.
-// That limit is a day, or less where a longer one would start later, cost more an hour, or set aside more than half of
-// the budget. The other half stays free for the jobs that the user submits from the machine.
+// That limit is a day, or less where a longer one would start later, cost more an hour, or set aside more than a fifth
+// of the budget. The rest stays free for the jobs that the user submits from the machine.
 #pragma once
 
 #include <functional>

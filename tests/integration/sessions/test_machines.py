@@ -31,13 +31,28 @@ class Machines(MachineSites):
         ana.hansa("machine", "stop", "dev", check=True)
         self.when(ana, "stopped")
         self.assertRegex(ana.hansa("machine", "list", "-h").stdout, f"dev +stopped +- +listed:python +{second} ")
-        self.assertEqual([each["path"] for each in ana.json("/v1/workspaces/dev/files")["files"]], ["note"])
+        self.assertEqual([each["path"] for each in ana.json("/v1/workspaces/dev/files")["files"]], ["hansa-data", "note"])
         self.assertEqual(ana.ask("/v1/workspaces/dev/content?path=note").body, b"kept\n")
         ben = ana.invite("Ben", "administrator")
         self.assertEqual(ben.json("/v1/machines"), {"machines": []})
         self.assertEqual(refusal(ben.ask("/v1/workspaces/dev/content?path=note")), (404, "workspace_not_found"))
         ana.hansa("machine", "remove", "dev", check=True)
         self.assertEqual((ana.json("/v1/machines")["machines"], ana.json("/v1/workspaces")["workspaces"]), ([], []))
+
+    def test_a_link_to_a_data_set_holds_at_the_next_owner_and_in_a_job(self):
+        ana = self.customer("Reed")
+        Path(self.sites.folder, "reviews").mkdir()
+        Path(self.sites.folder, "reviews/a").write_text("good ")
+        ana.hansa("dataset", "add", "reviews", f"{self.sites.folder}/reviews", check=True)
+        read = "cat ~/mine/a ~/hansa-data/reviews/a; touch ~/mine/new 2>/dev/null || echo $HANSA_SITE"
+        first = self.started(ana, "create", "dev", "--dataset", "reviews", "--gpu", "nvidia-a100")
+        self.assertEqual(self.inside(ana, first, f"ln -s $HANSA_DATASET_REVIEWS ~/mine; {read}"), "good good taihu")
+        second = self.started(ana, "start", "dev", "--restart", "--gpu", "none", "--sites", "kunshan", "--image", "listed:python")
+        self.assertEqual(self.inside(ana, second, read), "good good kunshan")
+        job = ana.hansa("submit", "--parsable", "--workspace-copy", "dev", "--dataset", "reviews", "--gpus", "1",
+                        "--time", "5m", "--wrap", read, check=True).stdout.strip()
+        ana.hansa("wait", job)
+        self.assertEqual(ana.hansa("logs", job).stdout, "good good taihu\n")
 
     def test_it_warns_and_stops_at_the_extended_time_also_after_a_restart_and_costs_no_more_than_shown(self):
         ana = self.customer("Tea")
@@ -64,14 +79,22 @@ class Machines(MachineSites):
         self.assertLess(self.cost_of(ana, job), Decimal("6.8") * (time_s + 60) / 3600)
         wait_until(lambda: f"The session {job} reaches the end of its time" in self.mails.read_text(), "the warning is mailed")
 
-    def test_the_limit_leaves_half_of_the_balance_for_jobs(self):
-        poor = self.customer("Rice", balance=68)
+    def test_the_limit_leaves_four_fifths_of_the_balance_for_jobs(self):
+        poor = self.customer("Rice", balance=170)
         limits = [self.quote(poor, gpu="nvidia-a100", time=span)["limit_s"] for span in ("1h", "7h")]
         self.assertEqual(limits, [5 * 3600, 7 * 3600])
         self.assertEqual(self.quote(poor, gpu="nvidia-a100")["for_limit"]["quotes"][0]["at_most"], "34.00")
         self.assertIn("extended to 5:00:00 in all, which costs at most 34.00 CNY",
                       poor.hansa("machine", "create", "dev", "--gpu", "nvidia-a100", "--test-only").stdout)
         self.assertEqual(poor.json("/v1/machines"), {"machines": []})
+
+    def test_the_balance_names_what_holds_its_money_but_not_to_a_colleague(self):
+        ana = self.customer("Plum", balance=170)
+        job = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "--time", "1h")
+        (budget,) = ana.json(f"/v1/organisations/{ana.org}/balance")["budgets"]
+        self.assertEqual([(each["job"], each["set_aside"]) for each in budget["runs"]], [(job, budget["set_aside"])])
+        self.assertRegex(ana.hansa("org", "balance").stdout, f"{job} .* taihu +34")
+        self.assertEqual(ana.invite("Ben").json(f"/v1/organisations/{ana.org}/balance")["budgets"][0]["runs"], [])
 
     def test_a_restart_counts_what_the_old_run_frees_and_is_refused_if_the_money_is_not_enough(self):
         ana = self.customer("Lotus", balance=20)

@@ -18,6 +18,7 @@ from pathlib import Path
 from fixtures import DEADLINE_S, PROGRAMS
 from images import Image
 from machine_sites import MachineSites
+from sites import free_ports
 
 ROOT = Path(__file__).resolve().parents[3]
 JUPYTERLAB = os.environ.get("HANSA_JUPYTERLAB")
@@ -58,7 +59,7 @@ class Tutorial(MachineSites):
         parts.mkdir(parents=True)
         (parts / "line-1.csv").write_text("diameter_mm,grade\n" + "25.0,good\n25.06,rework\n24.94,scrap\n" * 200)
         install, cell = re.findall(r"```\w*\n(.*?)```", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL)
-        world = dict(port=self.port, token=self.operator.token, language=language, parts=str(parts), install=install.strip(), cell=cell,
+        world = dict(freePort=free_ports(1), port=self.port, token=self.operator.token, language=language, parts=str(parts), install=install.strip(), cell=cell,
                      hasJupyter=bool(JUPYTERLAB), build=str(Path(PROGRAMS).parent), chromium=shutil.which("chromium"), deadline=DEADLINE_S * 1000)
         subprocess.run(["node", Path(__file__).with_name("tutorial.mjs")], check=True, env=dict(os.environ, WORLD=json.dumps(world)))
 

@@ -48,6 +48,7 @@ Outcome print_balance(const Context& context, const Args& args, const Result<nlo
   }
   print(facts.text(context.coloured));
   print_section(table, context.coloured);
+  for (const auto& each : list_of(*answer, "budgets")) print_section(budget_runs(each), context.coloured);
   print_section(vouchers_table(*answer), context.coloured);
   return 0;
 }

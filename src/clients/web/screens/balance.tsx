@@ -99,6 +99,26 @@ function OwnBudgets({ path, budgets, manages }: { path: string; budgets: OwnBudg
   );
 }
 
+function SetAside({ budgets }: { budgets: OwnBudget[] }) {
+  const rows = budgets.flatMap((budget) => (budget.runs ?? []).map((run) => ({ ...run, budget })));
+  if (rows.length === 0) return null;
+  return (
+    <Panel title="setAsideFor">
+      <Table
+        heads={["job", "member", "budget", "setAside"]}
+        rows={rows}
+        id={(each) => `${each.job} ${each.epoch}`}
+        cells={({ job, user, budget, set_aside }) => [
+          <a href={`#/jobs/${job}`}>{job}</a>,
+          user,
+          budgetName(budget.name),
+          ...costs(budget.currency, set_aside),
+        ]}
+      />
+    </Panel>
+  );
+}
+
 export function BalanceScreen({ id }: { id: string }) {
   const path = `organisations/${id}`;
   const answer = useAnswer<Balance>(`${path}/balance`);
@@ -118,6 +138,7 @@ export function BalanceScreen({ id }: { id: string }) {
       )}
       {Number(storage?.owed) > 0 && <p class="band warning">{t("storageOwed", cost(storage!.owed, currency))}</p>}
       <OwnBudgets path={path} budgets={budgets} manages={role !== "member"} />
+      <SetAside budgets={budgets} />
       <Panel title="vouchers" tools={role !== "member" && <AddVoucher />}>
         <VoucherTable vouchers={vouchers} />
         {role !== "member" && <ForTheCity origin={origin_key} organisation={id} />}

@@ -26,6 +26,7 @@ export default {
     "Members' jobs are paid from it. Administrators may use every budget.",
     "所选成员的作业由此预算支付；企业管理员可使用所有预算。",
   ],
+  setAsideFor: ["Money is set aside for these jobs", "已为这些作业预留金额"],
   budgetNoneYours: [
     "You have no budget yet. Ask your administrator for one.",
     "您还没有可用的预算，请联系企业管理员。",

@@ -8,7 +8,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // One site, which offers 10 an hour at once unless `change` says otherwise.
-Duration limit_for_an_hour(const std::function<void(Duration, QuoteLine&)>& change, std::int64_t balance = 1'000) {
+Duration limit_for_an_hour(const std::function<void(Duration, QuoteLine&)>& change, std::int64_t balance = 2'000) {
   const auto ask = [&](Duration limit) -> Result<Quote> {
     QuoteLine line{.offers = true, .price_per_hour = 10, .chosen = true};
     change(limit, line);
@@ -17,10 +17,10 @@ Duration limit_for_an_hour(const std::function<void(Duration, QuoteLine&)>& chan
   return choose_limit(1h, ask)->limit;
 }
 
-TEST(MachineLimit, IsADayOrWhatHalfOfTheBudgetCoversAndNeverLessThanTheChosenTime) {
+TEST(MachineLimit, IsADayOrWhatAFifthOfTheBudgetCoversAndNeverLessThanTheChosenTime) {
   const auto as_it_is = [](Duration, QuoteLine&) {};
   EXPECT_EQ(limit_for_an_hour(as_it_is), 24h);
-  EXPECT_EQ(limit_for_an_hour(as_it_is, 50), 150min);
+  EXPECT_EQ(limit_for_an_hour(as_it_is, 125), 150min);
   EXPECT_EQ(limit_for_an_hour(as_it_is, 15), 1h);
   EXPECT_EQ(limit_for_an_hour(as_it_is, -5), 1h);
 }
