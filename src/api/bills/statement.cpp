@@ -152,10 +152,16 @@ Amount add_top_ups_and_moves(const BillingReport& report, Month month, ordered_j
 }
 
 ordered_json own_budget_json(const Customer& customer, const BudgetView& view) {
-  auto budget = full_budget_json(view, customer.site);
+  auto budget = budget_json(view);
   budget["name"] = short_name_of(view.budget.name);
-  for (const auto* field : {"monthly", "overdraft", "accounts", "default", "created", "entries"}) budget.erase(field);
-  for (auto& run : budget["runs"]) run["user"] = member_name(customer, run["user"]);
+  for (const auto* field : {"monthly", "overdraft", "accounts", "default", "created"}) budget.erase(field);
+  budget["holders"] = ordered_json::array();
+  for (const auto& run : view.runs) {
+    budget["holders"].push_back({{"job", format_job(customer.site, run.run.job)},
+                                 {"epoch", run.run.epoch.value},
+                                 {"member", member_name(customer, run.user)},
+                                 {"held", format_amount(run.amount)}});
+  }
   for (const auto* list : {"members", "member_names"}) budget[list] = ordered_json::array();
   for (const auto& user : view.budget.members) {
     if (user != other_members && !customer.members.contains(user)) continue;

@@ -92,9 +92,9 @@ class Machines(MachineSites):
         ana = self.customer("Plum", balance=170)
         job = self.started(ana, "create", "dev", "--gpu", "nvidia-a100", "--time", "1h")
         (budget,) = ana.json(f"/v1/organisations/{ana.org}/balance")["budgets"]
-        self.assertEqual([(each["job"], each["set_aside"]) for each in budget["runs"]], [(job, budget["set_aside"])])
-        self.assertRegex(ana.hansa("org", "balance").stdout, f"{job} .* taihu +34")
-        self.assertEqual(ana.invite("Ben").json(f"/v1/organisations/{ana.org}/balance")["budgets"][0]["runs"], [])
+        self.assertEqual([(each["job"], each["held"]) for each in budget["holders"]], [(job, budget["set_aside"])])
+        self.assertRegex(ana.hansa("org", "balance").stdout, f"{job} .* 34")
+        self.assertEqual(ana.invite("Ben").json(f"/v1/organisations/{ana.org}/balance")["budgets"][0]["holders"], [])
 
     def test_a_restart_counts_what_the_old_run_frees_and_is_refused_if_the_money_is_not_enough(self):
         ana = self.customer("Lotus", balance=20)

@@ -36,8 +36,6 @@ std::vector<std::string> typed_list(std::string text);
 std::vector<std::string> typed_names(std::string text);
 std::string names_in(const nlohmann::json& budget, const char* field);
 Cell budget_state(const nlohmann::json& budget);
-// The runs for which the budget has set money aside.
-Table budget_runs(const nlohmann::json& budget);
 Amount amount_in(const nlohmann::json& object, const char* field);
 Cell number_cell(const nlohmann::json& object, const char* field);
 // Adds a row with the label and the text, unless the text is empty.

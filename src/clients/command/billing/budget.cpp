@@ -47,6 +47,16 @@ Table budget_entries(const nlohmann::json& budget) {
   return table;
 }
 
+Table budget_runs(const nlohmann::json& budget) {
+  Table table{.header = {N_("JOBID"), N_("USER"), N_("SITE"), N_("SET ASIDE"), ""}, .rows = {}};
+  for (const auto& run : list_of(budget, "runs")) {
+    table.rows.push_back({text_of(run, "job"), text_of(run, "user"), text_of(run, "host"),
+                          number_cell(run, "set_aside"),
+                          flag_of(run, "given_up") ? tr("given up; its host has not answered") : ""});
+  }
+  return table;
+}
+
 Outcome show_budgets(Context& context, const Args& args) {
   const bool is_one = args.words.size() == 2;
   if (!is_one && names_period(args))
@@ -132,16 +142,6 @@ constexpr Subcommand budget_subcommands[] = {
 };
 
 }  // namespace
-
-Table budget_runs(const nlohmann::json& budget) {
-  Table table{.header = {N_("JOBID"), N_("USER"), N_("SITE"), N_("SET ASIDE"), ""}, .rows = {}};
-  for (const auto& run : list_of(budget, "runs")) {
-    table.rows.push_back({text_of(run, "job"), text_of(run, "user"), text_of(run, "host"),
-                          number_cell(run, "set_aside"),
-                          flag_of(run, "given_up") ? tr("given up; its host has not answered") : ""});
-  }
-  return table;
-}
 
 Outcome run_budget(Context& context, const Args& args) {
   auto whole = args;

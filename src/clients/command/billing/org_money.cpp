@@ -26,6 +26,15 @@ Result<nlohmann::json> read_balance(Context& context, const Args& args) {
   return target ? read_json(context.daemon, *target) : target.error();
 }
 
+Table holders_table(const nlohmann::json& balance) {
+  Table table{.header = {N_("JOBID"), N_("USER"), N_("SET ASIDE")}, .rows = {}};
+  for (const auto& budget : list_of(balance, "budgets")) {
+    for (const auto& run : list_of(budget, "holders"))
+      table.rows.push_back({text_of(run, "job"), text_of(run, "member"), number_cell(run, "held")});
+  }
+  return table;
+}
+
 Outcome print_balance(const Context& context, const Args& args, const Result<nlohmann::json>& answer) {
   if (!answer) return answer.error();
   if (args.has("json")) return print(answer->dump() + "\n"), 0;
@@ -48,7 +57,7 @@ Outcome print_balance(const Context& context, const Args& args, const Result<nlo
   }
   print(facts.text(context.coloured));
   print_section(table, context.coloured);
-  for (const auto& each : list_of(*answer, "budgets")) print_section(budget_runs(each), context.coloured);
+  print_section(holders_table(*answer), context.coloured);
   print_section(vouchers_table(*answer), context.coloured);
   return 0;
 }

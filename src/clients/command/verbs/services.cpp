@@ -24,7 +24,6 @@ std::vector<Cell> service_row(const nlohmann::json& service) {
           Cell::number(whole_number(service, "replicas_ready") + "/" + whole_number(service, "replicas_wanted")),
           Cell::number(whole_number(service, "requests")),
           Cell::number(whole_number(service, "errors")),
-          known("refusals", whole_number(service, "refusals")),
           known("delay_s", fmt::format("{:.0f} ms", number_of(service, "delay_s") * 1'000)),
           known("day_cost", money_of(object_of(service, "day_cost"), "amount")),
           known("days_left", fmt::format("{:.1f}", number_of(service, "days_left"))),
@@ -32,15 +31,19 @@ std::vector<Cell> service_row(const nlohmann::json& service) {
 }
 
 void print_services(const Context& context, const Args& args, const nlohmann::json& services) {
-  Table table{.header = {N_("NAME"), N_("READY"), N_("REQUESTS"), N_("ERRORS"), N_("REFUSED"), N_("DELAY"),
-                         N_("COST/DAY"), N_("DAYS LEFT"), N_("ADDRESS")},
+  Table table{.header = {N_("NAME"), N_("READY"), N_("REQUESTS"), N_("ERRORS"), N_("DELAY"), N_("COST/DAY"),
+                         N_("DAYS LEFT"), N_("ADDRESS")},
               .rows = {}};
   const bool has_others = !std::ranges::all_of(services, [](const auto& each) { return flag_of(each, "is_own"); });
   if (has_others) table.header.insert(table.header.end(), {N_("USER"), N_("JOB")});
+  const bool has_refusals =
+      std::ranges::any_of(services, [](const auto& each) { return number_of(each, "refusals") > 0; });
+  if (has_refusals) table.header.emplace_back(N_("REFUSED"));
   if (args.has("noheader")) table.header.clear();
   for (const auto& service : services) {
     auto& row = table.rows.emplace_back(service_row(service));
     if (has_others) row.insert(row.end(), {text_of(service, "user"), text_of(service, "job")});
+    if (has_refusals) row.push_back(Cell::number(whole_number(service, "refusals")));
     const auto name = text_of(service, "name");
     if (flag_of(service, "is_updating"))
       remark(tr("{} is being updated. To go back without losing a request, submit its earlier version again", name));

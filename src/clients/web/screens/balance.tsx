@@ -100,7 +100,7 @@ function OwnBudgets({ path, budgets, manages }: { path: string; budgets: OwnBudg
 }
 
 function SetAside({ budgets }: { budgets: OwnBudget[] }) {
-  const rows = budgets.flatMap((budget) => (budget.runs ?? []).map((run) => ({ ...run, budget })));
+  const rows = budgets.flatMap((budget) => (budget.holders ?? []).map((run) => ({ ...run, budget })));
   if (rows.length === 0) return null;
   return (
     <Panel title="setAsideFor">
@@ -108,11 +108,11 @@ function SetAside({ budgets }: { budgets: OwnBudget[] }) {
         heads={["job", "member", "budget", "setAside"]}
         rows={rows}
         id={(each) => `${each.job} ${each.epoch}`}
-        cells={({ job, user, budget, set_aside }) => [
+        cells={({ job, member, budget, held }) => [
           <a href={`#/jobs/${job}`}>{job}</a>,
-          user,
+          member,
           budgetName(budget.name),
-          ...costs(budget.currency, set_aside),
+          ...costs(budget.currency, held),
         ]}
       />
     </Panel>
