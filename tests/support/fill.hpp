@@ -125,6 +125,7 @@ class Filler {
   }
   // Likewise, they lack warnings about a checkpoint, and the refusals of object stores.
   void fill(Checkpoint& value) { fill_without(value, &value.warned); }
+  void fill(RunUse& value) { fill_without(value, &value.disk_mib, &value.disk_limit_mib, &value.memory_share_mib); }
   void fill(EarlierRuns& value) { fill_without(value, &value.complaint); }
   // Likewise, they lack a site's missing links.
   void fill(SiteRecord& value) { fill_without(value, &value.unlinked); }

@@ -42,6 +42,7 @@ struct CollectOutputs {
   Shared<JobRequest> completed{};  // only of a run that completed and has output data sets
   bool has_workspace = false;
   Shared<JobRequest> continued{};  // only if the run did not complete the job
+  WallTime failed_at{};            // only if the run has ended with an error of its own
 
   bool operator==(const CollectOutputs&) const = default;
 };

@@ -153,7 +153,9 @@ struct JobRequest {
   Retries retries{};
 
   // Its origin passes the files of each run to the next (S46). A submission folder does that by itself.
-  bool hands_files_on() const { return (reclaimable.wished || !checkpoint.empty()) && !home->folder_travels(); }
+  bool hands_files_on() const {
+    return (reclaimable.wished || !checkpoint.empty() || retries.allowed > 0) && !home->folder_travels();
+  }
   // Whether a host has to lay files out before the start.
   bool has_bundle(bool at_home) const { return bundle_bytes > 0 && !(at_home && home->in_place); }
   bool has_inputs(bool at_home) const { return has_bundle(at_home) || !volumes.empty(); }

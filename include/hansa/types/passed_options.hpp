@@ -23,8 +23,9 @@ struct LaunchOptions {
   bool keeps_image = false;
   bool is_root_inside = false;
   bool runs_entrypoint = false;
-  bool reach = false;                // the job needs a host that lets its user open a shell or a port in it
-  std::optional<std::string> ports;  // the names of the job's ports: "web,board"
+  bool reach = false;                     // the job needs a host that lets its user open a shell or a port in it
+  std::optional<std::string> ports;       // the names of the job's ports: "web,board"
+  std::optional<std::uint32_t> disk_mib;  // the disk space that the job needs for the files that it writes
 
   static void visit_options(auto& self, const auto& visit) {
     visit("umask", self.umask);
@@ -38,6 +39,7 @@ struct LaunchOptions {
     visit("container-entrypoint", self.runs_entrypoint);
     visit("reach", self.reach);
     visit("port", self.ports);
+    visit("disk-size", self.disk_mib);
   }
   bool operator==(const LaunchOptions&) const = default;
 };
@@ -59,7 +61,8 @@ struct PassedOptions : LaunchOptions {
   std::optional<std::string> account, qos, comment, command, mail_types, mail_user, open_mode;
   std::optional<std::string> chdir;  // a working directory that is not sent with the job
   std::optional<WarningSignal> signal;
-  bool hides_home = false;  // hide the home folder from a run in an image at its own site
+  bool hides_home = false;    // hide the home folder from a run in an image at its own site
+  bool prefers_root = false;  // the job is root inside its image at hosts where it can then install system packages
   bool overcommit = false;
   bool tasks_implied = false;  // the user gave no number of tasks; clients send "ntasks" anyway
   bool cores_implied = false;  // "cpus-per-task" follows from --cpus-per-gpu and --gpus-per-task
@@ -88,6 +91,7 @@ struct PassedOptions : LaunchOptions {
     visit("chdir", self.chdir);
     visit("signal", self.signal);
     visit("hide-home", self.hides_home);
+    visit("prefer-root", self.prefers_root);
     visit("overcommit", self.overcommit);
     visit("ntasks-implied", self.tasks_implied);
     visit("cpus-per-task-implied", self.cores_implied);

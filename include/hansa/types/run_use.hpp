@@ -1,4 +1,4 @@
-// What a run uses of its first node: processor, memory and accelerators.
+// What a run uses of its first node: processor, memory, disk and accelerators.
 //
 // The host keeps the samples while the run goes on. Only the summary becomes a part of its outcome.
 #pragma once
@@ -66,8 +66,12 @@ struct RunUse {
   UseSummary summary;
   UseSample latest;
   std::vector<UseSample> samples;  // from the start on; in a long run each is the mean of many
+  // Only of a session.
+  std::int32_t disk_mib = not_measured;  // with its input files
+  std::int32_t disk_limit_mib = not_measured;
+  std::int32_t memory_share_mib = not_measured;  // what it was given, if it asked for no memory
 
-  HANSA_FIELDS(summary, latest, samples)
+  HANSA_FIELDS(summary, latest, samples, appended_group, disk_mib, disk_limit_mib, memory_share_mib)
   bool operator==(const RunUse&) const = default;
 };
 

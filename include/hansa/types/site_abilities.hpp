@@ -19,6 +19,8 @@ inline constexpr std::string_view interpreter_prefix = "hansa:interpreter:";
 inline constexpr const char* setup_label = "hansa:setup";  // setup lines, --container-workdir, a SIF file's variables
 inline constexpr const char* writable_images_label = "hansa:writable-images";
 inline constexpr const char* root_inside_label = "hansa:root-inside";
+inline constexpr const char* system_packages_label = "hansa:system-packages";  // apt works in its images
+inline constexpr const char* disk_size_label = "hansa:disk-size";  // it gives a job the disk space that it asks for
 inline constexpr const char* entrypoint_label = "hansa:entrypoint";
 inline constexpr const char* apptainer_label = "hansa:apptainer";  // a guest can call Apptainer itself
 
