@@ -175,7 +175,8 @@ void Host::ended(Now now, Run& run, const Outcome& outcome, Effects& out) {
       .origin = makes_datasets ? run.record.origin : SiteName(),
       .completed = makes_datasets ? run.record.request : Shared<JobRequest>(),
       .has_workspace = workspace_in(run.record.request->volumes) != nullptr,
-      .continued = run.record.outcome->state != FinalState::completed ? run.record.request : Shared<JobRequest>()});
+      .continued = run.record.outcome->state != FinalState::completed ? run.record.request : Shared<JobRequest>(),
+      .failed_at = run.record.outcome->state == FinalState::failed ? run.record.outcome->ended : WallTime{}});
   arm(now, run);
   touch(run.record.key);
 }

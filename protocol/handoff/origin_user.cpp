@@ -181,7 +181,9 @@ Status Origin::rerun(Now now, const JobId& id, Effects& out) {
   for_tasks(id, give_up_run);
   if (given_up > 0) return success();
   if (has_ended(id)) return already_ended(*this, self_, *job);
-  return refusal({ReasonCode::job_has_no_run, {{"job", format_job(self_, id)}}});
+  const auto why =
+      job->record.request->retries.used > 0 ? ReasonId(ReasonCode::job_awaits_retry) : ReasonCode::job_has_no_run;
+  return refusal({why, {{"job", format_job(self_, id)}}});
 }
 
 bool Origin::has_ended(const JobId& id) const {

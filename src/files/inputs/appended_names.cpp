@@ -21,7 +21,9 @@ std::string first_file_name(std::string_view text) {
       name += c;
     }
   }
-  return name.substr(name.rfind('/') + 1);
+  const auto own = name.substr(name.rfind('/') + 1);
+  if (own.find_first_of("*?") == std::string::npos) return own;
+  return name.starts_with("./") ? name.substr(2) : name;
 }
 
 // For "$OUT" or "${OUT}", the name that the script's first "OUT=" gives. Any other name is returned as it is.

@@ -9,7 +9,7 @@
 namespace hansa::staging {
 
 // The files that a shell script names behind ">>" or "tee -a". Sorted, and without their folders. A variable that the
-// script sets to a plain name counts as that name.
+// script sets to a plain name counts as that name. A pattern, such as "tables/*", keeps its folders.
 std::vector<std::string> extended_names(std::string_view script);
 // Those of them that it never names behind ">".
 std::vector<std::string> appended_names(std::string_view script);

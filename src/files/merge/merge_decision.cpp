@@ -1,4 +1,5 @@
 // Chooses each path's action by comparing it as sent, as left by the job, and as it is now. Safe to redo after a crash.
+#include <fnmatch.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -167,8 +168,11 @@ Status check_other_members(Merge& merge, const MergeGroup& group) {
 bool is_table(const Merge& merge, const std::string& path) {
   const auto name = path.substr(path.rfind('/') + 1);
   const auto small = in_lower_case(name);
+  const auto is_meant = [&](const std::string& word) {
+    return word == name || ::fnmatch(word.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
+  };
   return small.ends_with(".csv") || small.ends_with(".tsv") || small.ends_with(".jsonl") ||
-         std::ranges::binary_search(merge.plan.extended_names, name) ||
+         std::ranges::any_of(merge.plan.extended_names, is_meant) ||
          std::ranges::binary_search(merge.plan.appended_names, name);
 }
 

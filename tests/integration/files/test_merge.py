@@ -42,9 +42,9 @@ class Merge(AtHome):
         self.assertIn("'data' was deleted by the job, but stays at home", self.me.log(job))
 
     def test_each_task_adds_its_line_once_though_the_daemon_is_killed(self):
-        self.me.shell("mkdir t; for n in $(seq 40); do echo head >t/$n.csv; done")
+        self.me.shell("mkdir t; for n in $(seq 40); do echo head >t/$n; done")
         job = self.me.sbatch("echo done | tee -a t/*", f"{AWAY} -a 1-4 -o log --open-mode=append")
-        wait_until(lambda: "done" in self.me.read("t/1.csv"), "the write-back has begun")
+        wait_until(lambda: "done" in self.me.read("t/1"), "the write-back has begun")
         self.home.kill()
         self.home.start().sees(self.sites.away)
         self.assertEqual(self.wait(job), 0)

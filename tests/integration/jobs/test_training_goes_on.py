@@ -82,6 +82,11 @@ class TrainingGoesOn(unittest.TestCase):
         self.assertNotIn("step 80", self.log(too_few, "--all-runs"))
         self.assertEqual((self.home.state(enough), self.home.state(too_few)), ("COMPLETED", "FAILED"))
 
+    def test_a_job_without_a_checkpoint_keeps_the_logs_of_all_its_tries(self):
+        job = self.me.shell("hansa submit --parsable --sites away --retries 2 --wrap 'echo try; exit 1'")
+        self.assertEqual(self.log(job, "--all-runs").split().count("try"), 3)
+        self.assertRegex(self.me.shell(f"hansa job {job}"), "retries +2 of 2 used")
+
     def test_a_growing_text_file_is_a_log_and_any_other_restless_file_is_named(self):
         with_log = self.submit("", "while sleep .2; do date >>state/loss; done")
         stuck = self.submit("", "while sleep .2; do date >state/status; done")

@@ -26,7 +26,10 @@ Subprocess rclone_with(std::vector<std::string> words) {
 }
 
 Error rclone_failed(const std::string& place) {
-  return refusal(tr("rclone failed for {}: see its message above, and check the address and your keys", place));
+  return refusal(
+      tr("rclone failed for {}: see its message above, and check the address and your keys. If it says 'corrupted on "
+         "transfer' and the store encrypts with KMS, set RCLONE_S3_SERVER_SIDE_ENCRYPTION=aws:kms",
+         place));
 }
 
 Result<std::string> ask_rclone(std::vector<std::string> words, const std::string& place) {

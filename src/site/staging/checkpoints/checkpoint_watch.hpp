@@ -44,6 +44,7 @@ struct CheckpointWatch {
   Reason obstacle{};      // why no copy succeeds, as last reported
   unsigned rejected = 0;  // the states in a row that were at rest, but not whole
   bool run_is_over = false;
+  WallTime failed_at{};  // when the run ended with an error of its own
 };
 
 }  // namespace hansa::staging

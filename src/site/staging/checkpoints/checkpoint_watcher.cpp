@@ -122,6 +122,7 @@ Result<Reason> CheckpointWatcher::leave_out_unfinished(const RunKey& run, Checkp
   auto whole = context_.checkpoints.files_of(checkpoint_state_holders(run).at(watch.slots.newest()));
   KilledRun killed{.at = context_.seams.folders.killed_at(run),
                    .has_recent_copy = whole.ok() && watch.folder.comes_to_rest()};
+  if (!killed.at.known()) killed = after_error(watch.failed_at);
   if (const auto every = context_.options.checkpoint_every; every > Duration{0})
     killed.rest = std::min(every, killed.rest);
   if (const auto* list = list_in(inputs); !whole.ok() && list != nullptr) whole = read_list(*list, context_.chunks);
@@ -139,11 +140,12 @@ Result<Reason> CheckpointWatcher::leave_out_unfinished(const RunKey& run, Checkp
 }
 
 LastState CheckpointWatcher::last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
-                                        const Manifest& inputs) const {
+                                        const Manifest& inputs, WallTime failed_at) const {
   const auto folder = context_.seams.folders.folder_of(run);
   if (folder.ok() && folder->empty()) return {};  // a backend that keeps files itself
   auto whole = folder.ok() ? watch.folder.pack(*folder, &cancelled) : Result<WholeState>(folder.error());
   const std::lock_guard lock(watch.mutex);
+  watch.failed_at = failed_at;
   const auto left_out = whole.ok() ? leave_out_unfinished(run, watch, *whole, inputs) : whole.error();
   auto kept = left_out.ok() ? hold_state(run, watch, *whole) : left_out.error();
   if (kept.ok()) kept->problem = *left_out;

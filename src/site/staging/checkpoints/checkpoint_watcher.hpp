@@ -40,7 +40,7 @@ class CheckpointWatcher {
   // Runs on a worker. Returns the folder as the run left it if that is whole, or else the last state that was kept.
   // `inputs` contain the state from which the run resumed.
   LastState last_state(const RunKey& run, CheckpointWatch& watch, const std::atomic<bool>& cancelled,
-                       const Manifest& inputs = {}) const;
+                       const Manifest& inputs = {}, WallTime failed_at = {}) const;
 
  private:
   void look_later(const RunKey& run, Duration wait);

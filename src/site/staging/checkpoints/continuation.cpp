@@ -33,6 +33,8 @@ std::optional<ChosenState> state_of_last_run(const LeftByJob& left, const EndOfR
     const auto& copied = left.payload.checkpoint.source;
     const bool is_recent = copied.written.unix_ms >= end.outcome->started.unix_ms && !left.copy.empty();
     evidence.killed = {.at = end.outcome->ended, .has_recent_copy = is_recent};
+  } else {
+    evidence.killed = after_error(end.outcome->ended);
   }
   if (!state || !keep_whole_part(*state, evidence, chunks) || !holds_a_file(*state)) return std::nullopt;
   const auto newest = std::ranges::max(state->entries, {}, &ManifestEntry::modified_ns).modified_ns.value_or(0);

@@ -55,8 +55,8 @@ Result<Reason> keep_whole_part(Manifest& left, const SaveEvidence& evidence, Chu
   }
   if (!evidence.killed && !evidence.has_ended) return remark;
   const auto in_doubt = files_in_doubt(left, saves, evidence, chunks);
-  const auto* torn = evidence.killed ? find_torn_file(in_doubt, evidence.whole, *evidence.killed)
-                                     : find_shrunken_model(in_doubt, evidence.whole);
+  const auto* torn = evidence.killed ? find_torn_file(in_doubt, evidence.whole, *evidence.killed) : nullptr;
+  if (torn == nullptr && evidence.has_ended) torn = find_shrunken_model(in_doubt, evidence.whole);
   if (torn != nullptr) return refusal({ReasonCode::checkpoint_torn, {{"path", in_quotes(torn->path)}}});
   const auto* cut = find_short_numbered_model(in_doubt, evidence.whole);
   if (cut == nullptr) return remark;

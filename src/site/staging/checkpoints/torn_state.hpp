@@ -2,8 +2,8 @@
 //
 // Numbered saves show whether they are complete (numbered_saves.hpp). Nothing marks any other file as complete, so one
 // that was written just before a kill counts as torn. But a job that saves all the time would lose its whole run by
-// that rule, so its files count as torn only if they have also shrunk. A run that ends by itself may have crashed
-// in a save, which shows only in the size of a model file (model_files.hpp).
+// that rule, so its files count as torn only if they have also shrunk. A model file is judged by its size alone,
+// however the run has ended (model_files.hpp).
 #pragma once
 
 #include <optional>
@@ -20,6 +20,11 @@ struct KilledRun {
   Duration rest = std::chrono::seconds(5);  // a file that has not changed for so long is complete
   bool has_recent_copy = false;             // little work is lost if the job goes on from the last whole state
 };
+
+// An error may have come in the middle of a save. But many programs save on an error, so a fresh file alone is no sign.
+inline KilledRun after_error(WallTime at) {
+  return {.at = at, .has_recent_copy = false};
+}
 
 struct SaveEvidence {
   Manifest whole;  // the last whole state

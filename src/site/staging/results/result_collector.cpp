@@ -67,7 +67,7 @@ Result<Collected> ResultCollector::collect(Collection& collection) const {
   if (wanted.unless_in != nullptr) wanted.layout = layout_of(context_.options, command.run);
   if (!command.checkpoint.empty())
     collection.checkpoint = watcher_.last_state(command.run, *collection.watch, collection.cancelled,
-                                                decoded.ok() ? decoded->inputs : Manifest());
+                                                decoded.ok() ? decoded->inputs : Manifest(), command.failed_at);
   collection.lacks_room = collection.checkpoint.state.problem.why().code == ReasonCode::checkpoint_lacks_space;
   if (const auto party = context_.seams.directory.organisation_of_run(command.run)) {
     wanted.reserve = [this, &collection, party, holder = collected_holder(command.run)](std::uint64_t bytes) {

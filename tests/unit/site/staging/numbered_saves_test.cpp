@@ -149,6 +149,15 @@ TEST_F(SavesOfKilledRun, ACrashInTheMiddleOfASaveDoesNotReplaceTheCopy) {
   EXPECT_THAT(kept(), HasSubstr("may still have been writing"));
 }
 
+TEST_F(SavesOfKilledRun, AfterAnErrorAFreshFileIsTornOnlyIfItHasShrunk) {
+  write("state.json", 50'000, 10);
+  evidence = {.whole = left, .killed = after_error({100'000})};
+  write("state.json", 50'000, 100);
+  EXPECT_EQ(kept(), names_in(left));
+  write("state.json", 10'000, 100);
+  EXPECT_THAT(kept(), HasSubstr("may still have been writing"));
+}
+
 TEST_F(SavesOfKilledRun, AFreshFileThatHasOnlyGrownIsNotTorn) {
   write("loss", "0.9\n", 10);
   evidence.whole = left;
