@@ -86,7 +86,7 @@ std::string StreamRequest::to_text() const {
   if (terminal) add("terminal=", terminal->to_text());
   if (for_sshd) add("sshd=", "1");
   if (only_looks) add("look=", "1");
-  if (!lasting_name.empty()) add("lasting=", lasting_name);
+  if (!lasting_name.empty()) add(stays ? "stays=" : "lasting=", lasting_name);
   if (resumes_at) add("resume=", std::to_string(*resumes_at));
   return text;
 }
@@ -107,10 +107,11 @@ std::optional<StreamRequest> StreamRequest::from_text(std::string_view text) {
     if (name == "terminal") request.terminal = TerminalSize::from_text(value);
     if (name == "sshd") request.for_sshd = true;
     if (name == "look") request.only_looks = true;
-    if (name == "lasting") request.lasting_name = value;
+    if (name == "lasting" || name == "stays") request.lasting_name = value;
+    if (name == "stays") request.stays = !value.empty();
     if (name == "resume" && std::from_chars(value.begin(), value.end(), request.resumes_at.emplace()).ec != std::errc())
       return std::nullopt;
-    if (name == "lasting" && !is_lasting_name(value)) return std::nullopt;
+    if (!is_lasting_name(request.lasting_name)) return std::nullopt;
     if (name == "port" && !is_port_name(value) && !is_port_number(value)) return std::nullopt;
     if (name == "terminal" && !request.terminal) return std::nullopt;
   }

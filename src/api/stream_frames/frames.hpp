@@ -82,6 +82,7 @@ struct StreamRequest {
   bool only_looks = false;                    // only checks whether the job listens on the port
   std::string lasting_name = {};              // lets the command survive a disconnect; up to 32 letters and digits
   std::optional<std::uint64_t> resumes_at = {};  // reattaches to the command `lasting_name` instead of starting one
+  bool stays = false;  // the lasting command waits for its client until the job ends, and drops its old output
 
   // Encodes the fields as "NAME=value" words, each ended by a NUL.
   std::string to_text() const;

@@ -1,31 +1,40 @@
 // A command in a running job, over a WebSocket (docs/contributors/protocol/streams.md).
-import { pause, type Problem, request } from "./api";
+import { pause, Problem, request } from "./api";
 import { state } from "./state";
 import { sentence } from "./text";
 
-const kinds = { open: 1, data: 3, errorData: 4, end: 5, resize: 6, exit: 8, failed: 9 };
+const kinds = { open: 1, opened: 2, data: 3, errorData: 4, end: 5, resize: 6, exit: 8, failed: 9 };
+const headBytes = 5; // of a frame at the host, which counts them
 const pieceBytes = 60 << 10;
 const unsentBytesMax = 4 << 20;
 
 const encoded = (text: string) => new TextEncoder().encode(text);
 
-function failureIn(payload: Uint8Array): Error {
-  const [code, detail = ""] = new TextDecoder().decode(payload).split("\0");
-  return new Error(sentence(code.startsWith("stream_") ? code : "stream_broken", { detail }));
+function failure(code: string, detail = ""): Problem {
+  return new Problem(sentence(code, { detail }), 0, code);
+}
+
+function failureIn(payload: Uint8Array): Problem {
+  const [code, detail] = new TextDecoder().decode(payload).split("\0");
+  return failure(code.startsWith("stream_") ? code : "stream_broken", detail);
 }
 
 export class JobStream {
   // Resolves to the command's exit code. Rejects if the stream ends in any other way.
   readonly ended: Promise<number>;
+  // How much of its output has arrived, if the command outlasts this connection.
+  offset: bigint | undefined;
 
   private constructor(
     private readonly socket: WebSocket,
     show: (output: Uint8Array) => void,
   ) {
     this.ended = new Promise((exit, fail) => {
-      socket.onclose = () => fail(new Error(sentence("stream_broken")));
+      socket.onclose = () => fail(failure("stream_broken"));
       socket.onmessage = ({ data }) => {
         const [kind, payload] = [new Uint8Array(data)[0], new Uint8Array(data, 1)];
+        if (kind === kinds.opened) this.offset = payload.length < 16 ? undefined : new DataView(data, 9).getBigUint64(0);
+        else if (this.offset !== undefined && kind !== kinds.failed) this.offset += BigInt(headBytes + payload.length);
         if (kind === kinds.data || kind === kinds.errorData) show(payload);
         if (kind === kinds.exit) exit(payload[0]);
         if (kind === kinds.failed) fail(failureIn(payload));
@@ -79,11 +88,12 @@ export class JobStream {
   }
 }
 
-// Runs a line in the job's shell. Returns its exit code, and the beginning of what it printed.
-export async function runInJob(job: string, line: string, input?: ReadableStream<Uint8Array>) {
+// Runs a line in the job's shell, or a program with its arguments. Returns its exit code, and the beginning of what it printed.
+export async function runInJob(job: string, command: string | string[], input?: ReadableStream<Uint8Array>) {
   let printed = "";
   const keep = (output: Uint8Array) => (printed = (printed + new TextDecoder().decode(output)).slice(0, 500));
-  const stream = await JobStream.open(job, [`line=${line}`], keep);
+  const words = Array.isArray(command) ? command.map((word) => `argument=${word}`) : [`line=${command}`];
+  const stream = await JobStream.open(job, words, keep);
   void stream.writeAll(input);
   return { code: await stream.ended, printed };
 }

@@ -13,6 +13,11 @@ bool ExecResumption::listen() {
   return true;
 }
 
+void ExecResumption::close() {
+  ::unlink(path_.c_str());
+  listener_.reset();
+}
+
 std::optional<ExecResumption::Returned> ExecResumption::accept() const {
   const Fd later_exec(::accept4(listener(), nullptr, nullptr, SOCK_CLOEXEC));
   Returned returned{.connection = receive_descriptor(later_exec.get())};

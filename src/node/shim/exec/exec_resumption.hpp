@@ -24,6 +24,8 @@ class ExecResumption {
 
   // False, with errno set, if the socket exists or can't be made.
   bool listen();
+  // Frees the name, also of an exec that was killed.
+  void close();
   int listener() const { return listener_.get(); }
   bool is_listening() const { return listener_.valid(); }
   std::optional<Returned> accept() const;

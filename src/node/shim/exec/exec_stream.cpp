@@ -23,6 +23,7 @@ bool ExecStream::flush() {
   const auto count =
       unsent_.empty() ? 0 : ::send(connection_, unsent_.data(), unsent_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   if (count > 0) unsent_.erase(0, static_cast<std::size_t>(count));
+  if (count >= 0) taken_at_ = std::chrono::steady_clock::now();
   return count >= 0 || errno == EAGAIN;
 }
 
@@ -42,9 +43,13 @@ std::optional<streams::StreamRequest> ExecStream::read_request() {
 void ExecStream::begin_or_resume(const streams::StreamRequest& request, const std::string& tmp_folder) {
   if (request.lasting_name.empty() && !request.resumes_at) return;
   resumption_ = ExecResumption(tmp_folder, request.lasting_name);
+  stays_ = request.stays;
+  if (stays_) sent_ = streams::SentFrames(1U << 20U);
   if (!request.resumes_at && (resumption_.listen() || errno != EADDRINUSE)) return;
-  if (!resumption_.pass_on(connection_, request.resumes_at.value_or(0))) fail(ReasonCode::stream_command_gone);
-  ::_exit(0);
+  if (resumption_.pass_on(connection_, request.resumes_at.value_or(0))) ::_exit(0);
+  if (!std::exchange(stays_, false) || request.resumes_at) fail(ReasonCode::stream_command_gone);
+  resumption_.close();
+  stays_ = resumption_.listen();
 }
 
 void ExecStream::say_opened(std::uint64_t output_offset) {
@@ -54,7 +59,8 @@ void ExecStream::say_opened(std::uint64_t output_offset) {
 }
 
 void ExecStream::send(FrameKind kind, std::string_view payload) {
-  unsent_ += frame_of(kind, payload);
+  if (unsent_.empty()) taken_at_ = std::chrono::steady_clock::now();
+  if (connection_ >= 0 || !stays_) unsent_ += frame_of(kind, payload);
   if (resumption_.is_listening()) sent_.add({kind, payload});
 }
 
@@ -64,21 +70,32 @@ bool ExecStream::await_client() {
   resumption_.listen();  // the job may have emptied its temporary folder
   ::shutdown(std::exchange(connection_, -1), SHUT_RDWR);
   broke_at_ = std::chrono::steady_clock::now();
+  if (stays_) unsent_.clear();
   return true;
 }
 
 bool ExecStream::is_client_overdue() const {
-  return connection_ < 0 && std::chrono::steady_clock::now() - broke_at_ > streams::break_max;
+  return connection_ < 0 && !stays_ && std::chrono::steady_clock::now() - broke_at_ > streams::break_max;
+}
+
+// The connection of a sleeping laptop seems open, and takes nothing.
+bool ExecStream::is_client_stuck() const {
+  return stays_ && !unsent_.empty() && std::chrono::steady_clock::now() - taken_at_ > std::chrono::seconds(10);
 }
 
 // Takes the client's new connection. The old one may still seem open, since the client can notice a break first.
 void ExecStream::take_client_back() {
   auto returned = resumption_.accept();
   if (!returned) return;
+  if (stays_) {  // the former client must not attach again by itself, or two tabs would take turns for ever
+    unsent_ += frame_of(FrameKind::failed, streams::failure_text(ReasonCode::stream_taken));
+    flush();
+  }
   ::shutdown(connection_, SHUT_RDWR);
   later_connection_ = std::move(returned->connection);
   connection_ = later_connection_.get();
   received_.clear();
+  taken_at_ = std::chrono::steady_clock::now();
   say_opened(returned->offset);
 }
 
@@ -126,7 +143,7 @@ bool ExecStream::move(ExecTarget& target) {
                     {.fd = input_.empty() ? -1 : target.input.get(), .events = POLLOUT},
                     {.fd = target.wake.get(), .events = POLLIN},
                     {.fd = resumption_.listener(), .events = POLLIN}};
-  if (::poll(waits, std::size(waits), takes_input ? -1 : 1'000) == 0 && is_connected && takes_output)
+  if (::poll(waits, std::size(waits), takes_input && takes_output ? -1 : 1'000) == 0 && is_connected && takes_output)
     send(FrameKind::alive);
   if (waits[5].revents != 0) return take_client_back(), true;
   if ((waits[0].revents & ~(POLLIN | POLLOUT)) != 0 || ((waits[0].revents & POLLIN) != 0 && !receive()))
@@ -135,12 +152,17 @@ bool ExecStream::move(ExecTarget& target) {
   if (waits[2].revents != 0) read_output(target.error, FrameKind::error_data);
   if ((waits[3].revents & POLLHUP) != 0) target.input.reset();
   deliver(target);
-  return (flush() || await_client()) && !is_client_overdue() && !streams::begins_oversized(received_);
+  return ((flush() && !is_client_stuck()) || await_client()) && !is_client_overdue() &&
+         !streams::begins_oversized(received_);
 }
 
 // Waits for the daemon to close first: closing with unread input could discard the last frames. A lasting stream can't
 // know whether its client got those frames, so it then waits for the client as during a break.
 void ExecStream::linger(int exit_code) {
+  if (std::exchange(stays_, false)) {  // its name is free at once for a new command
+    resumption_.close();
+    if (connection_ < 0) ::_exit(exit_code);
+  }
   for (; !is_client_overdue() && (flush() || await_client()); received_.clear()) {
     pollfd waits[] = {{.fd = connection_, .events = static_cast<short>(POLLIN | (unsent_.empty() ? 0 : POLLOUT))},
                       {.fd = resumption_.listener(), .events = POLLIN}};

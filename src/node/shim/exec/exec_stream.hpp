@@ -1,5 +1,6 @@
 // ExecStream: an exec's end of its stream. Each direction buffers a piece or two, and reads more once those are sent.
 // A lasting stream also keeps its latest output, and waits for its client when the connection breaks.
+// One that stays waits without end, and never holds its command up for an absent client.
 #pragma once
 
 #include <functional>
@@ -44,6 +45,7 @@ class ExecStream {
   void deliver(ExecTarget& target);
   bool await_client();
   bool is_client_overdue() const;
+  bool is_client_stuck() const;
   void take_client_back();
   [[noreturn]] void linger(int exit_code);
 
@@ -57,6 +59,8 @@ class ExecStream {
   streams::SentFrames sent_{12U << 20U};  // more than the sites and their sockets usually have in flight
   std::uint64_t input_offset_ = 0;
   std::chrono::steady_clock::time_point broke_at_;
+  std::chrono::steady_clock::time_point taken_at_;  // when the client last took output, or had taken all
+  bool stays_ = false;
 };
 
 }  // namespace hansa
