@@ -291,6 +291,21 @@ long_chaos() {
 # 1,000 jobs on a real Slurm whose daemons are killed
 long_slurm() { setup_tests; build; python3 tests/integration/slurm/soak.py --jobs 1000 --kills 5; }
 
+# Debian's apt in a development machine, with packages that add users and groups
+long_apt() (
+  setup_tests; setup mmdebstrap dpkg-dev; fetch_package_lists; build
+  work=$(mktemp -d); trap 'as_root rm -rf "$work"' EXIT; chmod 755 "$work"
+  # shellcheck disable=SC2016
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+  # shellcheck disable=SC2016
+  as_root mmdebstrap --quiet --variant=apt --aptopt="$(apt-config dump Acquire::http Acquire::https) Acquire::Retries 3;" \
+    --customize-hook='chroot "$1" apt-get install -y --download-only openssh-client dbus man-db &&
+      cd "$1" && mkdir repository && mv var/cache/apt/archives/*.deb repository && rm -f etc/apt/sources.list.d/* &&
+      (cd repository && dpkg-scanpackages . >Packages) && echo "deb [trusted=yes] copy:/repository ./" >etc/apt/sources.list' \
+    bookworm "$work/debian.tar" "$mirror"
+  as_root env HANSA_DEBIAN="$work/debian.tar" HANSA_PROGRAMS="$build_dir/bin" python3 -B tests/integration/sessions/real_packages.py
+)
+
 # real Jupyter runs a cell in Chromium, and finds its file at another site
 long_notebook() { setup_tests; setup "${notebooks[@]}"; build; python3 -B tests/integration/sessions/test_notebook.py; }
 

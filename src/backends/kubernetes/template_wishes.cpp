@@ -47,7 +47,8 @@ std::vector<std::string> labels_of_views(const std::vector<PodPool>& pools) {
   };
   if (pools.empty() || !std::ranges::all_of(pools, has_root)) return labels;
   labels.emplace_back(root_inside_label);
-  if (std::ranges::none_of(pools, is_read_only)) labels.emplace_back(writable_images_label);
+  if (std::ranges::none_of(pools, is_read_only))
+    labels.insert(labels.end(), {writable_images_label, system_packages_label});
   return labels;
 }
 

@@ -146,7 +146,7 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   if (guests_see(found.find("apptainer"), settings)) labels.emplace_back(apptainer_label);
   if (own.mounts_folders)
     labels.insert(labels.end(), {mounts_folder_label, mounts_environments_label, user_mounts_label, workspaces_label,
-                                 workspace_copies_label, systems_label});
+                                 workspace_copies_label, systems_label, disk_size_label});
   if (!settings.takes_images) return;
   if (const auto why = closed.empty() ? why_no_images(found) : account.name + " can't enter " + closed; !why.empty()) {
     abilities.limits += "; no images run here (" + why + ")";
@@ -156,6 +156,8 @@ void announce_mounts(const std::string& trial, const Account& account, BackendSe
   labels.insert(labels.end(), {mounts_images_label, entrypoint_label});
   if (found.number("root_inside") != 0) labels.emplace_back(root_inside_label);
   if (own.has_layers) labels.emplace_back(writable_images_label);
+  own.installs_packages = own.has_layers && found.number("root_inside") != 0;
+  if (own.installs_packages) labels.emplace_back(system_packages_label);
 }
 
 }  // namespace hansa

@@ -22,6 +22,7 @@ struct MountSettings {
   bool mounts_folders = false;
   std::string runtime_found;              // empty: no images run here
   bool has_layers = false;                // jobs can write in their images
+  bool installs_packages = false;         // they can also be root there
   bool lists_misses = false;              // guests in a sandbox can have miss layers
   std::vector<std::string> site_folders;  // as in BackendAbilities
   std::vector<std::string> shared_folders;

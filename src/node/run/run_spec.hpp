@@ -82,6 +82,7 @@ struct RunSpec : RunView {
   // Of `environment`; empty when it is not set.
   std::string variable(const std::string& name) const;
   void set_variable(const std::string& name, const std::string& value);
+  bool is_root_in_image() const { return launch.is_root_inside && !mounts.image.empty() && !mounts.is_system; }
   bool has_workspace() const;
   // Its workspace or `home_folder`, as the job sees it.
   std::string own_home() const;

@@ -253,6 +253,7 @@ void go_on_beside_init(const Child& child) {
   if (child.init.exists()) go_on_beside_init(child);
   if (const auto step = set_up(child)) fail_setup(*step, child.report);
   if (!filter_calls(child.spec.isolation.call_filter)) fail_setup(ReasonCode::isolation_failed, child.report);
+  if (child.spec.is_root_in_image() && !pretend_other_users()) fail_setup(ReasonCode::isolation_failed, child.report);
   tell_missing_system_files(child.system_files);
   child.misses.count_from_now();
   enter_users_folder(child);

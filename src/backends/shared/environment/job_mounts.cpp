@@ -239,6 +239,7 @@ class MountChoice {
     mounts_.image = folder + "/rootfs";
     mounts_.runtime = own_.runtime_found;
     mounts_.has_layer = own_.has_layers && !spec_.launch.keeps_image;
+    if (payload_.passed_through.prefers_root && own_.installs_packages) spec_.launch.is_root_inside = true;
     if (spec_.launch.runs_entrypoint)
       mounts_.entrypoint = entrypoint_in(read_file_at(open_folder(folder).get(), "config.json").value_or(""));
     place_.of_image = variables_of_image(folder);

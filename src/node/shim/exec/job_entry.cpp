@@ -180,6 +180,7 @@ const char* enter_job(const RunSpec& spec, pid_t leader, EntryFor purpose) {
   if (!drop_capabilities(spec) || ::prctl(PR_SET_DUMPABLE, 0) != 0) return "capset";
   if (!runs_command) return nullptr;
   if (!filter_calls(spec.isolation.call_filter)) return "seccomp";
+  if (spec.is_root_in_image() && ::geteuid() == 0 && !pretend_other_users()) return "seccomp";
   ::umask(spec.launch.umask.value_or(022));
   enter_start_folder(spec);
   if (const auto& limits = spec.launch.limits) set_soft_limits(*limits);

@@ -8,6 +8,7 @@
 
 #include "src/base/os/subprocess.hpp"
 #include "src/base/os/unix_socket.hpp"
+#include "src/node/run/run_files.hpp"
 
 namespace hansa {
 
@@ -36,6 +37,18 @@ bool become_root_inside() {
   ::waitpid(child, &status, 0);
   errno = WEXITSTATUS(status);
   return users.valid() && ::setns(users.get(), CLONE_NEWUSER) == 0 && keep_rights_over_files();
+}
+
+bool give_root_its_home(const std::string& image, const std::string& home) {
+  const Fd folder(::open((image + "/etc").c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  const auto accounts = read_file_at(folder.get(), "passwd", small_file_bytes_max).value_or("");
+  if (!accounts.starts_with("root:") || !accounts.contains('\n')) return false;
+  const auto line = "root:x:0:0::" + home + ":/bin/sh";
+  return write_file_at(folder.get(), "passwd", line + accounts.substr(accounts.find('\n')), 0644);
+}
+
+void let_apt_stay_root() {
+  write_file_at(open_folder("/etc/apt/apt.conf.d").get(), "00hansa", "APT::Sandbox::User \"root\";\n", 0644);
 }
 
 int hand_out_root() {

@@ -206,6 +206,7 @@ class JobRoot {
     const auto group = std::to_string(spec_.switch_user ? spec_.gid : ::getegid());
     const auto home = home_of_account();
     if (spec_.launch.is_root_inside && !is_own_root_) {
+      if (has_layer_ && give_root_its_home(spec_.mounts.image, home)) return;
       want_with_line("passwd", "root:x:0:0::" + home + ":/bin/sh\n");
       return want_with_line("group", "root:x:0:\n");
     }
@@ -264,6 +265,7 @@ std::string enter_image(const RunSpec& spec, bool has_layer) {
   auto problem = JobRoot(spec, has_layer).enter();
   if (problem.empty() && spec.launch.is_root_inside && !become_root_inside())
     problem = std::string("--container-remap-root: ") + std::strerror(errno);
+  if (problem.empty() && spec.launch.is_root_inside && has_layer) let_apt_stay_root();
   return problem;
 }
 

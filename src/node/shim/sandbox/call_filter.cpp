@@ -7,6 +7,7 @@
 #include <sys/syscall.h>
 
 #include <memory>
+#include <string>
 
 namespace hansa {
 namespace {
@@ -85,6 +86,15 @@ void refuse_personalities(CallRules& rules) {
 }
 
 }  // namespace
+
+bool pretend_other_users() {
+  CallRules rules;
+  for (const std::string name : {"chown", "fchown", "fchownat", "lchown", "setgid", "setgroups", "setregid",
+                                 "setresgid", "setresuid", "setreuid", "setuid"}) {
+    for (const auto& each : {name, name + "32"}) rules.refuse(each.c_str(), 0);
+  }
+  return rules.load();
+}
 
 bool filter_calls(CallFilter filter) {
   if (filter == CallFilter::none) return true;
